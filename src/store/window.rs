@@ -72,20 +72,32 @@ impl<'f> Window<'f> {
     }
 
     /// The bytes from `offset` on: at least `want` of them, or all up to the end of the file if fewer are left.
+    #[inline]
     pub fn from(&mut self, offset: u64, want: usize) -> Result<&[u8], ReadError> {
-        let size = self.file.size();
-        let left = usize_of(size.saturating_sub(offset));
-        let want = want.min(left);
-        let held_end = self.start.saturating_add(u64_of(self.bytes.len()));
-        let held = offset >= self.start && offset.saturating_add(u64_of(want)) <= held_end;
-        if !held {
-            let at_hand = usize_of(self.file.at_hand(offset));
-            let len = self.block.min(at_hand).max(want).min(left);
-            self.load(offset, len)?;
-            self.block = self.block.saturating_mul(2).min(self.largest);
+        if !self.holds(offset, want) {
+            self.reach(offset, want)?;
         }
         let skip = usize_of(offset.saturating_sub(self.start));
         Ok(self.bytes.get(skip..).unwrap_or(&[]))
+    }
+
+    #[inline]
+    fn holds(&self, offset: u64, want: usize) -> bool {
+        let held_end = self.start.saturating_add(u64_of(self.bytes.len()));
+        offset >= self.start && offset.saturating_add(u64_of(want)) <= held_end
+    }
+
+    fn reach(&mut self, offset: u64, want: usize) -> Result<(), ReadError> {
+        let left = usize_of(self.file.size().saturating_sub(offset));
+        let want = want.min(left);
+        if self.holds(offset, want) {
+            return Ok(());
+        }
+        let at_hand = usize_of(self.file.at_hand(offset));
+        let len = self.block.min(at_hand).max(want).min(left);
+        self.load(offset, len)?;
+        self.block = self.block.saturating_mul(2).min(self.largest);
+        Ok(())
     }
 
     /// Moves the block, keeping what the old and the new one share: the browser's file is read once, not twice at each seam.

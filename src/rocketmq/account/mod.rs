@@ -227,7 +227,7 @@ impl Starting<'_> {
     }
 
     fn timer_queue(&self) -> Option<LogEnds> {
-        let queue = self.queues.find(TIMER_TOPIC, 0);
+        let queue = self.queues.find(TIMER_TOPIC.as_bytes(), 0);
         let queue = queue.and_then(|no| self.queues.get(no))?;
         Some(LogEnds {
             min_offset: queue.min_offset_in_queue(),

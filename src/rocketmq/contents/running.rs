@@ -53,7 +53,7 @@ impl Memory {
 
     /// The first offset that a queue serves.
     pub fn first_of(&self, queue: &QueueKey) -> Option<i64> {
-        let found = self.queues.find(&queue.topic, queue.id)?;
+        let found = self.queues.find(queue.topic.as_bytes(), queue.id)?;
         Some(self.queues.get(found)?.min_offset_in_queue())
     }
 }
@@ -292,7 +292,9 @@ impl<'r> Running<'r> {
     }
 
     fn queue(&self, topic: &str, id: i32) -> Option<&ConsumeQueue> {
-        self.memory.queues.get(self.memory.queues.find(topic, id)?)
+        self.memory
+            .queues
+            .get(self.memory.queues.find(topic.as_bytes(), id)?)
     }
 
     /// `getIndexBuffer`

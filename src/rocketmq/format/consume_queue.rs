@@ -45,6 +45,7 @@ impl Unit {
     }
 }
 
+#[inline]
 pub fn unit(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<Unit, Stop> {
     let at = cursor.pos();
     let offset = cursor.i64()?;

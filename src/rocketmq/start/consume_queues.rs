@@ -102,7 +102,7 @@ pub(crate) struct ConsumeQueues {
     queues: Vec<ConsumeQueue>,
     topics: Vec<Topic>,
     /// Asked for every message, so hashed; and the next one is most often of the same.
-    by_topic: HashMap<String, usize, FixedState>,
+    by_topic: HashMap<Vec<u8>, usize, FixedState>,
     asked_last: Cell<usize>,
     /// `consumeQueueTable`, in the order states are written down.
     sorted: BTreeMap<QueueKey, usize>,
@@ -145,9 +145,10 @@ impl ConsumeQueues {
             .collect()
     }
 
-    pub fn find(&self, topic: &str, id: i32) -> Option<usize> {
+    /// By the topic's bytes, as messages hold it.
+    pub fn find(&self, topic: &[u8], id: i32) -> Option<usize> {
         let last = self.topics.get(self.asked_last.get());
-        let found = match last.filter(|last| last.name == topic) {
+        let found = match last.filter(|last| last.name.as_bytes() == topic) {
             Some(last) => last,
             None => {
                 let no = *self.by_topic.get(topic)?;
@@ -161,13 +162,16 @@ impl ConsumeQueues {
     fn put(&mut self, queue: ConsumeQueue) -> usize {
         let no = self.queues.len();
         let name = &queue.key.topic;
-        let topic = *self.by_topic.entry(name.clone()).or_insert_with(|| {
-            self.topics.push(Topic {
-                name: name.clone(),
-                queues: HashMap::default(),
+        let topic = *self
+            .by_topic
+            .entry(name.clone().into_bytes())
+            .or_insert_with(|| {
+                self.topics.push(Topic {
+                    name: name.clone(),
+                    queues: HashMap::default(),
+                });
+                self.topics.len().saturating_sub(1)
             });
-            self.topics.len().saturating_sub(1)
-        });
         if let Some(topic) = self.topics.get_mut(topic) {
             topic.queues.insert(queue.key.id, no);
         }
@@ -226,6 +230,7 @@ impl<'f> Units<'f> {
     }
 
     /// The next unit; `None` where fewer than its bytes are left, at which Java throws.
+    #[inline]
     pub fn next(&mut self) -> Result<Option<Unit>, ReadError> {
         let bytes = self.window.from(self.at, 20)?;
         self.at = self.at.saturating_add(UNIT_U64);
@@ -289,7 +294,7 @@ impl Starting<'_> {
 
     /// `findConsumeQueue`: makes the queue if there is none.
     pub(crate) fn find_queue(&mut self, topic: &str, id: i32) -> usize {
-        match self.queues.find(topic, id) {
+        match self.queues.find(topic.as_bytes(), id) {
             Some(no) => no,
             None => self.put_queue(
                 QueueKey {

@@ -196,7 +196,6 @@ impl Starting<'_> {
     pub(crate) fn dispatch(&mut self, record: &Record<'_>) -> Run {
         let request = record.request;
         self.facts.dispatched.count(request.commit_log_offset);
-        let topic = request.topic(record.texts);
         if request.deliver_at.is_some() {
             self.dispatched.count(&rules::DISPATCH_DELIVER_TIME);
         }
@@ -208,9 +207,9 @@ impl Starting<'_> {
         };
         if queued {
             let before = self.dispatched.queued;
-            self.put_message_position_info_wrapper(record, &topic)?;
+            self.put_message_position_info_wrapper(record)?;
             let is_due_at_once = request.deliver_at.is_none()
-                && topic == SCHEDULE_TOPIC
+                && record.topic_bytes() == SCHEDULE_TOPIC.as_bytes()
                 && self.dispatched.queued > before
                 && record.properties().has_delay();
             if is_due_at_once {
@@ -221,20 +220,20 @@ impl Starting<'_> {
         } else {
             self.dispatched.count(&rules::DISPATCH_TRANSACTION);
         }
-        self.build_index(record, &topic)
+        self.build_index(record)
     }
 
     /// `putMessagePositionInfoWrapper`: where the unit cannot be written, the broker tries thirty times in thirty seconds, then marks
     /// the queues as broken, and no message is queued any more.
-    fn put_message_position_info_wrapper(&mut self, record: &Record<'_>, topic: &str) -> Run {
+    fn put_message_position_info_wrapper(&mut self, record: &Record<'_>) -> Run {
         let request = record.request;
         if self.rocksdb.is_some() {
-            return self.put_in_rocksdb(record, topic);
+            return self.put_in_rocksdb(record);
         }
-        if self.elsewhere.holds(topic) {
+        if !self.elsewhere.is_empty() && self.elsewhere.holds(&record.topic()) {
             return Ok(());
         }
-        let queue = self.find_queue(topic, request.queue_id);
+        let queue = self.queue_of(record);
         let can_write = self.queues_writable || !self.has(&rules::DISPATCH_NO_FILE);
         if can_write && self.put_message_position_info(queue, record)? {
             // From 5.5 on the time waits for the next flush of the queues, a second after the start.
@@ -257,6 +256,13 @@ impl Starting<'_> {
             self.dispatched.count(&rules::DISPATCH_NO_FILE);
         }
         Ok(())
+    }
+
+    /// Of a queue that is known the topic need not be read as text.
+    pub(crate) fn queue_of(&mut self, record: &Record<'_>) -> usize {
+        let id = record.request.queue_id;
+        let known = self.queues.find(record.topic_bytes(), id);
+        known.unwrap_or_else(|| self.find_queue(&record.topic(), id))
     }
 
     /// Thirty tries, and then no more.

@@ -14,6 +14,7 @@ use crate::rocketmq::format::message::{Transaction, transaction};
 use crate::rocketmq::rules;
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadAt, ReadError, Store, StorePath, Window};
+use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
@@ -31,6 +32,15 @@ pub(crate) struct Record<'r> {
 }
 
 impl<'r> Record<'r> {
+    /// The topic as text. A queue is found by its bytes ([`Self::topic_bytes`]), which takes less.
+    pub fn topic(&self) -> Cow<'r, str> {
+        self.request.topic(self.texts)
+    }
+
+    pub fn topic_bytes(&self) -> &'r [u8] {
+        self.request.topic_bytes(self.texts)
+    }
+
     /// Of a message that is queued already nobody asks for them.
     pub fn properties(&self) -> &Properties<'r> {
         let read = || self.request.properties_by(self.texts, self.splits_values);

@@ -265,7 +265,7 @@ impl Starting<'_> {
     }
 
     /// `CommitLogDispatcherBuildIndex`, `IndexService#buildIndex`
-    pub(crate) fn build_index(&mut self, record: &Record<'_>, topic: &str) -> Run {
+    pub(crate) fn build_index(&mut self, record: &Record<'_>) -> Run {
         let request = record.request;
         if self.holds(&rules::INDEX_OFF, !self.options.message_index_enable) {
             self.dispatched.count(&rules::INDEX_OFF);
@@ -296,7 +296,7 @@ impl Starting<'_> {
         } else if self.holds(&rules::INDEX_TAGS, properties.tags().is_some()) {
             self.dispatched.count(&rules::INDEX_TAGS);
         }
-        let hashes = key_hashes(request, topic, properties, self.rules);
+        let hashes = key_hashes(request, &record.topic(), properties, self.rules);
         for (before, hash) in hashes.enumerate() {
             at = self.put_key(at, hash, record, before)?;
         }

@@ -229,11 +229,10 @@ impl<F: AsReadAt> Reader<F> {
             let record = self.bytes.get(good..).unwrap_or(&[]);
             let mut cursor = Cursor::new(record, left.saturating_sub(u64_of(good)));
             match check_message(&mut cursor, check) {
-                Ok(Checked::Message(mut request)) => {
+                Ok(Checked::Message(request)) => {
                     good = good.saturating_add(usize_of(len_of(request.msg_size)));
                     check.buffer.keep(request.msg_size);
-                    request.move_texts(record, &mut texts);
-                    requests.push(request);
+                    requests.push_mut(request).move_texts(record, &mut texts);
                 }
                 Ok(Checked::Blank) => end = Some(BlockEnd::Blank),
                 Ok(Checked::Bad(bad)) => end = Some(BlockEnd::Bad(bad)),

@@ -30,6 +30,10 @@ impl QueuesElsewhere {
         }
     }
 
+    pub fn is_empty(&self) -> bool {
+        !self.rocksdb && self.batch.is_empty()
+    }
+
     pub fn holds(&self, topic: &str) -> bool {
         self.rocksdb || self.batch.contains(topic)
     }

@@ -246,12 +246,12 @@ impl Starting<'_> {
     }
 
     /// `putMessagePosition0`, of one message: its unit goes where its queue offset says, and the queue ends there.
-    pub(crate) fn put_in_rocksdb(&mut self, record: &Record<'_>, topic: &str) -> Run {
+    pub(crate) fn put_in_rocksdb(&mut self, record: &Record<'_>) -> Run {
         let request = record.request;
         if !self.has(&rules::ROCKSDB_PUT) {
             return Ok(());
         }
-        let no = self.find_queue(topic, request.queue_id);
+        let no = self.queue_of(record);
         let unit = Unit {
             offset: request.commit_log_offset,
             size: request.msg_size,

@@ -330,7 +330,7 @@ impl<'b, 's> Queues<'b, 's> {
         let Some((topic, _)) = message.queue.rsplit_once('/') else {
             return Ok(Where::Nowhere);
         };
-        let Some(no) = self.broker.queues.find(topic, request.queue_id) else {
+        let Some(no) = self.broker.queues.find(topic.as_bytes(), request.queue_id) else {
             return Ok(Where::Nowhere);
         };
         let wanted = request.commit_log_offset;
