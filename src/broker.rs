@@ -19,6 +19,7 @@ use crate::recovery::edit::Edit;
 use crate::recovery::foreseen::Foreseen;
 use crate::recovery::losses::Loss;
 use crate::recovery::map::LaneKind;
+use crate::recovery::matrix;
 use crate::recovery::moments::{MomentRecorder, Moments, Stretch};
 use crate::recovery::outcome::{Family, Outcome, Stage};
 use crate::recovery::own_log::Memory;
@@ -118,6 +119,11 @@ pub trait Broker: Sync {
         _progress: &mut dyn FnMut(Progress),
     ) -> Result<Moments, BadRequest> {
         Ok(MomentRecorder::new(stretch, most).finish())
+    }
+
+    /// Every published release, and how it was held to the real one.
+    fn matrix(&self) -> Vec<matrix::Line> {
+        Vec::new()
     }
 
     /// The releases that may start a store. None where its files cannot be read: the recovery says so.

@@ -27,6 +27,7 @@ use crate::recovery::edit::Edit;
 use crate::recovery::foreseen::Foreseen;
 use crate::recovery::losses::LossCount;
 use crate::recovery::map::{Lane, LaneKind, MapFile};
+use crate::recovery::matrix;
 use crate::recovery::moments::{Moments, Stretch};
 use crate::recovery::outcome::FileFate;
 use crate::recovery::own_log::HeldLog;
@@ -103,6 +104,8 @@ pub enum Question {
     Moments { stretch: Stretch },
     /// The releases that the files allow and all later ones.
     Courses,
+    /// Every published release of the broker, and how it was held to the real one.
+    Matrix,
     /// The start as it would be under another release, with other settings or on a changed copy, beside this one; also tells how far it is.
     Beside(Box<WhatIf>),
     /// Ways to start that lose fewer messages; tells how far it is as well.
@@ -189,7 +192,7 @@ impl Question {
             | Self::WhatIf(_) => Image::Before,
             // Whose a fact is, only the worker knows that recovered: JSON does not tell.
             Self::Report(_) => Image::AfterReput,
-            Self::Courses | Self::Beside(_) => Image::Before,
+            Self::Courses | Self::Matrix | Self::Beside(_) => Image::Before,
             Self::Plans
             | Self::Remedies
             | Self::Script { .. }
@@ -229,6 +232,7 @@ pub enum Answer {
     Moments(Result<Moments, String>),
     /// `4.9.3`, oldest first, those with the same rules together.
     Courses(Vec<Vec<String>>),
+    Matrix(Vec<matrix::Line>),
     Beside(Result<Box<Beside>, String>),
     Plans(Result<Vec<Plan>, String>),
     Remedies(Result<Vec<Remedy>, String>),

@@ -46,6 +46,7 @@ use crate::recovery::edit::Edit;
 use crate::recovery::foreseen::Foreseen;
 use crate::recovery::losses::Loss;
 use crate::recovery::map::LaneKind;
+use crate::recovery::matrix;
 use crate::recovery::outcome::{Family, Outcome};
 use crate::recovery::own_log::Memory;
 use crate::recovery::plan::Remedy;
@@ -122,6 +123,10 @@ impl broker::Broker for Kafka {
     fn foresee(&self, store: &Store, asked: &Asked) -> Result<Foreseen, BadRequest> {
         let (release, _) = Release::choose(asked.release.as_deref(), store, narrow)?;
         Ok(account::foresee(store, asked, &release)?)
+    }
+
+    fn matrix(&self) -> Vec<matrix::Line> {
+        matrix::lines(include_str!("../../docs/releases/kafka.tsv"))
     }
 
     fn courses(&self, store: &Store) -> Courses {

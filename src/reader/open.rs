@@ -191,6 +191,7 @@ impl Open {
                 let named = |course: Vec<&str>| course.into_iter().map(str::to_owned).collect();
                 Answer::Courses(courses.map(named).collect())
             }
+            Question::Matrix => Answer::Matrix(self.broker().matrix()),
             Question::Beside(mut what_if) => {
                 what_if.asked = what_if.asked.with(self.conf.as_ref());
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;

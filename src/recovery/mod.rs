@@ -13,6 +13,7 @@ pub mod foreseen;
 pub mod lane;
 pub mod losses;
 pub mod map;
+pub mod matrix;
 pub mod moments;
 pub mod notes;
 pub mod outcome;

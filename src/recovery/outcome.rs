@@ -186,7 +186,7 @@ pub struct BrokerUsed {
 
 impl BrokerUsed {
     pub fn of<K: Known>(family: &Family, release: &Release<K>) -> Self {
-        let releases = K::PROVED.iter().map(|known| known.name().to_owned());
+        let releases = K::all_proved().into_iter().map(str::to_owned);
         Self {
             found: release.found.to_owned(),
             rules_of: release.rules_of(),

@@ -25,6 +25,15 @@ pub trait Known: Copy + PartialEq + 'static {
         self.row().name
     }
 
+    /// Every release that was seen to follow one of the rows, oldest first.
+    fn all_proved() -> Vec<&'static str> {
+        let rows = Self::PROVED.iter().map(|known| known.row());
+        let names = rows.flat_map(|row| row.also.iter().copied().chain([row.name]));
+        let mut names: Vec<_> = names.collect();
+        names.sort_by_cached_key(|name| version(name, Self::MOST_PARTS));
+        names
+    }
+
     /// The same for comparing.
     fn number(self) -> Number {
         first_of(self.name())
@@ -128,7 +137,7 @@ impl<K: Known> Release<K> {
         Self::choose(asked, store, narrow).map_or_else(|_| Self::assumed(), |(release, _)| release)
     }
 
-    /// `rocketmq-4.9.3` or `4.9.3`. One in between takes the rules of the nearest known one below it.
+    /// `rocketmq-4.9.3` or `4.9.3`. One that nobody could run has the row in which its number falls, and [`Self::is_proved`] says so.
     pub fn parse(text: &str) -> Result<Self, BadRelease> {
         let number = text.strip_prefix(K::PREFIX).unwrap_or(text);
         let bad = || BadRelease {

@@ -48,6 +48,7 @@ use crate::recovery::edit::Edit;
 use crate::recovery::foreseen::Foreseen;
 use crate::recovery::losses::Loss;
 use crate::recovery::map::LaneKind;
+use crate::recovery::matrix;
 use crate::recovery::moments::{Moments, Stretch};
 use crate::recovery::outcome::{Family, Outcome};
 use crate::recovery::plan::Remedy;
@@ -150,6 +151,10 @@ impl broker::Broker for RocketMq {
         Ok(account::moments(
             store, asked, &release, stretch, most, progress,
         )?)
+    }
+
+    fn matrix(&self) -> Vec<matrix::Line> {
+        matrix::lines(include_str!("../../docs/releases/rocketmq.tsv"))
     }
 
     fn courses(&self, store: &Store) -> Courses {

@@ -24,7 +24,7 @@
 //! One thing is told by the newer way for all: up to 4.9.1 clean-up takes what a disk keeps for its root user for free, and so begins a
 //! little later than is said here.
 //!
-//! A release that has no row takes the nearest one below it. Which were run, and when, stands in `docs/releases/rocketmq.tsv`.
+//! Which releases were run, and when, stands in `docs/releases/rocketmq.tsv`.
 
 use super::format::layout;
 use super::rules;
@@ -355,7 +355,7 @@ impl release::Known for Known {
             Self::R5_1_4 => row("5.1.4", "5.1.3", &["5.1.3"]),
             Self::R5_3_1 => row("5.3.1", "5.2.0", &["5.2.0", "5.3.0"]),
             Self::R5_3_3 => row("5.3.3", "5.3.2", &["5.3.2"]),
-            Self::R5_4_0 => row("5.4.0", "5.3.4", &[]),
+            Self::R5_4_0 => row("5.4.0", "5.3.4", &["5.3.4"]),
             Self::R5_5_0 => row("5.5.0", "5.5.0", &[]),
             Self::R5_5_1 => row("5.5.1", "5.5.1", &[]),
         }

@@ -1,7 +1,9 @@
 //! `cargo xtask matrix`: which releases are proved. Each runs the named scenarios and fresh seeds, the real broker beside storescope, and what
-//! came of it stands in `docs/releases/BROKER.tsv`, a line a release.
+//! came of it stands in a [`table`], a line a release.
 //!
 //! Which releases are *called* proved is said by each broker's `release.rs`; `tests/house/releases.rs` holds it to this table.
+
+mod table;
 
 use crate::{
     Result,
@@ -11,11 +13,14 @@ use crate::{
 use serde_json::Value;
 use std::{
     fs,
-    path::{Path, PathBuf},
+    path::Path,
     process::{Command, ExitCode},
     sync::Mutex,
-    thread, vec,
+    thread,
+    time::Instant,
+    vec,
 };
+use table::{Line, Table};
 
 #[derive(Debug, PartialEq)]
 pub struct Asked {
@@ -66,12 +71,15 @@ pub fn run(asked: &Asked) -> Result<ExitCode> {
     };
     // A real broker waits half of its time, and one that is kept waiting looks like one that hangs.
     let at_once = 2 * thread::available_parallelism().map_or(1, usize::from);
+    let began = Instant::now();
     let all_agree = thread::scope(|scope| {
         let running: Vec<_> = (0..at_once).map(|_| scope.spawn(|| matrix.run())).collect();
         let ended = running.into_iter().map(|one| one.join().unwrap_or(false));
         ended.fold(true, |all, one| all & one)
     });
     fs::remove_file(&storescope)?;
+    let seconds = began.elapsed().as_secs();
+    println!("took {} min {} s", seconds / 60, seconds % 60);
     Ok(if all_agree {
         ExitCode::SUCCESS
     } else {
@@ -123,7 +131,8 @@ impl Matrix<'_> {
     fn release(&self, broker: Broker, release: &str) -> Result<bool> {
         let line = try_out(self.storescope, broker, release, self.seeds)?;
         println!("{} {}", broker.name(), line.join("  "));
-        let agrees = line[DIFFERENCES] == "0";
+        let [_, _, _, differences, ..] = &line;
+        let agrees = differences == "0";
         let _mine = self.tables.lock();
         // Read anew: others have ended meanwhile.
         let mut table = Table::read(broker)?;
@@ -132,10 +141,6 @@ impl Matrix<'_> {
         Ok(agrees)
     }
 }
-
-const HEAD: [&str; 5] = ["release", "rules of", "cases", "differences", "date"];
-const DIFFERENCES: usize = 3;
-type Line = [String; HEAD.len()];
 
 fn try_out(storescope: &Path, broker: Broker, release: &str, seeds: u32) -> Result<Line> {
     let base = oracle::fresh_seed()?;
@@ -146,7 +151,7 @@ fn try_out(storescope: &Path, broker: Broker, release: &str, seeds: u32) -> Resu
             cases += 1;
             if let Some(difference) = one.difference {
                 differences += 1;
-                println!("{}: {difference}", one.name);
+                println!("{release} {}: {difference}", one.name);
             }
             if rules.is_none() {
                 let store = broker.store_in(&scratch.join(&one.name));
@@ -162,6 +167,7 @@ fn try_out(storescope: &Path, broker: Broker, release: &str, seeds: u32) -> Resu
         cases.to_string(),
         differences.to_string(),
         String::from_utf8(date)?.trim().to_owned(),
+        String::new(),
     ])
 }
 
@@ -173,72 +179,4 @@ fn rules_of(storescope: &Path, broker: Broker, release: &str, store: &Path) -> R
     let outcome: Value = serde_json::from_slice(&recover.output()?.stdout)?;
     let rules = outcome["broker"]["rulesOf"].as_str().unwrap_or(release);
     Ok(rules.to_owned())
-}
-
-/// The lines of a broker's file, the oldest release first.
-struct Table {
-    path: PathBuf,
-    lines: Vec<Line>,
-}
-
-impl Table {
-    fn read(broker: Broker) -> Result<Self> {
-        let path = workspace::root().join(format!("docs/releases/{}.tsv", broker.name()));
-        let text = match path.exists() {
-            true => fs::read_to_string(&path)?,
-            false => String::new(),
-        };
-        let lines = text.lines().skip(1).map(|line| {
-            let mut fields = line.split('\t').map(str::to_owned);
-            std::array::from_fn(|_| fields.next().unwrap_or_default())
-        });
-        let lines = lines.collect();
-        Ok(Self { path, lines })
-    }
-
-    fn releases(&self) -> impl Iterator<Item = &str> {
-        self.lines.iter().map(|[release, ..]| release.as_str())
-    }
-
-    fn put(&mut self, line: Line) {
-        self.lines.retain(|[release, ..]| *release != line[0]);
-        self.lines.push(line);
-        self.lines.sort_by_key(|[release, ..]| number(release));
-    }
-
-    fn write(&self) -> Result<()> {
-        let head = HEAD.map(str::to_owned);
-        let lines = std::iter::once(&head).chain(&self.lines);
-        let text: String = lines.map(|line| line.join("\t") + "\n").collect();
-        if let Some(folder) = self.path.parent() {
-            fs::create_dir_all(folder)?;
-        }
-        Ok(fs::write(&self.path, text)?)
-    }
-}
-
-fn number(release: &str) -> Vec<u32> {
-    let parts = release.split('.');
-    parts.map(|part| part.parse().unwrap_or(0)).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_release_has_one_line_and_stands_among_its_neighbours() {
-        let line = |release: &str, cases: &str| {
-            [release, "5.1.4", cases, "0", "2026-12-22"].map(str::to_owned)
-        };
-        let mut table = Table {
-            path: PathBuf::new(),
-            lines: vec![line("5.9.0", "1"), line("5.10.0", "1")],
-        };
-        table.put(line("5.10.0", "2"));
-        table.put(line("5.9.1", "1"));
-        let releases: Vec<&str> = table.releases().collect();
-        assert_eq!(releases, ["5.9.0", "5.9.1", "5.10.0"]);
-        assert_eq!(table.lines[2][2], "2");
-    }
 }

@@ -36,8 +36,8 @@ storescope compare PATH --with [--delete FILE]... [--create FILE]...
 STORE OPTIONS: [--store FOLDER] [--broker RELEASE] [--set KEY=VALUE]... [--settings JSON] [--conf BROKER.CONF] [--at TIME]
 PATH is a RocketMQ store, a Kafka log directory or a .zip, .tar, .tar.gz or .tar.zst of one, or a capsule, opened read-only; --store names one of several stores in it.
 The settings of a broker.conf in PATH, or named by --conf, are used; --set goes before them.
-RELEASE: rocketmq-4.4.0 or later, kafka-0.8.2.0 or later; one that was not held to the real broker takes the rules of the nearest one
-below it that was, and the verdict says so. Without it the files tell, as far as they can.
+RELEASE: rocketmq-4.4.0 or later, kafka-0.8.2.0 or later; each published one is held to the real broker. Of one that could
+not be run the verdict says that it is not proved, and whose rules it took. Without it the files tell, as far as they can.
 --settings gives Kafka's settings per topic: {\"topic\": {\"segment.index.bytes\": \"10240\"}}.
 --at is the moment of the start, for what a broker does by the clock: 2026-12-17T15:00Z, or milliseconds since 1970.
 Without it, now; recover --json then leaves out what hangs on the clock.

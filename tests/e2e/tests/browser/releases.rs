@@ -289,3 +289,22 @@ fn a_large_store_is_compared_only_when_it_is_asked_for() -> Result<()> {
     })?;
     Ok(())
 }
+
+/// Somebody runs 4.9.4, which has no rules of its own, and wants to know what the verdict is worth.
+#[test]
+fn every_release_that_was_run_can_be_chosen_and_shows_its_cases() -> Result<()> {
+    let store = on_disk("matrix", &golden("4.9.3", "clean").store())?;
+    let browser = Browser::start()?;
+    browser.goto(Page::shared()?.url())?;
+    browser.wait_for("the page", |browser| browser.exists("#drop"))?;
+    browser.drop_store(&store.0)?;
+    assert!(browser.exists("option[value='rocketmq-4.9.4']")?);
+    browser.click("[data-view='releases']")?;
+    browser.wait_for("the table", |browser| browser.exists("#matrix"))?;
+    let shown = browser.text("#matrix")?;
+    let written = std::fs::read_to_string(root().join("docs/releases/rocketmq.tsv"))?;
+    let line = written.lines().find(|line| line.starts_with("4.9.4"));
+    assert!(shown.contains(line.ok_or("4.9.4 has no line")?), "{shown}");
+    assert!(shown.contains("4.9.6\t4.9.3\tNot proved"), "{shown}");
+    Ok(())
+}

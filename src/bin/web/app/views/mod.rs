@@ -31,6 +31,7 @@ pub mod magnifier;
 pub mod map;
 pub mod map_table;
 pub mod map_tools;
+mod matrix;
 pub mod message_panel;
 pub mod messages;
 pub mod no_store;

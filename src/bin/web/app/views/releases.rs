@@ -1,6 +1,7 @@
 //! Releases side by side: the same store under the release that is shown and under another one.
 
 use super::ViewProps;
+use super::matrix::Matrix;
 use super::other_start::other_start;
 use super::others::{Msg as OthersMsg, Others, Ran};
 use super::release::{self, chosen_in};
@@ -60,6 +61,7 @@ pub fn Releases(props: &StartsProps) -> Html {
                 None => html! {},
             } }
             { other_start(&props.view) }
+            <Matrix ..props.view.clone() />
         </div>
     }
 }

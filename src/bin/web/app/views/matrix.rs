@@ -1,0 +1,61 @@
+//! Every published release of the store's broker: in how many cases the real one was held to its rules, and when.
+
+use super::ViewProps;
+use crate::app::state::Ask;
+use storescope::facts;
+use storescope::protocol::{Answer, Question};
+use storescope::recovery::matrix::{Line, Proof};
+use yew::prelude::*;
+
+const HEADS: [&str; 5] = [
+    "matrix.release",
+    "matrix.rules",
+    "matrix.cases",
+    "matrix.differences",
+    "matrix.date",
+];
+
+#[component]
+pub fn Matrix(props: &ViewProps) -> Html {
+    let (language, family) = (props.language, &props.loaded.outcome.broker.family);
+    let lines = use_state(Vec::new);
+    let (ask, heard) = (props.ask.clone(), lines.setter());
+    use_effect_with(family.clone(), move |_| {
+        let reply = Callback::from(move |answer| {
+            if let Answer::Matrix(lines) = answer {
+                heard.set(lines);
+            }
+        });
+        let question = Question::Matrix;
+        ask.emit(Ask { question, reply });
+    });
+    html! {
+        if !lines.is_empty() {
+            <h2>{ language.plain("matrix.head", &facts! { family = family }) }</h2>
+            <p class="say">{ language.text("matrix.lead") }</p>
+            <table class="list" id="matrix">
+                <thead><tr>{ for HEADS.map(|key| html! { <th scope="col">{ language.text(key) }</th> }) }</tr></thead>
+                <tbody>{ for lines.iter().rev().map(|line| row(line, props)) }</tbody>
+            </table>
+        }
+    }
+}
+
+fn row(line: &Line, props: &ViewProps) -> Html {
+    let is_shown = line.release == props.loaded.outcome.broker.release;
+    let proof = match &line.proof {
+        Proof::Run {
+            cases,
+            differences,
+            date,
+        } => html! {
+            <><td class="number">{ cases }</td><td class="number">{ differences }</td><td>{ date }</td></>
+        },
+        Proof::Lacks(module) => html! {
+            <td colspan="3">{ props.language.plain("matrix.lacks", &facts! { module = module }) }</td>
+        },
+    };
+    html! {
+        <tr class={is_shown.then_some("on")}><th scope="row">{ &line.release }</th><td>{ &line.rules_of }</td>{ proof }</tr>
+    }
+}

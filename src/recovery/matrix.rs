@@ -1,0 +1,49 @@
+//! What each published release did beside its rules, as `cargo xtask matrix` wrote it down in `docs/releases`.
+
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Line {
+    pub release: String,
+    pub rules_of: String,
+    pub proof: Proof,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Proof {
+    Run {
+        cases: u32,
+        differences: u32,
+        date: String,
+    },
+    /// Its classes cannot be run: this module was never published.
+    Lacks(String),
+}
+
+/// Of a table with a head and with tabs between its columns, the oldest release first.
+pub fn lines(table: &str) -> Vec<Line> {
+    table.lines().skip(1).filter_map(line).collect()
+}
+
+fn line(text: &str) -> Option<Line> {
+    let fields: Vec<&str> = text.split('\t').collect();
+    let (release, rules_of, proof) = match *fields.as_slice() {
+        [release, rules_of, cases, differences, date] => {
+            let run = Proof::Run {
+                cases: cases.parse().ok()?,
+                differences: differences.parse().ok()?,
+                date: date.to_owned(),
+            };
+            (release, rules_of, run)
+        }
+        [release, rules_of, "", "", "", module] => {
+            (release, rules_of, Proof::Lacks(module.to_owned()))
+        }
+        _ => return None,
+    };
+    Some(Line {
+        release: release.to_owned(),
+        rules_of: rules_of.to_owned(),
+        proof,
+    })
+}

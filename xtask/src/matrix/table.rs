@@ -1,0 +1,136 @@
+//! What came of a broker's releases: a line each in `docs/releases/BROKER.tsv`, which the page shows, and the same in both READMEs.
+
+use crate::{Result, oracle::Broker, workspace};
+use std::{fs, path::PathBuf};
+
+/// `lacks` is written by hand: the module without which a release cannot be run.
+const HEAD: [&str; 6] = [
+    "release",
+    "rules of",
+    "cases",
+    "differences",
+    "date",
+    "lacks",
+];
+pub type Line = [String; HEAD.len()];
+
+/// A README, and its words.
+struct Readme {
+    file: &'static str,
+    head: &'static str,
+    lacks: &'static str,
+}
+
+const READMES: [Readme; 2] = [
+    Readme {
+        file: "README.md",
+        head: "| release | rules of | cases | differences | date |",
+        lacks: "not run; Maven Central lacks its",
+    },
+    Readme {
+        file: "README.zh.md",
+        head: "| 版本 | 所用规则 | 案例 | 差异 | 日期 |",
+        lacks: "未运行；Maven Central 上没有它的",
+    },
+];
+
+/// The oldest release first.
+pub struct Table {
+    broker: Broker,
+    lines: Vec<Line>,
+}
+
+impl Table {
+    pub fn read(broker: Broker) -> Result<Self> {
+        let text = fs::read_to_string(path(broker))?;
+        let lines = text.lines().skip(1).map(|line| {
+            let mut fields = line.split('\t').map(str::to_owned);
+            std::array::from_fn(|_| fields.next().unwrap_or_default())
+        });
+        let lines = lines.collect();
+        Ok(Self { broker, lines })
+    }
+
+    /// Those that can be run.
+    pub fn releases(&self) -> impl Iterator<Item = &str> {
+        let whole = self.lines.iter().filter(|[.., lacks]| lacks.is_empty());
+        whole.map(|[release, ..]| release.as_str())
+    }
+
+    pub fn put(&mut self, line: Line) {
+        self.lines.retain(|[release, ..]| *release != line[0]);
+        self.lines.push(line);
+        self.lines.sort_by_key(|[release, ..]| number(release));
+    }
+
+    pub fn write(&self) -> Result<()> {
+        let head = HEAD.map(str::to_owned);
+        let lines = std::iter::once(&head).chain(&self.lines);
+        let lines = lines.map(|line| line.join("\t").trim_end().to_owned() + "\n");
+        fs::write(path(self.broker), lines.collect::<String>())?;
+        for readme in &READMES {
+            let path = workspace::root().join(readme.file);
+            fs::write(&path, self.put_into(&fs::read_to_string(&path)?, readme)?)?;
+        }
+        Ok(())
+    }
+
+    /// In the place of what stands between its two marks.
+    fn put_into(&self, text: &str, readme: &Readme) -> Result<String> {
+        let mark = format!("<!-- cargo xtask matrix: {} -->", self.broker.name());
+        let [before, _, behind] = text.split(&mark).collect::<Vec<_>>()[..] else {
+            return Err(format!("{} must hold {mark} twice", readme.file).into());
+        };
+        let row = |[release, rules, cases, differences, date, lacks]: &Line| match lacks.as_str() {
+            "" => format!("| {release} | {rules} | {cases} | {differences} | {date} |\n"),
+            _ => format!("| {release} | {rules} | {} `{lacks}` | | |\n", readme.lacks),
+        };
+        let rows: String = self.lines.iter().rev().map(row).collect();
+        let head = readme.head;
+        Ok(format!(
+            "{before}{mark}\n\n{head}\n|---|---|---|---|---|\n{rows}\n{mark}{behind}"
+        ))
+    }
+}
+
+fn path(broker: Broker) -> PathBuf {
+    workspace::root().join(format!("docs/releases/{}.tsv", broker.name()))
+}
+
+fn number(release: &str) -> Vec<u32> {
+    let parts = release.split('.');
+    parts.map(|part| part.parse().unwrap_or(0)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_release_has_one_line_and_stands_among_its_neighbours() {
+        let line = |release: &str, cases: &str| {
+            [release, "5.1.4", cases, "0", "2026-12-22", ""].map(str::to_owned)
+        };
+        let mut table = Table {
+            broker: Broker::RocketMq,
+            lines: vec![line("5.9.0", "1"), line("5.10.0", "1")],
+        };
+        table.put(line("5.10.0", "2"));
+        table.put(line("5.9.1", "1"));
+        let releases: Vec<&str> = table.releases().collect();
+        assert_eq!(releases, ["5.9.0", "5.9.1", "5.10.0"]);
+        assert_eq!(table.lines[2][2], "2");
+    }
+
+    #[test]
+    fn both_readmes_show_the_tables_as_they_are() -> Result<()> {
+        for readme in &READMES {
+            let text = fs::read_to_string(workspace::root().join(readme.file))?;
+            for broker in [Broker::RocketMq, Broker::Kafka] {
+                let anew = Table::read(broker)?.put_into(&text, readme)?;
+                assert!(anew == text, "{}, {broker:?}", readme.file);
+            }
+        }
+        Ok(())
+    }
+}
