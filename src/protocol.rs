@@ -43,6 +43,7 @@ use crate::store::find::Sought;
 use crate::view_model::side_by_side::Beside;
 use crate::what_if::{Gist, WhatIf};
 use serde::{Deserialize, Serialize};
+use std::mem::take;
 
 /// Page and worker must be of one build: a page from a cache and a worker from the net would misunderstand each other.
 pub const BUILD: &str = match option_env!("STORESCOPE_BUILD") {
@@ -414,36 +415,23 @@ pub enum Part {
 }
 
 impl Part {
-    /// Takes the lists out of an outcome.
-    pub fn take_from(outcome: &mut Outcome) -> Vec<Part> {
-        let mut parts = Vec::new();
-        let map = &mut outcome.map;
-        split(
-            &mut parts,
-            std::mem::take(&mut outcome.trace.steps),
-            Part::Steps,
-        );
-        split(&mut parts, std::mem::take(&mut outcome.files), Part::Files);
-        split(
-            &mut parts,
-            std::mem::take(&mut outcome.partitions),
-            Part::Partitions,
-        );
-        split(
-            &mut parts,
-            std::mem::take(&mut outcome.findings),
-            Part::Findings,
-        );
-        split(&mut parts, std::mem::take(&mut map.files), Part::MapFiles);
-        split(&mut parts, std::mem::take(&mut map.lanes), Part::Lanes);
-        split(&mut parts, std::mem::take(&mut map.clock), Part::Clock);
-        parts
+    /// Hands on the lists of an outcome, part by part, and returns what is left without them.
+    pub fn split(outcome: &Outcome, send: &mut dyn FnMut(Part)) -> Outcome {
+        let mut rest = outcome.clone();
+        in_parts(&take(&mut rest.trace).steps, Part::Steps, send);
+        in_parts(&take(&mut rest.files), Part::Files, send);
+        in_parts(&take(&mut rest.partitions), Part::Partitions, send);
+        in_parts(&take(&mut rest.findings), Part::Findings, send);
+        in_parts(&take(&mut rest.map.files), Part::MapFiles, send);
+        in_parts(&take(&mut rest.map.lanes), Part::Lanes, send);
+        in_parts(&take(&mut rest.map.clock), Part::Clock, send);
+        rest
     }
 
     /// Puts a part back; parts of one list come in order.
     pub fn put_into(self, outcome: &mut Outcome) {
         match self {
-            Self::Steps(part) => outcome.trace.steps.extend(part),
+            Self::Steps(part) => outcome.steps_mut().extend(part),
             Self::Files(part) => outcome.files.extend(part),
             Self::Partitions(part) => outcome.partitions.extend(part),
             Self::Findings(part) => outcome.findings.extend(part),
@@ -454,10 +442,9 @@ impl Part {
     }
 }
 
-fn split<T>(parts: &mut Vec<Part>, list: Vec<T>, part: impl Fn(Vec<T>) -> Part) {
-    let mut list = list.into_iter().peekable();
-    while list.peek().is_some() {
-        parts.push(part(list.by_ref().take(PART).collect()));
+fn in_parts<T: Clone>(list: &[T], part: fn(Vec<T>) -> Part, send: &mut dyn FnMut(Part)) {
+    for some in list.chunks(PART) {
+        send(part(some.to_vec()));
     }
 }
 
@@ -503,8 +490,8 @@ mod tests {
     #[test]
     fn an_outcome_in_parts_is_the_outcome() {
         let whole = fixture::crash();
-        let mut rest = whole.clone();
-        let parts = Part::take_from(&mut rest);
+        let mut parts = Vec::new();
+        let mut rest = Part::split(&whole, &mut |part| parts.push(part));
         assert!(rest.trace.steps.is_empty() && rest.map.files.is_empty());
         for part in parts {
             let sent = serde_json::to_string(&part).unwrap();
@@ -560,7 +547,7 @@ mod tests {
     fn a_long_list_comes_in_several_parts_in_order() {
         let mut parts = Vec::new();
         let list: Vec<(i64, i64)> = (0..2500).map(|at| (at, at)).collect();
-        split(&mut parts, list, Part::Clock);
+        in_parts(&list, Part::Clock, &mut |part| parts.push(part));
         let lengths: Vec<usize> = parts
             .iter()
             .map(|part| {

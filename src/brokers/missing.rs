@@ -6,9 +6,8 @@ use crate::recovery::{Fact, Finding, Outcome, Severity};
 use crate::store::{Store, StorePath};
 use std::rc::Rc;
 
-/// A larger log is not read once more to see what a missing file decides, nor are more files opened once more.
+/// A larger log is not read once more to see what a missing file decides.
 const READ_AGAIN: u64 = 256 << 20;
-const OPENED_AGAIN: usize = 4096;
 
 /// Only a part of a store came along, and the rest is taken as absent: says so, and what of the cut hangs on the file that tells how
 /// the broker stopped, by starting once more with it.
@@ -37,7 +36,7 @@ pub(super) fn tell(
             readable.saturating_add(ledger.cut_unreadable.bytes)
         };
         let mut facts = facts! { path = &stop, cut = cut(outcome) };
-        let is_large = outcome.ledger.total.bytes > READ_AGAIN || store.len() > OPENED_AGAIN;
+        let is_large = outcome.ledger.total.bytes > READ_AGAIN || outcome.has_many_files();
         let (id, severity) = if is_large {
             ("stop-open", Severity::Warning)
         } else {

@@ -16,6 +16,7 @@ use crate::recovery::trace::{Change, LogLine, Mark, Place, Step};
 use crate::recovery::{Finding, Hazard};
 use crate::store::{ReadError, StorePath};
 use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
 
 /// Stands for what the host said, which nobody needs again.
 const WITHHELD: &str = "…";
@@ -119,7 +120,7 @@ impl Aliases {
         for partition in partitions {
             partition.name = aliases.queue(&partition.name);
         }
-        for step in &mut trace.steps {
+        for step in &mut Arc::make_mut(trace).steps {
             aliases.step(step);
         }
         for finding in findings {

@@ -227,15 +227,14 @@ impl<H: Host> Reader<H> {
         }
         open.lists = Lists::of(outcome, &asked);
         open.asked = asked;
+        // First: the page reads them while the rest is done here.
+        let send = &mut |part| self.host.post(&Response::Part(part), None, None);
+        let told = Part::split(outcome, send);
         let json = outcome.to_json();
         let is_small = outcome.ledger.total.bytes <= UNASKED_BYTES;
-        let mut told = outcome.clone();
         open.outcome = Some(outcome.clone());
         open.started = Some(Rc::new(recovered));
         open.is_counted = false;
-        for part in Part::take_from(&mut told) {
-            self.send(&Response::Part(part));
-        }
         let recovered = Response::Recovered {
             rest: Box::new(told),
             memory: self.host.memory(),

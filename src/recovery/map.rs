@@ -111,17 +111,18 @@ impl StoreMap {
                 })
                 .collect(),
             lanes: self.lanes.iter().map(LaneNow::unread).collect(),
-            is_over: trace.steps.last().is_some_and(|last| {
-                number >= last.number && !matches!(last.kind, Kind::Refuse | Kind::Hang)
-            }),
             ..MapNow::default()
         };
-        for step in trace.steps.iter().take_while(|step| step.number <= number) {
-            for change in &step.changes {
-                now.apply(change);
-            }
-        }
+        now.replay(trace, 0, number);
         now
+    }
+
+    /// The same out of a map that stands after step `done`, if that is known: who goes forward replays only the steps in between.
+    pub fn bring(&self, now: &mut MapNow, done: Option<u32>, trace: &Trace, number: u32) {
+        match done.filter(|done| *done <= number) {
+            Some(done) => now.replay(trace, done, number),
+            None => *now = self.at(trace, number),
+        }
     }
 
     /// The store as it lies there, before any start: with the ends of its queues and indexes and the times of its checkpoint, which the
@@ -168,6 +169,18 @@ impl LaneNow {
 }
 
 impl MapNow {
+    /// From the map after step `done` to that after step `number`.
+    fn replay(&mut self, trace: &Trace, done: u32, number: u32) {
+        let behind = |number| trace.steps.partition_point(|step| step.number <= number);
+        let steps = trace.steps.get(behind(done)..behind(number));
+        for change in steps.into_iter().flatten().flat_map(|step| &step.changes) {
+            self.apply(change);
+        }
+        self.is_over = trace.steps.last().is_some_and(|last| {
+            number >= last.number && !matches!(last.kind, Kind::Refuse | Kind::Hang)
+        });
+    }
+
     pub fn apply(&mut self, change: &Change) {
         match change {
             Change::Wrote { file, to, .. } => {

@@ -9,11 +9,12 @@ use super::map::StoreMap;
 use super::partition::PartitionFate;
 use super::release::{Known, Release};
 use super::rule::Cited;
-use super::trace::{Mark, RuleId, Trace};
+use super::trace::{Mark, RuleId, Step, Trace};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, StorePath};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// Raised when a change breaks a reader.
 pub const SCHEMA: &str = "storescope/1";
@@ -37,7 +38,8 @@ pub struct Outcome {
     pub partitions: Vec<PartitionFate>,
     pub findings: Vec<Finding>,
     pub map: StoreMap,
-    pub trace: Trace,
+    /// By far the largest part: copies of an outcome share it.
+    pub trace: Arc<Trace>,
     /// Those that the steps cite.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub rules: BTreeMap<RuleId, Cited>,
@@ -74,7 +76,7 @@ impl Outcome {
             partitions: Vec::new(),
             findings: Vec::new(),
             map: StoreMap::default(),
-            trace: Trace::default(),
+            trace: Arc::default(),
             rules: BTreeMap::new(),
             spared: Vec::new(),
             candidates: Vec::new(),
@@ -87,11 +89,11 @@ impl Outcome {
         serde_json::to_string(self).unwrap_or_default()
     }
 
-    /// Its JSON with what was counted after it was made, and with the sentence that says so.
-    pub fn json_with_losses(&self, json: &str, losses: &LossCount, sentence: &str) -> String {
+    /// Its JSON out of that which it had before the losses were counted, and had another sentence.
+    pub fn json_with_losses(&self, json: &str, sentence_before: &str) -> String {
         let member = |text: &str| serde_json::json!(text).to_string();
-        let json = json.replacen(&member(&self.end.sentence), &member(sentence), 1);
-        let counted = serde_json::to_string(losses).unwrap_or_default();
+        let json = json.replacen(&member(sentence_before), &member(&self.end.sentence), 1);
+        let counted = serde_json::to_string(&self.losses).unwrap_or_default();
         let members = json.strip_suffix('}').unwrap_or(&json);
         format!("{members},\"losses\":{counted}}}")
     }
@@ -103,6 +105,16 @@ impl Outcome {
             file.goes = clean_up.files.get(&file.path).copied();
         }
         self.findings.extend(clean_up.findings);
+    }
+
+    /// Its own from here on, if they were shared.
+    pub fn steps_mut(&mut self) -> &mut Vec<Step> {
+        &mut Arc::make_mut(&mut self.trace).steps
+    }
+
+    /// Whether a start has so many files to open that another one is run only where somebody asks for it.
+    pub fn has_many_files(&self) -> bool {
+        self.files.len() > UNASKED_FILES
     }
 
     /// What is not followed, gravest or not.
@@ -323,6 +335,7 @@ impl End {
 
 /// A larger log is not read to its end before somebody asks for it.
 pub const UNASKED_BYTES: u64 = 2 << 30;
+const UNASKED_FILES: usize = 4096;
 
 /// The bytes of the log's files, sorted by what becomes of them; the first six sum to the total.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

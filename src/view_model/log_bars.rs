@@ -182,7 +182,7 @@ pub fn boxes(
             continue;
         }
         let (x, width) = scale.stretch(now.file.start, end, 1.0);
-        let bars = bars(&pieces(now, &log.read, log.dropped), now, scale, title);
+        let pieces = pieces(now, &log.read, log.dropped);
         if width < NARROW
             && let Some(last) = found.last_mut()
             && (last.count > 1 || last.width < NARROW)
@@ -191,12 +191,17 @@ pub fn boxes(
             last.count = last.count.saturating_add(1);
             last.width = last.width.max(x + width - last.x);
             last.label = None;
-            for bar in bars {
-                join(&mut last.bars, bar);
+            for (piece, bar) in bars(&pieces, scale) {
+                join(&mut last.bars, bar, || title(now, piece));
             }
             continue;
         }
         let box_width = if width < NARROW { width } else { width - GAP };
+        let with_title = |(piece, bar)| Bar {
+            title: title(now, piece),
+            ..bar
+        };
+        let bars = bars(&pieces, scale).map(with_title).collect();
         found.push(FileBox {
             file: number,
             count: 1,
@@ -211,43 +216,39 @@ pub fn boxes(
     found
 }
 
-fn bars(
-    pieces: &[Piece],
-    now: &FileNow,
-    scale: &Scale,
-    title: &impl Fn(&FileNow, Piece) -> String,
-) -> Vec<Bar> {
-    let mut found = Vec::with_capacity(pieces.len());
+/// Still without their titles: of thousands of narrow files most become a part of their neighbour's bar, and need none.
+fn bars(pieces: &[Piece], scale: &Scale) -> impl Iterator<Item = (Piece, Bar)> {
     // What is small and matters is drawn last, over its wider neighbours.
-    let small = |piece: &Piece| piece.tone == Tone::Lost || piece.tone == Tone::Verified;
-    for pass in [false, true] {
-        let seen = |piece: &Piece| piece.from < scale.to && piece.to > scale.from;
-        for piece in pieces
-            .iter()
-            .filter(|piece| small(piece) == pass && seen(piece))
-        {
-            let least = if pass { LEAST } else { 0.0 };
+    let small = |piece: &&Piece| piece.tone == Tone::Lost || piece.tone == Tone::Verified;
+    let wide = pieces.iter().filter(move |piece| !small(piece));
+    wide.chain(pieces.iter().filter(small))
+        .filter_map(move |piece| {
+            let least = if small(&piece) { LEAST } else { 0.0 };
             let (x, width) = scale.stretch(piece.from, piece.to, least);
-            if width > 0.05 {
-                found.push(Bar {
+            let is_seen = piece.from < scale.to && piece.to > scale.from && width > 0.05;
+            let (tone, title) = (piece.tone, String::new());
+            is_seen.then_some((
+                *piece,
+                Bar {
                     x,
                     width,
-                    tone: piece.tone,
-                    title: title(now, *piece),
-                });
-            }
-        }
-    }
-    found
+                    tone,
+                    title,
+                },
+            ))
+        })
 }
 
-fn join(bars: &mut Vec<Bar>, bar: Bar) {
+fn join(bars: &mut Vec<Bar>, bar: Bar, title: impl FnOnce() -> String) {
     match bars.last_mut() {
         Some(last) if last.tone == bar.tone && bar.x - (last.x + last.width) < 1.0 => {
             last.width = last.width.max(bar.x + bar.width - last.x);
             last.title.clear();
         }
-        _ => bars.push(bar),
+        _ => bars.push(Bar {
+            title: title(),
+            ..bar
+        }),
     }
 }
 

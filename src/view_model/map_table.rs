@@ -1,9 +1,9 @@
 //! The map's table twin: every file, lane and mark with its exact numbers at a step, straight from the replay.
 
 use super::changed::Changed;
+use super::timeline::Ground;
 use crate::recovery::map::{LaneKind, MapNow};
-use crate::recovery::outcome::{Fate, Outcome};
-use std::collections::BTreeMap;
+use crate::recovery::outcome::Fate;
 
 /// A file's row.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,12 +52,7 @@ pub struct MapTable {
     pub marks: Vec<MarkLine>,
 }
 
-pub fn table(outcome: &Outcome, now: &MapNow, changed: &Changed, most: usize) -> MapTable {
-    let fates: BTreeMap<&str, Fate> = outcome
-        .files
-        .iter()
-        .map(|file| (file.path.as_str(), file.fate))
-        .collect();
+pub fn table(ground: &Ground, now: &MapNow, changed: &Changed, most: usize) -> MapTable {
     let lane_name = |lane: usize| {
         now.lanes
             .get(lane)
@@ -84,7 +79,7 @@ pub fn table(outcome: &Outcome, now: &MapNow, changed: &Changed, most: usize) ->
                 wrote: at.wrote,
                 deleted: at.deleted,
                 created: at.created,
-                fate: fates.get(at.file.path.as_str()).copied(),
+                fate: ground.fates.get(number).copied().flatten(),
             })
             .collect(),
         lanes: lanes()
@@ -134,12 +129,13 @@ mod tests {
     #[test]
     fn the_table_says_what_the_replay_says_at_every_step() {
         let outcome = fixture::crash();
+        let ground = Ground::of(&outcome, &outcome.map.at(&outcome.trace, u32::MAX));
         for step in 0..=outcome.trace.steps.len() {
             let now = outcome.map.at(&outcome.trace, step as u32);
             let before = outcome
                 .map
                 .at(&outcome.trace, (step as u32).saturating_sub(1));
-            let table = table(&outcome, &now, &Changed::between(&before, &now), 99);
+            let table = table(&ground, &now, &Changed::between(&before, &now), 99);
             assert_eq!(table.files.len(), now.files.len());
             assert_eq!(
                 table.lanes.len(),

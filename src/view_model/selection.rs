@@ -58,7 +58,7 @@ pub enum Move {
 
 /// The step a move leads to. A closed group is one move.
 pub fn moved(trace: &Trace, rows: &[Row], selected: u32, to: Move) -> Option<u32> {
-    let at = rows.iter().position(|row| row.holds(selected)).unwrap_or(0);
+    let at = steps::row_of(rows, selected).unwrap_or(0);
     // The head of an open group is no step of its own.
     let is_step = |row: &&Row| !matches!(row, Row::Group { open: true, .. });
     let row = match to {
@@ -98,20 +98,13 @@ pub fn place(outcome: &Outcome, number: u32) -> Option<&Place> {
     steps::step(&outcome.trace, number)?.place.as_ref()
 }
 
-/// The log offset that a step is about: the magnifier looks there.
-pub fn interest(outcome: &Outcome, number: u32) -> Option<i64> {
+/// The log offset that a step is about: the magnifier looks there. Of a step about none, that of the one that decided.
+pub fn interest(outcome: &Outcome, number: u32, deciding: u32) -> Option<i64> {
     let step = steps::step(&outcome.trace, number)?;
     of_place(outcome, step.place.as_ref())
         .or_else(|| of_missing(step))
         .or_else(|| of_changes(step))
-        .or_else(|| {
-            of_place(
-                outcome,
-                steps::step(&outcome.trace, deciding(outcome))?
-                    .place
-                    .as_ref(),
-            )
-        })
+        .or_else(|| of_place(outcome, place(outcome, deciding)))
         .or_else(|| outcome.marks.get(&Mark::new("processOffset"))?.after)
         .or_else(|| outcome.map.files.first().map(|file| file.start))
 }
@@ -161,7 +154,10 @@ mod tests {
             outcome.trace.steps[first as usize - 1].rule,
             "check.body-crc"
         );
-        assert_eq!(interest(&outcome, first), Some(fixture::CUT));
+        assert_eq!(
+            interest(&outcome, first, deciding(&outcome)),
+            Some(fixture::CUT)
+        );
     }
 
     #[test]

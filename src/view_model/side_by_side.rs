@@ -292,7 +292,7 @@ impl Beside {
         }
         let last = other.map.at(&other.trace, u32::MAX);
         let amounts = verdict::amounts(&other, &last);
-        other.trace.steps.clear();
+        other.trace = Default::default();
         other.rules.clear();
         other.files.clear();
         other.partitions.clear();
@@ -430,7 +430,7 @@ mod tests {
         let left = fixture::crash();
         let mut right = left.clone();
         right.trace.steps.remove(2);
-        for (number, step) in (1..).zip(&mut right.trace.steps) {
+        for (number, step) in (1..).zip(right.steps_mut()) {
             step.number = number;
         }
         right.trace.steps[2].count += 1;

@@ -41,6 +41,16 @@ impl Row {
     }
 }
 
+/// Which of the rows holds a step.
+pub fn row_of(rows: &[Row], step: u32) -> Option<usize> {
+    let begun = rows.partition_point(|row| {
+        let (Row::Step { number: first } | Row::Group { first, .. }) = row;
+        *first <= step
+    });
+    let at = begun.checked_sub(1)?;
+    rows.get(at)?.holds(step).then_some(at)
+}
+
 /// Fewer like steps than this are not folded.
 const FOLD: usize = 3;
 /// So many different rules may take turns within a group: a queue's own recovery is three steps, again and again.
@@ -220,12 +230,7 @@ pub fn run_sentence(trace: &Trace, first: u32, last: u32, language: Language) ->
     let Some(head) = step(trace, first) else {
         return Sentence::default();
     };
-    let steps = || {
-        trace
-            .steps
-            .iter()
-            .filter(|step| (first..=last).contains(&step.number))
-    };
+    let steps = || (first..=last).filter_map(|number| step(trace, number));
     let n = crate::decode::num::long_len(steps().count());
     let facts: Facts = crate::facts! { n = n };
     let own = format!("run.{}", head.rule);

@@ -20,8 +20,8 @@ const GAP: f64 = 2.0;
 /// So wide a section can still be seen and hit.
 const NARROWEST: f64 = 8.0;
 
-/// Sections in the order in which the broker comes to them. A phase that is entered twice has two sections.
-pub fn sections(trace: &Trace, width: f64) -> Vec<Section> {
+/// Sections in the order in which the broker comes to them, still without their places. A phase that is entered twice has two.
+pub fn phases(trace: &Trace) -> Vec<Section> {
     let mut found: Vec<Section> = Vec::new();
     for step in &trace.steps {
         match found.last_mut() {
@@ -35,7 +35,12 @@ pub fn sections(trace: &Trace, width: f64) -> Vec<Section> {
             }),
         }
     }
-    let mut found = that_fit(found, width);
+    found
+}
+
+/// The same on a strip of a width.
+pub fn sections(phases: &[Section], width: f64) -> Vec<Section> {
+    let mut found = that_fit(phases, width);
     let weights: Vec<f64> = found.iter().map(weight).collect();
     let sum: f64 = weights.iter().sum();
     let gaps = float(crate::decode::num::long_len(found.len().saturating_sub(1))) * GAP;
@@ -50,14 +55,11 @@ pub fn sections(trace: &Trace, width: f64) -> Vec<Section> {
 }
 
 /// Of thousands of partitions each has its own parts: neighbours stand as one, which is called after the longest.
-fn that_fit(found: Vec<Section>, width: f64) -> Vec<Section> {
+fn that_fit(found: &[Section], width: f64) -> Vec<Section> {
     let most = usize::try_from(whole(width / NARROWEST))
         .unwrap_or(1)
         .max(1);
     let together = found.len().div_ceil(most).max(1);
-    if together == 1 {
-        return found;
-    }
     let as_one = |some: &[Section]| {
         let steps = |section: &&Section| section.last.saturating_sub(section.first);
         let longest = some.iter().max_by_key(steps)?;
@@ -120,7 +122,7 @@ mod tests {
             .zip(steps)
             .map(|(number, step)| Step { number, ..step })
             .collect();
-        let sections = sections(&trace, 800.0);
+        let sections = sections(&phases(&trace), 800.0);
         assert!(sections.len() <= 100 && sections.iter().all(|section| section.width > 1.0));
         let last = trace.steps.last().unwrap().number;
         for number in [1, last / 2, last] {
@@ -132,7 +134,7 @@ mod tests {
     #[test]
     fn every_step_has_its_place_and_the_place_its_step() {
         let trace = fixture::crash().trace;
-        let sections = sections(&trace, 800.0);
+        let sections = sections(&phases(&trace), 800.0);
         let end = sections.last().unwrap();
         assert!(
             (end.x + end.width - 800.0).abs() < 0.001,

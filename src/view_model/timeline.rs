@@ -10,8 +10,10 @@ use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::{Language, numbers};
 use crate::recovery::map::{FileNow, LaneKind, LaneNow, MapNow};
+use crate::recovery::outcome::Fate;
 use crate::recovery::trace::Mark;
 use crate::recovery::{Change, Fact, Outcome, Place};
+use std::collections::BTreeMap;
 
 /// What all steps share, worked out once when an outcome arrives.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,6 +25,10 @@ pub struct Ground {
     pub queues: Vec<(usize, String)>,
     /// The log's end in the end, and the step that sets it.
     pub cut: Option<(i64, u32)>,
+    /// What becomes of each file, by its number in the map.
+    pub fates: Vec<Option<Fate>>,
+    /// The numbers of the log's files, by offset.
+    log_files: Vec<usize>,
 }
 
 impl Ground {
@@ -58,8 +64,27 @@ impl Ground {
                 .filter_map(|lane| Some((lane, last.lanes.get(lane)?.lane.name.clone())))
                 .collect(),
             cut: cut(outcome),
+            fates: fates(outcome, last),
+            log_files: log_files(last),
         }
     }
+}
+
+fn fates(outcome: &Outcome, last: &MapNow) -> Vec<Option<Fate>> {
+    let by_path: BTreeMap<_, _> = outcome
+        .files
+        .iter()
+        .map(|file| (&file.path, file.fate))
+        .collect();
+    let fate = |now: &FileNow| by_path.get(&now.file.path).copied();
+    last.files.iter().map(fate).collect()
+}
+
+fn log_files(last: &MapNow) -> Vec<usize> {
+    let files = last.files.iter().enumerate();
+    let mut files: Vec<_> = files.filter(|(_, file)| is_log(last, file)).collect();
+    files.sort_by_key(|(_, file)| file.file.start);
+    files.into_iter().map(|(number, _)| number).collect()
 }
 
 fn is_log(now: &MapNow, file: &FileNow) -> bool {
@@ -195,13 +220,8 @@ pub fn timeline(wanted: &Wanted<'_>) -> Timeline {
     let language = *language;
     let (from, to) = wanted.window.unwrap_or((ground.from, ground.to));
     let scale = Scale::new(from, to, wanted.width);
-    let mut files: Vec<(usize, &FileNow)> = now
-        .files
-        .iter()
-        .enumerate()
-        .filter(|(_, file)| is_log(now, file))
-        .collect();
-    files.sort_by_key(|(_, file)| file.file.start);
+    let is_there = |number: &usize| Some((*number, now.files.get(*number)?));
+    let files: Vec<(usize, &FileNow)> = ground.log_files.iter().filter_map(is_there).collect();
     let mut starts: Vec<i64> = files.iter().map(|(_, file)| file.file.start).collect();
     starts.push(ground.to);
     let log = Files {

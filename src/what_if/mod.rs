@@ -151,7 +151,7 @@ fn other_courses(store: &Store, asked: &Asked, used: &BrokerUsed) -> Vec<Vec<&'s
 }
 
 /// The starts under every other release that the files allow. Nothing where somebody said which release it is, where there is no verdict under
-/// any, and where each would read a large log once more.
+/// any, and where each would read a large log, or thousands of files, once more.
 pub fn candidates(
     store: &Store,
     asked: &Asked,
@@ -163,7 +163,7 @@ pub fn candidates(
         return Ok(evidence.outcome.candidates.clone());
     }
     let mut candidates = Vec::new();
-    let is_large = outcome.ledger.total.bytes > UNASKED_BYTES;
+    let is_large = outcome.ledger.total.bytes > UNASKED_BYTES || outcome.has_many_files();
     if is_large || outcome.end.kind == EndKind::Unreadable {
         return Ok(candidates);
     }

@@ -12,7 +12,7 @@ mod wire;
 
 use blob_file::BlobFile;
 use blob_parts::BlobParts;
-use js_sys::Array;
+use js_sys::{Array, JsString};
 use lately::Lately;
 use read_ahead::ReadAhead;
 use std::cell::RefCell;
@@ -45,7 +45,7 @@ fn serve(scope: DedicatedWorkerGlobalScope) {
         let data = event.data();
         let answered = wire::unpack(&data).and_then(|request| {
             worker.take(&request, &data)?;
-            reader.answer(request, &wire::text(&data))
+            reader.answer(request, &String::from(wire::text(&data)))
         });
         if let Err(why) = answered {
             worker.post(&Response::Failed { why }, None, None);
@@ -149,8 +149,9 @@ impl Host for Worker {
         match file.map(BlobParts::whole).transpose() {
             Ok(file) => {
                 let files: Vec<JsValue> = file.into_iter().map(Into::into).collect();
+                let text = text.map(JsString::from);
                 let beside = Beside {
-                    text,
+                    text: text.as_ref(),
                     files: &files,
                 };
                 post(&self.scope, response, beside);

@@ -1,7 +1,7 @@
 //! How a message is put into what `postMessage` takes: `{ message, text, files }`. The message is JSON: one encoding for 64-bit numbers
 //! everywhere, and one decoder in the program. A long text and file handles go beside it as they are.
 
-use js_sys::{Array, Object, Reflect};
+use js_sys::{Array, JsString, Object, Reflect};
 use serde::{Serialize, de::DeserializeOwned};
 use wasm_bindgen::JsValue;
 
@@ -13,7 +13,7 @@ pub const FILES: &str = "files";
 /// What goes beside a message.
 #[derive(Default)]
 pub struct Beside<'b> {
-    pub text: Option<&'b str>,
+    pub text: Option<&'b JsString>,
     pub files: &'b [JsValue],
 }
 
@@ -22,7 +22,7 @@ pub fn pack(message: &impl Serialize, beside: Beside<'_>) -> Result<JsValue, Str
     let object = Object::new();
     set(&object, MESSAGE, &message.into())?;
     if let Some(text) = beside.text {
-        set(&object, TEXT, &text.into())?;
+        set(&object, TEXT, text)?;
     }
     if !beside.files.is_empty() {
         set(&object, FILES, &beside.files.iter().collect::<Array>())?;
@@ -49,10 +49,9 @@ pub fn unpack<M: DeserializeOwned>(data: &JsValue) -> Result<M, String> {
     serde_json::from_str(&message).map_err(|error| error.to_string())
 }
 
-pub fn text(data: &JsValue) -> String {
-    get(data, TEXT)
-        .and_then(|text| text.as_string())
-        .unwrap_or_default()
+/// As the browser holds it: it may be many megabytes long, and the page only hands it on.
+pub fn text(data: &JsValue) -> JsString {
+    get(data, TEXT).map_or_else(|| "".into(), JsString::from)
 }
 
 /// The browser's own words for what went wrong.

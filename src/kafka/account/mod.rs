@@ -141,7 +141,7 @@ pub fn recover_without(
             findings,
             map,
             spared: spared_by(&trace),
-            trace,
+            trace: trace.into(),
             rules,
             state,
             ..Outcome::of(BrokerUsed::of(&FAMILY, &release))

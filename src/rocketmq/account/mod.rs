@@ -118,7 +118,7 @@ pub fn recover_without(
             files,
             findings,
             map,
-            trace,
+            trace: trace.into(),
             rules,
             state,
             ..Outcome::of(BrokerUsed::of(&FAMILY, &release))

@@ -5,6 +5,7 @@ use super::state::{Ask, Compare, Compared, Loaded, NoStore, Screen, Shared, Stag
 use super::views::failure;
 use super::worker_link::{Death, Heard};
 use super::{App, route, state, tell_outcome};
+use js_sys::JsString;
 use std::rc::Rc;
 use storescope::protocol::{Opened, Response};
 use storescope::recovery::losses::LossCount;
@@ -107,15 +108,12 @@ impl App {
         false
     }
 
-    pub(super) fn recovered(&mut self, mut outcome: Outcome, json: String, memory: f64) -> bool {
+    pub(super) fn recovered(&mut self, mut outcome: Outcome, json: JsString, memory: f64) -> bool {
         let (Some(work), Some(opened)) = (self.work.take(), self.opened.take()) else {
             // A worker that took a dead one's place; the page knows the outcome.
             self.parts.clear();
             return false;
         };
-        if let Err(why) = self.readers.recovered(&self.files, &json, &work.asked) {
-            return self.ended(Who::Inspect, What::Death(Death::Because(why)));
-        }
         for part in self.parts.drain(..) {
             part.put_into(&mut outcome);
         }
@@ -126,6 +124,9 @@ impl App {
             (json, memory),
             outcome,
         );
+        if let Err(why) = self.readers.recovered(&self.files, &loaded) {
+            return self.ended(Who::Inspect, What::Death(Death::Because(why)));
+        }
         let loaded = Shared(Rc::new(loaded));
         if work.hidden {
             self.picture = Some(loaded);
@@ -144,7 +145,7 @@ impl App {
             route::push(&self.route);
         }
         self.screen = Screen::Recovery(loaded.clone());
-        tell_outcome(loaded.json.clone(), loaded.memory);
+        tell_outcome(loaded);
         true
     }
 
@@ -173,7 +174,7 @@ impl App {
             if matches!(self.screen, Screen::Recovery(_)) {
                 self.screen = Screen::Recovery(learnt.clone());
             }
-            tell_outcome(learnt.json.clone(), learnt.memory);
+            tell_outcome(learnt);
         }
         true
     }
@@ -194,9 +195,7 @@ impl App {
     /// A worker that is gone gets a successor, which learns what it knew.
     fn revive(&mut self, who: Who) -> Result<(), String> {
         match &self.held {
-            Some(held) => self
-                .readers
-                .revive(who, &self.files, &held.json, &held.asked),
+            Some(held) => self.readers.revive(who, &self.files, held),
             None => Ok(()),
         }
     }

@@ -19,7 +19,6 @@ use gloo::timers::callback::Timeout;
 use readers::{Readers, Who};
 use state::{Ask, Compare, Compared, Loaded, Screen, Shared, Stage, What, Work};
 use std::collections::BTreeMap;
-use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::language::Language;
 use storescope::protocol::{Answer, Opened, Part};
@@ -241,7 +240,7 @@ impl Component for App {
                 let Screen::Recovery(loaded) = &self.screen else {
                     return false;
                 };
-                let json = loaded.json.clone();
+                let json = loaded.json();
                 ctx.link()
                     .send_future(async move { Msg::Copied(copy(&json).await) });
                 return false;
@@ -424,8 +423,9 @@ impl App {
 }
 
 /// `window.storescope`: the outcome as the command line prints it, and how much memory it took; for tests and for the curious.
-fn tell_outcome(json: Rc<str>, memory: f64) {
-    let give = Closure::<dyn Fn() -> JsValue>::new(move || JsValue::from_str(&json));
+fn tell_outcome(loaded: Shared<Loaded>) {
+    let memory = loaded.memory;
+    let give = Closure::<dyn Fn() -> JsValue>::new(move || loaded.json().into());
     let object = js_sys::Object::new();
     let set = js_sys::Reflect::set(&object, &"outcomeJson".into(), &give.into_js_value());
     let bytes = Closure::<dyn Fn() -> f64>::new(move || memory);

@@ -4,6 +4,7 @@
 //! The images after a recovery live in the one that recovered, so looks at those go there; all others go to the second.
 
 use super::dropped::{Dropped, Files};
+use super::state::Loaded;
 use super::worker_link::{Heard, WorkerLink};
 use crate::wire::Beside;
 use storescope::broker::Asked;
@@ -123,11 +124,11 @@ impl Readers {
     }
 
     /// There is an outcome, and the second worker learns it. The first one still counts what it costs.
-    pub fn recovered(&mut self, files: &Files, outcome: &str, asked: &Asked) -> Result<(), String> {
+    pub fn recovered(&mut self, files: &Files, loaded: &Loaded) -> Result<(), String> {
         if self.is_there(Who::Inspect) {
-            return self.teach(Who::Inspect, outcome, asked);
+            return self.teach(Who::Inspect, loaded);
         }
-        self.revive(Who::Inspect, files, outcome, asked)
+        self.revive(Who::Inspect, files, loaded)
     }
 
     /// The first worker is done, and the second one learns the count.
@@ -140,14 +141,9 @@ impl Readers {
         link.send(&Request::Count { losses }, Beside::default())
     }
 
-    fn teach(&mut self, who: Who, outcome: &str, asked: &Asked) -> Result<(), String> {
-        let text = Some(outcome);
-        self.link(who)?.send(
-            &Request::Learn {
-                asked: asked.clone(),
-            },
-            Beside { text, files: &[] },
-        )
+    fn teach(&mut self, who: Who, loaded: &Loaded) -> Result<(), String> {
+        let (asked, losses) = (loaded.asked.clone(), loaded.outcome.losses);
+        self.link(who)?.teach(&loaded.first_json, asked, losses)
     }
 
     /// Ends a running recovery.
@@ -175,21 +171,15 @@ impl Readers {
     }
 
     /// Gives a worker that is not there, or no more, the same files and what came of their recovery.
-    pub fn revive(
-        &mut self,
-        who: Who,
-        files: &Files,
-        outcome: &str,
-        asked: &Asked,
-    ) -> Result<(), String> {
+    pub fn revive(&mut self, who: Who, files: &Files, loaded: &Loaded) -> Result<(), String> {
         if self.is_there(who) {
             return Ok(());
         }
         self.link(who)?.open(files)?;
         match who {
             // The images after the start are its own: it makes them again, and then hears what is asked about them.
-            Who::Recover => self.recover(asked),
-            Who::Inspect | Who::Compare => self.teach(who, outcome, asked),
+            Who::Recover => self.recover(&loaded.asked),
+            Who::Inspect | Who::Compare => self.teach(who, loaded),
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::dropped::Files;
 use super::worker_link::Death;
+use js_sys::JsString;
 use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::protocol::{Answer, Opened, Question};
@@ -11,6 +12,7 @@ use storescope::recovery::map::MapNow;
 use storescope::recovery::{Finding, Outcome};
 use storescope::view_model::route::{Source, View};
 use storescope::view_model::steps::Run;
+use storescope::view_model::strip::{self, Section};
 use storescope::view_model::timeline::Ground;
 use storescope::view_model::{selection, steps, stories};
 use yew::Callback;
@@ -95,7 +97,10 @@ pub struct Loaded {
     pub opened: Opened,
     pub source: Source,
     pub asked: Asked,
-    pub json: Rc<str>,
+    /// The outcome as the worker first told it, …
+    pub first_json: JsString,
+    /// … and the verdict's sentence in that, once the losses were counted and it is another.
+    pub first_sentence: Option<String>,
     /// What the recovering worker took, in bytes.
     pub memory: f64,
     pub outcome: Outcome,
@@ -105,6 +110,7 @@ pub struct Loaded {
     pub ground: Ground,
     pub deciding: u32,
     pub runs: Vec<Run>,
+    pub phases: Vec<Section>,
 }
 
 impl Loaded {
@@ -131,7 +137,7 @@ impl Loaded {
         token: u32,
         opened: Opened,
         (source, asked): (Source, Asked),
-        (json, memory): (String, f64),
+        (json, memory): (JsString, f64),
         outcome: Outcome,
     ) -> Self {
         let deciding = selection::deciding(&outcome);
@@ -141,12 +147,14 @@ impl Loaded {
             opened,
             source,
             asked,
-            json: json.into(),
+            first_json: json,
+            first_sentence: None,
             memory,
             ground: Ground::of(&outcome, &last),
             last,
             deciding,
             runs: steps::runs(&outcome.trace, deciding),
+            phases: strip::phases(&outcome.trace),
             outcome,
             soon: Vec::new(),
         }
@@ -157,13 +165,19 @@ impl Loaded {
     /// The same with what was counted after it.
     pub fn with_losses(&self, losses: LossCount, sentence: String) -> Self {
         let mut counted = self.clone();
-        counted.json = self
-            .outcome
-            .json_with_losses(&self.json, &losses, &sentence)
-            .into();
-        counted.outcome.end.sentence = sentence;
+        let before = std::mem::replace(&mut counted.outcome.end.sentence, sentence);
+        counted.first_sentence.get_or_insert(before);
         counted.outcome.losses = Some(losses);
         counted
+    }
+
+    /// As the command line prints it.
+    pub fn json(&self) -> String {
+        let json = String::from(&self.first_json);
+        match &self.first_sentence {
+            Some(sentence) => self.outcome.json_with_losses(&json, sentence),
+            None => json,
+        }
     }
 
     /// Whether this is the same start, but for what was done to the store before.

@@ -4,9 +4,11 @@ use super::dropped::Files;
 use super::fetch;
 use crate::wire::{self, Beside};
 use gloo::timers::callback::Timeout;
-use js_sys::Array;
+use js_sys::{Array, JsString};
+use storescope::broker::Asked;
 use storescope::protocol::{BUILD, PART, Request, Response};
 use storescope::recovery::Outcome;
+use storescope::recovery::losses::LossCount;
 use wasm_bindgen::prelude::*;
 use web_sys::{ErrorEvent, MessageEvent, Url, Worker, WorkerOptions};
 use yew::Callback;
@@ -18,7 +20,7 @@ pub enum Heard {
     /// The outcome, but for its parts, and its JSON.
     Recovered {
         rest: Box<Outcome>,
-        json: String,
+        json: JsString,
         memory: f64,
     },
     /// It is gone, and this is what is known.
@@ -102,6 +104,20 @@ impl WorkerLink {
             self.send(&add, beside)?;
         }
         Ok(())
+    }
+
+    /// Tells it what came of a recovery that another one ran.
+    pub fn teach(
+        &self,
+        json: &JsString,
+        asked: Asked,
+        losses: Option<LossCount>,
+    ) -> Result<(), String> {
+        let text = Some(json);
+        self.send(&Request::Learn { asked }, Beside { text, files: &[] })?;
+        losses.map_or(Ok(()), |losses| {
+            self.send(&Request::Count { losses }, Beside::default())
+        })
     }
 
     pub fn send(&self, request: &Request, beside: Beside<'_>) -> Result<(), String> {

@@ -293,7 +293,7 @@ fn a_large_store_is_compared_only_when_it_is_asked_for() -> Result<()> {
 /// Somebody runs 4.9.4, which has no rules of its own, and wants to know what the verdict is worth.
 #[test]
 fn every_release_that_was_run_can_be_chosen_and_shows_its_cases() -> Result<()> {
-    let store = on_disk("matrix", &golden("4.9.3", "clean").store())?;
+    let store = on_disk("matrix", &golden("4.9.3", "crash-intact").store())?;
     let browser = Browser::start()?;
     browser.goto(Page::shared()?.url())?;
     browser.wait_for("the page", |browser| browser.exists("#drop"))?;

@@ -191,7 +191,7 @@ impl Lesson {
             ..
         } = ctx.props();
         let (language, terms) = (*language, ctx.props().terms());
-        let outcome: Value = serde_json::from_str(&loaded.json).unwrap_or_default();
+        let outcome: Value = serde_json::from_str(&loaded.json()).unwrap_or_default();
         let Some(answer) = lesson.answer(&outcome, &self.positions) else {
             let path = facts! { path = lesson.answer.clone() };
             return html! { <p class="problem-inline">{ sentence::show(&language.sentence("lesson.no-answer", &path)) }</p> };

@@ -16,7 +16,7 @@ const HIDDEN_ROWS: usize = 120;
 pub fn map_table(shown: &Shown<'_>, changed: &Changed, visible: bool) -> Html {
     let language = shown.language;
     let most = if visible { ROWS } else { HIDDEN_ROWS };
-    let table = map_table::table(&shown.loaded.outcome, shown.now, changed, most);
+    let table = map_table::table(&shown.loaded.ground, shown.now, changed, most);
     let text = |key| language.text(key);
     let more = |rows: usize, columns: usize| {
         let hidden = rows.saturating_sub(most);
@@ -50,13 +50,13 @@ pub fn map_table(shown: &Shown<'_>, changed: &Changed, visible: bool) -> Html {
                 <tbody>
                     { group("table.files", 7) }
                     <tr>{ heads(&["table.file", "table.lane", "table.start", "table.size", "table.wrote", "table.fate"]) }</tr>
-                    { for table.files.iter().map(|line| file(line, language)) }
+                    { for table.files.into_iter().map(|line| html! { <FileRow {line} {language} /> }) }
                     { more(table.all_files, 7) }
                 </tbody>
                 <tbody>
                     { group("table.lanes", 7) }
                     <tr>{ heads(&["table.lane", "table.end", "table.log-offset", "table.rebuilt", "table.cut"]) }</tr>
-                    { for table.lanes.iter().map(|line| lane(line, language)) }
+                    { for table.lanes.into_iter().map(|line| html! { <LaneRow {line} {language} /> }) }
                     { more(table.all_lanes, 7) }
                 </tbody>
             </table>
@@ -78,7 +78,15 @@ fn mark(line: &MarkLine, language: Language) -> Html {
     }
 }
 
-fn file(line: &FileLine, language: Language) -> Html {
+/// Rows are components: a step changes few of them, and the others are not made again.
+#[derive(PartialEq, Properties)]
+struct RowProps<L: PartialEq> {
+    line: L,
+    language: Language,
+}
+
+#[component]
+fn FileRow(RowProps { line, language }: &RowProps<FileLine>) -> Html {
     let number = |value: u64| numbers::grouped(i64::try_from(value).unwrap_or(i64::MAX));
     let fate = match line.fate {
         _ if line.deleted => language.text("fate.deleted"),
@@ -99,7 +107,8 @@ fn file(line: &FileLine, language: Language) -> Html {
     }
 }
 
-fn lane(line: &LaneLine, language: Language) -> Html {
+#[component]
+fn LaneRow(RowProps { line, language }: &RowProps<LaneLine>) -> Html {
     let kind = if line.kind == LaneKind::Index {
         "index"
     } else {

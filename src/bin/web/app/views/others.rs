@@ -76,7 +76,7 @@ pub enum Run {
 impl Others {
     /// Whether all of them are run without being asked for.
     pub fn is_at_once(loaded: &Loaded) -> bool {
-        has_verdict(loaded) && loaded.opened.bytes <= AT_ONCE
+        has_verdict(loaded) && loaded.opened.bytes <= AT_ONCE && !loaded.outcome.has_many_files()
     }
 
     pub fn update(&mut self, msg: Msg, props: &ViewProps, hear: Callback<Compared>) -> bool {

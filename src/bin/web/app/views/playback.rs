@@ -20,6 +20,8 @@ pub struct Playback {
     pub inside: Option<i64>,
     pub before: MapNow,
     pub now: MapNow,
+    /// After which steps these two stand, unless they stand inside one.
+    after: Option<(u32, u32)>,
     pub changed: Changed,
     moments: Asked,
     pub speed: usize,
@@ -59,6 +61,7 @@ impl Playback {
             inside: None,
             before: MapNow::default(),
             now: MapNow::default(),
+            after: None,
             changed: Changed::default(),
             moments: Asked::Nothing,
             speed: 1,
@@ -78,24 +81,20 @@ impl Playback {
         self.selected = step;
         let run = self.run(loaded);
         self.inside = inside.filter(|_| run.is_some());
-        let at = |number| loaded.outcome.map.at(&loaded.outcome.trace, number);
-        let first = rows
-            .iter()
-            .find_map(|row| match row {
-                Row::Group {
-                    first, open: false, ..
-                } if row.holds(step) => Some(*first),
-                _ => None,
-            })
-            .unwrap_or(step);
-        self.before = at(first.saturating_sub(1));
-        self.now = match (self.inside, run) {
-            (Some(offset), Some(run)) => {
-                self.need(run.stretch, ask);
-                self.at_moment(loaded, offset, &run)
-            }
-            _ => at(step),
+        let (map, trace) = (&loaded.outcome.map, &loaded.outcome.trace);
+        let earlier = match steps::row_of(rows, step).and_then(|at| rows.get(at)) {
+            Some(Row::Group { first, .. }) => first.saturating_sub(1),
+            _ => step.saturating_sub(1),
         };
+        let (before_after, now_after) = self.after.take().unzip();
+        map.bring(&mut self.before, before_after, trace, earlier);
+        if let (Some(offset), Some(run)) = (self.inside, run) {
+            self.need(run.stretch, ask);
+            self.now = self.at_moment(loaded, offset, &run);
+        } else {
+            map.bring(&mut self.now, now_after, trace, step);
+            self.after = Some((earlier, step));
+        }
         self.changed = Changed::between(&self.before, &self.now);
     }
 
@@ -262,9 +261,8 @@ impl Playback {
         }
         let trace = &loaded.outcome.trace;
         let step = selection::moved(trace, rows, self.selected, Move::Next)?;
-        let is_alone = rows
-            .iter()
-            .any(|row| matches!(row, Row::Step { number } if *number == step));
+        let row = steps::row_of(rows, step).and_then(|at| rows.get(at));
+        let is_alone = matches!(row, Some(Row::Step { .. }));
         let run = run_of(loaded, step)
             .filter(|run| is_alone && run.messages >= FEW && loaded.opened.bytes <= PLAYED_INSIDE);
         Some(match run {

@@ -175,9 +175,7 @@ impl SecondStore {
         let Some(ours) = &ctx.props().beside else {
             return self.ask(ctx, None);
         };
-        let asked = Asked::default();
-        let text = Some(&*ours.json);
-        worker.send(&Request::Learn { asked }, Beside { text, files: &[] })
+        worker.teach(&ours.first_json, Asked::default(), ours.outcome.losses)
     }
 
     fn ask(&self, ctx: &Context<Self>, opened: Option<Box<Opened>>) -> Result<(), String> {

@@ -3,6 +3,8 @@
 use super::recovery::parts::{Link, Msg};
 use super::terms::explained_in_button;
 use super::{Shown, icons};
+use crate::app::state::{Loaded, Shared};
+use std::rc::Rc;
 use storescope::facts;
 use storescope::language::Language;
 use storescope::view_model::steps::{self, Row};
@@ -15,8 +17,24 @@ use yew::prelude::*;
 const WINDOW: usize = 160;
 const SHIFT: isize = 80;
 
-pub fn step_list(shown: &Shown<'_>, rows: &[Row], from: usize, link: &Link) -> Html {
-    let (language, terms) = (shown.language, shown.terms());
+pub fn step_list(
+    shown: &Shown<'_>,
+    loaded: &Shared<Loaded>,
+    rows: &[Row],
+    from: usize,
+    link: &Link,
+) -> Html {
+    let (language, terms) = (shown.language, Rc::new(shown.terms()));
+    let line = |row: &Row| {
+        let (key, first) = match *row {
+            Row::Step { number } => (number.to_string(), number),
+            Row::Group { first, last, .. } => (format!("{first}-{last}"), first),
+        };
+        html! {
+            <Line {key} row={row.clone()} current={row.holds(shown.selected)} later={first > shown.selected}
+                loaded={loaded.clone()} {language} terms={terms.clone()} link={link.clone()} />
+        }
+    };
     let to = from.saturating_add(WINDOW).min(rows.len());
     let rest = |key, n: usize, by: isize| {
         let label = language.plain(key, &facts! { n = n });
@@ -31,7 +49,7 @@ pub fn step_list(shown: &Shown<'_>, rows: &[Row], from: usize, link: &Link) -> H
             <h2 id="steps-head">{ language.text("steps.head") }<span class="quiet">{ format!("{} / {}", shown.selected, shown.of()) }</span></h2>
             <ol id="steps" aria-labelledby="steps-head">
                 { rest("steps.earlier", from, -SHIFT) }
-                { for rows.get(from..to).unwrap_or(&[]).iter().map(|row| show(row, shown, &terms, link)) }
+                { for rows.get(from..to).unwrap_or(&[]).iter().map(line) }
                 { rest("steps.later", rows.len().saturating_sub(to), SHIFT) }
             </ol>
         </section>
@@ -48,28 +66,54 @@ pub fn window_around(start: usize, at: usize, rows: usize) -> usize {
     }
 }
 
-fn show(row: &Row, shown: &Shown<'_>, terms: &Terms, link: &Link) -> Html {
-    match *row {
-        Row::Step { number } => one(number, shown, terms, link),
-        Row::Group { first, last, open } => group((first, last), open, shown, terms, link),
+#[derive(Properties)]
+struct LineProps {
+    row: Row,
+    current: bool,
+    later: bool,
+    loaded: Shared<Loaded>,
+    language: Language,
+    terms: Rc<Terms>,
+    link: Link,
+}
+
+/// Terms follow from store and language, and a link always leads to the same view.
+impl PartialEq for LineProps {
+    fn eq(&self, other: &Self) -> bool {
+        let looks = |line: &Self| (line.current, line.later, line.language, line.loaded.token);
+        self.row == other.row && looks(self) == looks(other)
     }
 }
 
-fn one(number: u32, shown: &Shown<'_>, terms: &Terms, link: &Link) -> Html {
-    let language = shown.language;
-    let Some(step) = steps::step(&shown.loaded.outcome.trace, number) else {
+/// A component, so that a step on makes two sentences anew and not all of them.
+#[component]
+fn Line(line: &LineProps) -> Html {
+    match line.row {
+        Row::Step { number } => one(number, line),
+        Row::Group { first, last, open } => group((first, last), open, line),
+    }
+}
+
+fn one(number: u32, line: &LineProps) -> Html {
+    let LineProps {
+        loaded,
+        terms,
+        link,
+        ..
+    } = line;
+    let (language, current) = (line.language, line.current);
+    let Some(step) = steps::step(&loaded.outcome.trace, number) else {
         return html! {};
     };
-    let current = number == shown.selected;
     let class = classes!(
         "step",
-        format!("step-{}", steps::tone(&shown.loaded.outcome, step).word()),
+        format!("step-{}", steps::tone(&loaded.outcome, step).word()),
         current.then_some("current"),
-        (number > shown.selected).then_some("later"),
-        (number == shown.loaded.deciding).then_some("deciding"),
+        line.later.then_some("later"),
+        (number == loaded.deciding).then_some("deciding"),
     );
     html! {
-        <li {class} key={number}>
+        <li {class}>
             <button data-step={number.to_string()} data-rule={step.rule.to_string()} aria-current={current.then_some("step")}
                 tabindex={if current { "0" } else { "-1" }} onclick={link.callback(move |_| Msg::Select(number))}>
                 <span class="no">{ number }</span><span class="says">{ explained_in_button(&steps::sentence(step, language), terms) }</span>
@@ -78,23 +122,22 @@ fn one(number: u32, shown: &Shown<'_>, terms: &Terms, link: &Link) -> Html {
     }
 }
 
-fn group(
-    (first, last): (u32, u32),
-    open: bool,
-    shown: &Shown<'_>,
-    terms: &Terms,
-    link: &Link,
-) -> Html {
-    let language: Language = shown.language;
-    let current = !open && (first..=last).contains(&shown.selected);
+fn group((first, last): (u32, u32), open: bool, line: &LineProps) -> Html {
+    let LineProps {
+        loaded,
+        terms,
+        link,
+        ..
+    } = line;
+    let (language, current) = (line.language, line.current);
     let class = classes!(
         "step",
         "group",
         current.then_some("current"),
-        (first > shown.selected).then_some("later"),
+        line.later.then_some("later"),
         open.then_some("open"),
     );
-    let said = steps::run_sentence(&shown.loaded.outcome.trace, first, last, language);
+    let said = steps::run_sentence(&loaded.outcome.trace, first, last, language);
     let fold = link.callback(move |_: MouseEvent| Msg::Fold { first });
     let choose = if open {
         fold.clone()
@@ -103,7 +146,7 @@ fn group(
     };
     let label = language.text(if open { "steps.close" } else { "steps.open" });
     html! {
-        <li {class} key={format!("{first}-{last}")}>
+        <li {class}>
             <button data-first={first.to_string()} data-last={last.to_string()} aria-current={current.then_some("step")}
                 tabindex={if current { "0" } else { "-1" }} onclick={choose}>
                 <span class="no">{ format!("{first}–{last}") }</span><span class="says">{ explained_in_button(&said, terms) }</span>

@@ -21,7 +21,7 @@ pub fn step_under(shown: &Shown<'_>, event: &PointerEvent) -> Option<u32> {
 }
 
 fn sections(shown: &Shown<'_>) -> Vec<strip::Section> {
-    strip::sections(&shown.loaded.outcome.trace, (shown.width - NAMES).max(1.0))
+    strip::sections(&shown.loaded.phases, (shown.width - NAMES).max(1.0))
 }
 
 pub fn strip(shown: &Shown<'_>, link: &Link) -> Html {

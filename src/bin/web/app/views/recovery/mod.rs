@@ -413,7 +413,7 @@ impl Component for Recovery {
                     { roll_up(ctx.props()) }
                 </div>
                 <aside class="side" aria-label={language.text("steps.head")}>
-                    { step_list(&shown, &self.rows, self.first_row, link) }
+                    { step_list(&shown, &ctx.props().loaded, &self.rows, self.first_row, link) }
                     <section class="below">
                         <div role="tablist" class="tabs">
                             if stories::is_told(&ctx.props().loaded.source) {
@@ -488,7 +488,7 @@ impl Recovery {
         let interest = self
             .playback
             .inside
-            .or_else(|| selection::interest(&loaded.outcome, step));
+            .or_else(|| selection::interest(&loaded.outcome, step, loaded.deciding));
         if let Some(around) = interest {
             self.find_records(ctx, around);
         }
@@ -528,11 +528,7 @@ impl Recovery {
     }
 
     fn reveal_selected(&mut self) {
-        let at = self
-            .rows
-            .iter()
-            .position(|row| row.holds(self.playback.selected))
-            .unwrap_or(0);
+        let at = steps::row_of(&self.rows, self.playback.selected).unwrap_or(0);
         self.first_row = step_view::window_around(self.first_row, at, self.rows.len());
         self.reveal = Some(Reveal::Step);
     }

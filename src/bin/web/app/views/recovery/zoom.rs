@@ -26,10 +26,9 @@ impl Recovery {
     pub(super) fn zoomed(&self, ctx: &Context<Self>, zoom: Zoom) -> Option<(i64, i64)> {
         let loaded = &ctx.props().loaded;
         let (whole, window) = self.seen(ctx);
-        let interest = self
-            .playback
-            .inside
-            .or_else(|| selection::interest(&loaded.outcome, self.playback.selected));
+        let interest = self.playback.inside.or_else(|| {
+            selection::interest(&loaded.outcome, self.playback.selected, loaded.deciding)
+        });
         let middle = window.0.midpoint(window.1);
         let near = interest.filter(|offset| (window.0..=window.1).contains(offset));
         let near = near.unwrap_or(middle);
