@@ -108,7 +108,7 @@ pub fn parse_long(text: &str) -> Option<i64> {
         return None;
     }
     digits.chars().try_fold(0i64, |number, c| {
-        let digit = i64::from(c.to_digit(10)?);
+        let digit = i64::from(digit(c)?);
         let number = number.checked_mul(10)?;
         if negative {
             number.checked_sub(digit)
@@ -116,6 +116,22 @@ pub fn parse_long(text: &str) -> Option<i64> {
             number.checked_add(digit)
         }
     })
+}
+
+/// `Character.digit` of one UTF-16 unit: every script has its ten in a row.
+fn digit(c: char) -> Option<u32> {
+    const ZEROS: [u16; 36] = [
+        0x0660, 0x06f0, 0x07c0, 0x0966, 0x09e6, 0x0a66, 0x0ae6, 0x0b66, 0x0be6, 0x0c66, 0x0ce6,
+        0x0d66, 0x0de6, 0x0e50, 0x0ed0, 0x0f20, 0x1040, 0x1090, 0x17e0, 0x1810, 0x1946, 0x19d0,
+        0x1a80, 0x1a90, 0x1b50, 0x1bb0, 0x1c40, 0x1c50, 0xa620, 0xa8d0, 0xa900, 0xa9d0, 0xa9f0,
+        0xaa50, 0xabf0, 0xff10,
+    ];
+    let of_script = |zero: &u16| {
+        u32::from(c)
+            .checked_sub((*zero).into())
+            .filter(|digit| *digit < 10)
+    };
+    c.to_digit(10).or_else(|| ZEROS.iter().find_map(of_script))
 }
 
 #[cfg(test)]
@@ -154,6 +170,8 @@ mod tests {
         assert_eq!(parse_long("+5"), Some(5));
         assert_eq!(parse_long("-9223372036854775808"), Some(i64::MIN));
         assert_eq!(parse_long("9223372036854775808"), None);
+        assert_eq!(parse_long("٤２7"), Some(427));
+        assert_eq!(parse_long("𝟒"), None, "two units");
         assert_eq!(parse_long(""), None);
         assert_eq!(parse_long("-"), None);
         assert_eq!(parse_long("1 "), None);

@@ -798,6 +798,7 @@ impl Known {
             Self::R2_8_2 => of_2_8,
             Self::R3_0_2 => Policy {
                 marks_all_snapshots: true,
+                bad_number_is_malformed: true,
                 ..of_3_1
             },
             Self::R3_1_2 => of_3_1,

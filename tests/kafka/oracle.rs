@@ -35,6 +35,17 @@ fn every_start_and_the_stop_after_it_are_the_real_brokers() {
     assert_none(cases.iter().map(|case| case.label()), found);
 }
 
+/// What seeds seldom or never draw: a count below zero, digits of other scripts, a file of 0.7, a transaction index behind a clean stop.
+#[test]
+fn rare_damages_end_as_they_do_for_the_real_broker() {
+    let cases = support::kafka::of_subject("rare");
+    assert!(!cases.is_empty());
+    let found = on_all(&cases, |case| {
+        case.difference(&case.recover().state.unwrap())
+    });
+    assert_none(cases.iter().map(Case::label), found);
+}
+
 #[test]
 fn every_batch_is_read_as_the_real_classes_read_it() {
     let cases = cases();
@@ -113,7 +124,9 @@ fn every_rule_fires_and_without_any_one_of_them_some_case_comes_out_differently(
             where_it_fires.entry(rule.as_str()).or_default().push(case);
         }
     }
-    let ids: Vec<&str> = rules::ALL.iter().map(|rule| rule.id).collect();
+    // Those of KRaft's own log have their cases in `cluster_image.rs`.
+    let ids = rules::ALL.iter().map(|rule| rule.id);
+    let ids: Vec<&str> = ids.filter(|id| !id.starts_with("k.raft-")).collect();
     let silent: Vec<&&str> = ids
         .iter()
         .filter(|id| !where_it_fires.contains_key(**id))

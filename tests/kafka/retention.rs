@@ -1,29 +1,17 @@
 //! Kafka: what retention leaves of a directory that is started later, and which producers are still known, is what the real broker leaves
 //! and knows.
 
-use crate::support::kafka_archive::{Case, in_archive};
+use crate::support::kafka_archive::Case;
 use crate::support::{self, Dated, assert_none, on_all};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
 use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::recovery::Severity;
 use storescope::store::{Store, StorePath};
 
-/// The kept cases, or those of another folder while new ones are looked at.
 fn cases() -> Vec<Case> {
-    let folder = std::env::var_os("CASES").map(PathBuf::from);
-    let folder = folder.unwrap_or_else(|| support::root().join("tests/cases/kafka"));
-    let archives = std::fs::read_dir(folder).unwrap();
-    let mut archives: Vec<PathBuf> = archives.map(|entry| entry.unwrap().path()).collect();
-    archives.sort();
-    let of = |path: PathBuf| {
-        let name = path.file_name()?.to_str()?;
-        let release = name.strip_prefix("retention-")?.strip_suffix(".tar.zst")?;
-        Some(in_archive(&path, release))
-    };
-    archives.into_iter().filter_map(of).flatten().collect()
+    support::kafka::of_subject("retention")
 }
 
 /// `Plan.NOW`, which all files of a case were written at.

@@ -5,6 +5,7 @@ pub use super::kafka_archive::Case;
 use super::{compare, on_all, store_of};
 use serde_json::Value;
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 use std::sync::LazyLock;
 use storescope::broker::Asked;
 use storescope::brokers;
@@ -32,6 +33,21 @@ pub fn cases_of_each_time() -> Vec<&'static Case> {
 
 pub fn of_release(release: &str) -> Vec<Case> {
     kafka_archive::of_release(super::root(), release)
+}
+
+/// The cases in `SUBJECT-RELEASE.tar.zst`: the kept ones, or with `CASES=FOLDER` new ones.
+pub fn of_subject(subject: &str) -> Vec<Case> {
+    let folder = std::env::var_os("CASES").map(PathBuf::from);
+    let folder = folder.unwrap_or_else(|| super::root().join("tests/cases/kafka"));
+    let archives = std::fs::read_dir(folder).unwrap();
+    let mut archives: Vec<PathBuf> = archives.map(|entry| entry.unwrap().path()).collect();
+    archives.sort();
+    let of = |path: PathBuf| {
+        let name = path.file_name()?.to_str()?.strip_prefix(subject)?;
+        let release = name.strip_prefix('-')?.strip_suffix(".tar.zst")?;
+        Some(kafka_archive::in_archive(&path, release))
+    };
+    archives.into_iter().filter_map(of).flatten().collect()
 }
 
 pub fn case(release: &str, name: &str) -> Case {

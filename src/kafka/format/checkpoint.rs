@@ -16,7 +16,7 @@ pub enum BadText {
     Encoding,
     /// The line, from 1.
     Line(usize),
-    /// A word of an entry is no number. Some releases take this for another kind of failure than a malformed line.
+    /// A word of an entry is no number, or the count is below zero. Some releases take this for another kind of failure than a malformed line.
     Number(usize),
     Version {
         found: i32,
@@ -92,6 +92,9 @@ pub fn counted_entries<T>(
         return Ok(Vec::new());
     };
     let says = java::parse_int(says).ok_or(BadText::Line(2))?;
+    if says < 0 {
+        return Err(BadText::Number(2));
+    }
     let mut read = Vec::new();
     for (no, line) in lines {
         let no = no.saturating_add(1);

@@ -240,7 +240,7 @@ fn kafkas_releases_stand_side_by_side_too() -> Result<()> {
     choose(&browser, "#release-switch", "kafka-2.8.2")?;
     wait_release(&browser, "2.8.2")?;
     assert_eq!(browser.outcome()?["end"]["kind"], "refused");
-    let chip = "[data-releases^='kafka-3.'][data-same='false']";
+    let chip = "[data-releases^='kafka-3.1'][data-same='false']";
     browser.wait_for("the chip", |browser| browser.exists(chip))?;
     browser.click(chip)?;
     browser.wait_for("the start differs", |browser| {
