@@ -17,7 +17,7 @@
 //! | [`remedies`] | what a person may do before a start, so that fewer records are lost |
 //! | [`writing`] | what it does between two starts |
 //!
-//! Not here: KRaft's metadata log (its batches are read, its recovery is the controller's), tiered storage.
+//! Not here: what KRaft's nodes agree on once they talk to each other, tiered storage.
 
 pub mod account;
 pub mod check;
@@ -70,11 +70,14 @@ impl broker::Broker for Kafka {
     }
 
     fn open(&self, dropped: &Store, folder: &StorePath, _asked: &Asked) -> (Store, Vec<Finding>) {
-        let other = open::cluster::other(dropped, folder);
+        let other = open::cluster::other(dropped, folder, |file| {
+            open::ids::is_readable(dropped, file)
+        });
         let twice = open::cluster::twice(dropped, folder);
+        let ids = open::ids::beside(dropped, folder);
         (
             dropped.rooted_at(folder),
-            other.into_iter().chain(twice).collect(),
+            other.into_iter().chain(twice).chain(ids).collect(),
         )
     }
 
@@ -210,7 +213,9 @@ impl broker::Broker for Kafka {
     fn needed(&self, store: &Store, asked: &Asked, outcome: &Outcome) -> Option<Remedy> {
         match outcome.end.is_loaded() {
             true => None,
-            false => remedies::against_refusal(store, outcome, &policy(store, asked)?).ok()?,
+            false => {
+                remedies::against_refusal(store, asked, outcome, &policy(store, asked)?).ok()?
+            }
         }
     }
 

@@ -344,6 +344,7 @@ fn positive(key: &str, value: &str) -> Result<i64, BadSetting> {
 /// After a crash the index of an active segment, a partition's last, has its full size, with zeros at its end.
 fn preallocated_index(store: &Store) -> Option<i64> {
     let indexes = store.files();
+    let indexes = indexes.filter(|(path, _)| !path.as_str().starts_with(layout::METADATA_DIR));
     let indexes = indexes.filter(|(path, _)| path.as_str().ends_with(layout::INDEX));
     let last: BTreeMap<StorePath, _> = indexes
         .map(|(path, file)| (path.parent(), (path, file)))
@@ -368,4 +369,14 @@ pub(crate) struct SegmentConfig {
     pub preallocated: Option<u64>,
     /// Of releases that compare with it.
     pub largest_message: Option<i32>,
+}
+
+impl SegmentConfig {
+    /// KRaft's own log takes none of the broker's settings for them.
+    pub const OF_METADATA: Self = Self {
+        index_interval_bytes: Settings::DEFAULT.index_interval_bytes,
+        segment_index_bytes: Settings::DEFAULT.segment_index_bytes.unsigned_abs(),
+        preallocated: None,
+        largest_message: None,
+    };
 }

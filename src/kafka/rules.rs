@@ -6,6 +6,17 @@
 use crate::rules;
 
 rules! {
+    // KRaft's own log
+    RAFT_OPENED "k.raft-opened" "KafkaMetadataLog#apply" Load Notice "3.3";
+    RAFT_TOPIC_ID "k.raft-topic-id" "UnifiedLog#initializeTopicId" Ready Refuse "3.3";
+    RAFT_NO_SNAPSHOT "k.raft-no-snapshot" "KafkaMetadataLog#recoverSnapshots" Ready Refuse "3.3";
+    RAFT_SNAPSHOT_DELETED "k.raft-snapshot-deleted" "KafkaMetadataLog#recoverSnapshots" Truncate Cut "3.3";
+    RAFT_SNAPSHOT_AHEAD "k.raft-snapshot-ahead" "KafkaMetadataLog#truncateToLatestSnapshot" Truncate Cut "3.3";
+    RAFT_SNAPSHOT_CORRUPT "k.raft-snapshot-corrupt" "KRaftControlRecordStateMachine#maybeLoadSnapshot" Ready Refuse "3.8";
+    RAFT_READ_STUCK "k.raft-read-stuck" "KRaftControlRecordStateMachine#maybeLoadLog" Ready Hang "3.8";
+    RAFT_QUORUM_RESET "k.raft-quorum-reset" "QuorumState#initialize" Ready Choice "3.3" to "3.7";
+    RAFT_QUORUM_UNREADABLE "k.raft-quorum-unreadable" "FileQuorumStateStore#readElectionState" Ready Refuse "3.3";
+
     // the log directory
     FLAG_PRESENT "k.flag-present" "LogManager#loadLogs" Load Choice "0.8";
     FLAG_REMOVED "k.flag-removed" "LogManager#loadLogs" Load Notice "0.8";

@@ -1,75 +1,155 @@
-//! Kafka without ZooKeeper: which partitions a broker serves, and by which settings, stands in the cluster's metadata. What the copy of it in a
-//! log directory says is what the real image says of the same records.
+//! Kafka without ZooKeeper: a node opens its copy of the cluster's metadata before anything else. Whether it gets over that, what is left of
+//! the log, and which partitions and settings stand in what is left, is what the real classes say.
 
-use crate::support::kafka_archive::{Case, in_archive};
-use crate::support::{self, assert_none, on_all, store_of};
-use serde_json::Value;
-use std::path::PathBuf;
-use storescope::broker::Asked;
+use crate::support::kafka::{Case, of_subject};
+use crate::support::{assert_none, compare, on_all};
+use serde_json::{Map, Value, json};
+use std::sync::LazyLock;
+use storescope::broker::{Asked, Broker, Recovered};
 use storescope::kafka::open::cluster_image::ClusterImage;
+use storescope::kafka::{self, Kafka, release::Release, rules};
+use storescope::language::Language;
+use storescope::recovery::outcome::EndKind;
 use storescope::store::StorePath;
+use storescope::view_model::{steps, verdict};
 
-/// The kept cases, or those of another folder while new ones are looked at.
-fn cases() -> Vec<Case> {
-    let folder = std::env::var_os("CASES").map(PathBuf::from);
-    let folder = folder.unwrap_or_else(|| support::root().join("tests/cases/kafka"));
-    let of = |release: &str| {
-        let archive = folder.join(format!("image-{release}.tar.zst"));
-        in_archive(&archive, release)
-    };
-    ["3.9.2", "4.4.0"].into_iter().flat_map(of).collect()
-}
+static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| of_subject("image"));
 
-#[test]
-fn who_has_a_partition_and_how_its_topic_is_set_is_what_the_real_image_says() {
-    let cases = cases();
-    assert!(cases.len() >= 60, "{}", cases.len());
-    let found = on_all(&cases, differences);
-    let labels = cases.iter();
-    let labels = labels.map(|case| format!("kafka-{}/{}", case.release, case.name));
-    assert_none(labels, found);
-}
-
+const DIR: &str = "__cluster_metadata-0";
 /// `meta.properties` of the harness.
 const NODE: i64 = 1;
 
-fn differences(case: &Case) -> Option<String> {
-    let store = store_of(case.unpacked.clone());
-    let image = ClusterImage::read(&store).unwrap()?;
+#[test]
+fn the_metadata_log_is_recovered_and_read_as_the_real_node_does() {
+    assert!(CASES.len() >= 60, "{}", CASES.len());
+    let found = on_all(&CASES, |case| difference(case, &start(case, None)));
+    assert_none(CASES.iter().map(Case::label), found);
+}
+
+#[test]
+fn every_rule_of_it_matters_and_is_told_in_whole_sentences() {
+    let fired = on_all(&CASES, |case| {
+        let outcome = start(case, None).outcome;
+        let last = outcome.map.at(&outcome.trace, u32::MAX);
+        for language in Language::ALL {
+            let verdict = verdict::verdict(&outcome, &last, language);
+            let steps = outcome.trace.steps.iter();
+            let said = steps.map(|step| steps::sentence(step, language));
+            for said in said
+                .chain([verdict.headline, verdict.next])
+                .chain(verdict.because)
+            {
+                assert!(!said.to_string().contains('{'), "{said}");
+            }
+        }
+        let steps = outcome.trace.steps.into_iter();
+        steps.map(|step| step.rule).collect::<Vec<_>>()
+    });
+    for rule in rules::ALL
+        .iter()
+        .filter(|rule| rule.id.starts_with("k.raft-"))
+    {
+        let matters = CASES.iter().zip(&fired).any(|(case, fired)| {
+            fired.contains(&rule.id.into())
+                && difference(case, &start(case, Some(rule.id))).is_some()
+        });
+        assert!(matters, "{}", rule.id);
+    }
+}
+
+#[test]
+fn a_check_tells_what_stops_the_real_node_and_what_its_metadata_lacks() {
+    for case in CASES.iter().filter(|case| case.release == "4.4.0") {
+        let outcome = start(case, None).outcome;
+        let checked = Kafka.check(&case.store(), &Asked::default(), &outcome, &mut |_| {});
+        let findings = checked.unwrap().findings;
+        let tells = |id| findings.iter().any(|told| told.id == id);
+        assert_eq!(tells("k-metadata-stops"), !case.starts(), "{}", case.name);
+        assert_eq!(tells("k-metadata-hole"), case.golden["whole"] == false);
+    }
+}
+
+/// A controller's log may be the only one that there is.
+#[test]
+fn only_a_mere_broker_is_told_by_a_plan_to_delete_its_metadata() {
+    let mut starts = CASES.iter().map(|case| (case, start(case, None).outcome));
+    let (case, outcome) = starts
+        .find(|(_, outcome)| outcome.end.rule.as_deref() == Some("k.raft-no-snapshot"))
+        .unwrap();
+    for roles in ["broker", "broker,controller", ""] {
+        let mut asked = Asked::default();
+        asked.settings.insert("process.roles".into(), roles.into());
+        let remedy = Kafka.needed(&case.store(), &asked, &outcome);
+        assert_eq!(remedy.is_some(), roles == "broker");
+    }
+}
+
+fn start(case: &Case, without: Option<&str>) -> Recovered {
+    let (store, asked) = (case.store(), Asked::default());
+    let release = Release::parse(&case.release).unwrap();
+    kafka::account::recover_without(&store, &asked, release, false, without, &mut |_| {}).unwrap()
+}
+
+fn difference(case: &Case, started: &Recovered) -> Option<String> {
+    let (outcome, golden) = (&started.outcome, &case.golden);
     let mut found = Vec::new();
     let mut check = |what: &str, ours: Value, golden: &Value| {
         if ours != *golden {
-            found.push(format!("{what}: {ours}, the real one: {golden}"));
+            let first = compare::difference(golden, &ours, what);
+            found.push(first.unwrap_or_else(|| format!("{what}: {ours}, the real one: {golden}")));
         }
     };
-    check("end", image.end.into(), &case.golden["end"]);
-    let set = image.configs.iter().filter(|(_, set)| !set.is_empty());
-    let set = set.map(|(topic, set)| (topic.clone(), serde_json::json!(set)));
-    check("configs", set.collect(), &case.golden["configs"]);
-    let mut strays = Vec::new();
-    for (partition, golden) in case.golden["strays"].as_object().unwrap() {
-        let path = StorePath::new(&format!("{partition}/partition.metadata"));
-        let text = &case.unpacked.files[path.as_str()];
-        let text = String::from_utf8_lossy(text);
-        let id = text
-            .lines()
-            .find_map(|line| line.strip_prefix("topic_id: "));
-        let is_stray = !image.has(id.unwrap(), 0, NODE);
-        check(partition, is_stray.into(), golden);
-        strays.extend(is_stray.then_some(partition));
-    }
-    // A start says so before anybody starts the broker.
-    let asked = Asked {
-        release: Some(format!("kafka-{}", case.release)),
-        ..Asked::default()
+    let result = match outcome.end.kind {
+        EndKind::Started => "ok",
+        EndKind::Hangs => "hangs",
+        _ => "exception",
     };
-    let outcome = support::recover(&store, &asked).outcome;
-    let told = outcome.findings.iter();
-    let mut told = told.filter(|finding| finding.id == "k-not-here");
-    let told = told
-        .next()
-        .and_then(|finding| finding.facts.get("partitions"));
-    let told = told.map_or(0, |partitions| partitions.to_string().parse().unwrap());
-    check("told", told.into(), &strays.len().into());
-    (!found.is_empty()).then(|| found.join("\n    "))
+    check("result", result.into(), &golden["result"]);
+    let after = started.stages[0].after.to_store();
+    let folder = after.rooted_at(&StorePath::new(DIR));
+    let sizes = folder
+        .files()
+        .map(|(path, file)| (path.to_string(), file.size().into()));
+    let mut sizes: Map<String, Value> = sizes.collect();
+    sizes.retain(|name, _| match result {
+        "ok" => name != "quorum-state",
+        _ => name.contains(".log") || name.contains(".checkpoint"),
+    });
+    check("files", sizes.into(), &golden["filesAfter"]);
+    let finding = |id| outcome.findings.iter().find(|finding| finding.id == id);
+    let row = outcome.partitions.iter().find(|row| row.name == DIR);
+    if let (Some(row), "ok") = (row, result) {
+        check(
+            "start",
+            row.log_start.after.into(),
+            &golden["logStartOffset"],
+        );
+        check("end", row.log_end.after.into(), &golden["logEndOffset"]);
+        check(
+            "whole",
+            finding("k-metadata-hole").is_none().into(),
+            &golden["whole"],
+        );
+    }
+    if !golden["image"].is_null() {
+        let image = ClusterImage::read(&after).unwrap().unwrap_or_default();
+        let set = image.configs.iter().filter(|(_, set)| !set.is_empty());
+        let set = set.map(|(topic, set)| (topic.clone(), json!(set)));
+        check("configs", set.collect(), &golden["image"]["configs"]);
+        let strays = golden["image"]["strays"].as_object().unwrap();
+        for (partition, golden) in strays {
+            let text = &case.files()[&format!("{partition}/partition.metadata")];
+            let text = String::from_utf8_lossy(text);
+            let (_, id) = text.split_once("topic_id: ").unwrap();
+            check(partition, (!image.has(id.trim(), 0, NODE)).into(), golden);
+        }
+        // A start says so before anybody starts the broker. An empty log says nothing: all of it is fetched.
+        if !strays.is_empty() && golden["logEndOffset"] != 0 {
+            let told = finding("k-not-here").and_then(|told| told.facts.get("partitions"));
+            let told = told.map_or(0, |partitions| partitions.to_string().parse().unwrap());
+            let strays = strays.values().filter(|is_stray| **is_stray == true);
+            check("told", told.into(), &strays.count().into());
+        }
+    }
+    (!found.is_empty()).then(|| format!("{} {}: {found:#?}", golden["edits"], golden["why"]))
 }

@@ -269,16 +269,14 @@ fn kfk_23_and_25_holes_of_a_compaction_and_an_index_made_at_another_time_are_no_
     }
 }
 
-/// The broker's loader leaves that log to the controller: what becomes of it is said to be unknown.
+/// The broker's loader passes that log by. Of a node without ZooKeeper see `cluster_image.rs`.
 #[test]
-fn kfk_24_the_metadata_log_is_told_of_and_not_judged() {
-    for release in ["3.9.2", "4.4.0"] {
-        let start = Start::of(release, "own-metadata-log");
-        assert!(start.starts() && start.fired("k.metadata-log"), "{release}");
-        let outcome = &start.outcome;
-        let told = outcome.limits().find(|told| told.id == "k-metadata-log");
-        assert!(told.is_some() && !outcome.is_limited(), "{release}");
-    }
+fn kfk_24_the_metadata_log_of_a_broker_with_zookeeper_is_told_of_and_not_judged() {
+    let start = Start::of("3.9.2", "own-metadata-log");
+    assert!(start.starts() && start.fired("k.metadata-log"));
+    let outcome = &start.outcome;
+    let told = outcome.limits().find(|told| told.id == "k-metadata-log");
+    assert!(told.is_some() && !outcome.is_limited());
 }
 
 #[test]

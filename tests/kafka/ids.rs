@@ -3,9 +3,13 @@
 use crate::support::{assert_none, on_all, root};
 use serde_json::Value;
 use std::path::PathBuf;
+use std::rc::Rc;
+use storescope::broker::{Asked, Broker};
+use storescope::kafka::Kafka;
 use storescope::kafka::open::bootstrap;
-use storescope::kafka::open::ids::{Dir, wrong};
+use storescope::kafka::open::ids::{Dir, finding, wrong};
 use storescope::recovery::edit::Hex;
+use storescope::store::{Store, StorePath};
 
 /// `IDS=FOLDER` looks at fresh ones: `FOLDER/ids-3.9.2.jsonl`, `FOLDER/bootstraps-3.9.2.jsonl`.
 fn goldens(of: &str) -> Vec<(&'static str, Value)> {
@@ -46,6 +50,45 @@ fn a_broker_starts_with_the_ids_that_the_real_one_starts_with() {
         .iter()
         .map(|(release, golden)| format!("{release} {}", golden["texts"]));
     assert_none(labels, found);
+}
+
+/// The same directories, dropped together: a person hears of it, whichever of them is wrong.
+#[test]
+fn ids_that_do_not_fit_together_are_told_of_directories_that_are_dropped_together() {
+    let mut goldens = goldens("ids");
+    goldens.retain(|(_, golden)| golden["elsewhere"] == -1);
+    let found = on_all(&goldens, |(_, golden)| {
+        let mut dropped = Store::new("dropped");
+        let mut put = |path: String, text: &str| {
+            dropped.insert(StorePath::new(&path), Rc::new(text.as_bytes().to_vec()));
+        };
+        put("0/__cluster_metadata-0/quorum-state".to_owned(), "");
+        for (no, text) in golden["texts"].as_array().unwrap().iter().enumerate() {
+            put(format!("{no}/recovery-point-offset-checkpoint"), "");
+            if let Some(text) = text.as_str() {
+                put(format!("{no}/meta.properties"), text);
+            }
+        }
+        let mut asked = Asked::default();
+        asked
+            .settings
+            .insert("node.id".to_owned(), golden["node"].to_string());
+        let (store, mut told) = Kafka.open(&dropped, &StorePath::new("0"), &asked);
+        told.extend(finding(&store, &asked));
+        (told.is_empty() != (golden["starts"] == true)).then(|| {
+            format!(
+                "{:?}, the real one: {}",
+                told.first().map(|told| &told.id),
+                golden["why"]
+            )
+        })
+    });
+    assert_none(
+        goldens
+            .iter()
+            .map(|(_, golden)| golden["texts"].to_string()),
+        found,
+    );
 }
 
 /// The newest level of `metadata.version` that each of the two knows, where it looks.

@@ -40,8 +40,7 @@ pub(crate) struct Part {
 }
 
 pub(crate) fn sums(broker: &Starting<'_>, started: bool) -> Result<Sums, ReadError> {
-    let loaded: BTreeMap<&StorePath, &Log> =
-        broker.logs.iter().map(|log| (&log.dir, log)).collect();
+    let loaded = broker.loaded();
     let mut sums = Sums::default();
     for (path, file) in broker.store.files() {
         let Some(axis) = broker.map.axis(path) else {

@@ -7,6 +7,7 @@
 //! | [`losses`] | every record that consumers no longer get as it was stored |
 //! | [`told`] | what the files tell of the records that were in them |
 //! | [`full_disk`] | what a disk that was full has left half-written, and what may go to make room |
+//! | [`metadata`] | what KRaft's own log has lost |
 //! | [`aside`] | partitions that are loaded and not served |
 //! | [`retention`] | what retention deletes once the broker runs |
 //! | [`consumer`] | what a consumer is given once the broker runs |
@@ -20,6 +21,7 @@ pub(crate) mod full_disk;
 pub(crate) mod ledger;
 pub mod losses;
 pub(crate) mod memories;
+pub(crate) mod metadata;
 pub(crate) mod offsets;
 pub(crate) mod partitions;
 pub(crate) mod retention;
@@ -42,6 +44,7 @@ use crate::recovery::outcome::{
 };
 use crate::recovery::partition::PartitionFate;
 use crate::recovery::release::InForce;
+use crate::recovery::rule::Kind;
 use crate::recovery::trace::Mark;
 use crate::recovery::{Fact, Finding, Place, Progress, Severity, Trace};
 use crate::store::find::end_of_data;
@@ -64,9 +67,20 @@ pub fn recover_without(
         chosen.options.start_at(at, release.is_since("3.4.0"));
     }
     let policy = release.known.policy();
-    let has_image = policy.metadata_topic == Some(layout::METADATA_TOPIC);
+    let rules = InForce::of(release.known).without(without_rule);
+    let before_image = chosen.options.clone();
+    let mut broker = Starting::new(store, &before_image, policy, rules, progress);
+    let opens_metadata = metadata::is_followed(store, asked, &release);
+    // Whatever was said of a start over a part of the files would be wrong.
+    let opened = match store.is_listed() {
+        Ok(()) if opens_metadata => broker.open_metadata_log(),
+        listed => listed.map_err(Thrown::from),
+    };
+    let has_image = opened.is_ok()
+        && policy.metadata_topic == Some(layout::METADATA_TOPIC)
+        && store.is_dir(&StorePath::new(layout::METADATA_DIR));
     // What cannot be read of it tells nothing.
-    let image = has_image.then(|| ClusterImage::read(store).ok().flatten());
+    let image = has_image.then(|| ClusterImage::read(&broker.disk.to_store()).ok().flatten());
     let image = image.flatten();
     match &image {
         Some(image) => {
@@ -77,13 +91,8 @@ pub fn recover_without(
         }
         None => chosen.options.take_compacted(retention::compacted(store)),
     }
-    let rules = InForce::of(release.known).without(without_rule);
-    let mut broker = Starting::new(store, &chosen.options, policy, rules, progress);
-    // Whatever was said of a start over a part of the files would be wrong.
-    let loaded = match store.is_listed() {
-        Ok(()) => broker.load_logs(),
-        Err(unread) => Err(unread.into()),
-    };
+    broker.options = &chosen.options;
+    let loaded = opened.and_then(|()| broker.load_logs());
     let mut stages = vec![Stage {
         name: StageName::Load,
         after: broker.disk.clone(),
@@ -98,6 +107,11 @@ pub fn recover_without(
     let marks = broker.marks();
     let files = broker.file_fates(&end);
     let mut findings = broker.findings(&chosen.ignored, &end);
+    findings.extend(match opens_metadata {
+        true => image.as_ref().and_then(metadata::incomplete),
+        false => metadata::not_followed(store),
+    });
+    findings.extend(metadata::cut(&partitions));
     findings.extend(shorter_than_told(&partitions));
     if end.kind == EndKind::Started {
         findings.extend(aside::findings(&broker, &aside));
@@ -161,12 +175,20 @@ pub fn foresee(store: &Store, asked: &Asked, release: &Release) -> Result<Forese
     let reads = broker.look_ahead();
     let is_refused = matches!(reads, Err(Thrown::Fails(_)));
     let (trace, _) = broker.recorder.finish();
-    Ok(Foreseen::of(trace, reads.ok().flatten(), is_refused))
+    let before = metadata::bytes_read(store, asked, release);
+    let reads = reads
+        .ok()
+        .flatten()
+        .map(|bytes| bytes.saturating_add(before));
+    Ok(Foreseen::of(trace, reads, is_refused))
 }
 
 fn end_of(loaded: &Run, offline: Option<&Failure>) -> End {
     let (kind, failure, unread) = match (loaded, offline) {
         (Err(Thrown::Read(error)), _) => (EndKind::Unreadable, None, Some(error.clone())),
+        (Err(Thrown::Fails(failure)), _) if failure.rule.kind == Kind::Hang => {
+            (EndKind::Hangs, Some(failure), None)
+        }
         (Err(Thrown::Fails(failure)), _) => (EndKind::Refused, Some(failure), None),
         (Err(_), _) => (EndKind::Refused, None, None),
         (Ok(()), Some(failure)) => (EndKind::Refused, Some(failure), None),
@@ -294,13 +316,6 @@ impl Starting<'_> {
                     facts! { path = path },
                 ));
             }
-        }
-        let metadata_log = StorePath::new(&format!("{}-0", layout::METADATA_TOPIC));
-        if self.store.list(&metadata_log).is_some() {
-            let facts = facts! { path = &metadata_log };
-            let place = Some(Place::whole(&metadata_log, 0));
-            let finding = Finding::new("k-metadata-log", Severity::Info, place, facts);
-            findings.push(finding.limiting());
         }
         let bytes = self.seen.unwalked_bytes(self);
         if end.kind == EndKind::Started && bytes > 0 {

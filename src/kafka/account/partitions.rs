@@ -1,6 +1,6 @@
 //! Each partition by what becomes of it: what was seen while it was loaded, and what became of its segments' bytes, as one row.
 //!
-//! Not here: how the rows are ordered and shown. KRaft's metadata log is no row: its recovery is not followed.
+//! Not here: how the rows are ordered and shown. KRaft's metadata log is a row where its recovery is followed.
 
 use super::ledger::{Part, Sums};
 use crate::decode::num::{long_len, long_of, u64_of};
@@ -25,8 +25,7 @@ impl Starting<'_> {
             .iter()
             .map(|turn| (&turn.dir, turn))
             .collect();
-        let logs: BTreeMap<&StorePath, &Log> =
-            self.logs.iter().map(|log| (&log.dir, log)).collect();
+        let logs = self.loaded();
         let high_watermarks = self.high_watermarks();
         let folders: BTreeSet<&StorePath> = sums
             .of_folder
@@ -127,7 +126,7 @@ impl Starting<'_> {
             (None, Some(log)) if log.name.mark == DirMark::Delete => Verdict::ToDelete,
             (None, Some(_)) if part.cut_bytes() > 0 => Verdict::Cut,
             (None, Some(_)) if indexes_rebuilt > 0 => Verdict::Rebuilt,
-            (None, Some(_)) if self.seen.flag.is_some() => Verdict::NotRead,
+            (None, Some(_)) if self.seen.flag.is_some() && part.walked == 0 => Verdict::NotRead,
             (None, Some(_)) => Verdict::Kept,
         }
     }

@@ -4,6 +4,7 @@
 //! A whole-file checksum there is none: a segment grows while it is used, so each batch carries its own. What a batch's does not cover
 //! (its offset, its length, the leader epoch, in v2 the magic) is held against its neighbours here.
 
+use super::account::metadata;
 use super::contents::next_batch::BehindDamage;
 use super::format::index::{ABORTED_TXN, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
 use super::format::layout;
@@ -40,6 +41,7 @@ pub fn audit(store: &Store, outcome: &Outcome, progress: &mut dyn FnMut(Progress
     }
     let of_start = outcome.hazards().filter(|hazard| !hazard.is_later());
     findings.extend(of_start.cloned());
+    findings.extend(metadata::for_a_check(outcome));
     findings.sort_by_key(|finding| finding.severity);
     Checked::new(&outcome.broker, audit.seen, findings, unread)
 }

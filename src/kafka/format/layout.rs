@@ -19,6 +19,7 @@ pub(crate) const REMOTE_INDEX_CACHE: &str = "remote-log-index-cache";
 
 /// KRaft's own log, and what else its controller keeps beside it.
 pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
+pub(crate) const METADATA_DIR: &str = "__cluster_metadata-0";
 pub(crate) const QUORUM_STATE: &str = "quorum-state";
 pub(crate) const RAFT_SNAPSHOT: &str = ".checkpoint";
 pub(crate) const PART: &str = ".part";
@@ -70,12 +71,12 @@ pub(crate) fn is_index(name: &str) -> bool {
     name.ends_with(INDEX) || name.ends_with(TIME_INDEX) || name.ends_with(TXN_INDEX)
 }
 
-/// A snapshot of KRaft's metadata, as its name tells.
+/// A snapshot of KRaft's metadata, as its name tells. The later epoch is the newer one, whatever the offsets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct RaftSnapshot {
+    pub epoch: i32,
     /// The first offset that is not in it.
     pub end_offset: i64,
-    pub epoch: i32,
     pub state: SnapshotState,
 }
 
@@ -91,14 +92,7 @@ pub(crate) enum SnapshotState {
 /// `Snapshots.parse`: `00000000000000007209-0000000001.checkpoint`, with `.part` or `.deleted` behind it. A partial one has some
 /// more digits in its name, which are passed by.
 pub(crate) fn raft_snapshot(name: &str) -> Option<RaftSnapshot> {
-    let (plain, state) = [
-        (PART, SnapshotState::Partial),
-        (DELETED, SnapshotState::Deleted),
-        ("", SnapshotState::Whole),
-    ]
-    .into_iter()
-    .find_map(|(suffix, state)| Some((name.strip_suffix(suffix)?, state)))?;
-    let numbers = plain.strip_suffix(RAFT_SNAPSHOT)?;
+    let (numbers, state) = raft_snapshot_stem(name)?;
     let (offset, rest) = numbers.split_at_checked(20)?;
     let epoch = rest.strip_prefix('-')?.get(..10)?;
     Some(RaftSnapshot {
@@ -106,6 +100,18 @@ pub(crate) fn raft_snapshot(name: &str) -> Option<RaftSnapshot> {
         epoch: java::parse_int(epoch)?,
         state,
     })
+}
+
+/// What stands before the ending, where a name ends as a snapshot's does.
+pub(crate) fn raft_snapshot_stem(name: &str) -> Option<(&str, SnapshotState)> {
+    let (plain, state) = [
+        (PART, SnapshotState::Partial),
+        (DELETED, SnapshotState::Deleted),
+        ("", SnapshotState::Whole),
+    ]
+    .into_iter()
+    .find_map(|(suffix, state)| Some((name.strip_suffix(suffix)?, state)))?;
+    Some((plain.strip_suffix(RAFT_SNAPSHOT)?, state))
 }
 
 /// Which partition a folder holds, and how it is marked.

@@ -280,6 +280,9 @@ const CONTROL_TYPES: &[Type] = &[
     ),
 ];
 const FIRST_FLEXIBLE_CONTROL: usize = 2;
+/// What a snapshot begins and ends with.
+pub const SNAPSHOT_HEADER: &str = "SnapshotHeaderRecord";
+pub const SNAPSHOT_FOOTER: &str = "SnapshotFooterRecord";
 
 /// A record of `__cluster_metadata` or of one of its snapshots; `None` where the value is none.
 pub fn read(value: &[u8]) -> Option<MetadataRecord> {

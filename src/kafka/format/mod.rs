@@ -8,6 +8,7 @@ pub mod index;
 pub mod layout;
 pub mod legacy;
 pub mod metadata_record;
+pub mod quorum_state;
 pub mod record;
 pub mod schema;
 pub mod snapshot;

@@ -7,14 +7,18 @@ use crate::recovery::{Facts, Finding, Hazard, Place, Severity};
 use crate::store::{Store, StorePath};
 
 /// One that lies beside a directory and belongs to another cluster: a broker that has both does not start.
-pub fn other(dropped: &Store, folder: &StorePath) -> Option<Finding> {
+pub fn other(
+    dropped: &Store,
+    folder: &StorePath,
+    counts: impl Fn(&StorePath) -> bool,
+) -> Option<Finding> {
     let path = folder.join(META_PROPERTIES);
     let own = property(dropped, &path, "cluster.id")?;
     let others = dropped.files().map(|(path, _)| path);
     let mut others = others.filter(|other| other.name() == META_PROPERTIES && **other != path);
     let (other, theirs) = others.find_map(|other| {
         let theirs = property(dropped, other, "cluster.id")?;
-        (theirs != own).then_some((other, theirs))
+        (theirs != own && counts(other)).then_some((other, theirs))
     })?;
     let facts = facts! { path = &path, cluster = own, other = other, theirs = theirs, folder = &other.parent() };
     Some(refused("k-other-cluster", &path, facts))

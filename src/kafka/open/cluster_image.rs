@@ -4,11 +4,12 @@
 //! It is as old as that copy: before a broker loads its logs it fetches what the controllers have written since.
 //! Source: `MetadataLoader`, `MetadataBatchLoader`, `MetadataDelta#replay`.
 
-use crate::kafka::format::layout::{self, METADATA_TOPIC, SnapshotState};
+use crate::kafka::format::layout::{self, SnapshotState};
 use crate::kafka::format::metadata_record::{self, MetadataRecord};
 use crate::kafka::format::schema::{self, Members, Node};
 use crate::kafka::start::batches::Batches;
 use crate::kafka::start::{Run, Thrown};
+use crate::recovery::Place;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -22,6 +23,8 @@ pub struct ClusterImage {
     brokers: Configs,
     /// The offset behind its last record.
     pub end: i64,
+    /// Where records are missing first: a snapshot ends without its footer, offsets do not go on, or a record cannot be read.
+    pub first_hole: Option<Place>,
 }
 
 /// Settings by whose they are.
@@ -39,15 +42,15 @@ const OF_A_TOPIC: i64 = 2;
 const OF_A_BROKER: i64 = 4;
 
 impl ClusterImage {
-    /// None where there is no such log, or only its end came along.
+    /// None where there is no such log, or only its end came along, or it is empty: then the node fetches all of it.
     pub fn read(store: &Store) -> Result<Option<Self>, ReadError> {
-        let dir = StorePath::new(&format!("{METADATA_TOPIC}-0"));
+        let dir = StorePath::new(layout::METADATA_DIR);
         let names = store.list(&dir).unwrap_or_default();
         let names = || names.iter().map(|entry| entry.name.as_str());
         let whole = names().filter_map(|name| {
             let snapshot = layout::raft_snapshot(name)?;
             let is_whole = snapshot.state == SnapshotState::Whole;
-            is_whole.then_some(((snapshot.end_offset, snapshot.epoch), name))
+            is_whole.then_some((snapshot, name))
         });
         let segments: BTreeMap<i64, &str> = names()
             .filter(|name| name.ends_with(layout::LOG))
@@ -55,9 +58,13 @@ impl ClusterImage {
             .collect();
         let mut reading = Reading::default();
         match (whole.max(), segments.keys().next()) {
-            (Some(((end, _), name)), _) => {
-                reading.file(store, &dir.join(name), 0)?;
-                reading.image.end = end;
+            (Some((newest, name)), _) => {
+                let path = dir.join(name);
+                let at = reading.file(store, &path, None)?;
+                if reading.last_control != Some(metadata_record::SNAPSHOT_FOOTER) {
+                    reading.hole(&path, at);
+                }
+                reading.image.end = newest.end_offset;
             }
             (None, Some(0)) => {}
             _ => return Ok(None),
@@ -65,10 +72,15 @@ impl ClusterImage {
         let from = reading.image.end;
         let first = segments.range(..=from).next_back();
         let first = first.map_or(0, |(base, _)| *base);
-        for (_, name) in segments.range(first..) {
-            reading.file(store, &dir.join(name), from)?;
+        for (base, name) in segments.range(first..) {
+            let path = dir.join(name);
+            if *base > reading.image.end {
+                reading.hole(&path, 0);
+            }
+            reading.file(store, &path, Some(from))?;
         }
-        Ok(Some(reading.image))
+        let image = reading.image;
+        Ok((image.end > 0 || image.first_hole.is_some()).then_some(image))
     }
 
     /// What was set for a broker while it ran: for all of them, and for it alone.
@@ -152,46 +164,67 @@ struct Reading {
     image: ClusterImage,
     /// What a transaction wrote that has not ended: it counts as a whole, or not at all.
     open: Option<Vec<MetadataRecord>>,
+    /// What the last batch was, if it was one of control.
+    last_control: Option<&'static str>,
 }
 
 impl Reading {
-    /// The records of a snapshot or a segment from an offset on, up to damage: whoever reads the log itself cuts it there.
-    fn file(&mut self, store: &Store, path: &StorePath, from: i64) -> Result<(), ReadError> {
+    /// The records of a snapshot, or those of a segment from an offset on, up to damage. Says where it stopped.
+    fn file(
+        &mut self,
+        store: &Store,
+        path: &StorePath,
+        from: Option<i64>,
+    ) -> Result<u64, ReadError> {
         let Some(file) = store.get(path) else {
-            return Ok(());
+            return Ok(0);
         };
         let mut batches = Batches::new(&**file, path, 0, file.size());
         loop {
+            let at = batches.position();
             match self.next_batch(&mut batches, from) {
-                Ok(true) => {}
+                Ok(true) => continue,
+                Ok(false) => {}
                 Err(Thrown::Read(error)) => return Err(error),
-                Ok(false) | Err(_) => return Ok(()),
+                Err(_) => self.hole(path, at),
             }
+            return Ok(at);
         }
     }
 
-    fn next_batch(&mut self, batches: &mut Batches<'_>, from: i64) -> Run<bool> {
+    fn next_batch(&mut self, batches: &mut Batches<'_>, from: Option<i64>) -> Run<bool> {
         let Some(batch) = batches.next()? else {
             return Ok(false);
         };
-        if batch.last_offset(batches.path())? < from {
+        let last = batch.last_offset(batches.path())?;
+        if from.is_some_and(|from| last < from) {
             return Ok(true);
         }
         batches.ensure_valid(&batch)?;
+        if from.is_some_and(|from| batch.offset.max(from) != self.image.end) {
+            self.hole(batches.path(), batch.position);
+        }
+        self.image.end = last.saturating_add(1);
+        self.last_control = None;
         if batch.is_control() {
+            self.last_control = batches.control_name(&batch)?;
             return Ok(true);
         }
         for record in batches.records(&batch)?.records {
-            if record.offset < from {
+            if from.is_some_and(|from| record.offset < from) {
                 continue;
             }
-            self.image.end = record.offset.saturating_add(1);
-            let read = record.value.as_deref().and_then(metadata_record::read);
-            if let Some(read) = read {
-                self.take(read);
+            match record.value.as_deref().and_then(metadata_record::read) {
+                Some(read) => self.take(read),
+                None => self.hole(batches.path(), batch.position),
             }
         }
         Ok(true)
+    }
+
+    fn hole(&mut self, path: &StorePath, at: u64) {
+        let first = &mut self.image.first_hole;
+        first.get_or_insert_with(|| Place::before(path, at, 0));
     }
 
     fn take(&mut self, record: MetadataRecord) {

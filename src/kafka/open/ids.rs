@@ -8,7 +8,7 @@ use crate::broker::Asked;
 use crate::decode::java;
 use crate::decode::properties::properties;
 use crate::facts;
-use crate::kafka::format::layout::{self, METADATA_TOPIC};
+use crate::kafka::format::layout::{self, METADATA_DIR};
 use crate::kafka::start::batches::small_file;
 use crate::recovery::Finding;
 use crate::store::{Store, StorePath};
@@ -99,7 +99,7 @@ const RESERVED: u128 = 100;
 /// nobody knows whether it minds.
 pub fn finding(store: &Store, asked: &Asked) -> Option<Finding> {
     let path = StorePath::new(layout::META_PROPERTIES);
-    let has_metadata_log = store.is_dir(&StorePath::new(&format!("{METADATA_TOPIC}-0")));
+    let has_metadata_log = store.is_dir(&StorePath::new(METADATA_DIR));
     let setting = |key: &str| asked.settings.get(key).map(|value| value.trim());
     let bytes = match store.get(&path) {
         Some(file) => Some(small_file(&**file).ok()?),
@@ -128,6 +128,64 @@ pub fn finding(store: &Store, asked: &Asked) -> Option<Finding> {
         Wrong::Cluster | Wrong::MetadataLog => return None,
     };
     Some(refused(id, &path, facts))
+}
+
+/// A directory that was dropped along, and with which a broker that has this one does not start. Every node has KRaft's own log once: where
+/// more are here, these are the directories of several nodes. Another cluster's is told by [`cluster::other`].
+pub fn beside(dropped: &Store, folder: &StorePath) -> Option<Finding> {
+    let marks = [layout::META_PROPERTIES, layout::RECOVERY_POINTS];
+    let marked = dropped
+        .files()
+        .filter(|(path, _)| marks.contains(&path.name()));
+    let folders: BTreeSet<StorePath> = marked.map(|(path, _)| path.parent()).collect();
+    let has_log = |folder: &StorePath| dropped.is_dir(&folder.join(METADATA_DIR));
+    if folders.iter().filter(|folder| has_log(folder)).count() != 1 {
+        return None;
+    }
+    let wrong_with = |folders: &[&StorePath]| {
+        let file = |folder: &&StorePath| dropped.get(&folder.join(layout::META_PROPERTIES));
+        let files = folders
+            .iter()
+            .map(|folder| small_file(&**file(folder)?).ok());
+        let files: Vec<_> = files.collect();
+        let dirs = folders.iter().zip(&files).map(|(folder, bytes)| Dir {
+            bytes: bytes.as_deref(),
+            has_metadata_log: has_log(folder),
+        });
+        let mut dirs: Vec<Dir<'_>> = dirs.collect();
+        dirs.sort_by_key(|dir| !dir.has_metadata_log);
+        wrong(&dirs, None)
+    };
+    let others = folders.iter().filter(|other| *other != folder);
+    let mut together = Vec::new();
+    let (other, wrong) = [folder]
+        .into_iter()
+        .chain(others)
+        .take(MOST_DIRS)
+        .find_map(|one| {
+            together.push(one);
+            Some((one, wrong_with(&together)?))
+        })?;
+    let key = match wrong {
+        // What is wrong with this one alone is told at its start.
+        _ if other == folder => return None,
+        Wrong::Cluster | Wrong::MetadataLog => return None,
+        Wrong::Missing | Wrong::Node { .. } => "node.id",
+        Wrong::DirectoryId => "directory.id",
+        Wrong::Unreadable(key) => key,
+    };
+    let path = other.join(layout::META_PROPERTIES);
+    let facts = facts! { path = &path, folder = other, key = key };
+    Some(refused("k-ids-beside", &path, facts))
+}
+
+/// No broker has more disks.
+const MOST_DIRS: usize = 128;
+
+/// A file that is not costs its own directory alone, whatever else stands in it.
+pub fn is_readable(store: &Store, path: &StorePath) -> bool {
+    let bytes = store.get(path).and_then(|file| small_file(&**file).ok());
+    bytes.is_some_and(|bytes| read(&bytes).is_ok())
 }
 
 /// The key that is wrong, where one is.

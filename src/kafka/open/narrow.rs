@@ -4,8 +4,9 @@
 //! is a sign only where an earlier release would have left the files around it.
 
 use crate::kafka::format::layout;
+use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::release::Known;
-use crate::kafka::start::batches::Batches;
+use crate::kafka::start::batches::{Batches, small_file};
 use crate::recovery::Place;
 use crate::recovery::release::{Bound, Narrowed, Sign};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
@@ -18,6 +19,7 @@ pub fn narrow(store: &Store) -> Result<Narrowed<Known>, ReadError> {
     let mut signs = Vec::new();
     flag_signs(store, &mut signs);
     file_signs(store, &mut signs);
+    kraft_signs(store, &mut signs)?;
     format_signs(store, &mut signs)?;
     Ok(Narrowed::by(signs))
 }
@@ -72,6 +74,25 @@ fn file_signs(store: &Store, signs: &mut Vec<Sign>) {
             place: times,
         });
     }
+}
+
+/// `kafka-storage.sh` writes `bootstrap.checkpoint` from 3.3 on; voters that change while a cluster runs came with 3.9.
+fn kraft_signs(store: &Store, signs: &mut Vec<Sign>) -> Result<(), ReadError> {
+    let mut since = |line, id, path: &StorePath| {
+        let (bound, place) = (Bound::Since(line), Some(Place::whole(path, 0)));
+        signs.push(Sign { bound, id, place });
+    };
+    let bootstrap = StorePath::new(layout::BOOTSTRAP);
+    if store.get(&bootstrap).is_some() {
+        since("3.3", "release-bootstrap", &bootstrap);
+    }
+    let quorum = StorePath::new(layout::METADATA_DIR).join(layout::QUORUM_STATE);
+    if let Some(file) = store.get(&quorum)
+        && QuorumState::read(&small_file(&**file)?).is_some_and(|state| state.version == 1)
+    {
+        since("3.9", "release-quorum-state", &quorum);
+    }
+    Ok(())
 }
 
 /// How the newest batches are written.

@@ -9,6 +9,7 @@ use super::format::checkpoint::{self, offset_entry};
 use super::format::layout::{self, DirMark};
 use super::release::Policy;
 use super::start::batches::small_file;
+use crate::broker::Asked;
 use crate::decode::num::u64_of;
 use crate::recovery::Outcome;
 use crate::recovery::edit::{Edit, Hex};
@@ -22,15 +23,20 @@ use std::collections::{BTreeMap, BTreeSet};
 /// What may let a start get further that a file or a folder stopped: the first one, since those behind it may have failed for its sake.
 pub(super) fn against_refusal(
     store: &Store,
+    asked: &Asked,
     outcome: &Outcome,
     policy: &Policy,
 ) -> Result<Option<Remedy>, ReadError> {
     let mut steps = outcome.trace.steps.iter();
-    let refused = steps.find(|step| step.kind == Kind::Refuse);
+    let refused = steps.find(|step| matches!(step.kind, Kind::Refuse | Kind::Hang));
     let Some(place) = refused.and_then(|step| step.place.as_ref()) else {
         return Ok(None);
     };
     let path = place.file.clone();
+    let is_derived = layout::is_index(path.name()) || path.name() == layout::LEADER_EPOCHS;
+    if path.as_str().split('/').next() == Some(layout::METADATA_DIR) && !is_derived {
+        return Ok(metadata_anew(asked));
+    }
     let is_segment = layout::role(&path) == "segment" && layout::offset_of(path.name()).is_ok();
     // An index that this start has built itself is no better than its log.
     let mut built = outcome
@@ -72,6 +78,14 @@ pub(super) fn against_refusal(
         _ => ("file-away", away(path)),
     };
     Ok(Some(Remedy::new(id, edits)))
+}
+
+/// A node that is a broker alone fetches KRaft's log anew. A controller's may be the only one, and it votes by it: that a start would get
+/// further without it makes no plan.
+fn metadata_anew(asked: &Asked) -> Option<Remedy> {
+    let is_broker = asked.settings.get("process.roles")?.trim() == "broker";
+    let edits = vec![Edit::delete(StorePath::new(layout::METADATA_DIR))];
+    is_broker.then(|| Remedy::new("metadata-anew", edits))
 }
 
 /// What may let a start read less of the log: after a stop in order it checks none.

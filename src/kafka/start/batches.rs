@@ -6,6 +6,7 @@ use crate::facts;
 use crate::kafka::format::batch::{self, Beyond, Header};
 use crate::kafka::format::compression::Zstd;
 use crate::kafka::format::legacy::{self, Message};
+use crate::kafka::format::metadata_record;
 use crate::kafka::format::record::{self, Fault, Record, Records};
 use crate::kafka::release::Reading;
 use crate::kafka::rules;
@@ -257,6 +258,16 @@ impl<'f> Batches<'f> {
     /// The records of a batch, unpacked.
     pub fn records(&mut self, batch: &Batch) -> Run<Records> {
         self.records_by(batch, record::records)
+    }
+
+    /// What the first record of a control batch is called.
+    pub fn control_name(&mut self, batch: &Batch) -> Run<Option<&'static str>> {
+        let read = self.records(batch)?;
+        let first = read.records.first().filter(|_| batch.is_control());
+        let control = first.and_then(|first| {
+            metadata_record::read_control(first.key.as_deref()?, first.value.as_deref()?)
+        });
+        Ok(control.map(|control| control.name))
     }
 
     /// The same as a client has them: of a broken batch those before the fault.

@@ -20,6 +20,11 @@ impl Loader {
         let mut least_cleaned = i64::MAX;
         for name in broker.disk.names_in(&self.dir) {
             let path = self.dir.join(&name);
+            // KRaft's snapshots are left to those who know whether they are needed.
+            let is_snapshot = layout::raft_snapshot_stem(&name).is_some();
+            if broker.holds(&rules::RAFT_OPENED, is_snapshot) {
+                continue;
+            }
             if name.ends_with(layout::DELETED) {
                 let facts = facts! { path = &path };
                 self.delete_file(broker, &name, &rules::FILE_DELETED, facts);

@@ -125,12 +125,12 @@ impl Starting<'_> {
         Ok(Some(bytes))
     }
 
-    fn next_step(&self) -> u32 {
+    pub(super) fn next_step(&self) -> u32 {
         let so_far = u32::try_from(self.recorder.steps().len()).unwrap_or(u32::MAX);
         so_far.saturating_add(1)
     }
 
-    fn turn_over(&mut self, dir: StorePath, first_step: u32, failed: Option<Failed>) {
+    pub(super) fn turn_over(&mut self, dir: StorePath, first_step: u32, failed: Option<Failed>) {
         let last_step = self.next_step().saturating_sub(1);
         self.seen.loadings.push(Loading {
             dir,
@@ -156,7 +156,7 @@ impl Starting<'_> {
         }
     }
 
-    fn run_scheduled(&mut self) -> Run {
+    pub(super) fn run_scheduled(&mut self) -> Run {
         for (path, text) in std::mem::take(&mut self.scheduled) {
             self.replace(&path, &text)?;
         }
@@ -164,7 +164,7 @@ impl Starting<'_> {
     }
 
     /// What loading threw: the directory is lost, or the start.
-    fn loading_failed(
+    pub(super) fn loading_failed(
         &mut self,
         dir: &StorePath,
         thrown: Thrown,
@@ -388,7 +388,7 @@ impl Starting<'_> {
         Ok(dirs)
     }
 
-    fn tell_loaded(&mut self, log: &Log) {
+    pub(super) fn tell_loaded(&mut self, log: &Log) {
         let facts = facts! {
             path = &log.dir,
             start = log.log_start,

@@ -2,6 +2,7 @@
 //!
 //! | file | tells |
 //! |---|---|
+//! | [`metadata_log`] | `KafkaMetadataLog`: KRaft's own log, before all others |
 //! | [`log_dir`] | `LogManager`: flag, checkpoints, partitions; `shutdown` |
 //! | [`load_log`] | `LogLoader` (2.8: `Log`): segments, the walk |
 //! | [`leftovers`] | the same, of what an interrupted clean-up leaves |
@@ -25,6 +26,7 @@ pub(crate) mod leftovers;
 pub(crate) mod load_log;
 pub(crate) mod load_old;
 pub(crate) mod log_dir;
+pub(crate) mod metadata_log;
 pub(crate) mod partition_metadata;
 pub(crate) mod producers;
 pub(crate) mod rebuild_producers;
@@ -47,6 +49,7 @@ use crate::store::{ReadError, Store, StorePath};
 use axis::Axis;
 use load_log::Log;
 use seen::Seen;
+use std::collections::BTreeMap;
 
 /// An exception of the broker, as what it means to a reader.
 #[derive(Clone, Debug)]
@@ -123,10 +126,14 @@ pub(crate) struct Starting<'s> {
     pub(crate) disk: Overlay,
     pub(crate) recorder: Recorder,
     server_log: Waiting<Known>,
+    /// What it writes there before the partitions are loaded is not told.
+    is_silent: bool,
     pub(crate) map: Axis,
     pub(crate) progress: &'s mut dyn FnMut(Progress),
     pub(crate) read: Progress,
     pub(crate) logs: Vec<Log>,
+    /// KRaft's own, which no consumer is served from.
+    pub(crate) metadata_log: Option<Log>,
     pub(crate) counts: Counts,
     /// Files that the broker's scheduler writes once loading is over.
     pub(crate) scheduled: Vec<(StorePath, Vec<u8>)>,
@@ -154,6 +161,7 @@ impl<'s> Starting<'s> {
             disk: Overlay::over(store),
             recorder: Recorder::default(),
             server_log: Waiting::default(),
+            is_silent: false,
             read: Progress {
                 bytes: 0,
                 of: map.bytes(),
@@ -161,12 +169,19 @@ impl<'s> Starting<'s> {
             map,
             progress,
             logs: Vec::new(),
+            metadata_log: None,
             counts: Counts::default(),
             scheduled: Vec::new(),
             marked_offline: false,
             offline: None,
             seen: Seen::default(),
         }
+    }
+
+    /// Every log that was loaded, by its folder.
+    pub(crate) fn loaded(&self) -> BTreeMap<&StorePath, &Log> {
+        let all = self.logs.iter().chain(&self.metadata_log);
+        all.map(|log| (&log.dir, log)).collect()
     }
 
     /// Whether a condition holds *and* its row is in the table.

@@ -287,7 +287,7 @@ impl Starting<'_> {
     /// The broker tells something on the way to the next step.
     pub(crate) fn print(&mut self, line: &'static Line, facts: Facts) {
         let release = self.policy.release;
-        if let Some(row) = line.row(release) {
+        if let Some(row) = line.row(release).filter(|_| !self.is_silent) {
             self.server_log.add(row, || named(facts, release));
         }
     }

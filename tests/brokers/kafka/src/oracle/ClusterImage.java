@@ -6,10 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.util.*;
 
-/** Directories of brokers without ZooKeeper: some partitions, the copy of the cluster's metadata among them, and what the real image makes of both. */
+/** Directories of brokers without ZooKeeper: some partitions, the copy of the cluster's metadata among them, mostly damaged, and what the real node makes of both. */
 final class ClusterImage {
     private static final String RECORD = "org.apache.kafka.common.metadata.", IMAGE = "org.apache.kafka.image.";
-    private static final int NODE = 1;
+    static final int NODE = 1;
 
     private final Random rnd;
     private final Broker b;
@@ -20,6 +20,8 @@ final class ClusterImage {
     private Object image = empty("MetadataImage");
     /** What a transaction wrote that has not ended. */
     private List<Object> open;
+    private final List<Object> here = new ArrayList<>();
+    private int epoch;
 
     private static Object empty(String name) {
         try { return Dyn.need(IMAGE + name).getField("EMPTY").get(null); } catch (ReflectiveOperationException e) { throw new IllegalStateException(e); }
@@ -40,16 +42,30 @@ final class ClusterImage {
             Files.createDirectories(work);
             Broker b = Broker.of(work.toFile(), new HashMap<>());
             b.open();
-            Map<String, Object> golden = new ClusterImage(b, seed * 31 + 7).write(work);
+            ClusterImage made = new ClusterImage(b, seed * 31 + 7);
+            boolean isController = seed % 3 == 0;
+            made.write(work, isController);
             Fs.cp(work, Files.createDirectories(store));
+            Path folder = store.resolve(MetadataLog.DIR), run = tmp.resolve("run-" + seed);
+            List<String> edits = new ArrayList<>(List.of(MetadataDamage.one(folder, (int) (seed % MetadataDamage.KINDS), made.rnd)));
+            while (made.rnd.nextInt(4) == 0) edits.add(MetadataDamage.one(folder, made.rnd.nextInt(MetadataDamage.KINDS), made.rnd));
+            Fs.cp(store, run);
+            MetadataLog opened = new MetadataLog(run, isController);
+            Map<String, Object> golden = opened.golden;
+            golden.put("edits", edits);
+            if (opened.records != null) golden.put("image", made.imageOf(opened.records));
+            Fs.rm(run);
             Fs.write(to1.resolve("image.json"), Json.pretty(golden, 3));
             try { b.shutdown(); } catch (Throwable t) { /* it was asked */ }
             said.println("image-" + seed);
         }
     }
 
-    private Map<String, Object> write(Path work) throws Exception {
-        List<Object> here = new ArrayList<>();
+    private void write(Path work, boolean isController) throws Exception {
+        Path dir = work.resolve(MetadataLog.DIR);
+        // As newer releases format a directory.
+        if (rnd.nextInt(3) == 0) snapshot(dir);
+        elect();
         for (int i = 0; i < 5; i++) {
             Object one = b.create("orders" + i, 0);
             Spec.Batch x = new Spec.Batch();
@@ -63,23 +79,41 @@ final class ClusterImage {
             here.add(one);
             if (rnd.nextInt(5) > 0) topic("orders" + i, Dyn.opt(Dyn.call(one, "topicId")));
         }
-        int snapshot = rnd.nextInt(3) == 0 ? -1 : rnd.nextInt(30);
         for (int i = 0; i < 40; i++) {
             change();
-            if (i == snapshot) snapshot(work.resolve("__cluster_metadata-0"));
+            if (rnd.nextInt(15) == 0) elect();
+            if (rnd.nextInt(20) == 0) snapshot(dir);
+            else if (rnd.nextInt(15) == 0) b.roll(log);
         }
         b.flush(log);
         b.checkpoint();
         Fs.write(work.resolve("meta.properties"), "#\nversion=1\ncluster.id=oracle-cluster-000000A\nnode.id=" + NODE + "\n");
+        Fs.write(dir.resolve("partition.metadata"), "version: 0\ntopic_id: " + Dyn.need("org.apache.kafka.common.Uuid").getField("METADATA_TOPIC_ID").get(null));
+        Object state = Dyn.neu(Dyn.need("org.apache.kafka.raft.generated.QuorumStateData"));
+        List<Object> voters = new ArrayList<>();
+        short version = (short) (Plan.atLeast(3, 9) ? rnd.nextInt(2) : 0);
+        if (version == 0) for (int id : MetadataLog.voters(isController)) voters.add(Dyn.call(Dyn.neu(Dyn.need(state.getClass().getName() + "$Voter")), "setVoterId", id));
+        Dyn.call(Dyn.call(Dyn.call(state, "setLeaderId", 9), "setLeaderEpoch", epoch), "setCurrentVoters", voters);
+        String json = Dyn.stat(Dyn.need(state.getClass().getName() + "JsonConverter"), "write", state, version).toString();
+        Fs.write(dir.resolve("quorum-state"), json.replaceAll("}$", ",\"data_version\":" + version + "}"));
+    }
+
+    private void elect() throws Exception { ((NewBroker) b).appendBuilt(log, NewBroker.control("LeaderChangeMessage", b.end(log), ++epoch)); }
+
+    /** Null where the real image does not take these records: some before them are missing. */
+    private Map<String, Object> imageOf(List<Object> records) {
+        image = empty("MetadataImage");
+        open = null;
+        try { records.forEach(this::take); } catch (RuntimeException e) { return null; }
         Map<String, Object> strays = new TreeMap<>(), configs = new TreeMap<>();
-        for (Object one : here) strays.put(b.name(one), isStray(one));
+        if (Plan.atLeast(3, 7, 1)) for (Object one : here) strays.put(b.name(one), isStray(one));
         Object all = Dyn.call(image, "configs"), type = NewBroker.constant("org.apache.kafka.common.config.ConfigResource$Type", "TOPIC");
         for (int i = 0; i < 8; i++) {
             Object resource = Dyn.neu(Dyn.need("org.apache.kafka.common.config.ConfigResource"), type, "orders" + i);
-            Map<Object, Object> set = new TreeMap<>(Dyn.map(Dyn.call(all, "configMapForResource", resource)));
+            Map<Object, Object> set = new TreeMap<>(Dyn.map(Dyn.call(all, "configProperties", resource)));
             if (!set.isEmpty()) configs.put("orders" + i, set);
         }
-        return Json.obj("version", Plan.VERSION, "strays", strays, "configs", configs, "end", b.end(log));
+        return Json.obj("strays", strays, "configs", configs);
     }
 
     private boolean isStray(Object one) {
@@ -118,8 +152,8 @@ final class ClusterImage {
         String name = "orders" + rnd.nextInt(8);
         Object id = topics.get(name);
         // From 3.6 on what belongs together stands in a transaction, which may be given up.
-        if (Plan.atLeast(3, 7) && open == null && rnd.nextInt(8) == 0) { begin(); return; }
-        if (open != null && rnd.nextInt(4) == 0) { end(rnd.nextInt(3) > 0); return; }
+        if (Plan.atLeast(3, 7) && open == null && rnd.nextInt(8) == 0) { put(record("BeginTransactionRecord")); return; }
+        if (open != null && rnd.nextInt(4) == 0) { put(record(rnd.nextInt(3) > 0 ? "EndTransactionRecord" : "AbortTransactionRecord")); return; }
         if (open != null) { if (id != null) config(name); return; }
         if (id == null) { topic(name, uuid(rnd)); return; }
         switch (rnd.nextInt(5)) {
@@ -147,17 +181,18 @@ final class ClusterImage {
         put(record("ConfigRecord", "ResourceType", (byte) 2, "ResourceName", name, "Name", keys[key], "Value", value));
     }
 
-    private void begin() throws Exception { append(List.of(record("BeginTransactionRecord"))); open = new ArrayList<>(); }
-
-    private void end(boolean kept) throws Exception {
-        append(List.of(record(kept ? "EndTransactionRecord" : "AbortTransactionRecord")));
-        if (kept) for (Object r : open) replay(r);
-        open = null;
-    }
-
     private void put(Object record) throws Exception {
         append(List.of(record));
-        if (open != null) open.add(record); else replay(record);
+        take(record);
+    }
+
+    private void take(Object record) {
+        switch (record.getClass().getSimpleName()) {
+            case "BeginTransactionRecord": open = new ArrayList<>(); break;
+            case "EndTransactionRecord": open.forEach(this::replay); open = null; break;
+            case "AbortTransactionRecord": open = null; break;
+            default: if (open != null) open.add(record); else replay(record);
+        }
     }
 
     private void replay(Object record) {
@@ -168,8 +203,9 @@ final class ClusterImage {
 
     private void append(List<Object> records) throws Exception { b.append(log, batch(records)); }
 
-    private static Spec.Batch batch(List<Object> records) {
+    private Spec.Batch batch(List<Object> records) {
         Spec.Batch x = new Spec.Batch();
+        x.leaderEpoch = epoch;
         x.magic = 2;
         x.codec = "none";
         for (Object record : records) {
@@ -192,9 +228,10 @@ final class ClusterImage {
         Dyn.call(Dyn.call(image, "topics"), "write", writer, options);
         Object configs = Dyn.call(image, "configs");
         Dyn.first(() -> Dyn.call(configs, "write", writer, options), () -> { Dyn.call(configs, "write", writer); return null; });
-        String name = String.format("%020d-%010d.checkpoint", b.end(log), 0);
+        String name = String.format("%020d-%010d.checkpoint", b.end(log), epoch);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        long offset = 0;
+        all.write(NewBroker.bytesOf(NewBroker.control("SnapshotHeaderRecord", 0, epoch)));
+        long offset = 1;
         for (Object pair : Dyn.list(Dyn.call(writer, "records"))) {
             Object record = Dyn.call(pair, "message");
             ByteBuffer framed = MetadataRecords.framed(record, (short) Dyn.lng(pair, "version"));
@@ -202,8 +239,9 @@ final class ClusterImage {
             framed.get(value);
             all.write(((NewBroker) b).alone(offset++, value));
         }
+        all.write(NewBroker.bytesOf(NewBroker.control("SnapshotFooterRecord", offset, epoch)));
         Fs.write(dir.resolve(name), all.toByteArray());
-        if (rnd.nextBoolean()) {
+        if (epoch > 0 && rnd.nextBoolean()) {
             b.roll(log);
             b.trim(log, b.end(log));
         }

@@ -123,7 +123,10 @@ class NewBroker extends Broker {
                 appendRec(mb, o++, b.magic == 0 ? -1L : r.ts, k, v, hs, b.magic);
             }
         }
-        Object recs = Dyn.call(mb, "build");
+        appendBuilt(log, Dyn.call(mb, "build"));
+    }
+
+    void appendBuilt(Object log, Object recs) throws Exception {
         if (Dyn.has(log, "appendAsFollower", 2)) Dyn.call(log, "appendAsFollower", recs, Integer.MAX_VALUE);
         else Dyn.call(log, "appendAsFollower", recs);
         replicated(log);
@@ -134,7 +137,16 @@ class NewBroker extends Broker {
     byte[] alone(long offset, byte[] value) throws Exception {
         Object mb = Dyn.stat(Dyn.need(REC + "MemoryRecords"), "builder", ByteBuffer.allocate(65536), (byte) 2, codec("none"), constant("org.apache.kafka.common.record.TimestampType", "CREATE_TIME"), offset, -1L, -1L, (short) -1, -1, false, false, 0);
         appendRec(mb, offset, Plan.NOW, null, ByteBuffer.wrap(value), (Object[]) java.lang.reflect.Array.newInstance(Dyn.need("org.apache.kafka.common.header.Header"), 0), 2);
-        ByteBuffer bytes = (ByteBuffer) Dyn.call(Dyn.call(mb, "build"), "buffer");
+        return bytesOf(Dyn.call(mb, "build"));
+    }
+
+    /** A batch of one of KRaft's control records. */
+    static Object control(String name, long offset, int epoch) {
+        return Dyn.stat(Dyn.need(REC + "MemoryRecords"), "with" + name, offset, Plan.NOW, epoch, ByteBuffer.allocate(256), Dyn.neu(Dyn.need("org.apache.kafka.common.message." + name)));
+    }
+
+    static byte[] bytesOf(Object recs) {
+        ByteBuffer bytes = (ByteBuffer) Dyn.call(recs, "buffer");
         byte[] out = new byte[bytes.remaining()];
         bytes.duplicate().get(out);
         return out;

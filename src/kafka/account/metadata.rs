@@ -1,0 +1,85 @@
+//! What a person should know of KRaft's own log beside the steps of its recovery.
+
+use crate::broker::Asked;
+use crate::facts;
+use crate::kafka::format::layout;
+use crate::kafka::open::cluster::property;
+use crate::kafka::open::cluster_image::ClusterImage;
+use crate::kafka::release::Release;
+use crate::recovery::partition::PartitionFate;
+use crate::recovery::{Finding, Hazard, Outcome, Place, Severity};
+use crate::store::{Store, StorePath};
+
+const HOLE: &str = "k-metadata-hole";
+
+/// Whether a start opens it here. Before 3.3 KRaft was a preview; a broker that still has ZooKeeper opens it only during a migration.
+pub(crate) fn is_followed(store: &Store, asked: &Asked, release: &Release) -> bool {
+    let version = property(store, &StorePath::new(layout::META_PROPERTIES), "version");
+    let roles = asked.settings.get("process.roles");
+    let has_zookeeper = version.as_deref() == Some("0")
+        && roles.is_none_or(|roles| roles.trim().is_empty())
+        && !release.is_since("4.0");
+    store.is_dir(&StorePath::new(layout::METADATA_DIR)) && release.is_since("3.3") && !has_zookeeper
+}
+
+/// How much of it a start reads at most: every segment.
+pub(crate) fn bytes_read(store: &Store, asked: &Asked, release: &Release) -> u64 {
+    if !is_followed(store, asked, release) {
+        return 0;
+    }
+    let folder = store.rooted_at(&StorePath::new(layout::METADATA_DIR));
+    let segments = folder
+        .files()
+        .filter(|(path, _)| path.name().ends_with(layout::LOG));
+    segments.fold(0, |sum, (_, file)| sum.saturating_add(file.size()))
+}
+
+pub(crate) fn not_followed(store: &Store) -> Option<Finding> {
+    let dir = StorePath::new(layout::METADATA_DIR);
+    let place = Some(Place::whole(&dir, 0));
+    let finding = Finding::new(
+        "k-metadata-log",
+        Severity::Info,
+        place,
+        facts! { path = &dir },
+    );
+    store.is_dir(&dir).then(|| finding.limiting())
+}
+
+/// Whole records that are cut and that no snapshot has. No consumer misses them: the cluster does, unless another node has them.
+pub(crate) fn cut(partitions: &[PartitionFate]) -> Option<Finding> {
+    let log = partitions
+        .iter()
+        .find(|log| log.name == layout::METADATA_DIR)?;
+    let (was, end) = (log.log_end.before?, log.log_end.after?);
+    let dir = StorePath::new(layout::METADATA_DIR);
+    let facts = facts! { path = &dir, end = end, offsets = was.saturating_sub(end) };
+    let place = Some(Place::whole(&dir, 0));
+    let mut finding = Finding::new("k-metadata-cut", Severity::Error, place, facts);
+    finding.hazard = Some(Hazard::default());
+    (end < was).then_some(finding)
+}
+
+/// The log opens all the same. Whether the node gets over it shows when it replays the records, which waits for the other nodes.
+pub(crate) fn incomplete(image: &ClusterImage) -> Option<Finding> {
+    let place = image.first_hole.clone()?;
+    let facts = facts! { path = &place.file, at = place.offset };
+    let finding = Finding::new(HOLE, Severity::Error, Some(place), facts);
+    Some(finding.limiting())
+}
+
+/// What a start has found that no segment shows by itself.
+pub(crate) fn for_a_check(outcome: &Outcome) -> Option<Finding> {
+    let mut rows = outcome.partitions.iter();
+    let Some(rule) = &rows.find(|row| row.name == layout::METADATA_DIR)?.rule else {
+        return outcome.limits().find(|told| told.id == HOLE).cloned();
+    };
+    let step = outcome
+        .trace
+        .steps
+        .iter()
+        .rfind(|step| step.rule == *rule)?;
+    let place = step.place.clone()?;
+    let facts = facts! { path = &place.file };
+    Some(Finding::new("k-metadata-stops", Severity::Error, Some(place), facts).decisive())
+}

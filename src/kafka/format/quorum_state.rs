@@ -1,0 +1,47 @@
+//! `quorum-state`: whom a KRaft node took for the leader, and whom it voted for. One line of JSON; what follows its object is not read.
+//!
+//! | `data_version` | members |
+//! |---|---|
+//! | any | `leaderId`, `leaderEpoch`, `votedId` |
+//! | 0 | `clusterId`, `appliedOffset`, `currentVoters`, each with a `voterId` |
+//! | 1 | `votedDirectoryId` |
+
+use super::checkpoint::lines;
+use serde_json::{Deserializer, Value};
+
+pub struct QuorumState {
+    pub version: i64,
+    members: Value,
+}
+
+/// Sixteen bytes in base64.
+const ID_LETTERS: usize = 22;
+
+impl QuorumState {
+    /// None where it is no object with a version.
+    pub fn read(bytes: &[u8]) -> Option<Self> {
+        let line = *lines(std::str::from_utf8(bytes).ok()?).first()?;
+        let members: Value = Deserializer::from_str(line).into_iter().next()?.ok()?;
+        let version = members.get("data_version")?.as_i64().unwrap_or(0);
+        Some(Self { version, members })
+    }
+
+    /// Whether it has every member that a version must have.
+    pub fn is_whole_as(&self, version: i64) -> bool {
+        let member = |name| self.members.get(name).unwrap_or(&Value::Null);
+        let is_int = |value: &Value| value.as_i64().is_some_and(|n| i32::try_from(n).is_ok());
+        let is_voter = |voter: &Value| voter.get("voterId").is_some_and(is_int);
+        let has_its_own = match version {
+            0 => {
+                let voters = member("currentVoters").as_array();
+                member("clusterId").is_string()
+                    && member("appliedOffset").is_i64()
+                    && voters.is_some_and(|voters| voters.iter().all(is_voter))
+            }
+            1 => member("votedDirectoryId").as_str().map(str::len) == Some(ID_LETTERS),
+            _ => false,
+        };
+        let numbers = ["leaderId", "leaderEpoch", "votedId"].map(member);
+        has_its_own && numbers.into_iter().all(is_int)
+    }
+}

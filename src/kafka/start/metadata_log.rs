@@ -1,0 +1,281 @@
+//! `KafkaMetadataLog` (later `KafkaRaftLog`) and `KafkaRaftClient#initialize`: KRaft's own log, which every node without ZooKeeper opens
+//! before it looks at any partition. Nothing catches what is thrown here.
+//!
+//! Not here: what the node does once it talks to the others. It writes `quorum-state` anew, cuts what the leader does not have, and fetches
+//! what it lacks.
+
+use super::batches::Batches;
+use super::load_log::{Checkpointed, Log};
+use super::rebuild_producers::{Replayed, rebuild_producers};
+use super::segment::Segment;
+use super::{Failure, Run, Starting, Thrown, bad_name, failure};
+use crate::facts;
+use crate::kafka::format::batch::{HEADER_TO_MAGIC, Header};
+use crate::kafka::format::layout::{self, DirMark, DirName, RaftSnapshot, SnapshotState};
+use crate::kafka::format::quorum_state::QuorumState;
+use crate::kafka::format::{legacy, metadata_record};
+use crate::kafka::options::SegmentConfig;
+use crate::kafka::release::Known;
+use crate::kafka::rules;
+use crate::recovery::{Facts, Place, Rule};
+use crate::store::{ReadAt, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// `Uuid.METADATA_TOPIC_ID`
+const TOPIC_ID: &str = "AAAAAAAAAAAAAAAAAAAAAQ";
+
+/// Neither the flag nor a checkpoint counts for this log.
+const ALL_UNFLUSHED: Checkpointed = Checkpointed {
+    had_clean_shutdown: false,
+    recovery_point: 0,
+    log_start: 0,
+    config: SegmentConfig::OF_METADATA,
+};
+
+/// The newest is the last.
+type Snapshots = BTreeMap<RaftSnapshot, StorePath>;
+
+impl Starting<'_> {
+    pub(crate) fn open_metadata_log(&mut self) -> Run {
+        if !self.has(&rules::RAFT_OPENED) {
+            return Ok(());
+        }
+        let dir = StorePath::new(layout::METADATA_DIR);
+        let first_step = self.next_step();
+        self.is_silent = true;
+        self.step_at(&rules::RAFT_OPENED, &dir);
+        let mut first = None;
+        let failed = match self.load_metadata_log(&dir) {
+            Ok(()) => None,
+            Err(Thrown::Read(error)) => return Err(Thrown::Read(error)),
+            Err(Thrown::Io(failure) | Thrown::Marked(failure)) => {
+                self.loading_failed(&dir, failure.into(), &mut first)
+            }
+            Err(thrown) => self.loading_failed(&dir, thrown, &mut first),
+        };
+        self.is_silent = false;
+        self.turn_over(dir, first_step, failed);
+        first.map_or(Ok(()), |failure| Err(failure.into()))
+    }
+
+    fn load_metadata_log(&mut self, dir: &StorePath) -> Run {
+        let name = DirName {
+            topic: layout::METADATA_TOPIC.to_owned(),
+            partition: 0,
+            mark: DirMark::None,
+        };
+        let mut log = Log::load(self, dir, name, ALL_UNFLUSHED)?;
+        // What was cut is cut, whatever comes of the rest.
+        let ready = self.initialize(&mut log);
+        self.metadata_log = Some(log);
+        ready
+    }
+
+    fn initialize(&mut self, log: &mut Log) -> Run {
+        self.run_scheduled()?;
+        self.assign_topic_id(log)?;
+        let mut snapshots = self.recover_snapshots(log)?;
+        let mut next = 0;
+        if let Some((newest, path)) = snapshots.pop_last() {
+            let end = (log.epochs.latest().unwrap_or(0), log.log_end);
+            let is_ahead = (newest.epoch, newest.end_offset) > end;
+            next = newest.end_offset;
+            if self.holds(&rules::RAFT_SNAPSHOT_AHEAD, is_ahead) {
+                self.truncate_to_snapshot(log, next, &snapshots)?;
+            }
+            self.read_snapshot(&path)?;
+            if log.epochs.latest().is_none() && (log.log_start, log.log_end) != (next, next) {
+                return Err(failure(&log.dir, 0, "a log without a leader epoch"));
+            }
+        }
+        self.read_to_end(log, next)?;
+        self.read_quorum_state(&log.dir.join(layout::QUORUM_STATE))?;
+        self.tell_loaded(log);
+        Ok(())
+    }
+
+    fn assign_topic_id(&mut self, log: &Log) -> Run {
+        let path = log.dir.join(layout::PARTITION_METADATA);
+        match log.topic_id.as_deref() {
+            Some(TOPIC_ID) => Ok(()),
+            Some(_) => Err(refusal(&rules::RAFT_TOPIC_ID, &path, facts! {})),
+            None => {
+                let text = format!("version: 0\ntopic_id: {TOPIC_ID}");
+                self.replace(&path, text.as_bytes())
+            }
+        }
+    }
+
+    /// `recoverSnapshots`: those from which the log goes on. The others are deleted, unless none would be left that is needed.
+    fn recover_snapshots(&mut self, log: &Log) -> Run<Snapshots> {
+        let (mut kept, mut useless) = (Snapshots::new(), Vec::new());
+        for name in self.disk.names_in(&log.dir) {
+            if layout::raft_snapshot_stem(&name).is_none() {
+                continue;
+            }
+            let path = log.dir.join(&name);
+            let snapshot = layout::raft_snapshot(&name).ok_or_else(|| bad_name(&path))?;
+            if snapshot.state == SnapshotState::Whole && snapshot.end_offset >= log.log_start {
+                kept.insert(snapshot, path);
+            } else if self.has(&rules::RAFT_SNAPSHOT_DELETED) {
+                useless.push(path);
+            }
+        }
+        if log.log_start > 0 && kept.is_empty() {
+            let facts = facts! { start = log.log_start };
+            return Err(refusal(&rules::RAFT_NO_SNAPSHOT, &log.dir, facts));
+        }
+        for path in useless {
+            self.disk.delete_all(&path);
+            self.step_at(&rules::RAFT_SNAPSHOT_DELETED, &path);
+        }
+        Ok(kept)
+    }
+
+    /// `truncateToLatestSnapshot`: the log begins anew where the snapshot ends. A node that died with a snapshot just fetched leaves this,
+    /// and so does a cut in front of the snapshot.
+    fn truncate_to_snapshot(&mut self, log: &mut Log, offset: i64, older: &Snapshots) -> Run {
+        let facts = facts! { path = &log.dir, end = log.log_end, snapshot = offset };
+        let mut changes = Vec::new();
+        for mut segment in std::mem::take(&mut log.segments).into_values() {
+            changes.extend(self.map.deleted(&segment.path()));
+            segment.change_suffix(self, layout::DELETED);
+        }
+        let place = Some(Place::whole(&log.dir, 0));
+        self.step(&rules::RAFT_SNAPSHOT_AHEAD, place, facts, changes);
+        let segment = Segment::open(self, &log.dir, offset, SegmentConfig::OF_METADATA, "");
+        log.segments.insert(offset, Box::new(segment));
+        (log.log_start, log.log_end) = (offset, offset);
+        log.recovery_point = log.recovery_point.min(offset);
+        log.epochs.clear(self)?;
+        log.producers.start_at(self, offset);
+        let nothing = Replayed {
+            log_start: offset,
+            last_offset: offset,
+            from_clean_shutdown: false,
+            before_check: false,
+        };
+        rebuild_producers(
+            self,
+            &log.dir,
+            &mut log.segments,
+            &mut log.producers,
+            nothing,
+        )?;
+        for path in older.values() {
+            if let Some(file) = self.disk.find(path) {
+                self.rename(file, StorePath::new(&format!("{path}{}", layout::DELETED)));
+                self.step_at(&rules::RAFT_SNAPSHOT_DELETED, path);
+            }
+        }
+        Ok(())
+    }
+
+    /// `maybeLoadSnapshot`: the node looks for its voters in the newest one, and tries no other.
+    fn read_snapshot(&mut self, path: &StorePath) -> Run {
+        let file = self.disk.find(path);
+        let Some(file) = file.filter(|_| self.has(&rules::RAFT_SNAPSHOT_CORRUPT)) else {
+            return Ok(());
+        };
+        match first_corrupt(self.disk.reader(file), path)? {
+            None => Ok(()),
+            Some(at) => Err(Thrown::Fails(Failure {
+                rule: &rules::RAFT_SNAPSHOT_CORRUPT,
+                place: Some(Place::before(path, at, 0)),
+                facts: facts! { path = path, at = at },
+            })),
+        }
+    }
+
+    /// `maybeLoadLog`: and in the log behind it, until it has come to the log's end. An empty last segment behind a gap puts that end where
+    /// no batch leads.
+    fn read_to_end(&mut self, log: &mut Log, mut next: i64) -> Run {
+        let mut asked = BTreeSet::new();
+        while self.holds(&rules::RAFT_READ_STUCK, next < log.log_end) {
+            if !asked.insert(next) {
+                let facts = facts! { next = next, end = log.log_end };
+                return Err(refusal(&rules::RAFT_READ_STUCK, &log.dir, facts));
+            }
+            let Some((&floor, _)) = log.segments.range(..=next).next_back() else {
+                return Err(failure(&log.dir, 0, "an offset before the log's start"));
+            };
+            for (_, segment) in log.segments.range_mut(floor..) {
+                if segment.translate_offset(self, next)?.is_some() {
+                    next = segment.read_next_offset(self)?;
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// `QuorumState#initialize`
+    fn read_quorum_state(&mut self, path: &StorePath) -> Run {
+        let Some(file) = self.disk.find(path) else {
+            return Ok(());
+        };
+        let is_taken = |state: &QuorumState| match self.policy.release {
+            release if release < Known::R3_7_2 => state.is_whole_as(0),
+            Known::R3_7_2 => state.version == 0 && state.is_whole_as(0),
+            _ => state.is_whole_as(state.version),
+        };
+        match QuorumState::read(&self.text_of(file)?) {
+            Some(state) if is_taken(&state) => {}
+            None if self.has(&rules::RAFT_QUORUM_RESET) => {
+                self.disk.delete(file);
+                self.step_at(&rules::RAFT_QUORUM_RESET, path);
+            }
+            _ => return Err(refusal(&rules::RAFT_QUORUM_UNREADABLE, path, facts! {})),
+        }
+        Ok(())
+    }
+
+    fn step_at(&mut self, rule: &'static Rule, path: &StorePath) {
+        let place = Some(Place::whole(path, 0));
+        self.step(rule, place, facts! { path = path }, Vec::new());
+    }
+}
+
+fn refusal(rule: &'static Rule, path: &StorePath, mut facts: Facts) -> Thrown {
+    facts.insert("path".into(), path.into());
+    let place = Some(Place::whole(path, 0));
+    Thrown::Fails(Failure { rule, place, facts })
+}
+
+/// Where `RecordsSnapshotReader` throws. A batch that the file ends in is none to it, and it does not miss the footer.
+fn first_corrupt(file: &dyn ReadAt, path: &StorePath) -> Run<Option<u64>> {
+    if (1..HEADER_TO_MAGIC).contains(&file.size()) {
+        return Ok(Some(0));
+    }
+    let mut batches = Batches::new(file, path, 0, file.size());
+    loop {
+        let at = batches.position();
+        match is_next_good(&mut batches) {
+            Ok(Some(true)) => {}
+            Ok(None) => {
+                // Twelve bytes are enough for this reader to mind their length.
+                let torn = batches.peek(file.size().saturating_add(1))?;
+                return Ok(torn.filter(|torn| !may_be(&torn.header)).map(|_| at));
+            }
+            Err(Thrown::Read(error)) => return Err(Thrown::Read(error)),
+            Ok(Some(false)) | Err(_) => return Ok(Some(at)),
+        }
+    }
+}
+
+fn may_be(header: &Header) -> bool {
+    let is_long = header
+        .length()
+        .is_ok_and(|length| length >= legacy::SMALLEST);
+    is_long && (0..=2).contains(&header.magic().unwrap_or(0))
+}
+
+fn is_next_good(batches: &mut Batches<'_>) -> Run<Option<bool>> {
+    let Some(batch) = batches.next()? else {
+        return Ok(None);
+    };
+    batches.ensure_valid(&batch)?;
+    let is_in_place = batch.position > 0
+        || batches.control_name(&batch)? == Some(metadata_record::SNAPSHOT_HEADER);
+    Ok(Some(batch.magic == 2 && is_in_place))
+}
