@@ -357,6 +357,10 @@ pub fn recover(
     if outcome.end.kind == EndKind::Started && !ALL.know(store, &root) {
         outcome.end = End::without_verdict("no-store");
     }
+    let in_the_way = outcome.hazards().find(|hazard| hazard.is_beside());
+    if let (Some(finding), EndKind::Started) = (in_the_way, outcome.end.kind) {
+        outcome.end = End::refused_by(finding);
+    }
     Ok(recovered)
 }
 

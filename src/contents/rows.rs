@@ -6,7 +6,6 @@
 use crate::decode::fields::is_zero;
 use crate::decode::{FieldTree, Value};
 use crate::recovery::map::LaneKind;
-use crate::recovery::outcome::EndKind;
 use crate::recovery::partition::PartitionFate;
 use crate::recovery::rule::Phase;
 use crate::recovery::trace::Image;
@@ -34,7 +33,7 @@ impl AfterStart {
     pub fn of(outcome: &Outcome) -> Self {
         Self {
             cut: outcome.map.dirty.clone(),
-            decided: outcome.end.kind == EndKind::Started || outcome.end.after_load,
+            decided: outcome.end.is_loaded(),
             after_load: written(outcome, Phase::Truncate),
             after_reput: written(outcome, Phase::Ready),
             bounds: outcome.partitions.iter().map(bounds).collect(),

@@ -356,6 +356,7 @@ impl Aliases {
             facts,
             sentence,
             after_load: _,
+            beside: _,
             unread,
         } = end;
         sentence.clear();

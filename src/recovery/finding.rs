@@ -87,6 +87,17 @@ impl Finding {
         self.hazard.as_ref().is_some_and(|hazard| hazard.later)
     }
 
+    /// See [`Hazard::beside`].
+    pub fn beside(id: &str, place: Option<Place>, facts: Facts) -> Self {
+        Self {
+            hazard: Some(Hazard {
+                beside: true,
+                ..Hazard::default()
+            }),
+            ..Self::new(id, Severity::Warning, place, facts)
+        }
+    }
+
     pub fn limiting(mut self) -> Self {
         self.limits = true;
         self

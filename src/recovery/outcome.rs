@@ -302,6 +302,9 @@ pub struct End {
     /// `load()` came back with true, and what waits for ever is the start behind it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub after_load: bool,
+    /// It is refused for something beside its log, and `rule` is the id of that finding. All else tells the start once that is mended.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub beside: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unread: Option<ReadError>,
 }
@@ -314,6 +317,7 @@ impl End {
             facts: Facts::new(),
             sentence: String::new(),
             after_load: false,
+            beside: false,
             unread: None,
         }
     }
@@ -327,9 +331,25 @@ impl End {
         }
     }
 
+    /// See [`End::beside`].
+    pub fn refused_by(finding: &Finding) -> Self {
+        Self {
+            kind: EndKind::Refused,
+            rule: Some(finding.id.clone().into()),
+            facts: finding.facts.clone(),
+            beside: true,
+            ..Self::started()
+        }
+    }
+
+    /// Nothing in the log or its queues keeps the broker from getting ready.
+    pub fn gets_ready(&self) -> bool {
+        self.kind == EndKind::Started || self.beside
+    }
+
     /// The broker has its files open, and what the start did to them is done.
     pub fn is_loaded(&self) -> bool {
-        self.kind == EndKind::Started || self.after_load
+        self.gets_ready() || self.after_load
     }
 }
 

@@ -149,6 +149,9 @@ pub const CLEAN_UP: [&str; 5] = [
     "cleanFileForciblyEnable",
 ];
 
+/// Where a broker listens: its store knows nothing of them.
+pub const PORTS: [&str; 2] = ["listenPort", "haListenPort"];
+
 /// Settings of the timer wheel, which is loaded behind the store.
 pub const TIMER: [&str; 4] = [
     "timerWheelEnable",
@@ -273,7 +276,7 @@ impl Options {
             "timerPrecisionMs" => self.timer.precision_ms = precision(size()?),
             "timerRollWindowSlot" => self.timer.roll_window_slot = i64::from(size()?),
             "mappedFileSizeTimerLog" => self.timer.mapped_file_size_timer_log = size()?,
-            _ => return Ok(false),
+            _ => return Ok(PORTS.contains(&key)),
         }
         Ok(true)
     }

@@ -350,6 +350,14 @@ impl ReadAt for DiskFile {
         self.modified
     }
 
+    /// Asks, and takes none.
+    #[cfg(target_os = "linux")]
+    fn is_locked(&self) -> bool {
+        use rustix::process::{FlockType, fcntl_getlk};
+        let holder = |file: Arc<File>| fcntl_getlk(&*file, &FlockType::WriteLock.into());
+        matches!(self.file().map(holder), Ok(Ok(Some(_))))
+    }
+
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         let read = self
             .file()

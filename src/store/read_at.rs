@@ -36,6 +36,11 @@ pub trait ReadAt {
         None
     }
 
+    /// Whether another process holds a lock on it now. Only the host on which it lies can tell.
+    fn is_locked(&self) -> bool {
+        false
+    }
+
     /// Fills `buf` from `offset` on, or says why the host gave no bytes.
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError>;
 }
@@ -111,6 +116,10 @@ macro_rules! reads_as_what_it_holds {
 
             fn modified(&self) -> Option<i64> {
                 (**self).modified()
+            }
+
+            fn is_locked(&self) -> bool {
+                (**self).is_locked()
             }
 
             fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {

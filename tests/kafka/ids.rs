@@ -1,5 +1,6 @@
 //! Kafka without ZooKeeper: with which `meta.properties` and `bootstrap.checkpoint` a broker starts at all, as the real one decided of each.
 
+use crate::support::program::{OnDisk, code, storescope};
 use crate::support::{assert_none, on_all, root};
 use serde_json::Value;
 use std::path::PathBuf;
@@ -109,4 +110,48 @@ fn a_broker_starts_with_the_bootstrap_file_that_the_real_one_starts_with() {
         .iter()
         .map(|(release, golden)| format!("{release} {}", golden["seed"]));
     assert_none(labels, found);
+}
+
+/// A script that asks before it starts the broker goes by the exit status.
+#[test]
+fn the_command_line_refuses_the_directories_that_the_real_one_refuses() {
+    let mut goldens = goldens("ids");
+    goldens.retain(|(_, golden)| golden["texts"].as_array().unwrap().len() == 1);
+    for (release, golden) in goldens.iter().step_by(5) {
+        let store = with_a_partition();
+        if let Some(text) = golden["texts"][0].as_str() {
+            std::fs::write(store.0.join("meta.properties"), text).unwrap();
+        }
+        std::fs::write(
+            store.0.join("server.properties"),
+            "process.roles=broker\nnode.id=1",
+        )
+        .unwrap();
+        let ours = storescope(&["recover", store.path(), "--broker", release]);
+        assert_eq!(golden["starts"], code(&ours) < 2, "{golden}");
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_lock_is_in_the_way_as_long_as_somebody_holds_it() {
+    let store = with_a_partition();
+    let recover = || storescope(&["recover", store.path(), "--broker", "kafka-3.9.2"]);
+    let held = crate::support::program::hold_lock(&store.0.join(".lock"));
+    let refused = recover();
+    assert_eq!(code(&refused), 2);
+    assert!(
+        refused
+            .stdout
+            .starts_with(b"A second broker does not start")
+    );
+    drop(held);
+    assert!(code(&recover()) < 2);
+}
+
+fn with_a_partition() -> OnDisk {
+    let store = OnDisk::empty("data");
+    std::fs::create_dir(store.0.join("orders-0")).unwrap();
+    std::fs::write(store.0.join("orders-0/00000000000000000000.log"), "").unwrap();
+    store
 }

@@ -4,6 +4,7 @@
 mod support;
 
 mod beside;
+mod boot;
 mod check;
 mod clean_up;
 mod field_cases;

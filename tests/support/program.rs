@@ -69,3 +69,11 @@ pub fn packed(folder: &Path, name: &str) -> Vec<u8> {
     tar.append_dir_all(name, folder).unwrap();
     tar.into_inner().unwrap().finish().unwrap()
 }
+
+/// Holds a file's lock as a running broker does, for as long as the value lives.
+#[cfg(target_os = "linux")]
+pub fn hold_lock(path: &Path) -> fs::File {
+    let file = fs::File::create(path).unwrap();
+    rustix::fs::fcntl_lock(&file, rustix::fs::FlockOperation::LockExclusive).unwrap();
+    file
+}

@@ -31,7 +31,7 @@ pub fn losses(
     let (Some(stage), Some(loaded), true) = (
         started.stages.first(),
         loaded,
-        started.outcome.end.kind == crate::recovery::outcome::EndKind::Started,
+        started.outcome.end.gets_ready(),
     ) else {
         return Ok(stopping);
     };

@@ -29,7 +29,7 @@ pub(crate) mod state;
 pub(crate) mod told;
 
 use super::format::layout;
-use super::open::cluster::node;
+use super::open::cluster::{locked, node};
 use super::open::cluster_image::ClusterImage;
 use super::open::{bootstrap, ids};
 use super::release::{FAMILY, Release};
@@ -118,6 +118,7 @@ pub fn recover_without(
     }
     findings.extend(absent(&broker));
     findings.extend(forgotten(&broker));
+    findings.extend(locked(store));
     findings.extend(ids::finding(store, asked));
     findings.extend(bootstrap::finding(store, &release));
     let log_starts = broker.seen.log_starts.offsets.as_ref();

@@ -3,7 +3,7 @@
 use crate::facts;
 use crate::kafka::format::layout::{self, META_PROPERTIES};
 use crate::kafka::start::batches::small_file;
-use crate::recovery::{Facts, Finding, Hazard, Place, Severity};
+use crate::recovery::{Facts, Finding, Place};
 use crate::store::{Store, StorePath};
 
 /// One that lies beside a directory and belongs to another cluster: a broker that has both does not start.
@@ -74,13 +74,14 @@ pub fn twice(dropped: &Store, folder: &StorePath) -> Option<Finding> {
 
 /// This directory alone may start well: that the broker does not, when it has the other one too, belongs in the headline.
 pub(super) fn refused(id: &str, path: &StorePath, facts: Facts) -> Finding {
-    let place = Place::whole(path, 0);
-    let mut finding = Finding::new(id, Severity::Warning, Some(place), facts);
-    finding.hazard = Some(Hazard {
-        beside: true,
-        ..Hazard::default()
-    });
-    finding
+    Finding::beside(id, Some(Place::whole(path, 0)), facts)
+}
+
+/// `LogManager#lockLogDirs`: a `.lock` that was left behind is in nobody's way, and one that a process holds is.
+pub fn locked(store: &Store) -> Option<Finding> {
+    let path = StorePath::new(layout::LOCK);
+    let is_held = store.get(&path)?.is_locked();
+    is_held.then(|| refused("k-lock-held", &path, facts! {}))
 }
 
 /// Where the newest segment of a partition begins, and how long it is: a replica that was away ends earlier.

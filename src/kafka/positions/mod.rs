@@ -25,7 +25,6 @@ use crate::broker::{Asked, Recovered};
 use crate::contents::positions::{GroupPosition, LogEnds, Positions, QueueEnds};
 use crate::recovery::Finding;
 use crate::recovery::notes::Notes;
-use crate::recovery::outcome::EndKind;
 use crate::recovery::partition::PartitionFate;
 use crate::store::{ReadError, Store};
 use coordinator::{Commit, Groups, Read};
@@ -38,9 +37,11 @@ pub fn positions(
     asked: &Asked,
 ) -> Result<Positions, ReadError> {
     let loaded = started.memory.downcast_ref::<Loaded>();
-    let (Some(stage), Some(loaded), EndKind::Started) =
-        (started.stages.first(), loaded, started.outcome.end.kind)
-    else {
+    let (Some(stage), Some(loaded), true) = (
+        started.stages.first(),
+        loaded,
+        started.outcome.end.gets_ready(),
+    ) else {
         return Ok(Positions {
             at: asked.at,
             ..Positions::default()

@@ -22,7 +22,7 @@ pub(crate) mod state;
 
 use super::contents::running::Memory;
 use super::format::layout::{Layout, Role};
-use super::open::beside;
+use super::open::{beside, boot};
 use super::options;
 use super::release::{FAMILY, Release};
 use super::start::store_log::StoreLog;
@@ -85,6 +85,7 @@ pub fn recover_without(
     };
     let mut findings = findings(store, &layout, &chosen.ignored);
     findings.extend(beside::findings(store, &layout, &chosen.options));
+    findings.extend(boot::finding(store, asked, &release));
     findings.append(&mut broker.facts.findings);
     if after_load {
         let hazards = hazards::hazards(&broker, &end, &sorted.skipped, index_lost, &mut findings);

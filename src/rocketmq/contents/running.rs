@@ -7,7 +7,7 @@ use crate::broker::Recovered;
 use crate::contents::positions::LogEnds;
 use crate::decode::num::{java_rem, pos_of, usize_of};
 use crate::decode::{Cursor, num};
-use crate::recovery::outcome::{EndKind, StageName};
+use crate::recovery::outcome::StageName;
 use crate::rocketmq::format::consume_queue::{self, UNIT, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
@@ -106,7 +106,7 @@ impl<'r> Running<'r> {
         Some(Self {
             memory: started.memory.downcast_ref::<Memory>()?,
             disk: &ready.after,
-            serves: started.outcome.end.kind == EndKind::Started,
+            serves: started.outcome.end.gets_ready(),
             beyond_to_start: !release.is_since("4.9.4"),
         })
     }

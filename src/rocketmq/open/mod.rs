@@ -4,6 +4,7 @@
 //! |---|---|
 //! | [`place_loose`] | files dropped without their folders |
 //! | [`log_roots`] | a commit log in several folders |
+//! | [`boot`] | the lock and the ports, with which a broker may not come up |
 //! | [`broker_conf`] | `broker.conf`, as `Properties` reads it |
 //! | [`client_offsets`] | positions of broadcasting clients, dropped beside it |
 //! | [`beside`] | what stands in a store and is not followed, and how it limits a verdict |
@@ -11,6 +12,7 @@
 //! | [`parts`] | which parts of a store did not come along |
 
 pub mod beside;
+pub(crate) mod boot;
 pub mod broker_conf;
 pub mod client_offsets;
 pub mod log_roots;

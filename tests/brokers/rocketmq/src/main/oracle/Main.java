@@ -24,7 +24,7 @@ public final class Main {
         Logs.init();
         String usage = "gen SEED OUT [geometry…] | recover STORE OUT.json [geometry…] | serve STORE OUT.json [geometry…] | serve-all < JOBS | dump STORE OUT.jsonl | scenario NAME SEED OUT"
             + " | fuzz SEED OUT [CHANGE TO LEAVE OUT…] | corpus OUT named SEED [NAME…] | corpus OUT fuzz FROM TO"
-            + " | configs OUT.jsonl.gz FROM TO | positions CASES OUT.jsonl.gz SEED [NAME…] | clean-up CASES OUT.jsonl.gz SEED [NAME…] | power OUT FROM TO | list";
+            + " | boots OUT.jsonl | configs OUT.jsonl.gz FROM TO | positions CASES OUT.jsonl.gz SEED [NAME…] | clean-up CASES OUT.jsonl.gz SEED [NAME…] | power OUT FROM TO | list";
         if (a.length == 0) {
             System.err.println(usage);
             System.exit(2);
@@ -54,6 +54,9 @@ public final class Main {
                     break;
                 case "configs":
                     Configs.save(p(a[1]), Long.parseLong(a[2]), Long.parseLong(a[3]), tmp);
+                    break;
+                case "boots":
+                    Boots.save(p(a[1]), tmp);
                     break;
                 case "positions":
                     rc = Positions.save(p(a[1]), p(a[2]), Long.parseLong(a[3]), Arrays.asList(a).subList(4, a.length), tmp);

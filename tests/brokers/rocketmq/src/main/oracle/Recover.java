@@ -57,8 +57,11 @@ final class Recover {
     }
 
     private static boolean flushing() {
-        for (Thread t : Thread.getAllStackTraces().keySet()) {
-            if (t.getName().equals("FlushIndexFileThread") && t.isAlive()) {
+        // By name alone: to ask for their stacks would stop all of them, and there are thousands.
+        Thread[] all = new Thread[Thread.activeCount() + 64];
+        Thread.enumerate(all);
+        for (Thread t : all) {
+            if (t != null && t.getName().equals("FlushIndexFileThread") && t.isAlive()) {
                 return true;
             }
         }
@@ -277,7 +280,7 @@ final class Recover {
         Long from = null;
         synchronized (run.lines) {
             for (Run.Line l : run.lines) {
-                Matcher m = Pattern.compile("\\[SetReputOffset\\] maxPhysicalPosInLogicQueue=(-?\\d+)").matcher(l.text);
+                Matcher m = REPUT_FROM.matcher(l.text);
                 if (m.find()) {
                     from = Long.parseLong(m.group(1));
                 }
@@ -295,6 +298,7 @@ final class Recover {
         }
     }
 
+    private static final Pattern REPUT_FROM = Pattern.compile("\\[SetReputOffset\\] maxPhysicalPosInLogicQueue=(-?\\d+)");
     private static final Pattern NEXT = Pattern.compile("recover next physics file,? *(\\S+)");
     private static final Pattern END = Pattern.compile("recover (?:last 3 )?physics file (end|over),? *(?:last mapped file )?(\\S+)(?: pos=(\\d+))?");
     private static final Pattern FROM = Pattern.compile("recover from this mapped file (\\S+)");

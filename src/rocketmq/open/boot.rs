@@ -1,0 +1,52 @@
+//! What ends a start though the store is sound: its `lock`, and the ports that `broker.conf` names.
+//!
+//! Source: `BrokerStartup`, `BrokerController#initialize`, `DefaultMessageStore#start`. Not here: ports that another program has taken,
+//! of which no file tells.
+
+use crate::broker::Asked;
+use crate::decode::java;
+use crate::facts;
+use crate::recovery::{Fact, Finding, Place};
+use crate::rocketmq::format::layout;
+use crate::rocketmq::options::PORTS;
+use crate::rocketmq::release::Release;
+use crate::store::Store;
+
+pub fn finding(store: &Store, asked: &Asked, release: &Release) -> Option<Finding> {
+    lock(store).or_else(|| ports(asked, release))
+}
+
+/// One that was left behind is in nobody's way.
+fn lock(store: &Store) -> Option<Finding> {
+    let path = layout::lock_file();
+    let id = match store.get(&path) {
+        Some(file) if file.is_locked() => "lock-held",
+        None if store.is_dir(&path) => "lock-folder",
+        _ => return None,
+    };
+    Some(Finding::beside(id, Some(Place::whole(&path, 0)), facts! {}))
+}
+
+/// A broker listens at three: for clients, two below that for their VIP channel, and for its slaves. What is no number counts as not given.
+fn ports(asked: &Asked, release: &Release) -> Option<Finding> {
+    let [clients, slaves] = PORTS.map(|key| java::parse_int(asked.settings.get(key)?));
+    let clients = clients.unwrap_or(10911);
+    let slaves = slaves.filter(|port| *port > 0 && release.is_since("5.1.1"));
+    let slaves = slaves.unwrap_or(clients.saturating_add(1));
+    let is_none = |port: &i32| u16::try_from(*port).is_err();
+    if let Some(port) = [clients, slaves].into_iter().find(is_none) {
+        return Some(Finding::beside(
+            "port-none",
+            None,
+            facts! { port = Fact::word(port.to_string()) },
+        ));
+    }
+    let is_taken = [clients, clients.saturating_sub(2)].contains(&slaves);
+    is_taken.then(|| {
+        Finding::beside(
+            "port-twice",
+            None,
+            facts! { port = Fact::word(slaves.to_string()) },
+        )
+    })
+}

@@ -1,0 +1,30 @@
+//! With which ports, and with which `lock`, a broker comes up: as the real one did in a process of its own.
+#![cfg(target_os = "linux")] // elsewhere nobody is asked who holds a lock
+
+use crate::support::program::{OnDisk, code, hold_lock, storescope};
+use crate::support::root;
+use serde_json::Value;
+use std::fs;
+
+#[test]
+fn a_broker_comes_up_with_the_ports_and_the_lock_that_the_real_one_does() {
+    for release in ["4.9.8", "5.3.3", "5.5.1"] {
+        let boots = root().join(format!("tests/cases/rocketmq-boots/{release}.jsonl"));
+        for line in fs::read_to_string(boots).unwrap().lines() {
+            let real: Value = serde_json::from_str(line).unwrap();
+            let store = OnDisk::of("crash-intact");
+            fs::write(store.0.join("broker.conf"), real["conf"].as_str().unwrap()).unwrap();
+            let lock = store.0.join("lock");
+            let _held = Some(hold_lock(&lock)).filter(|_| real["lock"] == "held");
+            if real["lock"] == "folder" {
+                fs::remove_file(&lock).unwrap();
+                fs::create_dir(&lock).unwrap();
+            }
+            let ours = storescope(&["recover", store.path(), "--broker", release, "--json"]);
+            let outcome: Value = serde_json::from_slice(&ours.stdout).unwrap();
+            assert_eq!(real["starts"], code(&ours) != 2, "{release} {line}");
+            assert_eq!(real["starts"], outcome["end"]["kind"] == "started");
+            assert_eq!(outcome["losses"]["unreachable"], 0, "no message's fault");
+        }
+    }
+}
