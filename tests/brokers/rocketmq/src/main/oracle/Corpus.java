@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.apache.rocketmq.common.UtilAll;
 
 /** Builds cases: DIR/{store.tar.zst,case.json,golden.json.gz,dump.jsonl.gz}. */
@@ -51,7 +53,7 @@ final class Corpus {
     }
 
     private static void build(String name, String base, String what, long seed, long baseSeed, Geometry made, Path from, Path out, Path tmp,
-        java.util.function.Consumer<Surgery> act, Set<Integer> leftOut) throws Exception {
+        Consumer<Surgery> act, Set<Integer> leftOut) throws Exception {
         Path store = tmp.resolve("case-" + name);
         Fs.delete(store);
         Fs.copy(from, store);
@@ -89,23 +91,18 @@ final class Corpus {
         fuzz(seed, out, tmp, new LinkedHashMap<>(), leftOut);
     }
 
-    /** A store whose queues are in RocksDB, damaged at random: its log, its database, or both. */
-    private static void rocksdb(long seed, Path out, Path tmp, Map<Long, Map<String, Path>> cache) throws Exception {
-        build(String.format("rocksdb-%03d", seed), fuzzKind(seed), "random surgery", seed, fuzzBase(seed),
-            rocksdbGeometry(fuzzBase(seed)), rocksdbBases(fuzzBase(seed), tmp, cache).get(fuzzKind(seed)), out, tmp, RocksQueues::damage, Set.of());
-    }
+    /** Another way to keep queues: how its stores are made, and how they are damaged at random. */
+    private record Form(LongFunction<Geometry> geometry, Consumer<Surgery> damage) { }
+
+    private static final Map<String, Form> FORMS = Map.of(
+        "rocksdb", new Form(Corpus::rocksdbGeometry, RocksQueues::damage),
+        "double-write", new Form(DoubleWrite::geometry, DoubleWrite::damage),
+        "extension", new Form(Extensions::geometry, Extensions::damage));
 
     private static Geometry rocksdbGeometry(long base) {
         Geometry g = Geometry.forSeed(base);
         g.rocksdb = true;
         return g;
-    }
-
-    private static Map<String, Path> rocksdbBases(long base, Path tmp, Map<Long, Map<String, Path>> cache) throws Exception {
-        if (!cache.containsKey(-base)) {
-            cache.put(-base, Gen.bases(rocksdbGeometry(base), base, tmp.resolve("baser-" + base)));
-        }
-        return cache.get(-base);
     }
 
     private static void fuzz(long seed, Path out, Path tmp, Map<Long, Map<String, Path>> cache, Set<Integer> leftOut) throws Exception {
@@ -138,7 +135,7 @@ final class Corpus {
         return text.toString();
     }
 
-    /** corpus OUT named SEED [NAME…] | corpus OUT fuzz FROM TO (TO included) | corpus OUT rocksdb FROM TO | corpus OUT member FROM TO. */
+    /** corpus OUT named SEED [NAME…] | corpus OUT fuzz FROM TO (TO included) | corpus OUT FORM FROM TO | corpus OUT member FROM TO. */
     static int run(String[] a, Path tmp) throws Exception {
         Path out = Path.of(a[0]).toAbsolutePath().normalize();
         Map<Long, Map<String, Path>> cache = Collections.synchronizedMap(new LinkedHashMap<>());
@@ -157,13 +154,20 @@ final class Corpus {
                     return null;
                 }));
             }
-        } else if (a[1].equals("rocksdb")) {
+        } else if (FORMS.containsKey(a[1])) {
+            Form form = FORMS.get(a[1]);
             for (long i = Long.parseLong(a[2]); i <= Long.parseLong(a[3]); i++) {
                 long seed = i;
-                rocksdbBases(fuzzBase(i), tmp, cache);
-                names.add("rocksdb-" + i);
+                long base = fuzzBase(seed);
+                Geometry g = form.geometry.apply(base);
+                if (!cache.containsKey(base)) {
+                    cache.put(base, Gen.bases(g, base, tmp.resolve("base-" + base)));
+                }
+                String name = String.format("%s-%03d", a[1], seed);
+                names.add(name);
                 all.add(pool.submit(() -> {
-                    rocksdb(seed, out.resolve(String.format("rocksdb-%03d", seed)), tmp, cache);
+                    String kind = fuzzKind(seed);
+                    build(name, kind, "random surgery", seed, base, g, cache.get(base).get(kind), out.resolve(name), tmp, form.damage, Set.of());
                     return null;
                 }));
             }

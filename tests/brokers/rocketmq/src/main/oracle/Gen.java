@@ -48,6 +48,9 @@ final class Gen {
         if (!store.load()) {
             throw new IllegalStateException("load of an empty store failed");
         }
+        if (g.ext > 0) {
+            Extensions.withBitMaps(store);
+        }
         loaded.tell(store);
         Compat.beforeStart(store);
         store.start();
@@ -117,12 +120,15 @@ final class Gen {
     /** What the store does once a minute: flush every ConsumeQueue and write the checkpoint. */
     void checkpoint() {
         if (g.rocksdb) {
-            RocksQueues.flush(store);
+            RocksQueues.flush(State.queueStore(store));
             R.call(R.get(store, "storeCheckpoint"), "flush");
             return;
         }
+        if (g.doubleWrite) {
+            RocksQueues.flush(DoubleWrite.copy(store));
+        }
         Object svc = R.has(store, "flushConsumeQueueService") ? R.get(store, "flushConsumeQueueService")
-            : R.get(R.get(store, "consumeQueueStore"), "flushConsumeQueueService");
+            : R.get(State.queueStore(store), "flushConsumeQueueService");
         R.set(svc, "lastFlushTimestamp", 0L);
         R.call(svc, "doFlush", 1);
     }
@@ -142,6 +148,8 @@ final class Gen {
         Fs.copy(root, to);
         // 5.5.x opens a RocksDB there whatever the config; it is no part of this oracle, and its LOG names local paths.
         Fs.delete(to.resolve("rocksdbstore"));
+        // So do the options of the one that holds queues, which it writes and never reads.
+        Fs.list(to.resolve("consumequeue")).stream().filter(p -> p.getFileName().toString().startsWith("OPTIONS-")).forEach(Fs::delete);
         // Index files are named by the wall clock; name them by the store's own time instead.
         int i = 0;
         for (Path p : Fs.list(to.resolve("index"))) {

@@ -18,10 +18,16 @@ final class Geometry implements Cloneable {
     boolean checkOffset;
     /** enableControllerMode: what happens behind the start is then that its controller makes the node master. */
     boolean controller;
-    /** mappedFileSizeConsumeQueueExt; 0: no queue extension files. */
+    /** mappedFileSizeConsumeQueueExt; 0: no queue extension files; negative: there are some, and they are switched off. */
     int ext;
     /** storeType is defaultRocksDB (5.2): queues are in RocksDB, and not in files of units. */
     boolean rocksdb;
+    /** rocksdbCQDoubleWriteEnable (5.3.1): they are in both. */
+    boolean doubleWrite;
+    /** combineCQPreferCQType is defaultRocksDB (5.4). */
+    boolean readsCopy;
+    /** combineCQMaxExtraSearchCommitLogFiles; negative: the version's own. */
+    int extraFiles = -1;
     /** messageDelayLevel; null: the version's own. */
     String delayLevels;
     /** commitLogRecoverMaxNum; 0: the version's own. */
@@ -54,6 +60,7 @@ final class Geometry implements Cloneable {
                 case "recoverMax": g.recoverMax = Integer.parseInt(p[1]); break;
                 case "delayLevels": g.delayLevels = p[1]; break;
                 case "rocksdb": g.rocksdb = Boolean.parseBoolean(p[1]); break;
+                case "doubleWrite": g.doubleWrite = Boolean.parseBoolean(p[1]); break;
                 case "propCrc": g.propCrc = Boolean.parseBoolean(p[1]); break;
                 default: throw new IllegalArgumentException("unknown geometry key " + s);
             }
@@ -178,6 +185,15 @@ final class Geometry implements Cloneable {
         if (rocksdb) {
             R.call(c, "setStoreType", RocksQueues.TYPE);
         }
+        if (doubleWrite) {
+            R.call(c, "setRocksdbCQDoubleWriteEnable", true);
+        }
+        if (readsCopy) {
+            R.call(c, "setCombineCQPreferCQType", RocksQueues.TYPE);
+        }
+        if (extraFiles >= 0) {
+            R.call(c, "setCombineCQMaxExtraSearchCommitLogFiles", extraFiles);
+        }
         c.setHaListenPort(0);
         c.setFlushDiskType(sync ? FlushDiskType.SYNC_FLUSH : FlushDiskType.ASYNC_FLUSH);
         c.setCleanFileForciblyEnable(false);
@@ -204,6 +220,17 @@ final class Geometry implements Cloneable {
         if (ext > 0) {
             m.put("enableConsumeQueueExt", true);
             m.put("mappedFileSizeConsumeQueueExt", ext);
+        } else if (ext < 0) {
+            m.put("enableConsumeQueueExt", false);
+        }
+        if (doubleWrite) {
+            m.put("rocksdbCQDoubleWriteEnable", true);
+        }
+        if (readsCopy) {
+            m.put("combineCQPreferCQType", RocksQueues.TYPE);
+        }
+        if (extraFiles >= 0) {
+            m.put("combineCQMaxExtraSearchCommitLogFiles", extraFiles);
         }
         if (recoverMax > 0) {
             m.put("commitLogRecoverMaxNum", recoverMax);

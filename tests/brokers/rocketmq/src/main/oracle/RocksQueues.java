@@ -6,6 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.store.CommitLogDispatcher;
 import org.apache.rocketmq.store.DefaultMessageStore;
 import org.apache.rocketmq.store.DispatchRequest;
@@ -42,12 +45,12 @@ final class RocksQueues {
     }
 
     /** What is in memory goes into a table, as it does by itself every 128 MiB. */
-    static void flush(DefaultMessageStore s) {
-        Object db = R.get(State.queueStore(s), "rocksDBStorage");
+    static void flush(Object queues) {
+        Object db = R.get(queues, "rocksDBStorage");
         try {
             Object how = Class.forName("org.rocksdb.FlushOptions").getConstructor().newInstance();
             R.call(how, "setWaitForFlush", true);
-            R.call(R.get(db, "db"), "flush", how, R.get(db, "cfHandles"));
+            R.call(R.get(db, "db"), "flush", how, List.of(R.get(db, "defaultCFHandle"), R.get(db, "offsetCFHandle")));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
@@ -58,7 +61,11 @@ final class RocksQueues {
      * on their way. With a log of a hundred messages that would be a matter of luck, so here each message waits for its unit.
      */
     static void keepUp(DefaultMessageStore s) {
-        if (Boolean.getBoolean("oracle.race") || !R.has(State.queueStore(s), "groupCommitService")) {
+        keepUp(s, State.queueStore(s));
+    }
+
+    static void keepUp(DefaultMessageStore s, Object queues) {
+        if (Boolean.getBoolean("oracle.race") || !R.has(queues, "groupCommitService")) {
             return;
         }
         s.getDispatcherList().addLast(new CommitLogDispatcher() {
@@ -69,7 +76,7 @@ final class RocksQueues {
                     return;
                 }
                 long end = r.getCommitLogOffset() + r.getMsgSize();
-                for (int i = 0; i < 4000 && R.callNum(State.queueStore(s), "getMaxPhyOffsetInConsumeQueue") != end; i++) {
+                for (int i = 0; i < 4000 && R.callNum(queues, "getMaxPhyOffsetInConsumeQueue") != end; i++) {
                     try {
                         Thread.sleep(0, 500_000);
                     } catch (InterruptedException e) {
@@ -80,13 +87,36 @@ final class RocksQueues {
         });
     }
 
+    /** Between topic and number, which a damaged message may have made negative. */
+    static int dashIn(String name) {
+        int dash = name.lastIndexOf('-');
+        return dash > 0 && name.charAt(dash - 1) == '-' ? dash - 1 : dash;
+    }
+
+    /** The topics of `Gen`, as a broker knows its own: up to 5.3.1 no other queues are cut. */
+    static ConcurrentMap<String, TopicConfig> topics() {
+        ConcurrentMap<String, TopicConfig> all = new ConcurrentHashMap<>();
+        for (String name : List.of("TopicA", "TopicB", "Order_topic", "%RETRY%group-1", "SCHEDULE_TOPIC_XXXX", Gen.LONG_TOPIC)) {
+            all.put(name, new TopicConfig(name, 18, 18, 6));
+        }
+        return all;
+    }
+
     /** Every queue that the database knows, as a client finds it. */
     static List<Object> state(DefaultMessageStore s) {
         Object store = State.queueStore(s);
         Map<String, Map<Integer, Object>> sorted = new TreeMap<>();
+        // Up to 5.3.1 a queue is not in memory before somebody asks for it.
+        topics().forEach((topic, config) -> {
+            for (int id = 0; id < config.getWriteQueueNums(); id++) {
+                if (R.call(store, "getMaxPhyOffsetInConsumeQueue", topic, id) != null) {
+                    R.call(store, "getMaxOffsetInQueue", topic, id);
+                }
+            }
+        });
         for (Object key : ((Map<?, ?>) R.get(offsets(s), "topicQueueMaxCqOffset")).keySet()) {
             String name = (String) key;
-            int dash = name.lastIndexOf('-');
+            int dash = dashIn(name);
             String topic = name.substring(0, dash);
             int id = Integer.parseInt(name.substring(dash + 1));
             long min = ((Number) R.call(store, "getMinOffsetInQueue", topic, id)).longValue();
@@ -126,7 +156,7 @@ final class RocksQueues {
     }
 
     /** The last part of the log never came to the disk. */
-    private static void cutLog(Surgery s) {
+    static void cutLog(Surgery s) {
         List<Scan.Msg> all = s.msgs();
         Scan.Msg cut = all.get(s.rnd.nextInt(all.size()));
         List<String> logs = s.usedLogs();

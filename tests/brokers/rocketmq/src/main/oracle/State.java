@@ -20,7 +20,12 @@ final class State {
     }
 
     static Object queueStore(DefaultMessageStore s) {
-        return R.has(s, "consumeQueueStore") ? R.get(s, "consumeQueueStore") : s;
+        Object store = s;
+        // Where queues are written twice, the files are one step further in.
+        while (R.has(store, "consumeQueueStore")) {
+            store = R.get(store, "consumeQueueStore");
+        }
+        return store;
     }
 
     static Map<String, Object> commitLog(DefaultMessageStore s, Path root) {
@@ -36,7 +41,7 @@ final class State {
             "files", files, "filesOnDisk", new ArrayList<Object>(Fs.names(root.resolve("commitlog"))));
     }
 
-    private static ByteBuffer buffer(Object mappedFile) {
+    static ByteBuffer buffer(Object mappedFile) {
         ByteBuffer b = (ByteBuffer) R.call(mappedFile, "getMappedByteBuffer");
         ByteBuffer d = b.duplicate();
         d.clear();
@@ -46,7 +51,7 @@ final class State {
     static List<Object> queues(DefaultMessageStore s) {
         List<Object> r = new ArrayList<>();
         Map<String, Map<Integer, Object>> sorted = new TreeMap<>();
-        Map<?, ?> table = (Map<?, ?>) R.call(s, "getConsumeQueueTable");
+        Map<?, ?> table = (Map<?, ?>) R.call(queueStore(s), "getConsumeQueueTable");
         for (Map.Entry<?, ?> t : table.entrySet()) {
             for (Map.Entry<?, ?> q : ((ConcurrentMap<?, ?>) t.getValue()).entrySet()) {
                 sorted.computeIfAbsent((String) t.getKey(), k -> new TreeMap<>()).put((Integer) q.getKey(), q.getValue());
@@ -63,9 +68,13 @@ final class State {
                     units.add(Json.arr(b.getLong(i), b.getInt(i + 8), b.getLong(i + 12)));
                 }
             }
-            r.add(Json.obj("topic", topic, "queueId", id, "minOffsetInQueue", R.callNum(q, "getMinOffsetInQueue"),
+            Map<String, Object> queue = Json.obj("topic", topic, "queueId", id, "minOffsetInQueue", R.callNum(q, "getMinOffsetInQueue"),
                 "maxOffsetInQueue", R.callNum(q, "getMaxOffsetInQueue"), "maxPhysicOffset", R.callNum(q, "getMaxPhysicOffset"),
-                "minLogicOffset", R.num(q, "minLogicOffset"), "files", files, "units", units));
+                "minLogicOffset", R.num(q, "minLogicOffset"), "files", files, "units", units);
+            if (R.get(q, "consumeQueueExt") != null) {
+                queue.put("extension", Extensions.state(R.get(q, "consumeQueueExt")));
+            }
+            r.add(queue);
         }));
         return r;
     }
@@ -144,7 +153,11 @@ final class State {
     }
 
     static Map<String, Object> all(DefaultMessageStore s, Geometry g, Path root, List<String> knownIndex) {
-        return Json.obj("commitLog", commitLog(s, root), "consumeQueues", g.rocksdb ? RocksQueues.state(s) : queues(s), "index", index(s, g, knownIndex),
+        Map<String, Object> all = Json.obj("commitLog", commitLog(s, root), "consumeQueues", g.rocksdb ? RocksQueues.state(s) : queues(s), "index", index(s, g, knownIndex),
             "topicQueueTable", topicQueueTable(s), "checkpoint", checkpoint(s));
+        if (g.doubleWrite) {
+            all.put("rocksdbCopy", DoubleWrite.state(s));
+        }
+        return all;
     }
 }
