@@ -181,7 +181,12 @@ impl broker::Broker for RocketMq {
         asked: &Asked,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<u64, ReadError> {
-        account::losses::losses(found, started, &options_of(found, asked), visit)
+        let mut options = options_of(found, asked);
+        // Whether queues in RocksDB are followed hangs on it.
+        if let Ok(release) = Release::parse(&started.outcome.broker.release) {
+            options.release = release.known;
+        }
+        account::losses::losses(found, started, &options, visit)
     }
 
     fn clean_up(

@@ -4,6 +4,7 @@ use super::format::layout::{EPOCHS, IDENTITY, Layout, Role};
 use super::format::{beside, index_geometry};
 use super::format::{consume_queue, index_file};
 use super::release::{ConfirmOffset, Known};
+use super::rules;
 use crate::broker::{Asked, BadSetting};
 use crate::decode::{java, num};
 use crate::recovery::Fact;
@@ -35,6 +36,9 @@ pub struct Options {
     pub store_path_commit_log: String,
     /// `default` or `defaultRocksDB`
     pub store_type: String,
+    pub consume_queue_ext: bool,
+    pub mapped_file_size_consume_queue_ext: i32,
+    pub double_write: DoubleWrite,
     /// The messages are in DLedger's log.
     pub dledger_commit_log: bool,
     /// A node of a controller's group.
@@ -54,6 +58,19 @@ pub struct Options {
     pub release: Known,
     /// For tests: the id of a rule to take out of the table, to see what hangs on it.
     pub without_rule: Option<String>,
+}
+
+/// Queues in files and in RocksDB. All but the first is of 5.4.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DoubleWrite {
+    /// None where nobody said: a database beside files of units may as well be left from another `storeType`.
+    pub enable: Option<bool>,
+    /// `combineCQPreferCQType`: consumers get their units from RocksDB.
+    pub prefers_rocksdb: bool,
+    /// `combineCQMaxExtraSearchCommitLogFiles`
+    pub extra_files: i32,
+    /// Some setting makes RocksDB other than a copy of all files: it leads, or stands alone, or has only some topics.
+    pub is_no_copy: bool,
 }
 
 /// The wheel of messages that wait (5.0).
@@ -91,6 +108,14 @@ impl Default for Options {
             check_commit_log_offset_on_recover: false,
             store_path_commit_log: COMMIT_LOG.to_owned(),
             store_type: STORE_TYPES[0].to_owned(),
+            consume_queue_ext: false,
+            mapped_file_size_consume_queue_ext: 48 << 20,
+            double_write: DoubleWrite {
+                enable: None,
+                prefers_rocksdb: false,
+                extra_files: 3,
+                is_no_copy: false,
+            },
             dledger_commit_log: false,
             controller_mode: false,
             transient_store_pool: false,
@@ -131,10 +156,28 @@ pub const SETTINGS: [&str; 13] = [
 /// The folders of a log that stands in several.
 pub const LOG_FOLDERS: &str = "storePathCommitLog";
 
+pub const EXTENSION: &str = "enableConsumeQueueExt";
+pub const EXTENSION_SIZE: &str = "mappedFileSizeConsumeQueueExt";
+pub const DOUBLE_WRITE: &str = "rocksdbCQDoubleWriteEnable";
+pub const PREFERRED_QUEUES: &str = "combineCQPreferCQType";
+
+/// Settings that count only with extension files, or with double write.
+pub const OF_QUEUES: [&str; 7] = [
+    EXTENSION_SIZE,
+    PREFERRED_QUEUES,
+    "combineCQMaxExtraSearchCommitLogFiles",
+    "combineCQLoadingCQTypes",
+    "combineAssignOffsetCQType",
+    "combineCQUseRocksdbForLmq",
+    "rocksdbCQSelectiveDoubleWriteEnable",
+];
+
 /// Settings that say in which form a broker keeps its store. Where nobody gives them, the files show it.
-pub const FORMS: [&str; 5] = [
+pub const FORMS: [&str; 7] = [
     LOG_FOLDERS,
     "storeType",
+    EXTENSION,
+    DOUBLE_WRITE,
     "enableDLegerCommitLog",
     "enableControllerMode",
     "transientStorePoolEnable",
@@ -161,12 +204,11 @@ pub const TIMER: [&str; 4] = [
 ];
 
 /// Settings that change what a broker does with its store and that are not followed here: a verdict with one of them on is limited.
-pub const NOT_FOLLOWED: [&str; 9] = [
-    "enableConsumeQueueExt",
+pub const NOT_FOLLOWED: [&str; 8] = [
+    "enableCalcFilterBitMap",
     "enableMultiDispatch",
     "enableLmq",
     "enableAcceleratedRecovery",
-    "rocksdbCQDoubleWriteEnable",
     "indexRocksDBEnable",
     "timerRocksDBEnable",
     "timerWheelSnapshotFlush",
@@ -182,6 +224,24 @@ impl Options {
     /// `isEnableRocksDBStore`: consume queues are in RocksDB, and not in files of units.
     pub fn has_rocksdb_queues(&self) -> bool {
         self.store_type.eq_ignore_ascii_case(STORE_TYPES[1])
+    }
+
+    /// With `storeType=defaultRocksDB` the setting does nothing.
+    pub fn writes_twice(&self) -> bool {
+        self.double_write.enable == Some(true) && !self.has_rocksdb_queues()
+    }
+
+    pub fn follows_double_write(&self) -> bool {
+        self.writes_twice()
+            && !self.double_write.is_no_copy
+            && self.rules().has(&rules::COPY_OPENED)
+    }
+
+    /// Consumers get their units from the copy in RocksDB.
+    pub fn reads_copy(&self) -> bool {
+        self.writes_twice()
+            && self.double_write.prefers_rocksdb
+            && self.rules().has(&rules::COPY_ANEW)
     }
 
     /// A node of a controller's group, until it has a role: what the others are not known to have waits (5.1.1). With `duplicationEnable`
@@ -238,6 +298,11 @@ impl Options {
             "false" => Ok(false),
             _ => Err(bad("true or false")),
         };
+        let names = |kind: &str| {
+            value
+                .split(';')
+                .any(|named| named.trim().eq_ignore_ascii_case(kind))
+        };
         match key {
             "mappedFileSizeCommitLog" => self.mapped_file_size_commit_log = size()?,
             "mappedFileSizeConsumeQueue" => {
@@ -261,6 +326,21 @@ impl Options {
             }
             LOG_FOLDERS => value.clone_into(&mut self.store_path_commit_log),
             "storeType" => value.trim().clone_into(&mut self.store_type),
+            EXTENSION => self.consume_queue_ext = flag()?,
+            EXTENSION_SIZE => self.mapped_file_size_consume_queue_ext = size()?,
+            DOUBLE_WRITE => self.double_write.enable = Some(flag()?),
+            PREFERRED_QUEUES => self.double_write.prefers_rocksdb = names(STORE_TYPES[1]),
+            "combineCQMaxExtraSearchCommitLogFiles" => {
+                self.double_write.extra_files =
+                    java::parse_int(value.trim()).ok_or_else(|| bad("a whole number"))?;
+            }
+            "combineCQLoadingCQTypes" => {
+                self.double_write.is_no_copy |= !STORE_TYPES.into_iter().all(names);
+            }
+            "combineAssignOffsetCQType" => self.double_write.is_no_copy |= !names(STORE_TYPES[0]),
+            "combineCQUseRocksdbForLmq" | "rocksdbCQSelectiveDoubleWriteEnable" => {
+                self.double_write.is_no_copy |= flag()?;
+            }
             "enableDLegerCommitLog" => self.dledger_commit_log = flag()?,
             "enableControllerMode" => self.controller_mode = flag()?,
             "transientStorePoolEnable" => self.transient_store_pool = flag()?,
@@ -303,6 +383,8 @@ impl Options {
             }
             LOG_FOLDERS => Fact::one_of(&[COMMIT_LOG], &self.store_path_commit_log),
             "storeType" => Fact::one_of(&STORE_TYPES, &self.store_type),
+            EXTENSION => Fact::word(self.consume_queue_ext.to_string()),
+            DOUBLE_WRITE => Fact::word(self.double_write.enable.unwrap_or(false).to_string()),
             "enableDLegerCommitLog" => Fact::word(self.dledger_commit_log.to_string()),
             "enableControllerMode" => Fact::word(self.controller_mode.to_string()),
             "transientStorePoolEnable" => Fact::word(self.transient_store_pool.to_string()),
@@ -338,7 +420,15 @@ pub fn choose(asked: &Asked, store: &Store, layout: &Layout) -> Result<Chosen, B
         .chain(&FORMS)
         .map(|key| ((*key).to_owned(), Source::Default))
         .collect();
-    if beside::queues_are_in_rocksdb(layout) {
+    let is_extension = |role: &Role| *role == Role::Beside(beside::Beside::QueueExtension);
+    if let Some(size) = common_length(store, layout, is_extension) {
+        options.consume_queue_ext = true;
+        options.mapped_file_size_consume_queue_ext = size;
+        assumed.insert(EXTENSION.to_owned(), Source::Files);
+    }
+    // Who writes both forms and has no files of units has lost them.
+    let twice = asked.settings.get(DOUBLE_WRITE);
+    if beside::queues_are_in_rocksdb(layout) && twice.is_none_or(|on| on.trim() != "true") {
         "defaultRocksDB".clone_into(&mut options.store_type);
         assumed.insert("storeType".to_owned(), Source::Files);
     }

@@ -190,6 +190,8 @@ pub struct Policy {
     pub cleans_forcibly_alone: bool,
     /// `storeType=defaultRocksDB` counts (5.2).
     pub rocksdb_queues: bool,
+    /// A unit that is put there moves `logicsMsgTimestamp` on, as one in a file does.
+    pub rocksdb_moves_checkpoint: bool,
     pub has_timer_wheel: bool,
     /// The timer goes on within its topic's queue; before, it waited behind the end of one that had been cut.
     pub timer_keeps_to_queue: bool,
@@ -214,6 +216,7 @@ const R4_9: Policy = Policy {
     keeps_buffer: false,
     cleans_forcibly_alone: false,
     rocksdb_queues: false,
+    rocksdb_moves_checkpoint: false,
     has_timer_wheel: false,
     timer_keeps_to_queue: false,
     config: Config {
@@ -279,6 +282,7 @@ const R5_1: Policy = Policy {
 
 const R5_2: Policy = Policy {
     rocksdb_queues: true,
+    rocksdb_moves_checkpoint: true,
     truncation: Truncation::QueuesThenLog,
     counts_waiting: true,
     ..R5_1
@@ -288,6 +292,7 @@ const R5_3: Policy = Policy {
     normal_start: NormalStart::FileAtQueues,
     normal_dispatch: NormalDispatch::BehindQueues,
     timer_keeps_to_queue: true,
+    rocksdb_moves_checkpoint: false,
     ..R5_2
 };
 

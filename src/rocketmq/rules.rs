@@ -25,9 +25,12 @@ rules! {
     QUEUE_REST_PASSED "load.queue-rest-passed-by" "MappedFileQueue#doLoad" Load Reject "4.4" to "4.9.2";
     QUEUE_LENGTH "load.queue-length" "MappedFileQueue#doLoad" Load Refuse "4.5";
     QUEUE_NAME "load.queue-name" "MappedFile#init" Load Refuse "4.4";
+    EXTENSION_LENGTH "load.extension-length" "ConsumeQueueExt#load" Load Refuse "4.5";
     QUEUE_FILES "load.queue-files" "DefaultMessageStore#loadConsumeQueue" Load Notice "4.4";
     ROCKSDB_DAMAGED "load.rocksdb-damaged" "AbstractRocksDBStorage#open" Load Refuse "5.2";
     ROCKSDB_QUEUES "load.rocksdb-queues" "RocksDBConsumeQueueStore#load" Load Notice "5.2";
+    COPY_DAMAGED "load.copy-damaged" "CombineConsumeQueueStore#load" Load Refuse "5.4";
+    COPY_OPENED "load.copy-opened" "RocksDBConsumeQueueStore#load" Load Notice "5.3.2";
     CHECKPOINT_UNREADABLE "load.checkpoint-unreadable" "StoreCheckpoint#<init>" Load Refuse "4.4";
     CHECKPOINT_READ "load.checkpoint-read" "StoreCheckpoint#<init>" Load Notice "4.4";
     CHECKPOINT_MISSING "load.checkpoint-missing" "StoreCheckpoint#<init>" Load Notice "4.4";
@@ -44,6 +47,9 @@ rules! {
     QUEUE_END "queue.first-bad-unit-ends-it" "ConsumeQueue#recover" Queues Accept "4.4";
     QUEUE_CUT "queue.end-set" "MappedFileQueue#truncateDirtyFiles" Queues Accept "4.4";
     QUEUE_FILE_BEHIND "queue.file-behind-end" "MappedFileQueue#truncateDirtyFiles" Queues Cut "4.4";
+    EXTENSION_OVERRUN "queue.extension-overrun" "ConsumeQueueExt#recover" Queues Refuse "4.4";
+    EXTENSION_END "queue.extension-end-set" "ConsumeQueueExt#recover" Queues Accept "4.4";
+    EXTENSION_CUT "queue.extension-cut" "ConsumeQueueExt#truncateByMaxAddress" Queues Cut "4.4";
 
     // where the scan of the log begins
     NO_LOG_QUEUES_KEPT "log.no-files-queues-kept" "CommitLog#recoverNormally" StartFile Choice "4.4" to "4.4";
@@ -62,6 +68,11 @@ rules! {
     START_OFFSET_MATCHED "start.offset-matched" "CommitLog#isMappedFileMatchedRecover" StartFile Choice "5.4";
     ROCKSDB_BEHIND "start.behind-rocksdb" "RocksDBConsumeQueueStore#isMappedFileMatchedRecover" StartFile Choice "5.2";
     ROCKSDB_MATCHED "start.rocksdb-matched" "CommitLog#isMappedFileMatchedRecover" StartFile Choice "5.2" to "5.3";
+    COPY_EMPTY "start.copy-empty" "CombineConsumeQueueStore#isMappedFileMatchedRecover" StartFile Choice "5.5";
+    COPY_BEHIND "start.behind-copy" "CombineConsumeQueueStore#isMappedFileMatchedRecover" StartFile Choice "5.4";
+    COPY_LEFT_BEHIND "start.copy-left-behind" "CombineConsumeQueueStore#isMappedFileMatchedRecover" StartFile Choice "5.4";
+    COPY_TOO_FAR "start.copy-too-far-behind" "CombineConsumeQueueStore#isMappedFileMatchedRecover" StartFile Refuse "5.4";
+    COPY_DISPATCH_FROM "start.dispatch-from-copy" "CombineConsumeQueueStore#getDispatchFromPhyOffset" StartFile Choice "5.4";
     START_LIMIT "start.file-limit" "CommitLog#recoverAbnormally" StartFile Choice "5.4";
     START_FIRST "start.first-file" "CommitLog#recoverAbnormally" StartFile Choice "4.4";
 
@@ -106,6 +117,8 @@ rules! {
     DISPATCH_OUT_OF_ORDER "dispatch.out-of-order" "ConsumeQueue#putMessagePositionInfo" Scan Reject "4.4";
     DISPATCH_QUEUED "dispatch.queued" "ConsumeQueue#putMessagePositionInfo" Scan Rebuild "4.4";
     ROCKSDB_PUT "dispatch.rocksdb-queued" "RocksDBConsumeQueueStore#putMessagePosition" Scan Rebuild "5.2";
+    COPY_PUT "dispatch.copy-queued" "RocksDBConsumeQueueStore#putMessagePosition" Scan Rebuild "5.3.2";
+    EXTENSION_PUT "dispatch.extension-written" "ConsumeQueueExt#put" Scan Rebuild "4.4";
     DISPATCH_DELIVER_TIME "dispatch.deliver-time" "ScheduleMessageService#computeDeliverTimestamp" Scan Choice "4.4";
     INDEX_OFF "index.switched-off" "DefaultMessageStore.CommitLogDispatcherBuildIndex#dispatch" Scan Choice "4.4";
     INDEX_REPEATED "index.already-indexed" "IndexService#buildIndex" Scan Choice "4.4";
@@ -130,7 +143,9 @@ rules! {
     LOGIC_GOES_TOO "logic.one-unit-file-goes-too" "ConsumeQueue#truncateDirtyLogicFiles" Truncate Cut "5.0";
     LOGIC_ENDLESS "logic.one-unit-file-never-ends" "ConsumeQueue#truncateDirtyLogicFiles" Truncate Hang "4.4";
     ROCKSDB_CUT "logic.rocksdb-set-back" "RocksDBConsumeQueueOffsetTable#correctMaxCqOffset" Truncate Cut "5.2";
-    ROCKSDB_NOT_CUT "logic.rocksdb-left-ahead" "RocksDBConsumeQueueOffsetTable#correctMaxCqOffset" Truncate Choice "5.2";
+    ROCKSDB_NOT_CUT "logic.rocksdb-left-ahead" "RocksDBConsumeQueueOffsetTable#correctMaxCqOffset" Truncate Choice "5.3.2";
+    ROCKSDB_CUT_FAILS "logic.rocksdb-cut-fails" "RocksDBConsumeQueueOffsetTable#correctMaxCqOffset" Truncate Refuse "5.2" to "5.3.1";
+    COPY_CUT "logic.copy-set-back" "CombineConsumeQueueStore#truncateDirty" Truncate Cut "5.4";
     ROCKSDB_MIN "table.rocksdb-min-offset" "RocksDBConsumeQueueOffsetTable#getMinCqOffset" Truncate Choice "5.2";
     QUEUE_TABLE "table.queue-offsets" "DefaultMessageStore#recoverTopicQueueTable" Truncate Notice "4.4";
     MIN_OFFSET "table.min-offset" "ConsumeQueue#correctMinOffset" Truncate Choice "4.4" to "4.9";
@@ -140,6 +155,7 @@ rules! {
     MIN_OFFSET_PASSED "table.no-unit-in-log" "ConsumeQueue#correctMinOffset" Truncate Choice "5.0";
     MIN_OFFSET_STANDS "table.min-offset-stands" "ConsumeQueue#correctMinOffset" Truncate Choice "5.0";
     MIN_OFFSET_HALVES "table.min-offset-by-halves" "ConsumeQueue#correctMinOffset" Truncate Choice "5.0";
+    EXTENSION_FRONT "table.extension-front-deleted" "ConsumeQueueExt#truncateByMinAddress" Truncate Cut "4.4";
     UNCONFIRMED_COUNTED "table.unconfirmed-counted" "ConsumeQueueStore#recoverOffsetTable" Truncate Choice "5.0";
     UNCONFIRMED_MAGIC "table.unconfirmed-magic" "ConsumeQueueStore#recoverOffsetTable" Truncate Refuse "5.0";
     DELAY_OFFSETS "load.delay-offsets" "ConfigManager#load" Truncate Refuse "4.9.2", "apache/rocketmq#9705" mended "5.4.0";
@@ -160,6 +176,8 @@ rules! {
     REPUT_SKIPPED_REST "reput.rest-skipped" "DefaultMessageStore.ReputMessageService#doReput" Reput Reject "4.5" to "4.9";
     REPUT_DIES "reput.thread-dies" "DefaultMessageStore.ReputMessageService#run" Reput Hang "4.5" to "4.9";
     REPUT_CAUGHT_UP "reput.caught-up" "DefaultMessageStore#start" Reput Accept "4.4";
+    COPY_ANEW "reput.copy-begins-anew" "CombineConsumeQueueStore#verifyAndInitOffsetForAllStore" Reput Choice "5.4";
+    COPY_APART "reput.copy-apart" "CombineConsumeQueueStore#start" Reput Refuse "5.4";
     MASTER_CUTS "reput.master-cuts" "AutoSwitchHAService#truncateInvalidMsg" Reput Cut "5.1.1";
     MADE_MASTER "reput.made-master" "AutoSwitchHAService#changeToMaster" Reput Choice "5.1.1";
     ABORT_MADE "start.abort-made" "DefaultMessageStore#createTempFile" Ready Notice "4.4";

@@ -172,6 +172,11 @@ impl Family {
         Ok(newest.and_then(|(_, value)| value))
     }
 
+    /// Whether this is the table that was written last.
+    pub fn is_newest(&self, file: &StorePath) -> bool {
+        self.tables.last().is_some_and(|table| table.path == *file)
+    }
+
     /// Keys and values in order, from `key` on.
     pub fn from(&self, key: &[u8]) -> Read<Entries<'_>> {
         Entries::from(&self.recent, &self.tables, key)

@@ -18,7 +18,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 pub struct Table {
-    path: StorePath,
+    pub(super) path: StorePath,
     file: Rc<dyn ReadAt>,
     has_crc: bool,
     index: Vec<InIndex>,

@@ -239,7 +239,7 @@ pub fn price(plan: &Plan, language: Language) -> Vec<Sentence> {
     let ids = plan.remedies.iter().map(|remedy| remedy.id.as_str());
     let costs = |id: &&str| match *id {
         // Without a gap nothing moves up.
-        "queues-anew" | "queues-whole" => expect.lost() != Some(0),
+        "queues-anew" | "queues-whole" | "extension-anew" => expect.lost() != Some(0),
         other => language.find(&format!("price.{other}")).is_some(),
     };
     let of_remedies = ids

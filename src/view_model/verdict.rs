@@ -202,6 +202,7 @@ fn because(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<Sent
     if !outcome.end.is_loaded() {
         let key = match (amounts.dropped, amounts.verified) {
             (1.., _) => "verdict.ended-after-cut",
+            (_, 0) if outcome.counts.queue_entries_cut > 0 => "verdict.ended-after-queues",
             (_, 0) => "verdict.nothing-checked",
             _ => "verdict.ended-after",
         };

@@ -1,7 +1,7 @@
 //! No sentence is ever shown with an empty slot: whatever happens in a case, every text about it is whole, in both languages.
 
 use crate::support::case::Case;
-use crate::support::{asked, cases, on_all, recover, store_of};
+use crate::support::{all_forms, asked, on_all, recover, store_of};
 use std::collections::BTreeSet;
 use storescope::language::{Language, Sentence, sentence};
 use storescope::recovery::Facts;
@@ -63,7 +63,7 @@ fn gaps(outcome: &Outcome, language: Language) -> BTreeSet<String> {
 
 #[test]
 fn every_sentence_about_every_case_is_whole() {
-    let cases: Vec<Case> = cases();
+    let cases: Vec<Case> = all_forms();
     let found = on_all(&cases, |case| {
         let outcome = recover(&store_of(case.store()), &asked(case)).outcome;
         let languages = Language::ALL.into_iter();

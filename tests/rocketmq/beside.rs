@@ -260,9 +260,7 @@ fn start_dropped(store: Unpacked, asked: &Asked) -> Outcome {
 #[test]
 fn the_log_beside_another_form_ends_where_the_real_broker_ends_it() {
     for (kind, id) in [
-        ("rocksdb-too", "beside-rocksdb-too"),
         ("batch", "beside-batch-queues"),
-        ("extension", "beside-extension"),
         ("compaction", "beside-compaction"),
         ("timer", "timer-waits"),
         ("roots", "log-roots"),
@@ -314,15 +312,22 @@ fn queues_in_rocksdb_are_made_anew_from_the_log() {
     assert_eq!(outcome.counts.queue_entries_rebuilt, 60);
 }
 
+#[test]
+fn extension_files_and_a_copy_in_rocksdb_limit_nothing() {
+    for kind in ["extension", "rocksdb-too"] {
+        let (form, outcome) = form(kind, |_| {});
+        assert_eq!(outcome.limits().count(), 0, "{:#?}", outcome.findings);
+        let end = outcome.marks[&rocketmq::start::PROCESS_OFFSET].after;
+        assert_eq!(end, form.about["maxOffset"].as_i64(), "{kind}");
+    }
+}
+
 /// The real units: three quarters of them are of batches.
 #[test]
 fn what_can_be_read_of_a_form_is_counted() {
     let (_, batch) = form("batch", |_| {});
     let facts = &told(&batch, "beside-batch-queues").facts;
     assert_eq!(facts.get("units"), Some(&Fact::Int(20)));
-    let (_, extension) = form("extension", |_| {});
-    let facts = &told(&extension, "beside-extension").facts;
-    assert_eq!(facts.get("units"), Some(&Fact::Int(60)));
     let (_, dledger) = form("dledger", |_| {});
     let facts = &told(&dledger, "beside-dledger").facts;
     assert_eq!(facts.get("entries"), Some(&Fact::Int(60)));
@@ -491,7 +496,10 @@ fn tags_in_extension_files_are_followed() {
         store.files.remove(EXTENSION);
     });
     assert_found(&gone, "unit-no-extension", QUEUE, 12, 8);
-    assert_eq!(kinds(&gone), BTreeSet::from(["unit-no-extension"]));
+    assert_eq!(
+        kinds(&gone),
+        BTreeSet::from(["extension-short", "unit-no-extension"])
+    );
 
     // A consumer's filter goes by the tag in the extension, and lets pass what has none.
     let taken = |tags: &str, change: fn(&mut Unpacked)| {

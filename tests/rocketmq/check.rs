@@ -460,6 +460,9 @@ fn every_kind_has_a_made_case() {
             "release-",
             "stop-",
             "timer-",
+            "copy-",
+            "extension-",
+            "rocksdb-",
             "unlisted",
             "k-",
         ]
@@ -470,6 +473,8 @@ fn every_kind_has_a_made_case() {
                 "capsule-unread",
                 "changed-copy",
                 "lab-copy",
+                "beside-extension",
+                "file-stops-start",
                 "empty",
                 "losses-unread",
                 "not-a-store",

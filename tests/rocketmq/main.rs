@@ -17,6 +17,7 @@ mod own_log;
 mod plans;
 mod playback;
 mod positions;
+mod queue_forms;
 mod robustness;
 mod rocksdb;
 mod rules;

@@ -18,7 +18,12 @@ fn disagreement(case: &Case) -> Option<String> {
         return None;
     }
     let outcome = recover_with_state(&store_of(case.store()), &asked(case)).outcome;
-    if starts(&outcome.end) != case.starts() {
+    // Whether the real one meets that damage in time is luck, and the verdict says so.
+    if outcome.limits().any(|limit| limit.id == "rocksdb-table") {
+        return None;
+    }
+    let threw = !case.golden["reput"]["exception"].is_null();
+    if starts(&outcome.end) != (case.starts() && !threw) {
         return Some(format!(
             "the broker starts: {}, ours: {:?}",
             case.starts(),

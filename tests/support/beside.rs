@@ -47,8 +47,6 @@ fn dledger_entry(index: i64, pos: i64, body: &[u8]) -> Vec<u8> {
 pub fn each() -> Vec<Made> {
     let mut batch = put(&[&batch_unit(0, 0, 3), &batch_unit(222, 3, 4)]);
     batch.resize(460, 0);
-    let mut ext = put(&[&extension_unit(5), &extension_unit(6)]);
-    ext.resize(400, 0);
     let mut dledger = put(&[&dledger_entry(0, 0, b"ab"), &dledger_entry(1, 50, b"cde")]);
     dledger.resize(4096, 0);
     let manifest = b"MANIFEST-000004\n".to_vec();
@@ -68,11 +66,6 @@ pub fn each() -> Vec<Made> {
             "beside-batch-queues",
             "batchconsumequeue/Batched/0/00000000000000000000",
             batch,
-        ),
-        (
-            "beside-extension",
-            "consumequeue_ext/TopicA/0/00000000000000000000",
-            ext,
         ),
         (
             "beside-dledger",

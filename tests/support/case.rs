@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// Settings that a golden names and that change what a start does.
-const SETTINGS: [&str; 15] = [
+const SETTINGS: [&str; 20] = [
     "mappedFileSizeCommitLog",
     "mappedFileSizeConsumeQueue",
     "maxHashSlotNum",
@@ -24,6 +24,11 @@ const SETTINGS: [&str; 15] = [
     "checkCommitLogOffsetOnRecover",
     "commitLogRecoverMaxNum",
     "storeType",
+    "enableConsumeQueueExt",
+    "mappedFileSizeConsumeQueueExt",
+    "rocksdbCQDoubleWriteEnable",
+    "combineCQPreferCQType",
+    "combineCQMaxExtraSearchCommitLogFiles",
     "enableControllerMode",
 ];
 

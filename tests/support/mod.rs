@@ -36,11 +36,13 @@ pub fn cases() -> Vec<Case> {
     ALL.clone()
 }
 
-/// The same with those whose queues are in RocksDB: every start, whatever form the queues are kept in.
+/// The same with those whose queues are in RocksDB, or have a copy there, or extension files: every start, whatever form the queues are kept in.
 pub fn all_forms() -> Vec<Case> {
     let mut all = cases();
     if std::env::var_os("CASES").is_none() {
-        all.extend(case::all(&root().join("tests/cases/rocketmq-rocksdb")));
+        for form in ["rocketmq-rocksdb", "rocketmq-queue-forms"] {
+            all.extend(case::all(&root().join("tests/cases").join(form)));
+        }
     }
     all
 }

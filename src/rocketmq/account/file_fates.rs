@@ -4,6 +4,7 @@
 
 use crate::decode::num::{long_of, pos_of};
 use crate::recovery::outcome::{End, EndKind, Fate, FileFate};
+use crate::rocketmq::format::beside::Beside;
 use crate::rocketmq::format::consume_queue::UNIT_U64;
 use crate::rocketmq::format::layout::{self, Layout, Role};
 use crate::rocketmq::start::Starting;
@@ -52,6 +53,9 @@ impl Starting<'_> {
                 let is_cut = queue.cut > 0 || self.has_unit_behind(file);
                 written.insert(file.file, (file.wrote, is_cut));
             }
+            for file in queue.extension.iter().flat_map(|of| &of.files.files) {
+                written.insert(file.file, (file.wrote, self.has_unit_behind(file)));
+            }
         }
         let indexed: Vec<FileNo> = self.index.files.iter().map(|file| file.file).collect();
         self.disk
@@ -67,6 +71,7 @@ impl Starting<'_> {
                 let is_cut = written.is_some_and(|(_, is_cut)| *is_cut);
                 let is_read = match role {
                     Role::CommitLog { .. } | Role::Queue { .. } => wrote.is_some() || !present,
+                    Role::Beside(Beside::QueueExtension) => wrote.is_some(),
                     Role::Index => indexed.contains(&no) || !present,
                     Role::Checkpoint | Role::Abort | Role::Lock => true,
                     Role::Config => path == layout::delay_offset_file(),
@@ -80,7 +85,7 @@ impl Starting<'_> {
                     Fate::Created
                 } else if end.kind == EndKind::Refused && !end.after_load {
                     Fate::Kept
-                } else if matches!(role, Role::Beside(_))
+                } else if matches!(role, Role::Beside(kind) if kind != Beside::QueueExtension)
                     || (end.kind == EndKind::Unreadable && end.rule.is_some())
                 {
                     Fate::NotFollowed

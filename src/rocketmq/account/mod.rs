@@ -62,8 +62,13 @@ pub fn recover_without(
         .and_then(|()| broker.read_config())
         .and_then(|()| broker.load())
         .and_then(|()| broker.write_image());
-    let after_load = loaded.is_ok();
+    let mut after_load = loaded.is_ok();
     let ended = loaded.and_then(|()| broker.finish_load(&mut stages)).err();
+    // Whether `load()` gives up or `start()`: nobody is served from what is left.
+    if matches!(ended, Some(Ended::Refused { .. })) {
+        after_load = false;
+        stages.clear();
+    }
     let end = match ended {
         None => End::started(),
         Some(ended) => ended.into_end(after_load),
@@ -108,6 +113,7 @@ pub fn recover_without(
         waited_from: broker.facts.waited_from,
         log: broker.log,
         queues: broker.queues,
+        in_rocksdb: broker.rocksdb.is_some(),
     };
     Ok(Recovered {
         outcome: Outcome {

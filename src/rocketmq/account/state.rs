@@ -2,7 +2,7 @@
 //! be compared member by member. Only this file knows those names.
 
 use crate::decode::Cursor;
-use crate::decode::num::{java_div, pos_of, usize_of};
+use crate::decode::num::{java_div, long_len, pos_of, usize_of};
 use crate::recovery::outcome::{End, EndKind, StateTree};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64};
 use crate::rocketmq::format::layout;
@@ -11,6 +11,7 @@ use crate::rocketmq::start::Starting;
 use crate::rocketmq::start::consume_queues::ConsumeQueue;
 use crate::rocketmq::start::index_puts::each_entry;
 use crate::rocketmq::start::index_service::{IndexFile, slots_crc};
+use crate::rocketmq::start::mapped_file_queue::{MappedFile, MappedFileQueue};
 use crate::rocketmq::start::recover::Path;
 use crate::rocketmq::start::store_log::lines;
 use crate::store::{ReadError, Window};
@@ -79,7 +80,7 @@ impl Starting<'_> {
 
     /// The whole tree, at the end.
     pub(crate) fn state_tree(&mut self, end: &End) -> StateTree {
-        let load_failed = !end.is_loaded();
+        let load_failed = !end.is_loaded() && self.facts.after_load.is_none();
         let exception = (load_failed
             && end.rule.as_deref() == Some(crate::rocketmq::rules::CHECK_HUGE_SIZE.id))
         .then_some("java.lang.OutOfMemoryError");
@@ -125,7 +126,7 @@ impl Starting<'_> {
                 "reput".into(),
                 json!({
                     "outcome": if caught_up { "caughtUp" } else { "stuck" },
-                    "exception": null,
+                    "exception": (end.kind == EndKind::Refused).then_some("java.lang.RuntimeException"),
                     "reputFromOffsetAtStart": self.facts.reput_from_at_start,
                     "reputFromOffset": from,
                     "dispatchBehindBytes": behind,
@@ -225,7 +226,7 @@ impl Starting<'_> {
             .collect::<Result<Vec<_>, _>>()?;
         let longs = self.options.release.policy().checkpoint_longs;
         let kept = |at: usize, long: i64| (at < longs).then_some(long);
-        Ok(json!({
+        let mut state = json!({
             "commitLog": self.log_state(),
             "consumeQueues": queues,
             "index": index,
@@ -238,7 +239,38 @@ impl Starting<'_> {
                 "logicsPhysicalOffset": kept(5, self.checkpoint.logics_physical_offset),
                 "minTimestamp": self.checkpoint.min_timestamp(),
             },
-        }))
+        });
+        if let Some(state) = state
+            .as_object_mut()
+            .filter(|_| self.options.writes_twice())
+        {
+            state.insert("rocksdbCopy".into(), json!(self.copy_state()));
+        }
+        Ok(state)
+    }
+
+    fn copy_state(&self) -> Option<Value> {
+        let copy = self.copy.as_ref()?;
+        let mut queues = Map::new();
+        for (key, queue) in copy.queues.iter().filter(|(_, queue)| queue.next() != 0) {
+            let lacking = queue.lacking(0..queue.next().min(long_len(MOST_UNITS)));
+            let state = json!({"maxOffsetInQueue": queue.next(), "lacking": lacking});
+            queues.insert(format!("{}-{}", key.topic, key.id), state);
+        }
+        Some(json!({"maxPhyOffset": copy.max_phy_offset, "topicQueueTable": queues}))
+    }
+
+    fn extension_state(&self, row: &MappedFileQueue) -> Result<Value, ReadError> {
+        let state = |file: &MappedFile| {
+            let mut window = Window::scan(self.disk.reader(file.file));
+            let (mut crc, size) = (crc32fast::Hasher::new(), pos_of(row.file_size.into()));
+            for at in (0..size).step_by(4096) {
+                let len = usize_of(size.saturating_sub(at)).min(4096);
+                crc.update(window.from(at, len)?.get(..len).unwrap_or_default());
+            }
+            Ok(json!({"name": file.name, "wrotePosition": file.wrote, "crc32": crc.finalize()}))
+        };
+        row.files.iter().map(state).collect()
     }
 
     fn log_state(&self) -> Value {
@@ -294,7 +326,7 @@ impl Starting<'_> {
                 at = at.saturating_add(UNIT_U64);
             }
         }
-        Ok(json!({
+        let mut state = json!({
             "topic": queue.key.topic,
             "queueId": queue.key.id,
             "minOffsetInQueue": java_div(queue.min_logic_offset, unit),
@@ -303,7 +335,11 @@ impl Starting<'_> {
             "minLogicOffset": queue.min_logic_offset,
             "files": files,
             "units": units,
-        }))
+        });
+        if let (Some(state), Some(extension)) = (state.as_object_mut(), &queue.extension) {
+            state.insert("extension".into(), self.extension_state(&extension.files)?);
+        }
+        Ok(state)
     }
 
     /// A queue in RocksDB, as a client finds it: each unit, or none where it is not there.

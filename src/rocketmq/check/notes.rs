@@ -1,14 +1,17 @@
 //! The findings of a check, each with the step of a start that hung on it.
 
+use crate::facts;
 use crate::recovery::finding::DependsOn;
 use crate::recovery::notes::Notes;
 use crate::recovery::rule::Kind;
 use crate::recovery::trace::{Change, LaneMove, Step};
-use crate::recovery::{Finding, Outcome, Place};
+use crate::recovery::{Finding, Outcome, Place, Severity};
+use crate::rocketmq::rules;
 
 /// All findings, the gravest first, with those that the start itself made.
 pub(super) fn finish(notes: Notes, outcome: &Outcome) -> Vec<Finding> {
     let mut findings = notes.finish();
+    findings.extend(stopped_by(outcome));
     for finding in &mut findings {
         if let Some(depends_on) = depends_on(finding, outcome) {
             finding.depends_on = Some(depends_on);
@@ -33,6 +36,26 @@ pub(super) fn finish(notes: Notes, outcome: &Outcome) -> Vec<Finding> {
         )
     });
     findings
+}
+
+/// Extension files and RocksDB are not gone through by a check: of them it tells what ended the start.
+fn stopped_by(outcome: &Outcome) -> Option<Finding> {
+    let step = outcome.trace.steps.last()?;
+    let told = [
+        &rules::EXTENSION_LENGTH,
+        &rules::EXTENSION_OVERRUN,
+        &rules::COPY_DAMAGED,
+        &rules::ROCKSDB_DAMAGED,
+    ];
+    let is_told = told.iter().any(|rule| step.rule == rule.id);
+    let place = step.place.clone().filter(|_| is_told)?;
+    let facts = facts! { path = &place.file };
+    Some(Finding::new(
+        "file-stops-start",
+        Severity::Error,
+        Some(place),
+        facts,
+    ))
 }
 
 /// The first step that decided something by these very bytes, or that cut or wrote again what the finding is about.

@@ -5,8 +5,9 @@
 use crate::decode::num::{long_of, pos_of};
 use crate::decode::{Cursor, java};
 use crate::recovery::Place;
+use crate::rocketmq::format::layout;
 use crate::rocketmq::format::queue_ext::{self, ExtUnit};
-use crate::store::{ReadError, Store, StorePath, Window};
+use crate::store::{ReadError, Store, Window};
 
 /// What a tags code leads to.
 #[derive(Clone, Debug, PartialEq)]
@@ -39,7 +40,7 @@ pub fn look(store: &Store, queue: &str, tags_code: i64) -> Result<Extended, Read
     let Some(offset) = queue_ext::address(tags_code) else {
         return Ok(Extended::Plain);
     };
-    let dir = StorePath::new("consumequeue_ext").join(queue);
+    let dir = layout::extension_dir().join(queue);
     let listed = store.list(&dir).unwrap_or_default();
     let holding = listed.iter().find_map(|entry| {
         let path = dir.join(&entry.name);

@@ -25,6 +25,8 @@ use std::rc::Rc;
 pub(crate) struct Memory {
     pub log: MappedFileQueue,
     pub queues: ConsumeQueues,
+    /// Their units are in RocksDB.
+    pub in_rocksdb: bool,
     /// How far the dispatch to the queues came.
     pub reput_from: Option<i64>,
     /// The queue of messages that wait for a time, as `load()` left it; None where there was none.

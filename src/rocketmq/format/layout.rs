@@ -61,6 +61,10 @@ impl QueueKey {
             .join(&self.id.to_string())
     }
 
+    pub fn extension_folder(&self) -> StorePath {
+        extension_dir().join(&self.label())
+    }
+
     /// `TopicA/0`
     pub fn label(&self) -> String {
         format!("{}/{}", self.topic, self.id)
@@ -73,6 +77,10 @@ pub fn commit_log_dir() -> StorePath {
 
 pub fn consume_queue_dir() -> StorePath {
     StorePath::new("consumequeue")
+}
+
+pub fn extension_dir() -> StorePath {
+    StorePath::new("consumequeue_ext")
 }
 
 pub fn index_dir() -> StorePath {

@@ -17,6 +17,9 @@ use crate::decode::{Cursor, Fields, Stop, Value};
 /// Up to the bit map.
 pub const HEADER: usize = 20;
 
+/// In the place of a size: the next unit is in the next file.
+pub const FILE_END: [u8; 2] = (-1i16).to_be_bytes();
+
 /// `MAX_ADDR`
 const LAST_ADDRESS: i64 = -2_147_483_649;
 
@@ -25,6 +28,41 @@ pub struct ExtUnit {
     pub size: i16,
     pub tags_code: i64,
     pub store_time: i64,
+    pub bit_map_size: i16,
+}
+
+impl ExtUnit {
+    const LEAST: i16 = 20;
+
+    /// One without a bit map.
+    pub fn plain(tags_code: i64, store_time: i64) -> Self {
+        Self {
+            size: Self::LEAST,
+            tags_code,
+            store_time,
+            bit_map_size: 0,
+        }
+    }
+
+    pub fn header(self) -> Vec<u8> {
+        [
+            &self.size.to_be_bytes()[..],
+            &self.tags_code.to_be_bytes(),
+            &self.store_time.to_be_bytes(),
+            &self.bit_map_size.to_be_bytes(),
+        ]
+        .concat()
+    }
+
+    /// Who reads it goes by the size of the bit map, and not by its own.
+    pub fn bytes_read(self) -> i32 {
+        i32::from(Self::LEAST).saturating_add(self.bit_map_size.max(0).into())
+    }
+}
+
+/// `decorate`: what a queue's unit holds for an offset in the extension files.
+pub fn tags_code_for(offset: i64) -> Option<i64> {
+    Some(offset.wrapping_add(i64::MIN)).filter(|code| *code <= LAST_ADDRESS)
 }
 
 /// `isExtAddr`, `unDecorate`: the offset in the extension files that a unit's tags code is the address of.
@@ -41,6 +79,7 @@ pub fn unit(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<ExtUnit
             size,
             tags_code: 0,
             store_time: 0,
+            bit_map_size: 0,
         });
     }
     let at = cursor.pos();
@@ -63,6 +102,7 @@ pub fn unit(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<ExtUnit
         size,
         tags_code,
         store_time,
+        bit_map_size,
     })
 }
 

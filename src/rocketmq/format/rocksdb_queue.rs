@@ -52,6 +52,20 @@ pub fn unit_key(queue: &QueueKey, number: i64) -> Vec<u8> {
     .concat()
 }
 
+/// The key of [`Offset::End`].
+pub fn end_key() -> Vec<u8> {
+    let topic = CHECKPOINT_TOPIC.as_bytes();
+    let length = i32::try_from(topic.len()).unwrap_or(i32::MAX);
+    [
+        &length.to_be_bytes(),
+        &[1][..],
+        topic,
+        b"\x01max\x01",
+        &[0; 4],
+    ]
+    .concat()
+}
+
 /// Which unit a key is of; `None` where it is of none.
 pub fn unit_of(key: &[u8]) -> Option<(QueueKey, i64)> {
     let mut key = Cursor::whole(key);

@@ -1,5 +1,5 @@
-//! What may stand beside the log, queues and index, and what a start makes of which is not followed here: a copy of the queues in RocksDB, batch
-//! queues, queue extension files, DLedger's log, compacted topics, files of tiered storage.
+//! What may stand beside the log, queues and index, and what a start makes of which is not followed here: a RocksDB that no setting explains, batch
+//! queues, extension files that are switched off, DLedger's log, compacted topics, files of tiered storage.
 //!
 //! Each is known by its place, told in a [`Finding`] with what of it could be read, and where the verdict hangs on it the finding says
 //! that it is limited. A start must not be told as if these were not there: [`QueuesElsewhere`] keeps dispatch from making files for
@@ -13,8 +13,8 @@ use crate::facts;
 use crate::recovery::{Facts, Finding, Place, Severity};
 use crate::rocketmq::format::beside::{Beside, is_dledger_data};
 use crate::rocketmq::format::layout::{self, Layout, Role};
-use crate::rocketmq::format::{batch_queue, dledger, queue_ext, timer};
-use crate::rocketmq::options::Options;
+use crate::rocketmq::format::{batch_queue, dledger, timer};
+use crate::rocketmq::options::{DOUBLE_WRITE, Options};
 use crate::store::{ReadAt, ReadError, Store, StorePath, Window};
 
 /// A kind that is there: which files, where, and how large.
@@ -60,11 +60,28 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
     // Their units are read and written as the broker does it.
     let are_followed = options.has_rocksdb_queues() && options.release.policy().rocksdb_queues;
     kinds.retain(|there| !(are_followed && there.kind == Beside::RocksDbQueues));
+    // So is a copy, or a setting is told that is not; and one that is switched off is not looked at.
+    let is_said = both_forms && options.double_write.enable.is_some() || options.writes_twice();
+    kinds.retain(|there| match there.kind {
+        Beside::RocksDbQueues => !is_said,
+        Beside::QueueExtension => !options.consume_queue_ext,
+        _ => true,
+    });
+    found.extend(limit_of_double_write(options));
     for there in &kinds {
         // Where bytes cannot be had, what is there is told without them.
         found.extend(tell(store, there, both_forms));
     }
     found
+}
+
+fn limit_of_double_write(options: &Options) -> Option<Finding> {
+    let (id, facts) = match options.follows_double_write() {
+        false if options.writes_twice() => ("setting-not-followed", facts! { key = DOUBLE_WRITE }),
+        true if options.reads_copy() => ("copy-read", facts! {}),
+        _ => return None,
+    };
+    Some(Finding::new(id, Severity::Warning, None, facts).limiting())
 }
 
 /// `consumequeue` for its files; a file at the top stands for itself.
@@ -95,10 +112,12 @@ fn tell(store: &Store, there: &There, both_forms: bool) -> Vec<Finding> {
             facts.extend(facts! { units = read.units, messages = read.messages });
             limits("beside-batch-queues", Severity::Warning, facts)
         }
-        Beside::QueueExtension => {
-            facts.extend(facts! { units = count_extension_units(store, there) });
-            limits("beside-extension", Severity::Info, facts)
-        }
+        Beside::QueueExtension => vec![Finding::new(
+            "beside-extension",
+            Severity::Info,
+            place,
+            facts,
+        )],
         Beside::DLedger => {
             let read = count_dledger_entries(store, there);
             facts.extend(facts! { entries = read.entries, end = read.end });
@@ -180,19 +199,6 @@ fn count_batch_units(store: &Store, there: &There) -> BatchUnits {
         });
     }
     read
-}
-
-fn count_extension_units(store: &Store, there: &There) -> u64 {
-    let mut units = 0u64;
-    for (path, _) in &there.files {
-        let _ = each_of(store, path, queue_ext::HEADER, |bytes| {
-            let unit = queue_ext::unit(&mut Cursor::whole(bytes), &mut ()).ok()?;
-            let size = u64::try_from(unit.size).ok().filter(|size| *size > 0)?;
-            units = units.saturating_add(1);
-            Some(size)
-        });
-    }
-    units
 }
 
 #[derive(Default)]

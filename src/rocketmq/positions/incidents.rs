@@ -12,6 +12,7 @@ use crate::recovery::{Fact, Finding, Outcome, Place, Severity};
 use crate::rocketmq::contents::running::Running;
 use crate::rocketmq::format::beside::Beside;
 use crate::rocketmq::format::{fastjson, layout};
+use crate::rocketmq::options::DOUBLE_WRITE;
 use crate::rocketmq::release::Known;
 use crate::rocketmq::start::config::{self, Loaded};
 use crate::store::{ReadError, Store, StorePath};
@@ -69,7 +70,12 @@ pub fn find(
         let place = Some(Place::whole(&path, 0));
         Finding::new("positions-in-rocksdb", Severity::Warning, place, facts)
     }));
-    findings.extend(dispatch_stood_still(found, running, &positions.topics)?);
+    findings.extend(dispatch_stood_still(
+        found,
+        outcome,
+        running,
+        &positions.topics,
+    )?);
     findings.extend(never_queued(outcome));
     let written = positions
         .topics
@@ -301,6 +307,7 @@ fn queue(row: &GroupPosition) -> Fact {
 /// Messages that stood in the log and not in their queues, longer than a crash explains: nobody could get them before this start.
 fn dispatch_stood_still(
     found: &Store,
+    outcome: &Outcome,
     running: &Running<'_>,
     queues: &[QueueEnds],
 ) -> Result<Option<Finding>, ReadError> {
@@ -320,9 +327,11 @@ fn dispatch_stood_still(
     };
     let messages = waited.iter().map(|(_, span)| span.messages);
     let messages = messages.fold(0u64, u64::saturating_add);
+    // Who writes both forms has changed no `storeType`.
+    let twice = outcome.options.settings.get(DOUBLE_WRITE) == Some(&Fact::word("true"));
     Ok((until.saturating_sub(since) > MINUTE).then(|| {
         let facts = facts! { messages = messages, queues = long_len(waited.len()), since = since, until = until };
-        let (id, path) = match queues_in_rocksdb(found) {
+        let (id, path) = match queues_in_rocksdb(found).filter(|_| !twice) {
             Some(path) => ("positions-store-type-changed", path),
             None => ("positions-dispatch-stood-still", layout::consume_queue_dir()),
         };

@@ -7,6 +7,7 @@ use crate::recovery::plan::Remedy;
 use crate::recovery::{Outcome, Place};
 use crate::rocketmq::account::losses::names;
 use crate::rocketmq::account::losses::records::{self, Piece};
+use crate::rocketmq::format::beside::Beside;
 use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::layout::{self, Layout, Role};
 use crate::rocketmq::format::message;
@@ -44,6 +45,21 @@ pub fn needed(
         // A controller's node: another one of its group may serve.
         return Ok(None);
     }
+    if rule == rules::ROCKSDB_CUT_FAILS.id {
+        return remedy(
+            "queues-anew",
+            vec![Edit::delete(layout::consume_queue_dir())],
+        );
+    }
+    if rule == rules::COPY_DAMAGED.id {
+        return remedy("copy-off", vec![setting(options::DOUBLE_WRITE, false)]);
+    }
+    if [rules::COPY_TOO_FAR.id, rules::COPY_APART.id].contains(&rule) {
+        return remedy(
+            "copy-unread",
+            vec![setting(options::PREFERRED_QUEUES, "default")],
+        );
+    }
     let path = outcome.end.facts.get("path");
     let path = path.and_then(|path| Some(StorePath::new(path.as_text()?)));
     if [rules::DELAY_LEVELS.id, rules::FIRST_DELAY_LEVELS.id].contains(&rule) {
@@ -70,6 +86,9 @@ pub fn needed(
     };
     let layout = Layout::of(store);
     let role = layout.role(&path);
+    if role == Role::Beside(Beside::QueueExtension) {
+        return Ok(Some(of_extension(store, &layout, options)));
+    }
     let is_alike = |other: &Role| std::mem::discriminant(other) == std::mem::discriminant(&role);
     let usual = options::common_length(store, &layout, is_alike);
     let (name, wanted) = match role {
@@ -108,6 +127,21 @@ pub fn needed(
             remedy("queues-anew", vec![away])
         }
         _ => remedy("file-away", vec![Edit::delete(path)]),
+    }
+}
+
+/// No extension file goes alone: other messages would get the addresses that its queue still holds.
+fn of_extension(store: &Store, layout: &Layout, options: &Options) -> Remedy {
+    let is_one = |role: &Role| *role == Role::Beside(Beside::QueueExtension);
+    match options::common_length(store, layout, is_one) {
+        Some(usual) if usual != options.mapped_file_size_consume_queue_ext => Remedy::new(
+            "as-files-are",
+            vec![setting(options::EXTENSION_SIZE, usual)],
+        ),
+        _ => {
+            let both = [layout::consume_queue_dir(), layout::extension_dir()];
+            Remedy::new("extension-anew", both.map(Edit::delete).into())
+        }
     }
 }
 

@@ -14,7 +14,7 @@ use crate::recovery::release::InForce;
 use crate::rocketmq::account::{self, losses::records};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, Layout, Role};
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::{EXTENSION, Options};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
 use crate::store::{ReadAt, ReadError, Store, find};
@@ -44,6 +44,10 @@ pub(super) fn anew(
     }
     let (setting, value) = ("commitLogRecoverMaxNum".to_owned(), files.to_string());
     let mut asked = asked.clone();
+    // The queues come without extension files, so they hold tags codes and no addresses: a broker reads both.
+    asked
+        .settings
+        .insert(EXTENSION.to_owned(), false.to_string());
     if is_limited {
         asked.settings.insert(setting.clone(), value.clone());
     }

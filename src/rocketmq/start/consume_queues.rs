@@ -5,6 +5,7 @@
 //! [`super::dispatch`].
 
 use super::mapped_file_queue::{MappedFile, MappedFileQueue};
+use super::queue_extension::Extension;
 use super::store_log::lines;
 use super::{MAX_PHY_OFFSET_OF_CONSUME_QUEUE, Run, Starting};
 use crate::decode::num::{java_div, pos_of};
@@ -15,6 +16,7 @@ use crate::recovery::trace::{Change, LaneEnd, LaneMove};
 use crate::recovery::{Fact, Facts, Place};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
+use crate::rocketmq::format::queue_ext;
 use crate::rocketmq::release::QueueEnd;
 use crate::rocketmq::rules;
 use crate::store::{ReadAt, ReadError, Store, StorePath, Window};
@@ -26,6 +28,7 @@ use std::collections::{BTreeMap, HashMap};
 pub(crate) struct ConsumeQueue {
     pub key: QueueKey,
     pub files: MappedFileQueue,
+    pub extension: Option<Box<Extension>>,
     /// `maxPhysicOffset`: where the message of its last unit ends; in 4.4 where it begins.
     pub max_physic_offset: i64,
     /// `minLogicOffset`, in bytes.
@@ -243,6 +246,8 @@ struct Reading {
     /// Which file, and how far in it.
     process_offset: i64,
     max_physic_offset: Option<i64>,
+    /// `maxExtAddr`: the last offset in extension files that a unit held.
+    last_address: Option<i64>,
     /// The unit that is none, and where it stands.
     ended_by: Option<(usize, u64, Unit)>,
     /// The file that was read last.
@@ -260,9 +265,15 @@ impl Starting<'_> {
         };
         let is_new = lane >= self.map.before.lanes.len();
         let label = key.label();
+        let extension = || {
+            Box::new(Extension::new(
+                self.options.mapped_file_size_consume_queue_ext,
+            ))
+        };
         let no = self.queues.put(ConsumeQueue {
             key,
             files: MappedFileQueue::new(self.options.mapped_file_size_consume_queue),
+            extension: self.options.consume_queue_ext.then(extension),
             max_physic_offset: -1,
             min_logic_offset: 0,
             next_in_rocksdb: None,
@@ -318,6 +329,7 @@ impl Starting<'_> {
             }
         };
         self.facts.queues_max = max;
+        self.facts.dispatch_from = max;
         let change = self.mark(&MAX_PHY_OFFSET_OF_CONSUME_QUEUE, None, Some(max));
         self.dispatched.changes.push(change);
         Ok(())
@@ -406,7 +418,7 @@ impl Starting<'_> {
                 facts! { end = reading.process_offset },
             );
         }
-        Ok(())
+        self.recover_extension(no, reading.last_address)
     }
 
     fn print_reading(&mut self, no: usize, reading: &Reading) {
@@ -449,6 +461,7 @@ impl Starting<'_> {
         let mut reading = Reading {
             process_offset: 0,
             max_physic_offset: None,
+            last_address: None,
             ended_by: None,
             last: at,
             skipped,
@@ -471,6 +484,7 @@ impl Starting<'_> {
                 }
                 good = good.saturating_add(i64::from(UNIT));
                 reading.max_physic_offset = Some(self.reach(unit));
+                reading.last_address = queue_ext::address(unit.tags_code).or(reading.last_address);
             }
             reading.process_offset = file.from.wrapping_add(good);
             if reading.ended_by.is_some() {

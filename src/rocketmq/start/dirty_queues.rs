@@ -206,6 +206,7 @@ impl Starting<'_> {
         if self.rocksdb.is_some() {
             self.destroy_rocksdb_queues();
         }
+        self.destroy_copy();
         let mut changes = Vec::new();
         for no in self.queues.numbers() {
             let Some(queue) = self.queues.get_mut(no) else {
@@ -224,6 +225,7 @@ impl Starting<'_> {
                 changes.push(Change::Deleted { file: file.on_map });
                 self.disk.delete(file.file);
             }
+            self.destroy_extension(no);
             let destroyed = (lost, LaneMove::Destroyed);
             changes.extend(moves(lane, before, LaneEnd::EMPTY, destroyed));
         }

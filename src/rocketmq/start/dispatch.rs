@@ -230,6 +230,9 @@ impl Starting<'_> {
         if self.rocksdb.is_some() {
             return self.put_in_rocksdb(record);
         }
+        if self.copy.is_some() {
+            self.put_in_copy(request, &record.topic());
+        }
         if !self.elsewhere.is_empty() && self.elsewhere.holds(&record.topic()) {
             return Ok(());
         }
@@ -286,6 +289,10 @@ impl Starting<'_> {
     /// `putMessagePositionInfo`
     fn put_message_position_info(&mut self, no: usize, record: &Record<'_>) -> Run<bool> {
         let request = record.request;
+        let address = match self.options.consume_queue_ext {
+            true => self.put_extension(no, record)?,
+            false => None,
+        };
         let Some(queue) = self.queues.get(no) else {
             return Ok(false);
         };
@@ -333,7 +340,7 @@ impl Starting<'_> {
             }
             queue.max_physic_offset = reach;
         }
-        unit.tags_code = record.tags_code();
+        unit.tags_code = address.unwrap_or_else(|| record.tags_code());
         let written = !self.has(&rules::DISPATCH_QUEUED) || self.append_unit(no, unit)?;
         if written {
             self.dispatched.queued();

@@ -4,6 +4,7 @@
 
 use super::config;
 use super::delay_levels::DelayLevels;
+use super::mapped_file_queue::OFF_MAP;
 use super::recover::Path;
 use super::store_log::{lines, shown};
 use super::{
@@ -20,6 +21,13 @@ use crate::rocketmq::format::layout::{self, QueueKey};
 use crate::rocketmq::release::{DelayLevelsRead, NormalStart};
 use crate::rocketmq::rules;
 use crate::store::StorePath;
+
+/// The two rows of files that a queue may have.
+#[derive(Clone, Copy)]
+enum Row {
+    Units,
+    Extension,
+}
 
 impl Starting<'_> {
     pub(crate) fn load(&mut self) -> Run {
@@ -85,7 +93,7 @@ impl Starting<'_> {
         let has_log = log.is_ok();
         let queues = log.and_then(|()| match self.elsewhere.are_in_rocksdb() {
             true => self.load_rocksdb_queues(),
-            false => self.load_consume_queues(),
+            false => self.load_consume_queues().and_then(|()| self.load_copy()),
         });
         if has_thrown(&queues) {
             return queues;
@@ -130,7 +138,7 @@ impl Starting<'_> {
         self.recover_topic_queue_table()?;
         self.store_log.reach("RECOVER_TOPIC_QUEUE_TABLE_OK", true);
         self.store_log.say(&lines::RECOVER_COST);
-        Ok(())
+        self.find_short_extensions()
     }
 
     /// `parseDelayLevel` (5.x): a level that cannot be read ends the list; the start it ends only behind the recovery.
@@ -235,9 +243,8 @@ impl Starting<'_> {
             return true;
         }
         if self.holds(&rules::LOG_EMPTY_LAST, size == Some(0) && is_last) {
-            let changes = vec![Change::Deleted {
-                file: self.on_map(path),
-            }];
+            let on_map = Some(self.on_map(path)).filter(|file| *file != OFF_MAP);
+            let changes = Vec::from_iter(on_map.map(|file| Change::Deleted { file }));
             if let Some(file) = self.disk.find(path) {
                 self.disk.delete(file);
             }
@@ -329,7 +336,7 @@ impl Starting<'_> {
             .files
             .iter()
             .position(|file| file.path == *path)
-            .unwrap_or(usize::MAX)
+            .unwrap_or(OFF_MAP)
     }
 
     /// `loadConsumeQueue`: `consumequeue/<topic>/<queue>/<files>`. Folders whose name is no number are passed by.
@@ -376,7 +383,7 @@ impl Starting<'_> {
                 };
                 let lane = lanes.get(&key.label()).copied();
                 let no = self.put_queue(key, lane);
-                let loaded = self.load_queue_files(no, &on_map);
+                let loaded = self.load_queue_files(no, Row::Units, &on_map);
                 self.store_log.print(
                     if loaded.is_ok() {
                         &lines::QUEUE_LOADED
@@ -386,6 +393,9 @@ impl Starting<'_> {
                     || facts! { topic = Fact::topic(topic.name.as_str()), queue = id },
                 );
                 files = files.saturating_add(loaded?);
+                if self.options.consume_queue_ext {
+                    self.load_queue_files(no, Row::Extension, &on_map)?;
+                }
             }
         }
         self.step(
@@ -400,12 +410,24 @@ impl Starting<'_> {
     fn load_queue_files(
         &mut self,
         queue: usize,
+        row: Row,
         on_map: &std::collections::BTreeMap<StorePath, usize>,
     ) -> Run<usize> {
-        let Some(folder) = self.queues.get(queue).map(|queue| queue.key.folder()) else {
+        let Some(key) = self.queues.get(queue).map(|queue| &queue.key) else {
             return Ok(0);
         };
-        let expected = self.options.mapped_file_size_consume_queue;
+        let (folder, expected, length) = match row {
+            Row::Units => (
+                key.folder(),
+                self.options.mapped_file_size_consume_queue,
+                &rules::QUEUE_LENGTH,
+            ),
+            Row::Extension => (
+                key.extension_folder(),
+                self.options.mapped_file_size_consume_queue_ext,
+                &rules::EXTENSION_LENGTH,
+            ),
+        };
         let entries = self.store.list(&folder).unwrap_or_default();
         for (no, entry) in entries.iter().enumerate() {
             let path = folder.join(&entry.name);
@@ -417,11 +439,11 @@ impl Starting<'_> {
             if self.passes_rest(&rules::QUEUE_REST_PASSED, &path, size, expected) {
                 break;
             }
-            if self.wrong_length(&rules::QUEUE_LENGTH, size, expected) {
+            if self.wrong_length(length, size, expected) {
                 let found = size.unwrap_or(0);
                 self.print_length(&path, found);
                 return Err(self.refuse(
-                    &rules::QUEUE_LENGTH,
+                    length,
                     Some(Place::whole(&path, found)),
                     facts! { path = &path, found = found, expected = expected },
                 ));
@@ -439,9 +461,13 @@ impl Starting<'_> {
                 None => continue,
             };
             let file = self.disk.find(&path);
-            if let (Some(file), Some(queue)) = (file, self.queues.get_mut(queue)) {
-                let on_map = on_map.get(&path).copied().unwrap_or(usize::MAX);
-                queue.files.add_loaded(file, on_map, &entry.name, from);
+            let files = match row {
+                Row::Units => self.queues.get_mut(queue).map(|queue| &mut queue.files),
+                Row::Extension => self.extension_mut(queue),
+            };
+            if let (Some(file), Some(files)) = (file, files) {
+                let on_map = on_map.get(&path).copied().unwrap_or(OFF_MAP);
+                files.add_loaded(file, on_map, &entry.name, from);
                 self.store_log
                     .print(&lines::FILE_LOADED, || facts! { path = &path });
             }

@@ -6,6 +6,9 @@
 use crate::decode::num::{java_div, java_int, java_rem};
 use crate::store::overlay::FileNo;
 
+/// The number of a file that the map does not show.
+pub const OFF_MAP: usize = usize::MAX;
+
 /// `MappedFile`: a file and how far it is written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MappedFile {

@@ -16,11 +16,14 @@
 //! | [`delay_levels`] | `ScheduleMessageService`: the levels |
 //! | [`dispatch`] | the dispatchers: a message to its queue and to the index |
 //! | [`consume_queues`] | `ConsumeQueue` |
+//! | [`queue_extension`] | `ConsumeQueueExt` |
 //! | [`dirty_queues`] | what queues lose with the end of the log |
 //! | [`queue_table`] | the end of `load()`: next and minimum offset of each queue |
 //! | [`index_service`] | `IndexService`, `IndexFile` |
 //! | [`index_puts`] | the entries that a start puts there |
 //! | [`rocksdb_queues`] | `RocksDBConsumeQueueStore`: queues in RocksDB |
+//! | [`rocksdb_ends`] | the first and the last unit of each |
+//! | [`double_write`] | `CombineConsumeQueueStore`: queues in files, and a copy in RocksDB |
 //! | [`queues_elsewhere`] | queues that are no files of units |
 //! | [`store_log`] | what the broker itself writes about it all |
 //! | [`seen`] | what is noted on the way |
@@ -34,17 +37,20 @@ pub mod delay_levels;
 pub(crate) mod dirty_queues;
 pub(crate) mod dispatch;
 pub mod dispatch_request;
+pub(crate) mod double_write;
 pub(crate) mod index_puts;
 pub(crate) mod index_service;
 pub(crate) mod load;
 pub(crate) mod log_scanner;
 pub(crate) mod mapped_file_queue;
 pub mod membership;
+pub(crate) mod queue_extension;
 pub(crate) mod queue_table;
 pub(crate) mod queues_elsewhere;
 pub(crate) mod recover;
 pub mod reject;
 pub(crate) mod reput;
+pub(crate) mod rocksdb_ends;
 pub(crate) mod rocksdb_queues;
 pub(crate) mod seen;
 pub(crate) mod start_file;
@@ -67,6 +73,7 @@ use check_message::{Buffer, Check};
 use consume_queues::ConsumeQueues;
 use delay_levels::DelayLevels;
 use dispatch::Dispatched;
+use double_write::RocksDbCopy;
 use index_service::IndexService;
 use log_scanner::Checking;
 use mapped_file_queue::MappedFileQueue;
@@ -144,6 +151,8 @@ pub(crate) struct Starting<'s> {
     pub(crate) scan: recover::Scan,
     /// Where queues are in RocksDB, and its database is open.
     pub(crate) rocksdb: Option<RocksDbQueues>,
+    /// Where they are in files and in RocksDB, and that is open.
+    pub(crate) copy: Option<RocksDbCopy>,
     /// Queues that are not files of units.
     pub(crate) elsewhere: QueuesElsewhere,
     pub(crate) facts: Seen,
@@ -257,6 +266,7 @@ impl<'s> Starting<'s> {
             dispatched: Dispatched::default(),
             scan: recover::Scan::default(),
             rocksdb: None,
+            copy: None,
             elsewhere: QueuesElsewhere::of(layout, options),
             facts: Seen::default(),
             store_log: StoreLog::new(options.release, false),

@@ -73,7 +73,7 @@ impl Starting<'_> {
             let at = units.at;
             match units.next()? {
                 Some(unit) if self.has(&rules::MIN_OFFSET) && unit.offset >= min_phy_offset => {
-                    found = Some(at);
+                    found = Some((at, unit));
                     break;
                 }
                 Some(_) => {}
@@ -81,7 +81,7 @@ impl Starting<'_> {
             }
         }
         match found {
-            Some(at) => {
+            Some((at, unit)) => {
                 let min = from.wrapping_add(long_of(at));
                 self.print_min_offset(&lines::MIN_OFFSET, no, min);
                 let moved = self
@@ -101,6 +101,7 @@ impl Starting<'_> {
                 } else {
                     self.dispatched.count(&rules::MIN_OFFSET);
                 }
+                self.drop_extension_before(no, unit.tags_code);
             }
             None if wrote > 0 && !self.has(&rules::MIN_OFFSET_NONE) => {
                 if let Some(queue) = self.queues.get_mut(no) {
@@ -197,6 +198,9 @@ impl Starting<'_> {
             facts! { queue = Fact::queue(label), offset = java_div(min, i64::from(UNIT)) },
             Vec::new(),
         );
+        if let Some(unit) = self.unit_at(&first, at)? {
+            self.drop_extension_before(no, unit.tags_code);
+        }
         Ok(())
     }
 
@@ -270,7 +274,7 @@ impl Starting<'_> {
         self.unit_at(file, i64::from(end).saturating_sub(i64::from(UNIT)))
     }
 
-    fn unit_at(&self, file: &MappedFile, at: i64) -> Run<Option<Unit>> {
+    pub(super) fn unit_at(&self, file: &MappedFile, at: i64) -> Run<Option<Unit>> {
         let Ok(at) = u64::try_from(at) else {
             return Ok(None);
         };

@@ -125,6 +125,9 @@ impl Starting<'_> {
             return self.recover_without_log(path);
         }
         let start = self.start_file(path)?;
+        if path == Path::Normal {
+            self.dispatch_from_copy();
+        }
         let process_offset = self.scan_log(start, path)?;
         self.truncate(process_offset, path)
     }
@@ -310,7 +313,7 @@ impl Starting<'_> {
     fn is_behind_queues(&self, request: &DispatchRequest) -> bool {
         let behind = self.options.release.policy().normal_dispatch == NormalDispatch::BehindQueues
             && self.has(&rules::SCAN_BEHIND_QUEUES);
-        behind && request.commit_log_offset > self.facts.queues_max
+        behind && request.commit_log_offset > self.facts.dispatch_from
     }
 
     /// With `duplicationEnable`, or before a controller's node has a role: what is not confirmed is not dispatched.
@@ -382,6 +385,7 @@ impl Starting<'_> {
             }
             Truncation::QueuesMeasuredAgainThenLog => {
                 self.truncate_queues(self.queues.max_physic_offset(), process_offset)?;
+                self.truncate_copy(process_offset)?;
                 self.truncate_log(process_offset);
                 Ok(())
             }

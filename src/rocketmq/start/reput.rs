@@ -40,9 +40,11 @@ impl Starting<'_> {
             ReputStart::ConfirmOffset => self.go_on_from_confirm_offset()?,
         }
         self.store_log.say(&lines::LOG_STARTED);
+        self.hold_copy_to_files()?;
         self.store_log.say(&lines::QUEUES_STARTED);
         self.make_abort()?;
         self.become_master()?;
+        self.compare_copy();
         self.store_log.reach("RUNNING", true);
         self.write_checkpoint()?;
         self.write_index()
@@ -142,6 +144,7 @@ impl Starting<'_> {
         self.scan.master_cut = Some(from);
         self.set_confirm_offset(from);
         self.truncate_dirty_logic_files(from)?;
+        self.truncate_copy(from)?;
         self.truncate_log(from);
         Ok(())
     }

@@ -5,17 +5,19 @@
 //! units, that each follows the one before it, is asked nowhere.
 //!
 //! Units are put by a thread of their own. Here it keeps up with the scan, as it does where a log is not tiny.
+//! Up to 5.3.1 only the queues of known topics are cut: here all topics are taken to be known.
 //!
 //! For those who read the queues later, the units are kept aside as files would hold them ([`Units`]): none of these is in the store.
 
 use super::index_puts::Record;
-use super::mapped_file_queue::MappedFile;
+use super::mapped_file_queue::{MappedFile, OFF_MAP};
+use super::rocksdb_ends::{Cut, Ends};
 use super::{Run, Starting};
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, java_int, long_of, pos_of, u64_of, usize_of};
 use crate::facts;
 use crate::recovery::trace::{Change, LaneMove};
-use crate::recovery::{Fact, Place};
+use crate::recovery::{Fact, Finding, Place, Severity};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, QueueKey, file_name};
 use crate::rocketmq::format::rocksdb_queue::{self as format, Offset, PhyAndCqOffset};
@@ -35,15 +37,6 @@ pub(crate) struct RocksDbQueues {
     queues: BTreeMap<usize, Ends>,
     /// Units that are kept aside: by queue, and by where their file begins.
     files: BTreeMap<(usize, i64), FileNo>,
-}
-
-/// `RocksDBConsumeQueueOffsetTable`, of one queue.
-#[derive(Clone, Copy, Default)]
-struct Ends {
-    max: Option<PhyAndCqOffset>,
-    min: Option<PhyAndCqOffset>,
-    /// `topicQueueMinOffset`: the same as the broker has it in memory, where somebody asked.
-    min_in_memory: Option<PhyAndCqOffset>,
 }
 
 /// The units of a queue as a file of it would hold them, with zeros where there is none.
@@ -96,25 +89,14 @@ fn unless_damaged<T>(read: Result<T, Fault>) -> Result<Option<T>, ReadError> {
     }
 }
 
-/// What a search looks for.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Wanted {
-    /// The first unit that points to an offset of the log or behind.
-    From,
-    /// The last one that points before it.
-    Before,
-}
-
 impl Starting<'_> {
     /// `RocksDBConsumeQueueStore#load`, where the queues are kept so.
     pub(crate) fn load_rocksdb_queues(&mut self) -> Run {
-        let database = match open(self.store) {
+        let database = match open(self.store).and_then(with_its_end) {
             Ok(database) => database,
             Err(Fault::Unread(error)) => return Err(error.into()),
             Err(Fault::Damaged { file, why }) if self.has(&rules::ROCKSDB_DAMAGED) => {
-                let size = self.store.get(&file).map(|file| file.size());
-                let place =
-                    size.map_or_else(|| Place::missing(&file), |size| Place::whole(&file, size));
+                let place = place_of(self.store, &file);
                 let facts = facts! { path = &file, reason = why.word() };
                 return Err(self.refuse(&rules::ROCKSDB_DAMAGED, Some(place), facts));
             }
@@ -126,24 +108,15 @@ impl Starting<'_> {
             queues: BTreeMap::new(),
             files: BTreeMap::new(),
         };
-        let database = rocksdb.database.clone();
-        let offsets = database.family(format::OFFSETS);
-        let offsets = offsets.filter(|_| self.has(&rules::ROCKSDB_QUEUES));
-        let entries = offsets.map(|family| family.from(&[])).map(unless_damaged);
-        if let Some(Some(mut entries)) = entries.transpose()? {
-            while let Some((key, value)) = unless_damaged(entries.next_entry())?.flatten() {
-                match format::offset(&key, &value) {
-                    Some(Offset::End(end)) => rocksdb.max_phy_offset = end,
-                    Some(Offset::Max(queue, max)) => {
-                        let no = self.find_queue(&queue.topic, queue.id);
-                        rocksdb.queues.entry(no).or_default().max = Some(max);
-                    }
-                    Some(Offset::Min(queue, min)) => {
-                        let no = self.find_queue(&queue.topic, queue.id);
-                        rocksdb.queues.entry(no).or_default().min = Some(min);
-                    }
-                    None => {}
-                }
+        if self.has(&rules::ROCKSDB_QUEUES) {
+            let (end, queues) = read_ends(&rocksdb.database)?;
+            self.facts
+                .findings
+                .extend(damaged_table(self.store, &rocksdb.database, &queues)?);
+            rocksdb.max_phy_offset = end;
+            for (queue, ends) in queues {
+                let no = self.find_queue(&queue.topic, queue.id);
+                rocksdb.queues.insert(no, ends);
             }
         }
         let end = rocksdb.max_phy_offset;
@@ -207,21 +180,15 @@ impl Starting<'_> {
             return Ok(None);
         };
         let from = self.file_of(number);
+        let Some(file) = rocksdb.files.get(&(no, from)) else {
+            return stored_unit(&rocksdb.database, &queue.key, number);
+        };
+        let at = number.wrapping_mul(i64::from(UNIT)).wrapping_sub(from);
         let mut bytes = [0; 20];
-        if let Some(file) = rocksdb.files.get(&(no, from)) {
-            let at = number.wrapping_mul(i64::from(UNIT)).wrapping_sub(from);
-            self.disk
-                .reader(*file)
-                .read_exact_at(pos_of(at), &mut bytes)?;
-        } else if let Some(family) = rocksdb.database.family(format::UNITS) {
-            let value = unless_damaged(family.get(&format::unit_key(&queue.key, number)))?;
-            let unit = value
-                .flatten()
-                .and_then(|value| value.first_chunk().copied());
-            bytes = unit.unwrap_or(bytes);
-        }
-        let unit = consume_queue::unit(&mut Cursor::whole(&bytes), &mut ()).ok();
-        Ok(unit.filter(|unit| unit.size != 0))
+        self.disk
+            .reader(*file)
+            .read_exact_at(pos_of(at), &mut bytes)?;
+        Ok(unit_in(&bytes))
     }
 
     /// The file that is kept aside for a unit.
@@ -279,6 +246,9 @@ impl Starting<'_> {
             queue.rebuilt = queue.rebuilt.saturating_add(1);
         }
         self.dispatched.queued();
+        if self.options.release.policy().rocksdb_moves_checkpoint {
+            self.checkpoint.logics_msg_timestamp = request.store_timestamp;
+        }
         Ok(())
     }
 
@@ -288,91 +258,10 @@ impl Starting<'_> {
         ends.copied().unwrap_or_default()
     }
 
-    /// `updateCqOffset(…, false)`
-    fn set_min(&mut self, no: usize, min: PhyAndCqOffset) {
+    fn set_ends(&mut self, no: usize, ends: Ends) {
         if let Some(rocksdb) = &mut self.rocksdb {
-            let ends = rocksdb.queues.entry(no).or_default();
-            (ends.min, ends.min_in_memory) = (Some(min), Some(min));
+            rocksdb.queues.insert(no, ends);
         }
-    }
-
-    /// `binarySearchInCQ`. It stops at a unit that points right to the offset, which for [`Wanted::Before`] is none: what it has then is the
-    /// last one that it happened to look at, and not the one before.
-    fn search(
-        &self,
-        no: usize,
-        (low, high): (i64, i64),
-        phy: i64,
-        wanted: Wanted,
-    ) -> Run<Option<PhyAndCqOffset>> {
-        let (mut low, mut high) = (low, high);
-        let mut found = None;
-        while high >= low {
-            let cq = low.wrapping_add(high.wrapping_sub(low).wrapping_shr(1));
-            let Some(unit) = self.unit_in_rocksdb(no, cq)? else {
-                low = cq.wrapping_add(1);
-                continue;
-            };
-            let is_before = unit.offset < phy;
-            if is_before == (wanted == Wanted::Before) {
-                found = Some(PhyAndCqOffset {
-                    phy: unit.offset,
-                    cq,
-                });
-            }
-            if unit.offset == phy {
-                break;
-            }
-            if is_before {
-                low = cq.wrapping_add(1);
-            } else {
-                high = cq.wrapping_sub(1);
-            }
-        }
-        Ok(found)
-    }
-
-    /// `getMinCqOffset`: the first unit that points into the log, looked for when somebody asks.
-    fn min_cq_offset(&mut self, no: usize) -> Run<i64> {
-        let log_min = self.log.min_offset();
-        let ends = self.ends(no);
-        let known = ends.min_in_memory.or(ends.min);
-        if let Some(min) = known.filter(|min| min.phy >= log_min) {
-            if let Some(rocksdb) = &mut self.rocksdb {
-                rocksdb.queues.entry(no).or_default().min_in_memory = known;
-            }
-            return Ok(min.cq);
-        }
-        let was = known.map_or(0, |min| min.cq);
-        let is_found = self.correct_min_cq_offset(no, was, log_min)?;
-        let now = self.ends(no).min_in_memory.filter(|_| is_found);
-        Ok(now.map_or(was, |min| min.cq))
-    }
-
-    /// `correctMinCqOffset`
-    fn correct_min_cq_offset(&mut self, no: usize, min: i64, log_min: i64) -> Run<bool> {
-        let Some(max) = self.ends(no).max else {
-            self.set_min(
-                no,
-                PhyAndCqOffset {
-                    phy: log_min,
-                    cq: 0,
-                },
-            );
-            return Ok(true);
-        };
-        if max.phy < log_min {
-            let cq = max.cq.wrapping_add(1);
-            self.set_min(no, PhyAndCqOffset { phy: log_min, cq });
-            return Ok(true);
-        }
-        let found = self.search(no, (min, max.cq), log_min, Wanted::From)?;
-        if let Some(first) = found {
-            self.set_min(no, first);
-        } else if max.cq != min {
-            self.set_min(no, max);
-        }
-        Ok(found.is_some())
     }
 
     /// `RocksDBConsumeQueueStore#truncateDirty`: units stay; a queue whose last one points to the log's end or behind ends before it.
@@ -398,16 +287,16 @@ impl Starting<'_> {
 
     /// `correctMaxCqOffset`
     fn correct_max_cq_offset(&mut self, no: usize, max: PhyAndCqOffset, log_end: i64) -> Run {
-        let min_cq = self.min_cq_offset(no)?;
-        let min = self.ends(no).min_in_memory;
-        let is_before = |min: &PhyAndCqOffset| min.cq == min_cq && min.phy <= log_end;
+        let (mut ends, log) = (self.ends(no), (self.log.min_offset(), log_end));
+        let cut = ends.decide_cut(log, &|number| self.unit_in_rocksdb(no, number))?;
+        self.set_ends(no, ends);
         let label = self.queues.get(no).map(|queue| queue.key.label());
         let label = label.unwrap_or_default();
-        if self.holds(
-            &rules::ROCKSDB_NOT_CUT,
-            !min.as_ref().is_some_and(is_before),
-        ) {
-            // An exception, which is logged: the queue goes on behind units whose messages are gone.
+        if self.holds(&rules::ROCKSDB_CUT_FAILS, matches!(cut, Cut::Throws)) {
+            let facts = facts! { queue = Fact::queue(label), offset = log_end };
+            return Err(self.refuse(&rules::ROCKSDB_CUT_FAILS, None, facts));
+        }
+        if self.holds(&rules::ROCKSDB_NOT_CUT, matches!(cut, Cut::Throws)) {
             let facts = facts! {
                 queue = Fact::queue(label),
                 offset = log_end,
@@ -419,14 +308,10 @@ impl Starting<'_> {
         if !self.has(&rules::ROCKSDB_CUT) {
             return Ok(());
         }
-        let found = self.search(no, (min_cq, max.cq), log_end, Wanted::Before)?;
-        let last = match found {
-            Some(last) => last,
-            None if max.cq != min_cq => PhyAndCqOffset {
-                phy: min.map_or(log_end, |min| min.phy),
-                cq: min_cq,
-            },
-            None => return Ok(()),
+        let last = match cut {
+            Cut::To(last) => last,
+            Cut::Throws => ends.min.unwrap_or(max),
+            Cut::Stays => return Ok(()),
         };
         if let Some(rocksdb) = &mut self.rocksdb {
             rocksdb.queues.entry(no).or_default().max = Some(last);
@@ -460,7 +345,9 @@ impl Starting<'_> {
     /// What clients find when they ask: the first unit of each queue, and all up to its last.
     pub(crate) fn open_rocksdb_queues(&mut self) -> Run {
         for no in self.queues.numbers() {
-            let min = self.min_cq_offset(no)?;
+            let (mut ends, log_min) = (self.ends(no), self.log.min_offset());
+            let min = ends.min_cq_offset(log_min, &|number| self.unit_in_rocksdb(no, number))?;
+            self.set_ends(no, ends);
             let Some(queue) = self.queues.get_mut(no) else {
                 continue;
             };
@@ -518,7 +405,7 @@ impl Starting<'_> {
             if let Some(queue) = self.queues.get_mut(no) {
                 queue.files.files.push(MappedFile {
                     file,
-                    on_map: usize::MAX,
+                    on_map: OFF_MAP,
                     name: file_name(from),
                     from,
                     wrote,
@@ -529,6 +416,79 @@ impl Starting<'_> {
         }
         Ok(())
     }
+}
+
+/// Where the message ends that was queued last, and the ends of every queue.
+pub(super) fn read_ends(database: &Database) -> Run<(i64, BTreeMap<QueueKey, Ends>)> {
+    let (mut end, mut queues) = (0, BTreeMap::<_, Ends>::new());
+    let offsets = database.family(format::OFFSETS);
+    let entries = offsets.map(|family| family.from(&[])).map(unless_damaged);
+    if let Some(Some(mut entries)) = entries.transpose()? {
+        while let Some((key, value)) = unless_damaged(entries.next_entry())?.flatten() {
+            match format::offset(&key, &value) {
+                Some(Offset::End(offset)) => end = offset,
+                Some(Offset::Max(queue, max)) => queues.entry(queue).or_default().max = Some(max),
+                Some(Offset::Min(queue, min)) => queues.entry(queue).or_default().min = Some(min),
+                None => {}
+            }
+        }
+    }
+    Ok((end, queues))
+}
+
+/// Recovery first asks how far the queues reach, and the newest table of offsets answers: where that is damaged, `load()` fails.
+pub(super) fn with_its_end(database: Database) -> Result<Database, Fault> {
+    if let Some(family) = database.family(format::OFFSETS)
+        && let Err(Fault::Damaged { file, why }) = family.get(&format::end_key())
+        && family.is_newest(&file)
+    {
+        return Err(Fault::Damaged { file, why });
+    }
+    Ok(database)
+}
+
+/// Other damage inside a table is met by a thread that compacts, during the start or later. Those that are compacted next hold the queues'
+/// ends: only there it is looked for.
+pub(super) fn damaged_table(
+    store: &Store,
+    database: &Database,
+    queues: &BTreeMap<QueueKey, Ends>,
+) -> Run<Option<Finding>> {
+    let last_units = queues
+        .iter()
+        .filter_map(|(queue, ends)| Some((format::UNITS, format::unit_key(queue, ends.max?.cq))));
+    for (family, key) in last_units.chain([(format::OFFSETS, format::end_key())]) {
+        match database.family(family).map(|family| family.get(&key)) {
+            Some(Err(Fault::Unread(error))) => return Err(error.into()),
+            Some(Err(Fault::Damaged { file, .. })) => {
+                let (place, facts) = (Some(place_of(store, &file)), facts! { path = &file });
+                let finding = Finding::new("rocksdb-table", Severity::Error, place, facts);
+                return Ok(Some(finding.limiting()));
+            }
+            _ => {}
+        }
+    }
+    Ok(None)
+}
+
+/// A unit as it was before the start.
+pub(super) fn stored_unit(database: &Database, queue: &QueueKey, number: i64) -> Run<Option<Unit>> {
+    let Some(family) = database.family(format::UNITS) else {
+        return Ok(None);
+    };
+    let value = unless_damaged(family.get(&format::unit_key(queue, number)))?;
+    Ok(value.flatten().and_then(|value| unit_in(&value)))
+}
+
+fn unit_in(bytes: &[u8]) -> Option<Unit> {
+    let unit = consume_queue::unit(&mut Cursor::whole(bytes), &mut ()).ok();
+    unit.filter(|unit| unit.size != 0)
+}
+
+/// A file of the database that is damaged, or lost.
+pub(super) fn place_of(store: &Store, file: &StorePath) -> Place {
+    let size = store.get(file).map(|file| file.size());
+    size.map_or_else(|| Place::missing(file), |size| Place::whole(file, size))
 }
 
 /// One unit of each file that the units of a database would fill, queue by queue, until `visit` has seen enough.
@@ -589,7 +549,7 @@ pub(crate) fn as_files(store: &Store, options: &Options) -> Result<Vec<File>, Re
 }
 
 /// The database of the queues, in the folder that holds one.
-fn open(store: &Store) -> Result<Database, Fault> {
+pub(super) fn open(store: &Store) -> Result<Database, Fault> {
     let folders = format::FOLDERS.map(StorePath::new);
     let current = |folder: &&StorePath| store.get(&folder.join("CURRENT")).is_some();
     let folder = folders.iter().find(current).or(folders.first());

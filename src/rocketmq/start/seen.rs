@@ -20,6 +20,8 @@ pub(crate) struct Seen {
     pub last_exit_ok: Option<bool>,
     pub checkpoint_before: Option<(u64, Checkpoint)>,
     pub queues_max: i64,
+    /// `dispatchFromPhyOffset`: the same, or where the queues' copy ends.
+    pub dispatch_from: i64,
     pub dispatched: Dispatches,
     pub reput_from_at_start: Option<i64>,
     pub reput_from: Option<i64>,

@@ -238,6 +238,10 @@ impl Starting<'_> {
                 return Ok(false);
             }
         }
+        // 5.4 asks the index before the queues, 5.5 behind them: a file that both turn down counts for the copy there.
+        if !by_time && self.goes_back_for_copy(&log_path, offset)? {
+            return Ok(false);
+        }
         let index_counts = self.options.message_index_enable && self.options.message_index_safe;
         let limit = self.checkpoint.index_msg_timestamp;
         if index_counts && self.holds(&rules::START_INDEX_NEWER, stored_at > limit) {
@@ -254,6 +258,9 @@ impl Starting<'_> {
             self.store_log.print(&lines::OLD_ENOUGH_FOR_INDEX, || {
                 facts! { time = stored_at, offset = offset, limit = limit, shown = normally }
             });
+        }
+        if by_time && self.goes_back_for_copy(&log_path, offset)? {
+            return Ok(false);
         }
         if !self.has(&rules::START_OFFSET_MATCHED) {
             return Ok(false);

@@ -34,6 +34,7 @@ pub fn emptied(store: &Store) -> Vec<Edit> {
     let folders = [
         layout::commit_log_dir(),
         layout::consume_queue_dir(),
+        layout::extension_dir(),
         layout::index_dir(),
     ];
     let inside = folders.iter().flat_map(|folder| {

@@ -189,7 +189,7 @@ fn why(broker: &Starting<'_>, end: &End, offset: i64) -> Why {
         return Why::NotReached;
     }
     let policy = broker.options.release.policy();
-    let queues_max = broker.facts.queues_max;
+    let queues_max = broker.facts.dispatch_from;
     let is_behind = offset >= queues_max;
     match (broker.scan.path, policy.normal_dispatch) {
         (Some(Path::Abnormal) | None, _) if broker.options.duplication_enable => Why::HeldBack,

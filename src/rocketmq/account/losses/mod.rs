@@ -64,7 +64,7 @@ pub fn losses(
     let mut found = edit::apply(found, &renamed)?;
     let memory = started.memory.downcast_ref::<Memory>();
     let aside = memory.map_or_else(Vec::new, |memory| memory.units_aside(&last.after));
-    if !aside.is_empty() {
+    if memory.is_some_and(|memory| memory.in_rocksdb) {
         for (path, units) in rocksdb_queues::as_files(dropped, options)? {
             found.insert(path, units);
         }

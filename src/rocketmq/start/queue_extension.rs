@@ -1,0 +1,267 @@
+//! `ConsumeQueueExt`: a second row of files for each queue (`enableConsumeQueueExt`). Tags codes stand there, and the queue's units hold
+//! their addresses.
+//!
+//! It is cut once, to the last address in its queue, before the log is looked at: when the queue then loses units with the log's end, theirs
+//! stay. Not here: the filter bits of new units (`enableCalcFilterBitMap`), and queue files of a single unit, where it is cut once more.
+
+use super::consume_queues::ConsumeQueue;
+use super::index_puts::Record;
+use super::mapped_file_queue::{MappedFile, MappedFileQueue, OFF_MAP};
+use super::{Ended, Run, Starting};
+use crate::decode::Cursor;
+use crate::decode::num::{long_of, pos_of};
+use crate::facts;
+use crate::recovery::{Fact, Finding, Place, Rule, Severity};
+use crate::rocketmq::format::layout::file_name;
+use crate::rocketmq::format::queue_ext::{self, ExtUnit};
+use crate::rocketmq::rules;
+use crate::store::Window;
+
+/// One queue's.
+#[derive(Default)]
+pub(crate) struct Extension {
+    pub files: MappedFileQueue,
+    /// Where it ended before anything was dispatched, and how many units its queue had then.
+    recovered: (i64, i64),
+}
+
+impl Extension {
+    pub fn new(file_size: i32) -> Self {
+        Self {
+            files: MappedFileQueue::new(file_size),
+            ..Self::default()
+        }
+    }
+}
+
+/// `END_BLANK_DATA_LENGTH`: so much stays free in every file, for the sign that ends it.
+const END_BLANK: i32 = 4;
+/// `retryTimes`
+const TRIES: usize = 3;
+
+impl Starting<'_> {
+    fn extension(&self, no: usize) -> Option<&MappedFileQueue> {
+        Some(&self.queues.get(no)?.extension.as_ref()?.files)
+    }
+
+    pub(super) fn extension_mut(&mut self, no: usize) -> Option<&mut MappedFileQueue> {
+        Some(&mut self.queues.get_mut(no)?.extension.as_mut()?.files)
+    }
+
+    fn queue_fact(&self, no: usize) -> Fact {
+        let label = self.queues.get(no).map(|queue| queue.key.label());
+        Fact::queue(label.unwrap_or_default())
+    }
+
+    /// `recover`, then `truncateByMaxAddress`. `last` is the last address that was read in the queue.
+    pub(crate) fn recover_extension(&mut self, no: usize, last: Option<i64>) -> Run {
+        let Some(files) = self.extension(no).map(|row| row.files.clone()) else {
+            return Ok(());
+        };
+        let mut end = None;
+        for file in &files {
+            end = Some(file.from.wrapping_add(self.skip_units(file)?));
+        }
+        if let Some(end) = end {
+            self.end_extension(no, &rules::EXTENSION_END, end);
+        }
+        let needed = last.map(|last| self.end_of_extension_unit(no, last));
+        let needed = needed.transpose()?.flatten();
+        if let Some(needed) = needed.filter(|needed| Some(*needed) != end) {
+            self.end_extension(no, &rules::EXTENSION_CUT, needed);
+        }
+        if let Some(queue) = self.queues.get_mut(no) {
+            let units = queue.max_offset_in_queue();
+            if let Some(extension) = &mut queue.extension {
+                extension.recovered = (extension.files.max_offset(), units);
+            }
+        }
+        Ok(())
+    }
+
+    /// `readBySkip`: from size to size, up to one that is none. Nothing else of a unit is looked at.
+    fn skip_units(&mut self, file: &MappedFile) -> Run<i64> {
+        let bytes = self.disk.shared(file.file);
+        let mut window = Window::scan(&*bytes);
+        let (mut unit, mut next) = (0, 0u64);
+        while next.saturating_add(2) <= bytes.size() {
+            let size = Cursor::whole(window.from(next, 2)?).i16().unwrap_or(0);
+            if size < 1 {
+                return Ok(long_of(next));
+            }
+            (unit, next) = (next, next.saturating_add(pos_of(size.into())));
+        }
+        self.overrun(file, unit).map_or(Ok(long_of(unit)), Err)
+    }
+
+    /// `get`: where the unit at an offset ends, if there is one.
+    fn end_of_extension_unit(&mut self, no: usize, offset: i64) -> Run<Option<i64>> {
+        let found = self.extension(no).and_then(|row| {
+            let file = row.find(offset, offset == 0)?;
+            Some((file.clone(), row.position_of(offset)))
+        });
+        let Some((file, at)) = found else {
+            return Ok(None);
+        };
+        let (at, left) = (pos_of(at.into()), file.wrote.saturating_sub(at));
+        if left < 2 {
+            return Ok(None);
+        }
+        let bytes = self.disk.shared(file.file);
+        let mut window = Window::with_block(&*bytes, 64);
+        let mut cursor = Cursor::whole(window.from(at, queue_ext::HEADER)?);
+        match queue_ext::unit(&mut cursor, &mut ()) {
+            Ok(unit) if unit.size < 1 => Ok(None),
+            Ok(unit) if unit.bytes_read() <= left => {
+                Ok(Some(offset.wrapping_add(unit.size.into())))
+            }
+            _ => self.overrun(&file, at).map_or(Ok(None), Err),
+        }
+    }
+
+    /// A unit claims more than there is: the buffer throws, and nobody catches it before `load()`.
+    fn overrun(&mut self, file: &MappedFile, at: u64) -> Option<Ended> {
+        let path = self.disk.path(file.file);
+        let place = Place::before(&path, at, 2);
+        let facts = facts! { path = &path, position = at };
+        self.has(&rules::EXTENSION_OVERRUN)
+            .then(|| self.refuse(&rules::EXTENSION_OVERRUN, Some(place), facts))
+    }
+
+    /// `truncateDirtyFiles`
+    fn end_extension(&mut self, no: usize, rule: &'static Rule, end: i64) {
+        let holds = self.has(rule);
+        let Some(row) = self.extension_mut(no).filter(|_| holds) else {
+            return;
+        };
+        row.set_back(end);
+        let gone = row.take_files_behind(end);
+        let last = row.files.last().map(|file| file.file);
+        let facts = facts! { queue = self.queue_fact(no), end = end, files = gone.len() };
+        self.delete_extension_files(&gone);
+        self.step(rule, last.map(|file| self.whole(file)), facts, Vec::new());
+    }
+
+    /// `truncateByMinAddress`, by the tags code of the first unit that a queue serves. A file that ends right there stays.
+    pub(crate) fn drop_extension_before(&mut self, no: usize, tags_code: i64) {
+        let first = queue_ext::address(tags_code).filter(|_| self.has(&rules::EXTENSION_FRONT));
+        let (Some(row), Some(first)) = (self.extension_mut(no), first) else {
+            return;
+        };
+        let size = i64::from(row.file_size);
+        let is_before = |file: &mut MappedFile| file.from.wrapping_add(size) < first;
+        let gone: Vec<_> = row.files.extract_if(.., is_before).collect();
+        if let Some(place) = gone.first().map(|file| self.whole(file.file)) {
+            self.delete_extension_files(&gone);
+            let facts = facts! { queue = self.queue_fact(no), files = gone.len() };
+            self.step(&rules::EXTENSION_FRONT, Some(place), facts, Vec::new());
+        }
+    }
+
+    /// `destroy`
+    pub(crate) fn destroy_extension(&mut self, no: usize) {
+        let row = self.extension_mut(no);
+        let gone = row.map(|row| std::mem::take(&mut row.files));
+        self.delete_extension_files(&gone.unwrap_or_default());
+    }
+
+    fn delete_extension_files(&mut self, gone: &[MappedFile]) {
+        for file in gone {
+            self.print_deleted_mapped(file);
+            self.disk.delete(file.file);
+        }
+    }
+
+    /// `put`: the address of a message's new unit. It is written before the queue is asked, so also for a message that has one.
+    #[inline(never)]
+    pub(crate) fn put_extension(&mut self, no: usize, record: &Record<'_>) -> Run<Option<i64>> {
+        if !self.has(&rules::EXTENSION_PUT) {
+            return Ok(None);
+        }
+        let unit = ExtUnit::plain(record.tags_code(), record.request.store_timestamp);
+        let size = self.options.mapped_file_size_consume_queue_ext;
+        for _ in 0..TRIES {
+            self.make_extension_file(no);
+            let Some(last) = self.extension_mut(no).and_then(|row| row.last_mut()) else {
+                break;
+            };
+            let (file, from, at) = (last.file, last.from, i64::from(last.wrote));
+            let end = last.wrote.saturating_add(unit.size.into());
+            if end > size.saturating_sub(END_BLANK) {
+                // With no room even for the sign the buffer throws, and the queue gets the tags code itself.
+                if size.saturating_sub(last.wrote) < 2 {
+                    break;
+                }
+                last.wrote = size;
+                self.disk.write(file, pos_of(at), &queue_ext::FILE_END)?;
+                continue;
+            }
+            last.wrote = end;
+            self.disk.write(file, pos_of(at), &unit.header())?;
+            self.dispatched.count(&rules::EXTENSION_PUT);
+            return Ok(queue_ext::tags_code_for(from.wrapping_add(at)));
+        }
+        Ok(None)
+    }
+
+    /// `getLastMappedFile(0)`. The files of a queue that was lost have not been loaded: they are written over from their start.
+    fn make_extension_file(&mut self, no: usize) {
+        let from = self.extension(no).and_then(|row| row.new_file_for(0));
+        let (Some(from), Some(queue)) = (from, self.queues.get(no)) else {
+            return;
+        };
+        let name = file_name(from);
+        let path = queue.key.extension_folder().join(&name);
+        if path.as_str().contains('\0') {
+            return;
+        }
+        let size = pos_of(self.options.mapped_file_size_consume_queue_ext.into());
+        let there = self.disk.find(&path);
+        let file = there.unwrap_or_else(|| self.disk.create(path, size));
+        self.disk.extend(file, size);
+        if let Some(row) = self.extension_mut(no) {
+            row.files.push(MappedFile {
+                file,
+                on_map: OFF_MAP,
+                name,
+                from,
+                wrote: 0,
+                flushed: 0,
+                first_in_queue: false,
+            });
+        }
+    }
+
+    /// Queues that came to the disk further than their extension: other messages get the addresses that their last units hold.
+    pub(crate) fn find_short_extensions(&mut self) -> Run {
+        let mut short = Vec::new();
+        for queue in self.queues.iter() {
+            let place = self.address_behind_the_end(queue)?;
+            short.extend(place.map(|place| (queue.key.label(), place)));
+        }
+        let queues = short.len();
+        if let Some((queue, place)) = short.into_iter().next() {
+            let facts = facts! { queues = queues, queue = Fact::queue(queue) };
+            let finding = Finding::new("extension-short", Severity::Warning, Some(place), facts);
+            self.facts.findings.push(finding);
+        }
+        Ok(())
+    }
+
+    /// Of the last unit that a queue had and still has.
+    fn address_behind_the_end(&self, queue: &ConsumeQueue) -> Run<Option<Place>> {
+        let Some((end, units)) = queue.extension.as_ref().map(|of| of.recovered) else {
+            return Ok(None);
+        };
+        let last = units.min(queue.max_offset_in_queue()).saturating_sub(1);
+        let place = queue.place_in_files(last);
+        let Some((file, at)) = place.filter(|_| last >= queue.min_offset_in_queue()) else {
+            return Ok(None);
+        };
+        let unit = self.unit_at(file, at.into())?;
+        let address = unit.and_then(|unit| queue_ext::address(unit.tags_code));
+        let at = pos_of(at.into()).saturating_add(12);
+        let place = Place::before(&self.disk.path(file.file), at, 8);
+        Ok((address >= Some(end)).then_some(place))
+    }
+}
