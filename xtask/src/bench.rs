@@ -110,12 +110,8 @@ impl Row {
 }
 
 pub fn run(asked: Asked) -> Result<ExitCode> {
-    // As people run it, with the page that they open; building that takes a quarter of an hour, so one that is there may be named, and
-    // the page in `dist/` is then taken as it is.
-    let storescope = match env::var_os("STORESCOPE") {
-        Some(built) => built.into(),
-        None => program::build()?,
-    };
+    // As people run it, with the page that they open. With one that is named, the page in `dist/` is taken as it is.
+    let storescope = program::named_or(program::build)?;
     for row in Row::ALL {
         if asked.only.is_none_or(|only| only == row) {
             row.run(&storescope, asked.with_broker)?;

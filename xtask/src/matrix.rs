@@ -8,7 +8,7 @@ mod table;
 use crate::{
     Result,
     oracle::{self, Broker, Stores},
-    workspace,
+    program, workspace,
 };
 use serde_json::Value;
 use std::{
@@ -62,7 +62,8 @@ pub fn run(asked: &Asked) -> Result<ExitCode> {
     // Of its own: a run takes an hour, and others build meanwhile.
     let name = format!("matrix-storescope-{}", std::process::id());
     let storescope = workspace::target_dir()?.join(name);
-    fs::copy(oracle::build_storescope("dev")?, &storescope)?;
+    let built = program::named_or(|| oracle::build_storescope("dev"))?;
+    fs::copy(built, &storescope)?;
     let matrix = Matrix {
         storescope: &storescope,
         seeds: asked.seeds,

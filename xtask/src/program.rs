@@ -5,7 +5,7 @@ use crate::{
     web_build::{self, Profile},
     workspace,
 };
-use std::path::PathBuf;
+use std::{env, path::PathBuf};
 
 /// With its C library inside: on Linux a program runs wherever the kernel is.
 const TARGET: Option<&str> = if cfg!(target_os = "linux") {
@@ -16,6 +16,11 @@ const TARGET: Option<&str> = if cfg!(target_os = "linux") {
 } else {
     None
 };
+
+/// Building takes minutes, so one that is there may be named in `$STORESCOPE`.
+pub fn named_or(build: fn() -> Result<PathBuf>) -> Result<PathBuf> {
+    env::var_os("STORESCOPE").map_or_else(build, |built| Ok(built.into()))
+}
 
 /// Returns where it is.
 pub fn build() -> Result<PathBuf> {
