@@ -18,7 +18,7 @@
 //! | [`remedies`] | what a person may do before a start, so that fewer messages are lost |
 //! | [`writing`] | what it does between two starts |
 //!
-//! Not here: DLedger, batch queues, compaction, queues in RocksDB beside those in files: [`open::beside`] finds them and says how they limit a verdict.
+//! Not here: batch queues, the messages of compacted topics, queues in RocksDB beside those in files: [`open::beside`] finds them and says how they limit a verdict.
 
 pub mod account;
 pub mod check;
@@ -203,6 +203,8 @@ impl broker::Broker for RocketMq {
         };
         // One that waits for ever never comes to clean up.
         let running = Running::of(started, &release).filter(|running| running.serves);
+        // DLedger has a clean-up of its own, which is not followed.
+        let running = running.filter(|_| !options.dledger_commit_log);
         running.map_or_else(
             || Ok(CleanUp::default()),
             |running| account::clean_up::clean_up(found, started, running, &options, at),

@@ -1,6 +1,6 @@
 //! The settings of `MessageStoreConfig` that recovery reads, by the broker's own names, and what is assumed where nobody gave them.
 
-use super::format::layout::{EPOCHS, IDENTITY, Layout, Role};
+use super::format::layout::{self, EPOCHS, IDENTITY, Layout, Role};
 use super::format::{beside, index_geometry};
 use super::format::{consume_queue, index_file};
 use super::release::{ConfirmOffset, Known};
@@ -41,6 +41,9 @@ pub struct Options {
     pub double_write: DoubleWrite,
     /// The messages are in DLedger's log.
     pub dledger_commit_log: bool,
+    /// `mappedFileSizeForEntryIndex`: DLedger's own setting, which no broker changes.
+    pub dledger_index_file_size: i32,
+    pub compaction: Compaction,
     /// A node of a controller's group.
     pub controller_mode: bool,
     pub transient_store_pool: bool,
@@ -71,6 +74,46 @@ pub struct DoubleWrite {
     pub extra_files: i32,
     /// Some setting makes RocksDB other than a copy of all files: it leads, or stands alone, or has only some topics.
     pub is_no_copy: bool,
+}
+
+/// Compacted topics (5.1).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Compaction {
+    pub enable: bool,
+    pub mapped_file_size: i32,
+    pub cq_mapped_file_size: i32,
+}
+
+impl Compaction {
+    /// The lengths that the broker makes of the two settings, of a log's files and of their units'. The first is five times the second or a
+    /// higher multiple: the nearest, but of one that is exact the next.
+    pub fn file_sizes(&self) -> (i32, i32) {
+        let units = (self.cq_mapped_file_size / 46).saturating_mul(46);
+        let times = self.mapped_file_size.checked_div(units).unwrap_or(0);
+        let rest = self.mapped_file_size.checked_rem(units).unwrap_or(0);
+        let times = match times {
+            ..5 => 5,
+            _ if rest > 0 && rest < units / 2 => times,
+            _ => times.saturating_add(1),
+        };
+        (times.wrapping_mul(units), units)
+    }
+
+    /// Settings that give the lengths which most files have, if any do.
+    fn by_files(store: &Store) -> Option<Self> {
+        let [log, units] = [layout::COMPACTION_LOG, layout::COMPACTION_QUEUE].map(|dir| {
+            let inside = store
+                .files()
+                .filter(|(path, _)| path.as_str().starts_with(dir));
+            most_frequent(inside.map(|(_, file)| file.size()))
+        });
+        let settings = Self {
+            enable: true,
+            mapped_file_size: log?.saturating_add(1),
+            cq_mapped_file_size: units?,
+        };
+        (settings.file_sizes() == (log?, units?)).then_some(settings)
+    }
 }
 
 /// The wheel of messages that wait (5.0).
@@ -117,6 +160,12 @@ impl Default for Options {
                 is_no_copy: false,
             },
             dledger_commit_log: false,
+            dledger_index_file_size: 160 << 20,
+            compaction: Compaction {
+                enable: true,
+                mapped_file_size: 100 << 20,
+                cq_mapped_file_size: 10 << 20,
+            },
             controller_mode: false,
             transient_store_pool: false,
             file_reserved_time: 72,
@@ -194,6 +243,13 @@ pub const CLEAN_UP: [&str; 5] = [
 
 /// Where a broker listens: its store knows nothing of them.
 pub const PORTS: [&str; 2] = ["listenPort", "haListenPort"];
+
+/// Settings of compacted topics, which are loaded behind the queues.
+pub const COMPACTION: [&str; 3] = [
+    "enableCompaction",
+    "compactionMappedFileSize",
+    "compactionCqMappedFileSize",
+];
 
 /// Settings of the timer wheel, which is loaded behind the store.
 pub const TIMER: [&str; 4] = [
@@ -342,6 +398,10 @@ impl Options {
                 self.double_write.is_no_copy |= flag()?;
             }
             "enableDLegerCommitLog" => self.dledger_commit_log = flag()?,
+            "mappedFileSizeForEntryIndex" => self.dledger_index_file_size = size()?,
+            "enableCompaction" => self.compaction.enable = flag()?,
+            "compactionMappedFileSize" => self.compaction.mapped_file_size = size()?,
+            "compactionCqMappedFileSize" => self.compaction.cq_mapped_file_size = size()?,
             "enableControllerMode" => self.controller_mode = flag()?,
             "transientStorePoolEnable" => self.transient_store_pool = flag()?,
             "fileReservedTime" => {
@@ -432,7 +492,10 @@ pub fn choose(asked: &Asked, store: &Store, layout: &Layout) -> Result<Chosen, B
         "defaultRocksDB".clone_into(&mut options.store_type);
         assumed.insert("storeType".to_owned(), Source::Files);
     }
-    if beside::dledger_has_entries(store, layout) {
+    if let Some(compaction) = Compaction::by_files(store) {
+        options.compaction = compaction;
+    }
+    if layout::dledger_dir(store).is_some() || beside::dledger_has_entries(store, layout) {
         options.dledger_commit_log = true;
         assumed.insert("enableDLegerCommitLog".to_owned(), Source::Files);
     }
@@ -496,15 +559,15 @@ pub(super) fn common_length(
     layout: &Layout,
     of_kind: impl Fn(&Role) -> bool,
 ) -> Option<i32> {
+    let files = layout.files().filter(|(_, role)| of_kind(role));
+    most_frequent(files.filter_map(|(path, _)| Some(store.get(path)?.size())))
+}
+
+fn most_frequent(sizes: impl Iterator<Item = u64>) -> Option<i32> {
     let mut lengths: BTreeMap<u64, u32> = BTreeMap::new();
-    for (path, role) in layout.files() {
-        if of_kind(role)
-            && let Some(file) = store.get(path)
-            && file.size() > 0
-        {
-            let count = lengths.entry(file.size()).or_default();
-            *count = count.saturating_add(1);
-        }
+    for size in sizes.filter(|size| *size > 0) {
+        let count = lengths.entry(size).or_default();
+        *count = count.saturating_add(1);
     }
     let (size, _) = lengths
         .into_iter()

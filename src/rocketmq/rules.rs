@@ -163,6 +163,33 @@ rules! {
     DELAY_LEVELS "load.delay-levels" "ScheduleMessageService#parseDelayLevel" Truncate Refuse "4.9.2";
     DELAY_QUEUES "load.delay-queues" "ScheduleMessageService#correctDelayOffset" Truncate Notice "4.9.2" to "4.9";
 
+    // a log that DLedger keeps
+    DLEDGER_LENGTH "dledger.file-length" "MmapFileList#load" Load Refuse "4.9.3";
+    DLEDGER_NAME "dledger.file-name" "DefaultMmapFile#<init>" Load Refuse "4.9.3";
+    DLEDGER_HOLE "dledger.file-missing" "MmapFileList#checkSelf" Load Refuse "4.9.3";
+    DLEDGER_FILES "dledger.files" "DLedgerMmapFileStore#load" StartFile Notice "4.9.3";
+    DLEDGER_START "dledger.start-file" "DLedgerMmapFileStore#recover" StartFile Choice "4.9.3";
+    DLEDGER_ENTRIES "dledger.entries" "DLedgerMmapFileStore#recover" Scan Accept "4.9.3";
+    DLEDGER_BAD "dledger.bad-header" "DLedgerMmapFileStore#recover" Scan Reject "4.9.3";
+    DLEDGER_INDEX "dledger.index-rebuilt" "DLedgerMmapFileStore#recover" Scan Rebuild "4.9.3";
+    DLEDGER_TOO_FAR "dledger.too-much-to-cut" "DLedgerMmapFileStore#recover" Truncate Refuse "4.9.3";
+    DLEDGER_NO_UNIT "dledger.entry-not-indexed" "DLedgerMmapFileStore#getEntryPosAndSize" Truncate Refuse "4.9.3";
+    DLEDGER_CHECKPOINT "dledger.checkpoint-unreadable" "DLedgerMmapFileStore#recover" Truncate Refuse "4.9.3";
+    DLEDGER_COMMITTED "dledger.committed" "DLedgerMmapFileStore#updateCommittedIndex" Truncate Notice "4.9.3";
+    DLEDGER_AGAIN "dledger.dispatched-again" "DLedgerCommitLog#dledgerRecoverAbnormally" Truncate Rebuild "5.2";
+    DLEDGER_QUEUES_SHORT "dledger.queues-cut-short" "DLedgerCommitLog#dledgerRecoverAbnormally" Truncate Choice "5.2";
+    DLEDGER_QUEUES_LEFT "dledger.queues-left" "ConsumeQueueStore#getDispatchFromPhyOffset" Truncate Choice "5.5";
+    DLEDGER_REPUT_FROM "dledger.reput-from-committed" "DLedgerCommitLog#getConfirmOffset" Reput Choice "5.0";
+    DLEDGER_SKIPPED "dledger.reput-skips" "DefaultMessageStore.ReputMessageService#doReput" Reput Reject "4.9.3";
+    DLEDGER_LEADER "dledger.elected" "DLedgerRoleChangeHandler#handle" Reput Choice "4.9.3";
+    DLEDGER_STUCK "dledger.never-master" "DLedgerRoleChangeHandler#handle" Reput Hang "4.9.3";
+
+    // compacted topics
+    COMPACTION_NAME "compaction.name" "CompactionStore#load" Load Refuse "5.1.3";
+    COMPACTION_PASSED "compaction.passed-by" "CompactionStore#loadAndGetClog" Load Reject "5.1.3";
+    COMPACTION_ALONE "compaction.file-alone" "CompactionLog.TopicPartitionLog#sanityCheck" Load Refuse "5.1.3";
+    COMPACTION_LOADED "compaction.loaded" "CompactionLog.TopicPartitionLog#recover" Load Notice "5.1.3";
+
     // start(): reput until caught up
     REPUT_FROM "reput.from" "DefaultMessageStore#start" Reput Choice "4.5" to "4.9";
     REPUT_FROM_END "reput.from-log-end" "DefaultMessageStore#start" Reput Choice "4.4" to "4.4";

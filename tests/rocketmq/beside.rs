@@ -182,7 +182,7 @@ fn a_batch_topic_gets_no_queue_of_units() {
 
 /// A commit log beside DLedger's is not where the messages are: no verdict is better than one about it.
 #[test]
-fn a_store_of_dledger_gets_no_verdict() {
+fn a_store_of_dledger_beside_a_commit_log_gets_no_verdict() {
     let dledger = beside::each()
         .into_iter()
         .find(|(id, ..)| *id == "beside-dledger");
@@ -190,6 +190,10 @@ fn a_store_of_dledger_gets_no_verdict() {
     let outcome = with(path, &bytes);
     assert_eq!(outcome.end.kind, EndKind::Unreadable);
     assert!(outcome.end.sentence.contains("DLedger"), "{outcome:?}");
+    let verdict = judged(&outcome, Language::English);
+    assert_eq!(verdict.tiles, Vec::new(), "no zero that nobody counted");
+    let why = verdict.because.first().map(ToString::to_string);
+    assert!(why.is_some_and(|why| why.contains("DLedger")));
     let entries = told(&outcome, "beside-dledger").facts.get("entries");
     assert_eq!(entries, Some(&Fact::Int(2)));
     assert!(
@@ -262,6 +266,7 @@ fn the_log_beside_another_form_ends_where_the_real_broker_ends_it() {
     for (kind, id) in [
         ("batch", "beside-batch-queues"),
         ("compaction", "beside-compaction"),
+        ("dledger", "dledger-leader"),
         ("timer", "timer-waits"),
         ("roots", "log-roots"),
     ] {
@@ -288,17 +293,6 @@ fn the_log_beside_another_form_ends_where_the_real_broker_ends_it() {
             .collect();
         assert_eq!(strangers, Vec::<&Finding>::new(), "{kind}");
     }
-    let (_, outcome) = form("dledger", |_| {});
-    assert_eq!(outcome.end.kind, EndKind::Unreadable);
-    let verdict = judged(&outcome, Language::English);
-    assert_eq!(verdict.tiles, Vec::new(), "no zero that nobody counted");
-    let why = verdict.because.first().map(ToString::to_string);
-    assert!(why.is_some_and(|why| why.contains("DLedger")));
-    assert_eq!(
-        told(&outcome, "beside-dledger").facts.get("end"),
-        Some(&Fact::Int(24_250)),
-        "its last entry ends where the broker has its log's end"
-    );
 }
 
 /// Queues that are in RocksDB alone are followed there: nothing is limited, and each message has its unit again.
@@ -328,9 +322,6 @@ fn what_can_be_read_of_a_form_is_counted() {
     let (_, batch) = form("batch", |_| {});
     let facts = &told(&batch, "beside-batch-queues").facts;
     assert_eq!(facts.get("units"), Some(&Fact::Int(20)));
-    let (_, dledger) = form("dledger", |_| {});
-    let facts = &told(&dledger, "beside-dledger").facts;
-    assert_eq!(facts.get("entries"), Some(&Fact::Int(60)));
 }
 
 /// Several commit-log folders are one log: by the setting, by what else there is, and where they lie beside the store.

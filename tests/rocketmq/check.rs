@@ -452,7 +452,9 @@ fn every_kind_has_a_made_case() {
         [
             "archive-",
             "clean-up-",
+            "compaction-",
             "conf-",
+            "dledger-",
             "hazard-",
             "loose-",
             "member-",

@@ -13,6 +13,7 @@ mod hazards;
 mod losses;
 mod membership;
 mod oracle;
+mod other_logs;
 mod own_log;
 mod plans;
 mod playback;

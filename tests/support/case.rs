@@ -9,9 +9,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// Settings that a golden names and that change what a start does.
-const SETTINGS: [&str; 20] = [
+const SETTINGS: [&str; 23] = [
     "mappedFileSizeCommitLog",
     "mappedFileSizeConsumeQueue",
+    "mappedFileSizeForEntryIndex",
+    "compactionMappedFileSize",
+    "compactionCqMappedFileSize",
     "maxHashSlotNum",
     "maxIndexNum",
     "messageIndexEnable",

@@ -36,15 +36,23 @@ pub fn cases() -> Vec<Case> {
     ALL.clone()
 }
 
-/// The same with those whose queues are in RocksDB, or have a copy there, or extension files: every start, whatever form the queues are kept in.
+/// The same with those whose queues are in RocksDB, or have a copy there, or extension files, and those of other logs: every start,
+/// whatever form the store is kept in.
 pub fn all_forms() -> Vec<Case> {
     let mut all = cases();
     if std::env::var_os("CASES").is_none() {
         for form in ["rocketmq-rocksdb", "rocketmq-queue-forms"] {
             all.extend(case::all(&root().join("tests/cases").join(form)));
         }
+        all.extend(other_logs());
     }
     all
+}
+
+/// Cases of DLedger's log and of compacted topics.
+pub fn other_logs() -> Vec<Case> {
+    let own = root().join("tests/cases/rocketmq-other-logs");
+    case::all(&std::env::var_os("OTHER_LOGS").map_or(own, Into::into))
 }
 
 /// One case by name, of 4.9.3.

@@ -57,6 +57,9 @@ impl Starting<'_> {
                 written.insert(file.file, (file.wrote, self.has_unit_behind(file)));
             }
         }
+        for file in self.dledger.iter().flat_map(|own| &own.index.row.files) {
+            written.insert(file.file, (file.wrote, false));
+        }
         let indexed: Vec<FileNo> = self.index.files.iter().map(|file| file.file).collect();
         self.disk
             .numbers()
@@ -69,13 +72,14 @@ impl Starting<'_> {
                 let written = written.get(&no);
                 let wrote = written.map(|(wrote, _)| pos_of(i64::from(*wrote)));
                 let is_cut = written.is_some_and(|(_, is_cut)| *is_cut);
+                let is_dledgers = self.dledger.is_some() && role == Role::Beside(Beside::DLedger);
                 let is_read = match role {
                     Role::CommitLog { .. } | Role::Queue { .. } => wrote.is_some() || !present,
                     Role::Beside(Beside::QueueExtension) => wrote.is_some(),
                     Role::Index => indexed.contains(&no) || !present,
                     Role::Checkpoint | Role::Abort | Role::Lock => true,
                     Role::Config => path == layout::delay_offset_file(),
-                    Role::Beside(_) | Role::Other => false,
+                    Role::Beside(_) | Role::Other => is_dledgers,
                 };
                 let fate = if refused == Some(path.as_str()) {
                     Fate::Refused
@@ -85,7 +89,7 @@ impl Starting<'_> {
                     Fate::Created
                 } else if end.kind == EndKind::Refused && !end.after_load {
                     Fate::Kept
-                } else if matches!(role, Role::Beside(kind) if kind != Beside::QueueExtension)
+                } else if matches!(role, Role::Beside(kind) if kind != Beside::QueueExtension && !is_dledgers)
                     || (end.kind == EndKind::Unreadable && end.rule.is_some())
                 {
                     Fate::NotFollowed

@@ -5,8 +5,8 @@ use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of};
 use crate::recovery::Place;
 use crate::recovery::outcome::{Amount, Ledger};
-use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message;
+use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::start::Starting;
 use crate::rocketmq::start::check_message::{Check, Checked, NeedMore, check_message};
 use crate::store::find::end_of_data;
@@ -36,7 +36,7 @@ pub(crate) fn ledger(broker: &Starting<'_>, load_failed: bool) -> Result<Sorted,
     let mut kept_messages = Some(0u64);
     let mut ledger = Ledger::default();
     let log_end = broker.scan.end();
-    let dir = layout::commit_log_dir();
+    let dir = layout::log_dir(broker.store);
     for entry in broker.store.list(&dir).unwrap_or_default() {
         let path = dir.join(&entry.name);
         let Some(file) = broker.store.get(&path) else {
@@ -139,7 +139,7 @@ fn behind_blank(file: &dyn ReadAt, start: i64, at: u64) -> Result<u64, ReadError
     let claimed = message::frame(&mut Cursor::whole(bytes), &mut ()).map(|frame| frame.total_size);
     let left = file.size().saturating_sub(at);
     let is_filler = claimed.is_ok_and(|claimed| u64::try_from(claimed) == Ok(left));
-    if is_filler || left < 8 {
+    if is_filler || dledger::is_filler(bytes, left) || left < 8 {
         return Ok(at);
     }
     message::next_begin(&mut window, at.saturating_add(1), file.size(), start)
@@ -236,7 +236,29 @@ enum Look {
     Nothing,
 }
 
+/// DLedger's header counts with its message.
 fn look(window: &mut Window<'_>, at: u64, size: u64, log_offset: i64) -> Result<Look, ReadError> {
+    let bytes = window.from(at, dledger::HEADER)?;
+    if dledger::is_filler(bytes, size.saturating_sub(at)) {
+        return Ok(Look::Blank);
+    }
+    if dledger::header(bytes).is_none() {
+        return look_at_record(window, at, size, log_offset);
+    }
+    let body = at.saturating_add(dledger::BODY_AT);
+    let offset = log_offset.wrapping_add(long_of(dledger::BODY_AT));
+    Ok(match look_at_record(window, body, size, offset)? {
+        Look::Message(length) => Look::Message(length.saturating_add(dledger::BODY_AT)),
+        _ => Look::Broken,
+    })
+}
+
+fn look_at_record(
+    window: &mut Window<'_>,
+    at: u64,
+    size: u64,
+    log_offset: i64,
+) -> Result<Look, ReadError> {
     let check = Check::whole_message();
     let mut want = 4096;
     loop {

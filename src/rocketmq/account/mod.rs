@@ -91,6 +91,15 @@ pub fn recover_without(
     let mut findings = findings(store, &layout, &chosen.ignored);
     findings.extend(beside::findings(store, &layout, &chosen.options));
     findings.extend(boot::finding(store, asked, &release));
+    if broker.followed_dledger().is_some() {
+        findings.retain(|finding| finding.id != "beside-dledger");
+        // It shares its rules with 5.3.0, and differs in this alone.
+        let is_5_2 = release.is_since("5.2.0") && !release.is_since("5.3.0");
+        if is_5_2 && broker.facts.last_exit_ok == Some(false) {
+            findings
+                .push(Finding::new("dledger-5-2", Severity::Warning, None, facts! {}).limiting());
+        }
+    }
     findings.append(&mut broker.facts.findings);
     if after_load {
         let hazards = hazards::hazards(&broker, &end, &sorted.skipped, index_lost, &mut findings);

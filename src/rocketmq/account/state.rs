@@ -2,6 +2,7 @@
 //! be compared member by member. Only this file knows those names.
 
 use crate::decode::Cursor;
+use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{java_div, long_len, pos_of, usize_of};
 use crate::recovery::outcome::{End, EndKind, StateTree};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64};
@@ -14,7 +15,7 @@ use crate::rocketmq::start::index_service::{IndexFile, slots_crc};
 use crate::rocketmq::start::mapped_file_queue::{MappedFile, MappedFileQueue};
 use crate::rocketmq::start::recover::Path;
 use crate::rocketmq::start::store_log::lines;
-use crate::store::{ReadError, Window};
+use crate::store::{ReadError, StorePath, Window};
 use serde_json::{Map, Value, json};
 
 /// Lines in the order of the dumps: by thread, and those about a folder's entries by name, since a folder is read in no order.
@@ -240,11 +241,11 @@ impl Starting<'_> {
                 "minTimestamp": self.checkpoint.min_timestamp(),
             },
         });
-        if let Some(state) = state
-            .as_object_mut()
-            .filter(|_| self.options.writes_twice())
-        {
-            state.insert("rocksdbCopy".into(), json!(self.copy_state()));
+        if let Value::Object(members) = &mut state {
+            members.extend(self.other_logs()?);
+            if self.options.writes_twice() {
+                members.insert("rocksdbCopy".into(), json!(self.copy_state()));
+            }
         }
         Ok(state)
     }
@@ -271,6 +272,44 @@ impl Starting<'_> {
             Ok(json!({"name": file.name, "wrotePosition": file.wrote, "crc32": crc.finalize()}))
         };
         row.files.iter().map(state).collect()
+    }
+
+    /// DLedger's log and compacted topics, where there are such.
+    fn other_logs(&self) -> Result<Map<String, Value>, ReadError> {
+        let files = |row: &MappedFileQueue| -> Vec<Value> {
+            row.files
+                .iter()
+                .map(|file| json!([file.name, file.wrote]))
+                .collect()
+        };
+        let mut logs = Map::new();
+        if let Some(own) = &self.dledger {
+            let mut sums = Vec::new();
+            for file in &own.index.row.files {
+                let mut window = Window::look(self.disk.reader(file.file));
+                let size = usize_of(self.disk.size(file.file));
+                sums.push(rocketmq_crc32(window.from(0, size)?));
+            }
+            let state = json!({
+                "data": files(&self.log),
+                "index": files(&own.index.row),
+                "indexCrc32": sums,
+                "maxOffset": self.max_phy_offset(),
+                "ledgerBeginIndex": own.begin_index,
+                "ledgerEndIndex": own.end_index,
+                "ledgerEndTerm": own.end_term,
+                "committedIndex": own.committed_index,
+                "committedPos": own.committed_pos,
+            });
+            logs.insert("dledger".into(), state);
+        }
+        if self.store.is_dir(&StorePath::new(layout::COMPACTION_LOG)) {
+            let queues = self.compacted.iter().map(|one| {
+                json!({"topic": one.key.topic, "queueId": one.key.id, "log": files(&one.log), "queue": files(&one.units)})
+            });
+            logs.insert("compaction".into(), queues.collect());
+        }
+        Ok(logs)
     }
 
     fn log_state(&self) -> Value {

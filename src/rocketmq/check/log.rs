@@ -13,6 +13,7 @@ use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::facts;
 use crate::recovery::notes::Notes;
 use crate::recovery::{Fact, Facts, Place, Severity};
+use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout::{self, Layout, Role};
 use crate::rocketmq::format::message;
 use crate::rocketmq::start::check_message::{Bad, Buffer, Check, Checked, NeedMore, check_message};
@@ -121,7 +122,7 @@ impl Walk<'_, '_> {
             return;
         };
         if next.start > end {
-            let missing = layout::commit_log_dir().join(&layout::file_name(end));
+            let missing = file.path.parent().join(&layout::file_name(end));
             self.notes.add(
                 "log-hole",
                 Severity::Warning,
@@ -182,6 +183,13 @@ impl Walk<'_, '_> {
                     None
                 }
                 Checked::Blank => Some(Why::Blank),
+                Checked::Bad(_)
+                    if let Some(own) =
+                        dledger::own_bytes(bytes, file.start.wrapping_add(long_of(at)), left) =>
+                {
+                    at = at.saturating_add(own);
+                    continue;
+                }
                 Checked::Bad(bad) if bad.reject == Reject::NothingWritten => Some(Why::Zeros),
                 Checked::Bad(bad) => Some(Why::Bad(Box::new(bad))),
             };

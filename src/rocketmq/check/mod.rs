@@ -21,12 +21,14 @@ mod units;
 use super::format::layout::{self, Layout};
 use super::options::{self, Options};
 use super::release::Release;
+use super::rules;
 use super::start::delay_levels::DelayLevels;
 use super::start::dispatch_request::DispatchRequest;
 use crate::broker::{Asked, BadSetting};
+use crate::facts;
 use crate::recovery::checked::{Checked, Seen};
 use crate::recovery::notes::Notes;
-use crate::recovery::{Outcome, Place, Progress};
+use crate::recovery::{Fact, Outcome, Place, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use entries::Entries;
 use units::Units;
@@ -113,17 +115,37 @@ pub fn validate(
     };
     let mut notes = Notes::default();
     // Units and entries that point into another log cannot be held to this one.
-    let unread = if reading.options.dledger_commit_log {
+    let unread = if reading.options.dledger_commit_log && layout::dledger_dir(store).is_none() {
         None
     } else {
         read_all(&mut reading, &layout, &mut notes).err()
     };
+    stops_of_other_logs(outcome, &mut notes);
     Ok(Checked::new(
         &outcome.broker,
         reading.seen,
         notes::finish(notes, outcome),
         unread,
     ))
+}
+
+/// DLedger's own files and compacted topics are not read here: of them a check knows what the start has met.
+fn stops_of_other_logs(outcome: &Outcome, notes: &mut Notes) {
+    let steps = outcome.trace.steps.iter();
+    let ends = steps.filter(|step| {
+        outcome.end.rule.as_ref() == Some(&step.rule) || step.rule == rules::DLEDGER_BAD.id
+    });
+    for step in ends {
+        let id = match step.rule.split_once('.') {
+            Some(("dledger", _)) => "dledger-stops",
+            Some(("compaction", _)) => "compaction-stops",
+            _ => continue,
+        };
+        if let Some(place) = step.place.clone() {
+            let facts = facts! { rule = Fact::word(step.rule.to_string()) };
+            notes.add(id, Severity::Error, place, facts);
+        }
+    }
 }
 
 fn read_all(

@@ -300,7 +300,7 @@ impl<'s> Units<'s> {
 
 /// Where the last file of the log ends.
 pub(super) fn log_end_of_files(reading: &Reading<'_>) -> i64 {
-    let dir = layout::commit_log_dir();
+    let dir = layout::log_dir(reading.store);
     let listed = reading.store.list(&dir).unwrap_or_default();
     let ends = listed.iter().filter_map(|entry| {
         let file = reading.store.get(&dir.join(&entry.name))?;

@@ -7,7 +7,7 @@ use crate::decode::{Cursor, FieldTree, Value, java};
 use crate::recovery::Place;
 use crate::recovery::outcome::Outcome;
 use crate::rocketmq::format::beside::Beside;
-use crate::rocketmq::format::layout::{Layout, Role};
+use crate::rocketmq::format::layout::{self, Layout, Role};
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::{batch_queue, dledger, queue_ext, timer};
 use crate::rocketmq::format::{checkpoint, consume_queue, index_file};
@@ -27,6 +27,9 @@ pub fn fields(store: &Store, place: &Place, options: &Options) -> Result<FieldTr
     };
     let layout = Layout::of(store);
     match layout.role(&place.file) {
+        Role::CommitLog { .. } if place.file.parent() != layout::commit_log_dir() => {
+            beside_fields(&**file, Beside::DLedger, &place.file, place.offset)
+        }
         Role::CommitLog { start } => message_fields(&**file, start.unwrap_or(0), place.offset),
         Role::Queue { .. } => unit_fields(&**file, place.offset),
         Role::Index => index_fields(&**file, place.offset, options),
@@ -233,7 +236,11 @@ fn start_of_record(file: &dyn ReadAt, base: i64, at: u64) -> Result<u64, ReadErr
         Window::look(file)
     };
     loop {
-        let bytes = window.from(start, 8)?;
+        let bytes = window.from(start, dledger::HEADER)?;
+        if dledger::header(bytes).is_some() {
+            start = start.saturating_add(dledger::BODY_AT);
+            continue;
+        }
         let Ok(frame) = message::frame(&mut Cursor::whole(bytes), &mut ()) else {
             return Ok(at);
         };
@@ -352,6 +359,9 @@ pub fn records(
     let mut start = start_of_record(&**data, file.start, from)?;
     let mut window = Window::with_block(&**data, 1 << 20);
     while start < to {
+        if dledger::header(window.from(start, dledger::HEADER)?).is_some() {
+            start = start.saturating_add(dledger::BODY_AT);
+        }
         let (kind, len, label) = record_at(&mut window, start, data.size())?;
         records.push(Record {
             place: Place::before(&file.path, start, len),
@@ -390,6 +400,9 @@ fn record_at(
                 ));
             }
             Ok(Checked::Blank) => return Ok((RecordKind::Blank, left, String::new())),
+            Ok(Checked::Bad(_)) if dledger::is_filler(bytes, left) => {
+                return Ok((RecordKind::Blank, left, String::new()));
+            }
             Ok(Checked::Bad(bad)) => {
                 let frame = message::frame(&mut Cursor::whole(bytes), &mut ()).ok();
                 let claimed = pos_of(i64::from(bad.claimed));

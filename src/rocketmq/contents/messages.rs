@@ -15,8 +15,8 @@ use crate::decode::{Cursor, FieldTree, Value, java};
 use crate::facts;
 use crate::recovery::release::InForce;
 use crate::recovery::{Fact, Place};
-use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message::{self, Frame, Head, Host, Tail};
+use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::options::Options;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
@@ -53,7 +53,7 @@ fn knows_v6_hosts(asked: &Asked) -> bool {
 
 /// The files of the log in the order of a listing.
 fn log_files(store: &Store) -> Vec<(StorePath, Rc<dyn ReadAt>)> {
-    let dir = layout::commit_log_dir();
+    let dir = layout::log_dir(store);
     let entries = store.list(&dir).unwrap_or_default();
     let paths = entries.iter().map(|entry| dir.join(&entry.name));
     paths
@@ -77,10 +77,17 @@ fn walk(
     let mut at = from;
     loop {
         let left = size.saturating_sub(at);
-        let head = window.from(at, 8)?;
+        let head = window.from(at, dledger::HEADER)?;
         let end = match message::frame(&mut Cursor::new(head, left), &mut ()) {
             Err(_) => Item::End("endOfFile", Vec::new()),
             Ok(frame) => match end_of(frame, left) {
+                Some(_) if dledger::header(head).is_some() => {
+                    at = at.saturating_add(dledger::BODY_AT);
+                    continue;
+                }
+                Some(_) if dledger::is_filler(head, left) => {
+                    Item::End("blank", vec![("totalSize", long_of(left))])
+                }
                 Some(end) => end,
                 None => {
                     let total = pos_of(i64::from(frame.total_size));
@@ -391,6 +398,7 @@ fn wrong(decoded: &Decoded<'_>, log_offset: Option<i64>, known: &AfterStart) -> 
 /// A message that begins at a log offset, found as the broker finds it: by the files' names and their common size.
 pub(crate) struct Log<'s> {
     pub(crate) store: &'s Store,
+    dir: StorePath,
     file_size: i64,
     v6_hosts: bool,
     /// The file and block that were read last.
@@ -441,6 +449,7 @@ impl<'s> Log<'s> {
     pub fn of(store: &'s Store, options: &Options) -> Self {
         Self {
             store,
+            dir: layout::log_dir(store),
             file_size: i64::from(options.mapped_file_size_commit_log),
             v6_hosts: InForce::of(options.release).has(&rules::CHECK_V6_HOSTS),
             window: None,
@@ -457,7 +466,7 @@ impl<'s> Log<'s> {
     pub fn at(&mut self, log_offset: i64, known: &AfterStart) -> Result<Stands<'_>, ReadError> {
         let start =
             log_offset.saturating_sub(crate::decode::num::java_rem(log_offset, self.file_size));
-        let path = layout::commit_log_dir().join(&layout::file_name(start));
+        let path = self.dir.join(&layout::file_name(start));
         let Some(file) = self.store.get(&path).filter(|_| log_offset >= 0) else {
             return Ok(Stands::NoFile);
         };

@@ -103,7 +103,7 @@ pub fn dledger_has_entries(store: &Store, layout: &Layout) -> bool {
 }
 
 pub(crate) fn is_dledger_data(path: &StorePath) -> bool {
-    path.as_str().split('/').nth(1) == Some("data")
+    path.as_str().starts_with("dledger-") && path.as_str().split('/').nth(1) == Some(dledger::DATA)
 }
 
 fn first_entry(store: &Store, path: &StorePath) -> Option<dledger::Entry> {

@@ -13,6 +13,8 @@
 //! | 44 | 4 | bodySize | |
 //! | 48 | n | body | |
 //!
+//! Its unit in DLedger's index repeats magic, pos, size, index and term, in that order: 32 bytes.
+//!
 //! Source: `DLedgerEntryCoder`, `DLedgerEntry` (0.3.3).
 
 use crate::decode::num::{u32_bits, usize_of};
@@ -20,13 +22,24 @@ use crate::decode::{Cursor, Fields, Stop, Value};
 
 /// Up to the body, which the caller reads.
 pub const HEADER: usize = 48;
-const MAGIC: i32 = 1;
+pub const BODY_AT: u64 = 48;
+pub const MAGIC: i32 = 1;
+pub const FILLER_MAGIC: i32 = -1;
+pub const UNIT: i32 = 32;
+
+/// What a node's folder holds.
+pub const DATA: &str = "data";
+pub const INDEX: &str = "index";
+pub const CHECKPOINT: &str = "checkpoint";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
     pub magic: i32,
     pub size: i32,
+    pub index: i64,
+    pub term: i64,
     pub pos: i64,
+    pub body_size: i32,
 }
 
 impl Entry {
@@ -34,6 +47,53 @@ impl Entry {
     pub fn whole_size(self) -> Option<u64> {
         let size = u64::try_from(self.size).ok()?;
         (self.magic == MAGIC && usize_of(size) > HEADER).then_some(size)
+    }
+
+    /// Its size is that of header and body.
+    pub fn adds_up(self) -> bool {
+        let body = u64::try_from(self.body_size);
+        body.is_ok_and(|body| u64::try_from(self.size) == Ok(body.saturating_add(BODY_AT)))
+    }
+
+    pub fn unit(self) -> Vec<u8> {
+        let parts: [&[u8]; 5] = [
+            &self.magic.to_be_bytes(),
+            &self.pos.to_be_bytes(),
+            &self.size.to_be_bytes(),
+            &self.index.to_be_bytes(),
+            &self.term.to_be_bytes(),
+        ];
+        parts.concat()
+    }
+}
+
+/// Where in the log a unit lets its entry end.
+pub fn end_by_unit(unit: &[u8]) -> Result<i64, Stop> {
+    let mut cursor = Cursor::whole(unit);
+    cursor.take(4)?;
+    Ok(cursor.i64()?.wrapping_add(cursor.i32()?.into()))
+}
+
+/// The header at the front of some bytes. Who walks along messages steps over it; no record of a commit log looks like one.
+pub fn header(bytes: &[u8]) -> Option<Entry> {
+    let found = entry(&mut Cursor::whole(bytes), &mut ()).ok();
+    found.filter(|entry| entry.magic == MAGIC && entry.adds_up())
+}
+
+/// Whether some bytes begin the filler of a file that has so many left.
+pub fn is_filler(bytes: &[u8], left: u64) -> bool {
+    let mut cursor = Cursor::whole(bytes);
+    cursor.i32() == Ok(FILLER_MAGIC)
+        && cursor
+            .i32()
+            .is_ok_and(|size| u64::try_from(size) == Ok(left))
+}
+
+/// How many bytes are DLedger's own here, and no message's: a header at the log offset that it names, or filler.
+pub fn own_bytes(bytes: &[u8], offset: i64, left: u64) -> Option<u64> {
+    match header(bytes) {
+        Some(entry) => (entry.pos == offset).then_some(BODY_AT),
+        None => is_filler(bytes, left).then_some(left),
     }
 }
 
@@ -44,11 +104,12 @@ pub fn entry(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<Entry,
     let at = cursor.pos();
     let size = cursor.i32()?;
     fields.field("size", at, 4, || Value::Int(i64::from(size)));
-    for name in ["index", "term"] {
-        let at = cursor.pos();
-        let value = cursor.i64()?;
-        fields.field(name, at, 8, || Value::Int(value));
-    }
+    let at = cursor.pos();
+    let index = cursor.i64()?;
+    fields.field("index", at, 8, || Value::Int(index));
+    let at = cursor.pos();
+    let term = cursor.i64()?;
+    fields.field("term", at, 8, || Value::Int(term));
     let at = cursor.pos();
     let pos = cursor.i64()?;
     fields.field("pos", at, 8, || Value::Int(pos));
@@ -60,5 +121,12 @@ pub fn entry(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<Entry,
     let at = cursor.pos();
     let body_size = cursor.i32()?;
     fields.field("bodySize", at, 4, || Value::Int(i64::from(body_size)));
-    Ok(Entry { magic, size, pos })
+    Ok(Entry {
+        magic,
+        size,
+        index,
+        term,
+        pos,
+        body_size,
+    })
 }

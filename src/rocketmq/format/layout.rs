@@ -1,6 +1,7 @@
 //! Which file of a store is what, by its path: the directory layout of `StorePathConfigHelper`.
 
 use super::beside::Beside;
+use super::dledger;
 use crate::decode::java;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
@@ -8,7 +9,7 @@ use std::collections::BTreeMap;
 /// What a file is to the broker.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// A file of `commitlog/`. Its name is its offset; `None` if it is no number.
+    /// A file of the log ([`log_dir`]). Its name is its offset; `None` if it is no number.
     CommitLog {
         start: Option<i64>,
     },
@@ -74,6 +75,26 @@ impl QueueKey {
 pub fn commit_log_dir() -> StorePath {
     StorePath::new("commitlog")
 }
+
+/// `dledger-n0`, where the whole log is there: no other node's folder has data files, and `commitlog/` has none from before.
+pub fn dledger_dir(store: &Store) -> Option<StorePath> {
+    let has_files = |dir: &StorePath| store.list(dir).is_some_and(|files| !files.is_empty());
+    let mut nodes = store.dirs().filter(|dir| {
+        let name = dir.as_str();
+        name.starts_with("dledger-") && !name.contains('/') && has_files(&dir.join(dledger::DATA))
+    });
+    let node = nodes.next()?;
+    (nodes.next().is_none() && !has_files(&commit_log_dir())).then(|| node.clone())
+}
+
+/// The folder of the files that hold the messages.
+pub fn log_dir(store: &Store) -> StorePath {
+    dledger_dir(store).map_or_else(commit_log_dir, |node| node.join(dledger::DATA))
+}
+
+/// Of compacted topics: below each a folder for a topic, and below that one for a queue.
+pub const COMPACTION_LOG: &str = "compaction/compactionLog";
+pub const COMPACTION_QUEUE: &str = "compaction/compactionCq";
 
 pub fn consume_queue_dir() -> StorePath {
     StorePath::new("consumequeue")
@@ -145,6 +166,13 @@ pub struct Layout {
 
 impl Layout {
     pub fn of(store: &Store) -> Self {
+        let log = log_dir(store);
+        let role = |path: &StorePath| match role(path) {
+            Role::Beside(Beside::DLedger) if path.parent() == log => Role::CommitLog {
+                start: java::parse_long(path.name()),
+            },
+            other => other,
+        };
         Self {
             files: store
                 .files()
@@ -205,9 +233,14 @@ pub fn is_read(path: &StorePath) -> bool {
 
 /// Whether a folder is a store.
 pub fn is_root(store: &Store, dir: &StorePath) -> bool {
-    [commit_log_dir(), consume_queue_dir()]
-        .iter()
-        .any(|inner| store.is_dir(&dir.join(inner.as_str())))
+    let has = |inner: StorePath| store.is_dir(&dir.join(inner.as_str()));
+    let is_node =
+        |name: &str| name.starts_with("dledger-") && has(StorePath::new(name).join(dledger::DATA));
+    has(commit_log_dir())
+        || has(consume_queue_dir())
+        || store
+            .list(dir)
+            .is_some_and(|entries| entries.iter().any(|entry| is_node(&entry.name)))
 }
 
 #[cfg(test)]

@@ -1,5 +1,5 @@
 //! What may stand beside the log, queues and index, and what a start makes of which is not followed here: a RocksDB that no setting explains, batch
-//! queues, extension files that are switched off, DLedger's log, compacted topics, files of tiered storage.
+//! queues, extension files that are switched off, DLedger's log beside a commit log, the messages of compacted topics, files of tiered storage.
 //!
 //! Each is known by its place, told in a [`Finding`] with what of it could be read, and where the verdict hangs on it the finding says
 //! that it is limited. A start must not be told as if these were not there: [`QueuesElsewhere`] keeps dispatch from making files for
@@ -119,7 +119,7 @@ fn tell(store: &Store, there: &There, both_forms: bool) -> Vec<Finding> {
             facts,
         )],
         Beside::DLedger => {
-            let read = count_dledger_entries(store, there);
+            let read = count_dledger_entries(store);
             facts.extend(facts! { entries = read.entries, end = read.end });
             limits("beside-dledger", Severity::Warning, facts)
         }
@@ -208,9 +208,9 @@ struct DLedgerRead {
     end: i64,
 }
 
-fn count_dledger_entries(store: &Store, there: &There) -> DLedgerRead {
+fn count_dledger_entries(store: &Store) -> DLedgerRead {
     let mut read = DLedgerRead::default();
-    let data = there.files.iter().filter(|(path, _)| is_dledger_data(path));
+    let data = store.files().filter(|(path, _)| is_dledger_data(path));
     for (path, _) in data {
         let _ = each_of(store, path, dledger::HEADER, |bytes| {
             let entry = dledger::entry(&mut Cursor::whole(bytes), &mut ()).ok()?;

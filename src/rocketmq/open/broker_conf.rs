@@ -2,7 +2,9 @@
 //! what the files cannot.
 
 use crate::broker::BrokerConf;
-use crate::rocketmq::options::{CLEAN_UP, FORMS, NOT_FOLLOWED, OF_QUEUES, PORTS, SETTINGS, TIMER};
+use crate::rocketmq::options::{
+    CLEAN_UP, COMPACTION, FORMS, NOT_FOLLOWED, OF_QUEUES, PORTS, SETTINGS, TIMER,
+};
 use crate::store::{ReadAt, Store, StorePath};
 
 /// Keys of which one at least stands in every broker's file: it tells such a file from any other.
@@ -34,13 +36,14 @@ fn has_conf_name(name: &str) -> bool {
 /// None where it is no broker's file of settings, or cannot be read.
 pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     let all = BrokerConf::all_in(bytes)?;
-    let lists: [&[&str]; 7] = [
+    let lists: [&[&str]; 8] = [
         &PORTS,
         &SETTINGS,
         &FORMS,
         &OF_QUEUES,
         &CLEAN_UP,
         &TIMER,
+        &COMPACTION,
         &NOT_FOLLOWED,
     ];
     let is_known = |key: &str| lists.iter().any(|list| list.contains(&key));

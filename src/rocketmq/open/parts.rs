@@ -9,7 +9,7 @@ use crate::store::{Store, StorePath};
 /// Every broker makes `lock` beside the others and leaves it there: a folder that has it came whole, and what it lacks was gone.
 pub fn missing(store: &Store) -> Vec<StorePath> {
     let has_log = store
-        .list(&layout::commit_log_dir())
+        .list(&layout::log_dir(store))
         .is_some_and(|files| !files.is_empty());
     if !has_log || store.get(&layout::lock_file()).is_some() {
         return Vec::new();

@@ -120,7 +120,9 @@ pub fn positions(
     )?;
     let written = positions.topics.iter();
     let written = written.filter_map(|queue| queue.last_update).max();
-    CleanUp::new(found, &running, &options).tell(&mut positions, &mut notes)?;
+    if !options.dledger_commit_log {
+        CleanUp::new(found, &running, &options).tell(&mut positions, &mut notes)?;
+    }
     failing::find(&running, &positions, written.unwrap_or(0), &mut notes)?;
     controller::find(found, &running, &positions.topics, release, &mut notes)?;
     positions.findings.extend(notes.finish());

@@ -4,6 +4,7 @@
 //! edited copy tells. Not here: what needs a backup or a replica.
 
 mod bridge;
+mod dledger;
 mod mend;
 mod needed;
 mod queues;
@@ -50,6 +51,9 @@ pub fn remedies(
     options: &Options,
     lost: &[Loss],
 ) -> Result<Vec<Remedy>, ReadError> {
+    if let Some(folder) = layout::dledger_dir(store) {
+        return Ok(dledger::remedies(store, &folder));
+    }
     let mut remedies = Vec::new();
     let bridge = bridge::bridge(store, lost, options.force_verify_prop_crc)?;
     let queues = queues::anew(store, asked, release, options, &bridge.edits, lost)?;
@@ -94,7 +98,7 @@ pub fn to_put_back(store: &Store, options: &Options, damaged: &[Loss]) -> BTreeS
     let starts = offsets.filter_map(|offset| Some(offset.checked_div(size)?.saturating_mul(size)));
     let is_somewhere = damaged.iter().any(|loss| loss.physical_offset.is_none());
     let missing = is_somewhere.then(|| missing_files(store, size));
-    let dir = layout::commit_log_dir();
+    let dir = layout::log_dir(store);
     starts
         .chain(missing.into_iter().flatten())
         .map(|start| dir.join(&layout::file_name(start)))

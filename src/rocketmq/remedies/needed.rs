@@ -1,6 +1,6 @@
 //! What has to be done before a broker serves at all, one thing after the other: by the rule that ended its start.
 
-use super::{bridge, mend, setting};
+use super::{bridge, dledger, mend, setting};
 use crate::decode::num::usize_of;
 use crate::recovery::edit::Edit;
 use crate::recovery::plan::Remedy;
@@ -41,6 +41,13 @@ pub fn needed(
     let Some(rule) = outcome.end.rule.as_deref() else {
         return Ok(None);
     };
+    if let Some(folder) = layout::dledger_dir(store).filter(|_| rule.starts_with("dledger.")) {
+        return Ok(dledger::needed(&folder, &outcome.end));
+    }
+    if rule == rules::COMPACTION_ALONE.id {
+        // Without that file messages would be gone that no count of losses knows of.
+        return Ok(None);
+    }
     if rule == rules::UNCONFIRMED_MAGIC.id {
         // A controller's node: another one of its group may serve.
         return Ok(None);

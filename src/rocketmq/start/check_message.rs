@@ -73,6 +73,11 @@ impl Buffer {
         }
     }
 
+    /// As it is before the first record.
+    pub fn forget(&mut self) {
+        self.0 = self.0.map(|_| 0);
+    }
+
     fn room(self, total_size: i32) -> i32 {
         self.0.map_or(total_size, |len| len.max(total_size))
     }

@@ -44,7 +44,7 @@ impl Starting<'_> {
         self.load_checkpoint()?;
         self.load_index(last_exit_ok)?;
         self.recover(last_exit_ok)?;
-        let offset = self.log.max_offset();
+        let offset = self.max_phy_offset();
         for line in [&lines::RECOVERED, &lines::LOAD_OVER] {
             self.store_log.print(line, || facts! { offset = offset });
         }
@@ -107,6 +107,7 @@ impl Starting<'_> {
         self.store_log
             .reach("LOAD_CONSUME_QUEUE_OK", queues.is_ok());
         self.store_log.say(&lines::QUEUE_STORE_REGISTERED);
+        let queues = queues.and_then(|()| self.load_compacted_topics());
         if queues.is_ok() {
             self.store_log.say(&lines::COMPACTION_LOADED);
             self.store_log.say(&lines::COMPACTION_LOOPS);
@@ -129,7 +130,9 @@ impl Starting<'_> {
         self.store_log.say(&lines::RECOVER_MODE);
         self.recover_consume_queues()?;
         self.store_log.reach("RECOVER_CONSUME_QUEUE_OK", true);
-        if last_exit_ok {
+        if let Some(folder) = self.followed_dledger() {
+            self.recover_dledger(folder, last_exit_ok)?;
+        } else if last_exit_ok {
             self.recover_normally()?;
         } else {
             self.recover_abnormally()?;
@@ -177,6 +180,10 @@ impl Starting<'_> {
 
     /// `MappedFileQueue#load` over `commitlog/`: every file has the configured length and a number for a name.
     fn load_commit_log(&mut self) -> Run {
+        // DLedger loads its files when it recovers.
+        if self.options.dledger_commit_log {
+            return Ok(());
+        }
         let dir = layout::commit_log_dir();
         let expected = self.options.mapped_file_size_commit_log;
         let entries = match self.store.list(&dir) {

@@ -9,6 +9,8 @@
 //! | [`mapped_file_queue`] | `MappedFileQueue`, `MappedFile`: offsets and files |
 //! | [`start_file`] | which file the scan of the log begins at |
 //! | [`recover`] | `CommitLog#recoverNormally`, `#recoverAbnormally` |
+//! | [`dledger`] | the same of a log that DLedger keeps, up to its node's election |
+//! | [`compaction`] | `CompactionStore#load`: compacted topics |
 //! | [`log_scanner`] | records checked ahead of the decisions about them |
 //! | [`check_message`] | `CommitLog#checkMessageAndReturnSize` |
 //! | [`reject`] | why a record is not good |
@@ -30,6 +32,7 @@
 //! | [`reput`] | `DefaultMessageStore#start`, `ReputMessageService` |
 
 pub mod check_message;
+pub(crate) mod compaction;
 pub mod config;
 pub(crate) mod config_in_rocksdb;
 pub(crate) mod consume_queues;
@@ -37,6 +40,7 @@ pub mod delay_levels;
 pub(crate) mod dirty_queues;
 pub(crate) mod dispatch;
 pub mod dispatch_request;
+pub(crate) mod dledger;
 pub(crate) mod double_write;
 pub(crate) mod index_puts;
 pub(crate) mod index_service;
@@ -134,6 +138,9 @@ pub(crate) struct Starting<'s> {
     pub(crate) read: Progress,
 
     pub(crate) log: MappedFileQueue,
+    /// Where the log is DLedger's, once that has recovered.
+    pub(crate) dledger: Option<dledger::DLedger<'s>>,
+    pub(crate) compacted: Vec<compaction::Compacted>,
     pub(crate) queues: ConsumeQueues,
     pub(crate) index: IndexService,
     pub(crate) checkpoint: Checkpoint,
@@ -250,6 +257,8 @@ impl<'s> Starting<'s> {
                 of: log_bytes,
             },
             log: MappedFileQueue::new(options.mapped_file_size_commit_log),
+            dledger: None,
+            compacted: Vec::new(),
             queues: ConsumeQueues::default(),
             index: IndexService::new(options),
             checkpoint: Checkpoint::default(),
@@ -396,10 +405,10 @@ impl Ended {
 }
 
 impl Starting<'_> {
-    /// Files that are not all here, or a log that is not a commit log: whatever was said of a start over the rest would be wrong.
+    /// Files that are not all here, or a log of DLedger that is not followed: whatever was said of a start over the rest would be wrong.
     pub(crate) fn stop_without_the_log(&self) -> Run {
         self.store.is_listed()?;
-        if self.options.dledger_commit_log {
+        if self.options.dledger_commit_log && self.followed_dledger().is_none() {
             return Err(Ended::NotFollowed {
                 id: "beside.dledger",
             });
@@ -417,6 +426,6 @@ pub(crate) fn place_of(broker: &Starting<'_>, offset: i64, length: i32) -> Place
             pos_of(offset.wrapping_sub(file.from)),
             length,
         ),
-        None => Place::missing(&layout::commit_log_dir()),
+        None => Place::missing(&layout::log_dir(broker.store)),
     }
 }

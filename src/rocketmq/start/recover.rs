@@ -441,7 +441,7 @@ impl Starting<'_> {
     }
 
     /// The queues that point to the log's end or behind. `ahead` is the furthest of them: before the scan dispatched anything, or after.
-    fn truncate_queues(&mut self, ahead: i64, process_offset: i64) -> Run {
+    pub(super) fn truncate_queues(&mut self, ahead: i64, process_offset: i64) -> Run {
         if !self.holds(&rules::LOGIC_DIRTY, ahead >= process_offset) {
             return Ok(());
         }

@@ -23,9 +23,9 @@ use std::cell::OnceCell;
 use std::collections::HashSet;
 
 /// Dispatched messages since the last step.
-struct ReputRun {
-    from: i64,
-    messages: u64,
+pub(super) struct ReputRun {
+    pub from: i64,
+    pub messages: u64,
 }
 
 const RUN_BYTES: i64 = 64 << 20;
@@ -35,6 +35,7 @@ impl Starting<'_> {
         self.facts.start_phase();
         self.store_log.goes_on_in("start", "main");
         match self.options.release.policy().reput_start {
+            _ if self.dledger.is_some() => self.start_without_leader()?,
             ReputStart::LogEnd => self.go_on_from_the_end(),
             ReputStart::FurthestQueue => self.catch_up()?,
             ReputStart::ConfirmOffset => self.go_on_from_confirm_offset()?,
@@ -44,6 +45,7 @@ impl Starting<'_> {
         self.store_log.say(&lines::QUEUES_STARTED);
         self.make_abort()?;
         self.become_master()?;
+        self.become_leader()?;
         self.compare_copy();
         self.store_log.reach("RUNNING", true);
         self.write_checkpoint()?;
@@ -188,7 +190,7 @@ impl Starting<'_> {
 
     /// `maxPhysicalPosInLogicQueue`: the furthest queue, or where the log begins. That this may lie behind the log's end, or in a hole,
     /// is not asked. (The source corrects it a second time when below the log's begin, which cannot be after the first.)
-    fn reput_start(&self) -> i64 {
+    pub(super) fn reput_start(&self) -> i64 {
         if !self.has(&rules::REPUT_FROM) {
             return 0;
         }
@@ -259,7 +261,7 @@ impl Starting<'_> {
     }
 
     /// `CommitLog#getData`: the file that holds the offset, from there to its write position.
-    fn get_data(&self, offset: i64) -> Option<(MappedFile, u64)> {
+    pub(super) fn get_data(&self, offset: i64) -> Option<(MappedFile, u64)> {
         let file = self.log.find(offset, offset == 0)?;
         let position = self.log.position_of(offset);
         (position >= 0 && position < file.wrote)
@@ -392,7 +394,7 @@ impl Starting<'_> {
         Ok(next)
     }
 
-    fn tell_reput(&mut self, run: &mut ReputRun, to: i64) {
+    pub(super) fn tell_reput(&mut self, run: &mut ReputRun, to: i64) {
         if run.messages > 0 {
             let bytes = to.saturating_sub(run.from);
             let place = self.log.find(run.from, false).map(|file| {

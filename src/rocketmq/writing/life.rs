@@ -67,6 +67,10 @@ pub fn live(
     let Some(ready) = started.stages.last().map(|stage| stage.after.to_store()) else {
         return Ok(None);
     };
+    // Its entries are written by a group, and not by one broker.
+    if layout::dledger_dir(&ready).is_some() {
+        return Ok(None);
+    }
     let Ok(Some((stored, last_time))) = store_messages(&ready, started, message) else {
         return Ok(None);
     };

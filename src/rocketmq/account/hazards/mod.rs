@@ -20,7 +20,7 @@ use crate::recovery::outcome::{End, EndKind};
 use crate::recovery::release::Known as _;
 use crate::recovery::trace::Image;
 use crate::recovery::{DependsOn, Fact, Facts, Finding, Place, Rule, Severity, Step};
-use crate::rocketmq::format::layout;
+use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::release::Known;
 use crate::rocketmq::rules;
 use crate::rocketmq::start::Starting;
@@ -48,8 +48,10 @@ pub(crate) fn hazards(
         told.unqueued(why, concerned);
     }
     told.front();
+    told.ahead_of_dledger();
     told.destroyed_queues();
     told.holes(found_at_load);
+    of_other_logs(found_at_load);
     told.strangers();
     told.skipped(skipped);
     told.delivery_time();
@@ -58,6 +60,21 @@ pub(crate) fn hazards(
     told.index_lost(index_lost);
     told.min_offset();
     Ok(told.findings)
+}
+
+/// What `load()` has found in DLedger's log and in compacted topics, and went on.
+fn of_other_logs(found_at_load: &mut [Finding]) {
+    for finding in found_at_load {
+        let rule = match finding.id.as_str() {
+            "dledger-short" => &rules::DLEDGER_COMMITTED,
+            "compaction-passed-by" | "compaction-cut" => &rules::COMPACTION_LOADED,
+            _ => continue,
+        };
+        finding.hazard = Some(Hazard {
+            releases: names(&with_rule(rule)),
+            ..Hazard::default()
+        });
+    }
 }
 
 struct Told<'b, 's> {
@@ -119,6 +136,10 @@ impl Told<'_, '_> {
         let (EndKind::Hangs, Some(rule)) = (end.kind, rule) else {
             return;
         };
+        // DLedger's node waits for its role, and the verdict says all about it.
+        if self.broker.dledger.is_some() {
+            return;
+        }
         let from = self.broker.facts.reput_from.unwrap_or(0);
         let behind = self.broker.log.max_offset().saturating_sub(from).max(0);
         let facts = facts! { offset = from, bytes = behind };
@@ -144,7 +165,12 @@ impl Told<'_, '_> {
     /// A queue that is built anew from where dispatch begins: its front is filled with units that stand for nothing.
     fn front(&mut self) {
         let log = &self.broker.log;
+        let dispatched = &self.broker.facts.dispatched;
         let began = match self.broker.scan.path {
+            _ if self.broker.dledger.is_some() => [dispatched.load, dispatched.start]
+                .iter()
+                .find(|count| count.messages > 0)
+                .map(|count| count.first.saturating_sub(num::long_of(dledger::BODY_AT))),
             Some(Path::Normal) => Some(self.broker.facts.queues_max),
             _ => log
                 .files
@@ -168,6 +194,25 @@ impl Told<'_, '_> {
         facts.insert("queue".into(), (*queue).clone());
         let by = [&rules::DISPATCH_PRE_BLANK];
         self.tell("hazard-front", &by, all(), None, facts);
+    }
+
+    /// Units of messages that DLedger has cut: they will lead into whatever is written there next.
+    fn ahead_of_dledger(&mut self) {
+        let (ahead, end) = (
+            self.broker.queues.max_physic_offset(),
+            self.broker.log.max_offset(),
+        );
+        if self.broker.dledger.is_some() && ahead > end {
+            let by = [&rules::DLEDGER_QUEUES_LEFT, &rules::DLEDGER_AGAIN];
+            let facts = facts! { ahead = ahead, end = end };
+            self.tell(
+                "dledger-ahead",
+                &by,
+                with_rule(&rules::DLEDGER_AGAIN),
+                None,
+                facts,
+            );
+        }
     }
 
     /// Without a log all queues go: every queue begins at 0 again, and every consumer is ahead of it.

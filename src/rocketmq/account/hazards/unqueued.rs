@@ -9,6 +9,7 @@ use crate::decode::num::{java_div, long_of, pos_of, usize_of};
 use crate::recovery::outcome::{End, EndKind};
 use crate::recovery::{Place, Rule};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
+use crate::rocketmq::format::dledger;
 use crate::rocketmq::release::{Known, NormalDispatch, ReputStart};
 use crate::rocketmq::rules;
 use crate::rocketmq::start::Starting;
@@ -40,6 +41,8 @@ pub enum Why {
     Misplaced,
     /// Its queue gives the same queue offset to the next message.
     OffsetAgain,
+    /// In DLedger's log, before the place at which dispatch goes on, or skipped by it.
+    OfDLedger,
 }
 
 impl Why {
@@ -53,6 +56,7 @@ impl Why {
             Self::NotReached => "hazard-not-reached",
             Self::Misplaced => "hazard-misplaced",
             Self::OffsetAgain => "hazard-offset-again",
+            Self::OfDLedger => "dledger-unqueued",
         }
     }
 
@@ -76,6 +80,12 @@ impl Why {
             ],
             Self::Misplaced => vec![&rules::DISPATCH_OUT_OF_ORDER, &rules::QUEUE_CUT],
             Self::OffsetAgain => vec![&rules::QUEUE_TABLE],
+            Self::OfDLedger => vec![
+                &rules::DLEDGER_SKIPPED,
+                &rules::DLEDGER_QUEUES_SHORT,
+                &rules::DLEDGER_REPUT_FROM,
+                &rules::REPUT_FROM,
+            ],
         }
     }
 
@@ -89,6 +99,7 @@ impl Why {
                 policy.normal_dispatch == NormalDispatch::Nothing
                     && policy.reput_start != ReputStart::FurthestQueue
             }),
+            Self::OfDLedger => with_rule(&rules::DLEDGER_FILES),
             Self::NotReached => with_rule(&rules::REPUT_NO_DATA),
             Self::OtherQueueAhead
             | Self::Refused
@@ -140,7 +151,8 @@ pub fn find(broker: &Starting<'_>, end: &End) -> Result<Found, ReadError> {
     };
     let mut queues = Queues::of(broker);
     let scanned = first.from..to;
-    if queues.places_in(&scanned)? == scan.to_be_queued {
+    // DLedger's scan has read no message.
+    if broker.dledger.is_none() && queues.places_in(&scanned)? == scan.to_be_queued {
         return Ok(found);
     }
     // The furthest queue offset of each queue that is not where it says.
@@ -184,6 +196,9 @@ pub fn find(broker: &Starting<'_>, end: &End) -> Result<Found, ReadError> {
 }
 
 fn why(broker: &Starting<'_>, end: &End, offset: i64) -> Why {
+    if broker.dledger.is_some() {
+        return Why::OfDLedger;
+    }
     let reput_from = broker.facts.reput_from;
     if end.kind == EndKind::Hangs && reput_from.is_some_and(|from| offset >= from) {
         return Why::NotReached;
@@ -217,8 +232,15 @@ fn each_scanned(
         let mut window = Window::scan(&**file);
         let (mut at, mut want) = (0u64, 4096);
         let good = scanned.kept(broker.scan.end());
+        // Where DLedger's entry ends, whatever is in it.
+        let mut entry_end = None;
         while at < good {
             let bytes = window.from(at, want)?;
+            if let Some(entry) = dledger::header(bytes) {
+                entry_end = Some(at.saturating_add(pos_of(entry.size.into())));
+                at = at.saturating_add(dledger::BODY_AT);
+                continue;
+            }
             let mut cursor = Cursor::new(bytes, good.saturating_sub(at));
             let request = match check_message(&mut cursor, broker.check(false, true)) {
                 Err(NeedMore(more)) => {
@@ -226,6 +248,10 @@ fn each_scanned(
                     continue;
                 }
                 Ok(Checked::Message(request)) => request,
+                Ok(_) if let Some(end) = entry_end.filter(|end| *end > at) => {
+                    at = end;
+                    continue;
+                }
                 // Only where a row of the table is taken out.
                 Ok(_) => break,
             };

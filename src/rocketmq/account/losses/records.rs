@@ -9,6 +9,7 @@ use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
 use crate::decode::{Cursor, Stop};
 use crate::recovery::Place;
+use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout::{Layout, Role};
 use crate::rocketmq::format::message::{self, Broken, Frame, Head, Tail, Transaction, Version};
 use crate::store::{ReadError, Store, StorePath, Window};
@@ -166,6 +167,11 @@ fn each_in_file(
                 visit(Piece::Record(record))?;
             }
             Look::Nothing => {
+                let bytes = window.from(at, dledger::HEADER).map_err(error)?;
+                if let Some(own) = dledger::own_bytes(bytes, stretch.offset, stretch.left) {
+                    at = at.saturating_add(own);
+                    continue;
+                }
                 trouble.get_or_insert(at);
                 at = message::next_begin(&mut window, at.saturating_add(1), size, start)
                     .map_err(error)?;

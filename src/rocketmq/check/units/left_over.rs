@@ -178,7 +178,7 @@ impl Found {
 
 /// The whole message that begins at a log offset.
 fn message_at(reading: &Reading<'_>, offset: i64) -> Result<Option<Found>, ReadError> {
-    let dir = layout::commit_log_dir();
+    let dir = layout::log_dir(reading.store);
     let listed = reading.store.list(&dir).unwrap_or_default();
     let file = listed.iter().find_map(|entry| {
         let start = java::parse_long(&entry.name)?;

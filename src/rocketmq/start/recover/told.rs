@@ -38,7 +38,7 @@ impl Starting<'_> {
             .print(line, || facts! { file = &self.disk.path(file.file) });
     }
 
-    pub(super) fn step_at_blank(&mut self, rule: &'static Rule, file: &MappedFile, at: u64) {
+    pub(crate) fn step_at_blank(&mut self, rule: &'static Rule, file: &MappedFile, at: u64) {
         let path = self.disk.path(file.file);
         let size = self.disk.size(file.file);
         let skipped = size.saturating_sub(at);

@@ -1,0 +1,35 @@
+//! What may be done to a node of a DLedger group: only what its start makes anew is taken away.
+//!
+//! Not here: changes to its entries, which have to be the same bytes on every node.
+
+use crate::recovery::edit::Edit;
+use crate::recovery::outcome::End;
+use crate::recovery::plan::Remedy;
+use crate::rocketmq::format::{dledger, layout};
+use crate::rocketmq::rules;
+use crate::store::{Store, StorePath};
+
+/// Where DLedger itself ends the start.
+pub fn needed(folder: &StorePath, end: &End) -> Option<Remedy> {
+    let path = StorePath::new(end.facts.get("path")?.as_text()?);
+    let rule = end.rule.as_deref()?;
+    let index = folder.join(dledger::INDEX);
+    if [rules::DLEDGER_NAME.id, rules::DLEDGER_CHECKPOINT.id].contains(&rule) {
+        return Some(Remedy::new("file-away", vec![Edit::delete(path)]));
+    }
+    let is_of_index = path == index || path.parent() == index;
+    is_of_index.then(|| Remedy::new("dledger-index-anew", vec![Edit::delete(index)]))
+}
+
+/// Without its checkpoint nothing is known to be committed, and 5.x dispatches the whole log.
+pub fn remedies(store: &Store, folder: &StorePath) -> Vec<Remedy> {
+    let all = [
+        ("dledger-checkpoint-away", folder.join(dledger::CHECKPOINT)),
+        ("abort-away", layout::abort_file()),
+        ("queues-anew", layout::consume_queue_dir()),
+    ];
+    all.into_iter()
+        .filter(|(_, path)| store.get(path).is_some() || store.is_dir(path))
+        .map(|(id, path)| Remedy::new(id, vec![Edit::delete(path)]))
+        .collect()
+}

@@ -1,0 +1,126 @@
+//! DLedger's log and compacted topics: the start is the real broker's, and the other commands hold for such a store.
+
+use crate::support::case::Case;
+use crate::support::damage::{Dice, blind};
+use crate::support::{
+    asked, assert_none, case, checks, compare, losses, on_all, other_logs, plans, recover,
+    recover_with_state, root, store_of,
+};
+use std::collections::BTreeSet;
+use storescope::brokers;
+use storescope::language::Language;
+use storescope::recovery::moments::RunOfMessages;
+use storescope::recovery::outcome::EndKind;
+use storescope::rocketmq::contents::messages;
+
+/// A node of 5.3.3 that was killed, and nothing else happened to its log, its queues and its checkpoints.
+fn killed() -> Case {
+    Case::open(&root().join("tests/cases/rocketmq-other-logs/5.3.3/dledger-132"))
+}
+
+/// How many entries the real one has in its log, and how many units in its queues, when it is master.
+fn entries_and_units(case: &Case) -> (u64, u64) {
+    let ready = &case.golden["afterReput"];
+    let queues = ready["consumeQueues"].as_array().unwrap().iter();
+    let units = queues.map(|queue| queue["maxOffsetInQueue"].as_u64().unwrap());
+    (
+        ready["dledger"]["ledgerEndIndex"].as_u64().unwrap() + 1,
+        units.sum(),
+    )
+}
+
+#[test]
+fn every_start_is_the_real_brokers() {
+    let cases = other_logs();
+    let found = on_all(&cases, |case| {
+        let outcome = recover_with_state(&store_of(case.store()), &asked(case)).outcome;
+        compare::states(&case.golden, outcome.state.as_ref().unwrap())
+    });
+    assert_none(cases.iter().map(Case::label), found);
+}
+
+/// The real one forgets the headers when it works out where its log ends, and cuts units of whole messages.
+#[test]
+fn a_crash_alone_costs_the_last_messages_and_a_plan_keeps_them() {
+    let case = killed();
+    let (store, asked) = (store_of(case.store()), asked(&case));
+    let (entries, units) = entries_and_units(&case);
+    assert!(units < entries);
+    assert_eq!(losses::listed(&store, &asked).len() as u64, entries - units);
+    let (best, _) = plans::best_and_plain(&store, &asked);
+    assert_eq!(plans::remedies(&best), ["dledger-checkpoint-away"]);
+    assert_eq!(best.expect.lost(), Some(0));
+}
+
+#[test]
+fn headers_and_filler_are_no_damage_and_hide_no_message() {
+    let case = killed();
+    let (entries, _) = entries_and_units(&case);
+    let mut store = case.store();
+    store.files.remove("abort");
+    let checked = checks::check(store.clone(), &asked(&case));
+    assert_eq!(checks::kinds(&checked), BTreeSet::new());
+    assert_eq!(checked.seen.messages, entries);
+    let mut listed = 0;
+    messages::each(&store_of(store), &asked(&case), &mut |_, _| listed += 1).unwrap();
+    assert_eq!(listed, entries);
+}
+
+#[test]
+fn the_player_can_stand_at_every_entry() {
+    let (store, asked) = (store_of(killed().store()), asked(&killed()));
+    let steps = recover(&store, &asked).outcome.trace.steps;
+    let run = steps.iter().find_map(RunOfMessages::of).unwrap();
+    let broker = brokers::of(&store, &asked);
+    let found = broker.moments(&store, &asked, run.stretch, u32::MAX, &mut |_| {});
+    assert_eq!(found.unwrap().moments.len() as i64, run.messages);
+}
+
+#[test]
+fn what_is_not_followed_is_said() {
+    let node = killed();
+    let start = |release: &str, store| {
+        let mut asked = asked(&node);
+        asked.release = Some(format!("rocketmq-{release}"));
+        recover(&store_of(store), &asked).outcome
+    };
+    assert!(!start("5.3.0", node.store()).is_limited());
+    assert!(start("5.2.0", node.store()).is_limited());
+    assert_eq!(start("4.9.2", node.store()).end.kind, EndKind::Unreadable);
+    let mut both = node.store();
+    both.files.extend(case("clean-shutdown").store().files);
+    assert_eq!(start("5.3.3", both).end.kind, EndKind::Unreadable);
+}
+
+#[test]
+fn every_kind_of_finding_is_in_some_case() {
+    let checked = on_all(&other_logs(), |case| {
+        checks::check(case.store(), &asked(case)).findings
+    });
+    let met: BTreeSet<String> = checked
+        .into_iter()
+        .flatten()
+        .map(|found| found.id)
+        .collect();
+    let texts = Language::English.texts();
+    let kinds = texts.filter_map(|(key, _)| key.strip_prefix("finding."));
+    let kinds = kinds.filter(|id| id.starts_with("dledger-") || id.starts_with("compaction-"));
+    let without: Vec<_> = kinds.filter(|id| !met.contains(*id)).collect();
+    assert_eq!(without, ["dledger-5-2"], "no case is of that release");
+}
+
+#[test]
+fn blind_damage_ends_in_a_verdict() {
+    let mut dice = Dice::of_seed(1);
+    for case in other_logs() {
+        let mut store = case.store();
+        for _ in 0..3 {
+            let is_own =
+                |path: &&String| path.starts_with("dledger-") || path.starts_with("compaction/");
+            let own: Vec<String> = store.files.keys().filter(is_own).cloned().collect();
+            blind(&mut store, dice.of(&own).as_str(), &mut dice);
+            let checked = checks::check(store.clone(), &asked(&case));
+            assert!(checked.unread.is_none(), "{}", case.label());
+        }
+    }
+}
