@@ -53,6 +53,7 @@ pub fn hash_onto(head: i32, text: &str) -> i32 {
 }
 
 /// The same of text that is not decoded yet: most tags and keys are plain ASCII.
+#[inline]
 pub fn hash_utf8(head: i32, bytes: &[u8]) -> i32 {
     if bytes.is_ascii() {
         return hash_ascii(head, bytes);

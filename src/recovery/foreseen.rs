@@ -16,9 +16,9 @@ pub struct Foreseen {
 }
 
 impl Foreseen {
-    pub fn of(trace: Trace, reads: Option<u64>, is_refused: bool) -> Self {
-        let decides = |step: &Step| matches!(step.kind, Kind::Choice | Kind::Refuse);
-        let mut steps = trace.steps.into_iter().filter(decides);
+    pub fn of(trace: &Trace, reads: Option<u64>, is_refused: bool) -> Self {
+        let decides = |step: &&Step| matches!(step.kind, Kind::Choice | Kind::Refuse);
+        let mut steps = trace.steps.iter().filter(decides).cloned();
         let first = steps.next();
         Self {
             steps: first.into_iter().chain(steps.next_back()).collect(),

@@ -10,6 +10,7 @@ use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// A rule's id, borrowed from its table while recovering, owned after it crossed a border.
 pub type RuleId = Cow<'static, str>;
@@ -321,11 +322,14 @@ impl Recorder {
     }
 
     /// The steps, and the rules that they cite.
-    pub fn finish(self) -> (Trace, BTreeMap<RuleId, Cited>) {
+    pub fn finish(self) -> (Arc<Trace>, BTreeMap<RuleId, Cited>) {
         let cited = |(id, (rule, ..)): (&'static str, (&'static Rule, u32, usize))| {
             (id.into(), rule.into())
         };
-        (self.trace, self.rules.into_iter().map(cited).collect())
+        (
+            self.trace.into(),
+            self.rules.into_iter().map(cited).collect(),
+        )
     }
 
     pub fn steps(&self) -> &[Step] {

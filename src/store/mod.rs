@@ -46,7 +46,7 @@ impl StorePath {
         if self.0.is_empty() {
             Self(name.into())
         } else {
-            Self(format!("{}/{name}", self.0).into())
+            Self([&self.0, "/", name].concat().into())
         }
     }
 
@@ -291,11 +291,13 @@ impl Store {
 
     /// The same files seen from a folder inside: paths lose the folder, files beside it stay out.
     pub fn rooted_at(&self, dir: &StorePath) -> Store {
-        let mut store = Store::new(if dir.as_str().is_empty() {
-            &self.name
-        } else {
-            dir.name()
-        });
+        if dir.as_str().is_empty() {
+            return Store {
+                told: None,
+                ..self.clone()
+            };
+        }
+        let mut store = Store::new(dir.name());
         store.disk = self.disk;
         for (path, file) in &self.files {
             if let Some(rest) = path.below(dir) {

@@ -77,8 +77,16 @@ impl OverlayFile {
         self.pages.truncate(pages);
         let last = pages.min(self.pages.len()).saturating_sub(1);
         let len = usize_of(size.saturating_sub(u64_of(last).saturating_mul(PAGE_U64))).min(PAGE);
-        if let Some(Some(page)) = self.pages.get_mut(last) {
-            Rc::make_mut(page).open().resize(len, 0);
+        if let Some(Some(page)) = self.pages.get_mut(last)
+            && page.bytes.len() != len
+        {
+            // Into memory of its own length: Kafka trims ten thousand indexes to an entry each.
+            let mut bytes = page.bytes().iter().copied().take(len).collect::<Vec<u8>>();
+            bytes.resize(len, 0);
+            *page = Rc::new(Page {
+                bytes,
+                packed: None,
+            });
         }
     }
 

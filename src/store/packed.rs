@@ -62,8 +62,9 @@ impl Packed {
         for (no, column) in self.columns.iter().enumerate() {
             let different: Vec<u32> = (0..column.different).map(|_| bits.next(32)).collect();
             let mut before = column.before;
+            let has_bits = column.width > 0 || column.has_zeros;
             for word in words.iter_mut().skip(no).step_by(WORDS_OF_A_ROW) {
-                let more = bits.number(column);
+                let more = if has_bits { bits.number(column) } else { 0 };
                 let value = match different.get(usize_of(u64::from(more))) {
                     Some(value) => *value,
                     None => before.wrapping_add(column.least).wrapping_add(more),
@@ -84,6 +85,9 @@ impl Column {
         let following = Self::following(words);
         if following.width < column.width {
             column = following;
+        }
+        if column.width == 0 {
+            return column;
         }
         if column.width > 1
             && let Some(different) = different(words)

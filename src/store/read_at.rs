@@ -48,8 +48,10 @@ pub trait ReadAt {
 /// How many threads are worth their start for a file of a size, on this host.
 pub(super) fn threads_for(size: u64) -> usize {
     const LEAST: u64 = 8 << 20;
+    /// More would wait for the one that decides.
+    const MOST: usize = 8;
     match size {
-        LEAST.. => std::thread::available_parallelism().map_or(0, usize::from),
+        LEAST.. => std::thread::available_parallelism().map_or(0, |cores| cores.get().min(MOST)),
         _ => 0,
     }
 }

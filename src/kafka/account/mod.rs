@@ -156,7 +156,7 @@ pub fn recover_without(
             findings,
             map,
             spared: spared_by(&trace),
-            trace: trace.into(),
+            trace,
             rules,
             state,
             ..Outcome::of(BrokerUsed::of(&FAMILY, &release))
@@ -181,7 +181,7 @@ pub fn foresee(store: &Store, asked: &Asked, release: &Release) -> Result<Forese
         .ok()
         .flatten()
         .map(|bytes| bytes.saturating_add(before));
-    Ok(Foreseen::of(trace, reads, is_refused))
+    Ok(Foreseen::of(&trace, reads, is_refused))
 }
 
 fn end_of(loaded: &Run, offline: Option<&Failure>) -> End {

@@ -45,7 +45,7 @@ pub(crate) const STRAY_DIR: &str = "-stray";
 
 /// `00000000000000000042.log`
 pub(crate) fn file(dir: &StorePath, offset: i64, extension: &str, suffix: &str) -> StorePath {
-    dir.join(&format!("{}{extension}{suffix}", prefix(offset)))
+    dir.join(&[&prefix(offset), extension, suffix].concat())
 }
 
 /// `filenamePrefixFromOffset`: twenty digits, behind a sign if there is one.

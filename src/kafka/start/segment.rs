@@ -27,7 +27,8 @@ pub(crate) type Segments = BTreeMap<i64, Box<Segment>>;
 pub(crate) struct Segment {
     pub dir: StorePath,
     pub base_offset: i64,
-    suffix: &'static str,
+    /// Of its log file, which is asked for at every batch.
+    path: StorePath,
     pub log: FileNo,
     pub size: u64,
     pub offset_index: LazyIndex,
@@ -77,7 +78,7 @@ impl Segment {
             Some(file) => file,
             None => broker
                 .disk
-                .create(log_path, config.preallocated.unwrap_or(0)),
+                .create(log_path.clone(), config.preallocated.unwrap_or(0)),
         };
         // A preallocated file that was just made is empty to its segment.
         let size = match broker.disk.size_before(log) {
@@ -109,7 +110,7 @@ impl Segment {
             ),
             dir: dir.clone(),
             base_offset,
-            suffix,
+            path: log_path,
             log,
             size,
             config,
@@ -121,7 +122,7 @@ impl Segment {
     }
 
     pub fn path(&self) -> StorePath {
-        layout::file(&self.dir, self.base_offset, layout::LOG, self.suffix)
+        self.path.clone()
     }
 
     /// How many records there are up to a position (inside, none where only unpacking tells), if its check came that far.
@@ -632,7 +633,7 @@ impl Segment {
             .rename(&mut broker.disk, path(layout::TIME_INDEX));
         self.txn_index
             .rename(&mut broker.disk, path(layout::TXN_INDEX));
-        self.suffix = to;
+        self.path = layout::file(&self.dir, self.base_offset, layout::LOG, to);
     }
 }
 

@@ -64,6 +64,7 @@ impl<R> Default for Waiting<R> {
 
 impl<R> Waiting<R> {
     /// The values are asked for only where the line is kept: a scan may come here for every message.
+    #[inline]
     pub fn add(&mut self, row: &'static Row<R>, values: impl FnOnce() -> Facts) {
         if !self.is_counted(row) {
             self.keep(row, &values());

@@ -14,8 +14,10 @@ use crate::recovery::release::{InForce, Known as _};
 use crate::rocketmq::format::message::{self, Broken, Frame, Version};
 use crate::rocketmq::release::Known;
 use crate::rocketmq::rules;
+use memchr::memmem::Finder;
 use std::borrow::Cow;
 use std::ops::Range;
+use std::sync::LazyLock;
 
 /// How a caller has a record checked.
 #[derive(Clone, Copy)]
@@ -109,6 +111,7 @@ pub struct Bad {
 const MAX_ARRAY: i32 = i32::MAX - 2;
 
 /// Checks the record at the cursor. `Err` asks for more bytes of the file.
+#[inline]
 pub fn check_message(cursor: &mut Cursor<'_>, check: Check<'_>) -> Result<Checked, NeedMore> {
     let claimed = cursor.clone().i32().unwrap_or(0);
     let judged = judge(cursor, check);
@@ -340,7 +343,8 @@ fn check_property_crc(
 
 /// A message that holds a batch names its first queue offset and their count; both have to be numbers once both are there.
 fn check_inner_batch(properties: &[u8]) -> Result<(), Reject> {
-    if memchr::memmem::find(properties, b"INNER_BASE").is_none() {
+    static NAME: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("INNER_BASE"));
+    if NAME.find(properties).is_none() {
         return Ok(());
     }
     let found = Properties::of(properties);
@@ -406,7 +410,7 @@ fn deliver_at(
 pub const SCHEDULE_TOPIC: &str = "SCHEDULE_TOPIC_XXXX";
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::*;
 
     fn check() -> Check<'static> {
@@ -417,7 +421,7 @@ mod tests {
     }
 
     /// A message as the broker writes it, with one delayed property.
-    fn message(topic: &str, body: &[u8], properties: &str) -> Vec<u8> {
+    pub fn message(topic: &str, body: &[u8], properties: &str) -> Vec<u8> {
         let total = 91 + body.len() + topic.len() + properties.len();
         let mut bytes = Vec::new();
         bytes.extend((total as i32).to_be_bytes());

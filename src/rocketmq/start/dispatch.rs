@@ -140,8 +140,7 @@ impl Starting<'_> {
 
     /// A message was read, and dispatched where the phase does that: one moment of a run, where somebody asks for them.
     pub(crate) fn note_moment(&mut self, phase: Phase, from: i64, to: i64) {
-        // Asked for every message: where there is none, nothing is moved.
-        let Some(mut recorder) = self.moments.take_if(|_| true) else {
+        let Some(recorder) = &mut self.moments else {
             return;
         };
         if recorder.read(phase, from, to, self.recorder.steps().len()) {
@@ -189,7 +188,6 @@ impl Starting<'_> {
             changes.append(&mut wrote);
             recorder.tell(to, phase == Phase::Scan, changes);
         }
-        self.moments = Some(recorder);
     }
 
     /// `doDispatch`

@@ -58,11 +58,11 @@ impl<'r> Record<'r> {
 /// kind. A message that was rolled back is not put there.
 pub(crate) fn key_hashes<'r>(
     request: &DispatchRequest,
-    topic: &str,
+    topic: &[u8],
     properties: &Properties<'r>,
     in_force: InForce<'_>,
 ) -> impl Iterator<Item = i32> + use<'r> {
-    let topic = java::hash(topic);
+    let topic = java::hash_utf8(0, topic);
     let of_key = java::hash_onto(topic, "#");
     let rolled_back = transaction(request.sys_flag) == Transaction::Rollback;
     let is_left_out = rolled_back && in_force.has(&rules::INDEX_ROLLBACK);
@@ -289,8 +289,8 @@ impl Rebuilt {
                 let block = reader.read_block(used.take().unwrap_or_default())?;
                 for (request, texts) in block.messages() {
                     let properties = request.properties_by(texts, splits_values);
-                    let topic = request.topic(texts);
-                    let hashes = key_hashes(request, &topic, &properties, rules);
+                    let topic = request.topic_bytes(texts);
+                    let hashes = key_hashes(request, topic, &properties, rules);
                     for hash in hashes.skip(std::mem::take(&mut skip)) {
                         if left == 0 {
                             break;

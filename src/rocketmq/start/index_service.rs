@@ -296,7 +296,7 @@ impl Starting<'_> {
         } else if self.holds(&rules::INDEX_TAGS, properties.tags().is_some()) {
             self.dispatched.count(&rules::INDEX_TAGS);
         }
-        let hashes = key_hashes(request, &record.topic(), properties, self.rules);
+        let hashes = key_hashes(request, record.topic_bytes(), properties, self.rules);
         for (before, hash) in hashes.enumerate() {
             at = self.put_key(at, hash, record, before)?;
         }

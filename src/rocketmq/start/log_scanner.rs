@@ -1,8 +1,9 @@
 //! Reads a log file from front to back and checks its records, ahead of who decides about them.
 //!
-//! Facts without decisions: a [`Block`] of whole good records, and what comes behind the last one. On a host with threads several of them
-//! read in turn while the broker's decisions follow in order: where a block ends shows as soon as it is read, by the sizes of its records,
-//! so that the next thread reads on while this one checks. Elsewhere a block is read when asked for. Either way the blocks are the same.
+//! Facts without decisions: a [`Block`] of whole good records, and what comes behind the last one. A host with threads cuts the file into
+//! stripes. Each thread looks for the first record of its stripe and checks from there, waiting for no other. That is a guess, for a body may
+//! hold what looks like a record: a stripe is taken only if it begins exactly where the scan has come to. What no thread offers, and every
+//! bad record, the scan reads itself. So the records are the same with any number of threads.
 //!
 //! The bytes of a record stay with the thread that read them, and in its processor's cache: of all but its texts nobody wants to know more.
 
@@ -14,9 +15,10 @@ use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::recovery::release::InForce;
 use crate::rocketmq::format::message::{self, Version};
 use crate::rocketmq::release::Known;
-use crate::store::{ReadAt, ReadError};
+use crate::store::{ReadAt, ReadError, Window};
 use std::collections::VecDeque;
-use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
+use std::ops::Range;
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
 /// Records that were checked, one after the other.
 #[derive(Default)]
@@ -34,6 +36,14 @@ pub(crate) struct Block {
 }
 
 impl Block {
+    /// Empty, in the same memory.
+    fn anew(mut self, start: u64) -> Self {
+        self.requests.clear();
+        self.texts.clear();
+        (self.start, self.stop, self.end) = (start, start, None);
+        self
+    }
+
     /// The good records, each with what its texts lie in.
     pub fn messages(&self) -> impl Iterator<Item = (&DispatchRequest, &[u8])> {
         self.requests
@@ -80,92 +90,104 @@ impl Checking {
 }
 
 /// Gives the blocks of a file in order.
-pub(crate) enum LogScanner<'f> {
-    Here(Reader<&'f dyn ReadAt>),
-    /// The one whose block is next in front.
-    Ahead(VecDeque<Ahead>),
+pub(crate) struct LogScanner<'f> {
+    reader: Reader<'f>,
+    /// The one whose stripe is next in front.
+    threads: VecDeque<Ahead>,
+    /// Where that stripe begins.
+    next_stripe: u64,
 }
 
-/// A thread that reads every so many blocks.
-pub(crate) struct Ahead {
-    blocks: Receiver<Result<Block, ReadError>>,
+/// A thread that reads every so many stripes.
+struct Ahead {
+    stripes: Receiver<Block>,
     used: SyncSender<Block>,
 }
 
-/// So many blocks of a thread may wait to be decided about.
-const WAITING: usize = 4;
+/// So many stripes of a thread may wait to be decided about.
+const WAITING: usize = 2;
+
+/// Many reads long: to wake another thread costs as much as to check a hundred messages.
+fn stripe_len(file: &dyn ReadAt) -> u64 {
+    u64_of(file.block()).saturating_mul(32)
+}
 
 impl<'f> LogScanner<'f> {
     pub fn open(file: &'f dyn ReadAt, checking: Checking) -> Self {
-        let ahead = Self::ahead(file.for_threads(), &checking);
-        ahead.unwrap_or_else(|| Self::Here(Reader::from(file, checking, 0)))
-    }
-
-    /// None without threads.
-    fn ahead(files: Vec<Box<dyn ReadAt + Send>>, checking: &Checking) -> Option<Self> {
-        let (mut next, turns): (Vec<_>, Vec<_>) = files.iter().map(|_| channel()).unzip();
-        let first = Turn {
-            at: 0,
-            buffer: checking.buffer,
-        };
-        next.first()?.send(first).ok()?;
-        next.rotate_left(1);
-        let mut threads = VecDeque::new();
-        for (file, (turns, next)) in files.into_iter().zip(turns.into_iter().zip(next)) {
-            let (send, blocks) = sync_channel(WAITING);
-            let (used, given_back) = sync_channel(WAITING);
-            let reader = Reader::from(file, checking.clone(), 0);
-            std::thread::Builder::new()
-                .name("scan".to_owned())
-                .spawn(move || reader.take_turns(&turns, &next, &send, &given_back))
-                .ok()?;
-            threads.push_back(Ahead { blocks, used });
+        let (files, len) = (file.for_threads(), stripe_len(file));
+        let every = files.len();
+        let threads = files.into_iter().enumerate().map(|(no, own)| {
+            let starts = (0..file.size())
+                .step_by(usize_of(len))
+                .skip(no)
+                .step_by(every);
+            let stripes = starts.map(move |start| start..start.saturating_add(len));
+            Ahead::start(own, checking.clone(), stripes)
+        });
+        Self {
+            threads: threads.collect(),
+            reader: Reader::from(file, checking, 0),
+            next_stripe: 0,
         }
-        Some(Self::Ahead(threads))
     }
 
     /// The next block; an empty one without an end does not come up. `used` is one that nobody needs any more: its memory serves again.
     pub fn next(&mut self, used: Option<Block>) -> Result<Block, ReadError> {
-        let used = used.unwrap_or_default();
-        match self {
-            Self::Here(reader) => reader.read_block(used),
-            Self::Ahead(threads) => {
-                threads.rotate_left(1);
-                let block = threads.back().and_then(|thread| {
-                    // It may have all the memory it needs.
-                    let _ = thread.used.try_send(used);
-                    thread.blocks.recv().ok()
-                });
-                block.unwrap_or_else(|| {
-                    Err(ReadError {
-                        file: String::new(),
-                        offset: 0,
-                        len: 0,
-                        why: "the reading thread ended".to_owned(),
-                    })
-                })
+        let (used, reader) = (used.unwrap_or_default(), &mut self.reader);
+        if self.threads.is_empty() {
+            return reader.read_block(used);
+        }
+        while self.next_stripe <= reader.at {
+            self.next_stripe = self.next_stripe.saturating_add(stripe_len(reader.file));
+            self.threads.rotate_left(1);
+            if let Some(thread) = self.threads.back()
+                && let Ok(stripe) = thread.stripes.recv()
+                && stripe.start == reader.at
+                && stripe.stop > stripe.start
+            {
+                // It may have all the memory it needs.
+                let _ = thread.used.try_send(used);
+                reader.pass(&stripe);
+                return Ok(stripe);
             }
         }
+        let mut block = used.anew(reader.at);
+        reader.read_on(&mut block, self.next_stripe, usize::MAX)?;
+        Ok(block)
     }
 }
 
-/// Where a block begins, and what the records before it left behind.
-#[derive(Clone, Copy)]
-struct Turn {
-    at: u64,
-    buffer: Buffer,
+impl Ahead {
+    /// It ends with its stripes, or when nobody listens. One that the host does not start offers nothing.
+    fn start(
+        file: Box<dyn ReadAt + Send>,
+        checking: Checking,
+        its_stripes: impl Iterator<Item = Range<u64>> + Send + 'static,
+    ) -> Self {
+        let (offer, stripes) = sync_channel(WAITING);
+        let (used, given_back) = sync_channel(WAITING);
+        let read = move || {
+            let mut reader = Reader::from(&*file, checking, 0);
+            let read = |stripe| reader.guess(stripe, given_back.try_recv().unwrap_or_default());
+            its_stripes.map(read).all(|block| offer.send(block).is_ok())
+        };
+        let _ = std::thread::Builder::new()
+            .name("scan".to_owned())
+            .spawn(read);
+        Self { stripes, used }
+    }
 }
 
-pub(crate) struct Reader<F> {
-    file: F,
+pub(crate) struct Reader<'f> {
+    file: &'f dyn ReadAt,
     checking: Checking,
     at: u64,
     bytes: Vec<u8>,
 }
 
-impl<F: AsReadAt> Reader<F> {
+impl<'f> Reader<'f> {
     /// Begins at a record.
-    pub fn from(file: F, checking: Checking, at: u64) -> Self {
+    pub fn from(file: &'f dyn ReadAt, checking: Checking, at: u64) -> Self {
         Self {
             file,
             checking,
@@ -174,36 +196,57 @@ impl<F: AsReadAt> Reader<F> {
         }
     }
 
-    /// Reads a block at each turn, until the file's scan ends or nobody listens.
-    fn take_turns(
-        mut self,
-        turns: &Receiver<Turn>,
-        next: &Sender<Turn>,
-        blocks: &SyncSender<Result<Block, ReadError>>,
-        used: &Receiver<Block>,
-    ) {
-        while let Ok(turn) = turns.recv() {
-            self.at = turn.at;
-            self.checking.buffer = turn.buffer;
-            let pass_on = |turn| {
-                // The next one has ended where the scan has.
-                let _ = next.send(turn);
-            };
-            let block = self.read(used.try_recv().unwrap_or_default(), pass_on);
-            let is_last = !matches!(&block, Ok(Block { end: None, .. }));
-            if blocks.send(block).is_err() || is_last {
-                return;
-            }
+    pub fn read_block(&mut self, used: Block) -> Result<Block, ReadError> {
+        let mut block = used.anew(self.at);
+        self.read_on(&mut block, u64::MAX, usize::MAX)?;
+        Ok(block)
+    }
+
+    /// Goes on behind records that another one has read.
+    fn pass(&mut self, block: &Block) {
+        self.at = block.stop;
+        for request in &block.requests {
+            self.checking.buffer.keep(request.msg_size);
         }
     }
 
-    pub fn read_block(&mut self, used: Block) -> Result<Block, ReadError> {
-        self.read(used, |_| {})
+    /// The good records that begin in a stripe, from what looks like its first one on. Why they end is for the scan to find.
+    fn guess(&mut self, stripe: Range<u64>, used: Block) -> Block {
+        self.at = self.first_in(&stripe).unwrap_or(stripe.end);
+        // What is good with the shortest one is good with any.
+        self.checking.buffer.forget();
+        let longest = usize_of(stripe_len(self.file));
+        let mut block = used.anew(self.at);
+        while self.at < stripe.end && self.read_on(&mut block, stripe.end, longest) == Ok(true) {}
+        block.end = None;
+        block
     }
 
-    /// `pass_on` hears of the next turn, as soon as it is known.
-    fn read(&mut self, used: Block, pass_on: impl Fn(Turn)) -> Result<Block, ReadError> {
-        let (start, file) = (self.at, self.file.as_read_at());
+    fn first_in(&self, stripe: &Range<u64>) -> Option<u64> {
+        let is_record = |bytes: &[u8]| {
+            let frame = message::frame(&mut Cursor::whole(bytes), &mut ());
+            frame.is_ok_and(|frame| Version::is_message(frame.magic))
+        };
+        // Both versions' magic numbers begin so.
+        let [first, ..] = message::MESSAGE_MAGIC.to_be_bytes();
+        let mut window = Window::with_block(self.file, LOOK);
+        stripe.clone().step_by(LOOK).find_map(|from| {
+            let bytes = window.from(from, LOOK + 8).ok()?;
+            let mut found = memchr::memchr_iter(first, bytes.get(usize_of(message::MAGIC_AT)..)?);
+            let at = found.find(|at| bytes.get(*at..).is_some_and(is_record))?;
+            Some(from.saturating_add(u64_of(at)))
+        })
+    }
+
+    /// Adds the records of one read to a block, those that begin before `until`. Whether it may go on: not behind the scan's end, nor at a
+    /// record that asks for more than `longest` bytes.
+    fn read_on(
+        &mut self,
+        block: &mut Block,
+        until: u64,
+        longest: usize,
+    ) -> Result<bool, ReadError> {
+        let (start, file) = (self.at, self.file);
         let left = file.size().saturating_sub(start);
         let read = |bytes: &mut Vec<u8>, want: usize| {
             bytes.resize(usize_of(left).min(want), 0);
@@ -211,83 +254,104 @@ impl<F: AsReadAt> Reader<F> {
         };
         read(&mut self.bytes, file.block())?;
         let mut check = self.checking.check();
-        let mut buffer = check.buffer;
-        let whole = whole_records(&self.bytes, &mut buffer);
-        let at = start.saturating_add(u64_of(whole));
-        if whole > 0 {
-            pass_on(Turn { at, buffer });
-        }
-        let Block {
-            mut requests,
-            mut texts,
-            ..
-        } = used;
-        requests.clear();
-        texts.clear();
-        let (mut good, mut end) = (0, None);
-        while end.is_none() && good < whole.max(1) {
+        let (mut good, enough) = (0, usize_of(until.saturating_sub(start)));
+        while block.end.is_none() && good < enough {
             let record = self.bytes.get(good..).unwrap_or(&[]);
             let mut cursor = Cursor::new(record, left.saturating_sub(u64_of(good)));
             match check_message(&mut cursor, check) {
                 Ok(Checked::Message(request)) => {
                     good = good.saturating_add(usize_of(len_of(request.msg_size)));
                     check.buffer.keep(request.msg_size);
-                    requests.push_mut(request).move_texts(record, &mut texts);
+                    block
+                        .requests
+                        .push_mut(request)
+                        .move_texts(record, &mut block.texts);
                 }
-                Ok(Checked::Blank) => end = Some(BlockEnd::Blank),
-                Ok(Checked::Bad(bad)) => end = Some(BlockEnd::Bad(bad)),
+                Ok(Checked::Blank) => block.end = Some(BlockEnd::Blank),
+                Ok(Checked::Bad(bad)) => block.end = Some(BlockEnd::Bad(bad)),
+                // The next read begins with it.
+                Err(NeedMore(more)) if good > 0 || more > longest => break,
                 Err(NeedMore(more)) => {
-                    let twice = self.bytes.len().saturating_mul(2);
-                    read(&mut self.bytes, good.saturating_add(more).max(twice))?;
+                    // With what stands behind its body, most likely.
+                    read(&mut self.bytes, more.saturating_add(file.block()))?;
                 }
             }
         }
-        let (stop, buffer) = (start.saturating_add(u64_of(good)), check.buffer);
-        if whole == 0 && end.is_none() {
-            pass_on(Turn { at: stop, buffer });
+        self.checking.buffer = check.buffer;
+        self.at = start.saturating_add(u64_of(good));
+        block.stop = self.at;
+        Ok(good > 0 && block.end.is_none())
+    }
+}
+
+/// Bytes in which a stripe's first record is looked for at a time.
+const LOOK: usize = 16 << 10;
+
+#[cfg(test)]
+mod tests {
+    use super::super::check_message::tests::message;
+    use super::*;
+
+    #[derive(Clone)]
+    struct ByThree {
+        bytes: Vec<u8>,
+        block: usize,
+    }
+
+    impl ReadAt for ByThree {
+        fn size(&self) -> u64 {
+            self.bytes.size()
         }
-        self.at = stop;
-        self.checking.buffer = buffer;
-        Ok(Block {
-            start,
-            stop,
-            requests,
-            texts,
-            end,
-        })
+
+        fn block(&self) -> usize {
+            self.block
+        }
+
+        fn for_threads(&self) -> Vec<Box<dyn ReadAt + Send>> {
+            (0..3).map(|_| Box::new(self.clone()) as _).collect()
+        }
+
+        fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+            self.bytes.read_exact_at(offset, buf)
+        }
     }
-}
 
-/// Bytes of the records in front that are there whole, by what they say themselves: if they are good, the next record stands there. `buffer`
-/// becomes what they leave behind.
-fn whole_records(bytes: &[u8], buffer: &mut Buffer) -> usize {
-    let mut whole = 0;
-    while let Some(rest) = bytes.get(whole..)
-        && let Ok(frame) = message::frame(&mut Cursor::whole(rest), &mut ())
-        && Version::is_message(frame.magic)
-        && frame.total_size > 0
-        && let len = usize_of(len_of(frame.total_size))
-        && len <= rest.len()
-    {
-        buffer.keep(frame.total_size);
-        whole = whole.saturating_add(len);
-    }
-    whole
-}
-
-/// A borrowed file here, an own one in a thread.
-pub(crate) trait AsReadAt {
-    fn as_read_at(&self) -> &dyn ReadAt;
-}
-
-impl AsReadAt for &dyn ReadAt {
-    fn as_read_at(&self) -> &dyn ReadAt {
-        *self
-    }
-}
-
-impl AsReadAt for Box<dyn ReadAt + Send> {
-    fn as_read_at(&self) -> &dyn ReadAt {
-        &**self
+    /// A tool that mirrors a cluster sends stored messages as bodies; and behind a torn one stand more that are whole.
+    #[test]
+    fn records_in_a_body_and_behind_the_end_are_none_of_the_scan_wherever_stripes_begin() {
+        let inner = message("Inner", b"x", "");
+        let good: Vec<u8> = (0..40)
+            .flat_map(|n| message("Outer", &inner.repeat(n % 7), ""))
+            .collect();
+        let bytes = [&good, &[0; 9][..], &inner.repeat(30)].concat();
+        for block in 1..80 {
+            let file = ByThree {
+                bytes: bytes.clone(),
+                block,
+            };
+            let checking = Checking {
+                crc: true,
+                dup_info: false,
+                property_crc: false,
+                buffer: Buffer::KEPT,
+                delays: DelayLevels::NONE,
+                release: Known::R5_5_1,
+                without: None,
+            };
+            let (mut scanner, mut topics) = (LogScanner::open(&file, checking), Vec::new());
+            let end = loop {
+                let block = scanner.next(None).unwrap();
+                topics.extend(
+                    block
+                        .messages()
+                        .map(|(one, texts)| one.topic(texts).into_owned()),
+                );
+                if block.end.is_some() {
+                    break block.stop;
+                }
+            };
+            assert_eq!(topics, ["Outer"; 40], "blocks of {block}");
+            assert_eq!(end, good.size());
+        }
     }
 }
