@@ -347,6 +347,11 @@ impl End {
         self.kind == EndKind::Started || self.beside
     }
 
+    /// As things stand no broker runs on it, not even one that waits.
+    pub fn fails(&self) -> bool {
+        self.beside || !self.is_loaded()
+    }
+
     /// The broker has its files open, and what the start did to them is done.
     pub fn is_loaded(&self) -> bool {
         self.gets_ready() || self.after_load

@@ -5,7 +5,6 @@ use crate::contents::lost::Lost;
 use crate::evidence::Evidence;
 use crate::facts;
 use crate::language::{Language, Sentence, numbers};
-use crate::recovery::outcome::EndKind;
 use crate::view_model::{Tone, losses, plans, positions};
 use serde::{Deserialize, Serialize};
 
@@ -117,9 +116,9 @@ pub(super) fn concerned(evidence: &Evidence, language: Language) -> Vec<(String,
     });
     let mut rows: Vec<_> = incidents.chain(told).take(ROWS).collect();
     if let (Some(all), true) = (&evidence.positions, rows.is_empty()) {
-        let key = match (evidence.outcome.end.kind, all.groups.is_empty()) {
-            (EndKind::Started, true) => "positions.none",
-            (EndKind::Started, false) => "report.concerned-none",
+        let key = match (evidence.outcome.end.gets_ready(), all.groups.is_empty()) {
+            (true, true) => "positions.none",
+            (true, false) => "report.concerned-none",
             _ => "report.concerned-waiting",
         };
         rows.push((String::new(), vec![language.sentence(key, &facts! {})]));

@@ -429,11 +429,11 @@ mod tests {
     fn the_ways_part_where_a_step_is_missing_or_says_another_thing() {
         let left = fixture::crash();
         let mut right = left.clone();
-        right.trace.steps.remove(2);
+        right.steps_mut().remove(2);
         for (number, step) in (1..).zip(right.steps_mut()) {
             step.number = number;
         }
-        right.trace.steps[2].count += 1;
+        right.steps_mut()[2].count += 1;
         let pairs = difference(&left, &right).steps;
         assert_eq!(
             pairs[..3],

@@ -153,7 +153,12 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
     let starts = match outcome.hazards().find(|hazard| hazard.is_beside()) {
         Some(refused) => {
             let own = format!("starts.{}", refused.id);
+            let in_the_way = outcome
+                .hazards()
+                .filter(|hazard| hazard.is_beside())
+                .count();
             let otherwise = match language.find(&own) {
+                _ if outcome.end.beside && in_the_way > 1 => "verdict.more-in-the-way",
                 Some(_) => own.as_str(),
                 None => "verdict.starts-alone",
             };

@@ -311,8 +311,11 @@ impl Search<'_> {
         let needs = broker.needed(edited, asked, outcome);
         let twice = broker.delivered_twice(self.found, edited, started, asked)?;
         let never_ready = (outcome.end.kind == EndKind::Hangs).then(|| NEVER_READY.to_owned());
+        let beside = outcome.end.beside.then(|| "beside".to_owned());
         let plan = Plan {
-            lacks: never_ready.or(needs.as_ref().map(|remedy| remedy.id.clone())),
+            lacks: never_ready
+                .or(beside)
+                .or(needs.as_ref().map(|remedy| remedy.id.clone())),
             remedies: remedies.to_vec(),
             expect: Expected {
                 starts: outcome.end.is_loaded(),

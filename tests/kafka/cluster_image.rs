@@ -42,8 +42,8 @@ fn every_rule_of_it_matters_and_is_told_in_whole_sentences() {
                 assert!(!said.to_string().contains('{'), "{said}");
             }
         }
-        let steps = outcome.trace.steps.into_iter();
-        steps.map(|step| step.rule).collect::<Vec<_>>()
+        let steps = outcome.trace.steps.iter();
+        steps.map(|step| step.rule.clone()).collect::<Vec<_>>()
     });
     for rule in rules::ALL
         .iter()

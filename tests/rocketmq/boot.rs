@@ -28,3 +28,15 @@ fn a_broker_comes_up_with_the_ports_and_the_lock_that_the_real_one_does() {
         }
     }
 }
+
+#[test]
+fn no_command_says_to_start_a_second_broker_on_the_files_of_one_that_runs() {
+    let store = OnDisk::of("crash-intact");
+    let _held = hold_lock(&store.0.join("lock"));
+    for command in ["plan", "losses", "offsets"] {
+        let ours = storescope(&[command, store.path(), "--broker", "4.9.3"]);
+        assert_eq!(code(&ours), 2, "{command}");
+        let told = String::from_utf8_lossy(&ours.stderr);
+        assert!(told.contains("A second broker does not start"), "{told}");
+    }
+}

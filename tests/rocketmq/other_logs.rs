@@ -69,7 +69,7 @@ fn headers_and_filler_are_no_damage_and_hide_no_message() {
 #[test]
 fn the_player_can_stand_at_every_entry() {
     let (store, asked) = (store_of(killed().store()), asked(&killed()));
-    let steps = recover(&store, &asked).outcome.trace.steps;
+    let steps = recover(&store, &asked).outcome.trace.steps.clone();
     let run = steps.iter().find_map(RunOfMessages::of).unwrap();
     let broker = brokers::of(&store, &asked);
     let found = broker.moments(&store, &asked, run.stretch, u32::MAX, &mut |_| {});

@@ -50,7 +50,7 @@ pub fn losses(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
     }
     let end = &started.outcome.end;
     answer.end(match end.kind {
-        EndKind::Refused | EndKind::Hangs if !end.is_loaded() => 2,
+        EndKind::Refused | EndKind::Hangs if end.fails() => 2,
         _ => {
             let lost = count.is_some_and(|count| count.lost() > 0);
             let needs_a_look = uncounted(&started.outcome).next().is_some();

@@ -197,10 +197,10 @@ fn with_verdict(
     outcome.findings.splice(0..0, opened.findings.clone());
     // Where it starts the answer says what comes of it, and only the reasons are missing.
     let lines = text::end(outcome, Language::English);
-    match outcome.end.is_loaded() {
-        true if lines.len() > 1 => tell("if it is started as it is:"),
-        true => {}
-        false => lines.iter().take(1).for_each(|line| tell(line)),
+    match outcome.end.fails() {
+        true => lines.iter().take(1).for_each(|line| tell(line)),
+        false if lines.len() > 1 => tell("if it is started as it is:"),
+        false => {}
     }
     for line in lines.iter().skip(1) {
         tell(line);

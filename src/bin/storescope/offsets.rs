@@ -33,9 +33,9 @@ pub fn offsets(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
             answer.line(&line);
         }
     }
-    answer.end(match started.outcome.end.is_loaded() {
-        true => u8::from(needs_a_look || started.outcome.is_limited()),
-        false => 2,
+    answer.end(match started.outcome.end.fails() {
+        true => 2,
+        false => u8::from(needs_a_look || started.outcome.is_limited()),
     })
 }
 

@@ -11,6 +11,7 @@ use storescope::brokers::Opened;
 use storescope::decode::num::long_of;
 use storescope::evidence::inputs;
 use storescope::language::{Language, Sentence, numbers};
+use storescope::recovery::outcome::End;
 use storescope::recovery::plan::{Expected, Plan};
 use storescope::report::script;
 use storescope::view_model::{how_long, plans as words};
@@ -30,9 +31,9 @@ pub fn plan(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
         return failed("the store could not be started as it is");
     };
     let findings: Vec<String> = uncounted(&started.outcome).collect();
-    let status = match as_it_is {
-        Expected { starts: false, .. } => 2,
-        started => u8::from(started.lost() != Some(0) || !findings.is_empty()),
+    let status = match started.outcome.end.fails() {
+        true => 2,
+        false => u8::from(as_it_is.lost() != Some(0) || !findings.is_empty()),
     };
     if call.json {
         let mut answer = json(&plans, &as_it_is);
@@ -42,7 +43,7 @@ pub fn plan(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
         return terminal::answer([answer.to_string()], status);
     }
     if call.sh {
-        return print_script(call, opened, &plans, &as_it_is);
+        return print_script(call, opened, &started.outcome.end, &plans, &as_it_is);
     }
     let copied = why_no_script(call, opened).is_none();
     let copied = copied.then(|| opened.store.bytes());
@@ -127,10 +128,20 @@ fn text(plans: &[Plan], as_it_is: &Expected, copied: Option<u64>, speed: u64) ->
 }
 
 /// The best of those that need nothing from elsewhere.
-fn print_script(call: &Call, opened: &Opened, plans: &[Plan], as_it_is: &Expected) -> ExitCode {
+fn print_script(
+    call: &Call,
+    opened: &Opened,
+    end: &End,
+    plans: &[Plan],
+    as_it_is: &Expected,
+) -> ExitCode {
     let Some(plan) = plans.iter().find(|plan| !plan.needs_a_backup()) else {
         return failed("every plan needs a backup or a replica: there is no script");
     };
+    if plan.is_as_it_is() && end.fails() {
+        tell("no change of a copy lets the broker start: there is no script");
+        return terminal::answer([""; 0], 2);
+    }
     if plan.is_as_it_is() {
         tell(
             "no change of a copy saves more: there is no script. Start the broker on the store as it is",

@@ -90,7 +90,7 @@ pub fn recover_without(
     };
     let mut findings = findings(store, &layout, &chosen.ignored);
     findings.extend(beside::findings(store, &layout, &chosen.options));
-    findings.extend(boot::finding(store, asked, &release));
+    findings.extend(boot::findings(store, asked, &release));
     if broker.followed_dledger().is_some() {
         findings.retain(|finding| finding.id != "beside-dledger");
         // It shares its rules with 5.3.0, and differs in this alone.
@@ -134,7 +134,7 @@ pub fn recover_without(
             files,
             findings,
             map,
-            trace: trace.into(),
+            trace,
             rules,
             state,
             ..Outcome::of(BrokerUsed::of(&FAMILY, &release))
@@ -158,7 +158,7 @@ pub fn foresee(store: &Store, asked: &Asked, release: &Release) -> Result<Forese
         all.saturating_sub(broker.bytes_before(start))
     });
     let (trace, _) = broker.recorder.finish();
-    Ok(Foreseen::of(trace, reads, is_refused))
+    Ok(Foreseen::of(&trace, reads, is_refused))
 }
 
 /// Runs a start once more, for the moments of one of its runs: about `most` of them.

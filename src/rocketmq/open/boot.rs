@@ -12,8 +12,11 @@ use crate::rocketmq::options::PORTS;
 use crate::rocketmq::release::Release;
 use crate::store::Store;
 
-pub fn finding(store: &Store, asked: &Asked, release: &Release) -> Option<Finding> {
-    lock(store).or_else(|| ports(asked, release))
+pub fn findings(store: &Store, asked: &Asked, release: &Release) -> Vec<Finding> {
+    lock(store)
+        .into_iter()
+        .chain(ports(asked, release))
+        .collect()
 }
 
 /// One that was left behind is in nobody's way.

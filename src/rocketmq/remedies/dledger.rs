@@ -10,12 +10,17 @@ use crate::rocketmq::rules;
 use crate::store::{Store, StorePath};
 
 /// Where DLedger itself ends the start.
-pub fn needed(folder: &StorePath, end: &End) -> Option<Remedy> {
+pub fn needed(store: &Store, folder: &StorePath, end: &End) -> Option<Remedy> {
     let path = StorePath::new(end.facts.get("path")?.as_text()?);
     let rule = end.rule.as_deref()?;
     let index = folder.join(dledger::INDEX);
     if [rules::DLEDGER_NAME.id, rules::DLEDGER_CHECKPOINT.id].contains(&rule) {
-        return Some(Remedy::new("file-away", vec![Edit::delete(path)]));
+        // One that was only renamed may be all there is of its entries.
+        let proper = path.parent().join(path.name().split('.').next()?);
+        let is_copy = proper != path && store.get(&proper).is_some();
+        let is_empty = store.get(&path).is_some_and(|file| file.size() == 0);
+        let may_go = path.parent() != folder.join(dledger::DATA) || is_copy || is_empty;
+        return may_go.then(|| Remedy::new("file-away", vec![Edit::delete(path)]));
     }
     let is_of_index = path == index || path.parent() == index;
     is_of_index.then(|| Remedy::new("dledger-index-anew", vec![Edit::delete(index)]))

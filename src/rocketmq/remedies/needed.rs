@@ -42,9 +42,9 @@ pub fn needed(
         return Ok(None);
     };
     if let Some(folder) = layout::dledger_dir(store).filter(|_| rule.starts_with("dledger.")) {
-        return Ok(dledger::needed(&folder, &outcome.end));
+        return Ok(dledger::needed(store, &folder, &outcome.end));
     }
-    if rule == rules::COMPACTION_ALONE.id {
+    if [rules::COMPACTION_ALONE.id, rules::COMPACTION_NAME.id].contains(&rule) {
         // Without that file messages would be gone that no count of losses knows of.
         return Ok(None);
     }

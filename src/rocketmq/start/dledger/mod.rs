@@ -67,8 +67,10 @@ impl<'s> Starting<'s> {
     /// DLedger's folder, where the log is there and a start over it is followed.
     pub(crate) fn followed_dledger(&self) -> Option<StorePath> {
         let options = self.options;
-        let is_mixed =
-            options.has_rocksdb_queues() || options.duplication_enable || options.controller_mode;
+        let is_mixed = options.has_rocksdb_queues()
+            || options.writes_twice()
+            || options.duplication_enable
+            || options.controller_mode;
         let is_followed = options.dledger_commit_log && !is_mixed;
         layout::dledger_dir(self.store).filter(|_| self.holds(&rules::DLEDGER_FILES, is_followed))
     }
