@@ -8,6 +8,7 @@
 //! | zstd | frames of RFC 8878; in v2 alone |
 
 use crate::decode::num;
+use lz4_flex::block::DecompressError;
 use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
@@ -113,7 +114,11 @@ pub fn unpack(codec: Codec, bytes: &[u8], reads: Reads) -> Unpacked {
         Codec::Gzip => gzip(bytes, &mut out.bytes),
         Codec::Snappy => snappy(bytes, reads.snappy, &mut out.bytes),
         Codec::Lz4 => lz4(bytes, reads.lz4_header, &mut out.bytes),
-        Codec::Zstd => zstd(bytes, reads.zstd, &mut out.bytes),
+        Codec::Zstd => zstd(bytes, reads.zstd, &mut out.bytes).or_else(|fault| {
+            let plain = empty_blocks_as_raw(bytes).ok_or(fault)?;
+            out.bytes.clear();
+            zstd(&plain, reads.zstd, &mut out.bytes)
+        }),
     };
     out.fault = ended.err();
     out
@@ -302,8 +307,11 @@ fn lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> Ended {
         if is_plain {
             out.extend_from_slice(block);
         } else {
-            let opened = lz4_flex::block::decompress(block, most).map_err(|_| "lz4: broken")?;
-            out.extend_from_slice(&opened);
+            let opened = match lz4_flex::block::decompress(block, most) {
+                Err(DecompressError::OffsetZero) => lz4_with_zeros(block, most),
+                opened => opened.ok(),
+            };
+            out.extend(opened.ok_or("lz4: broken")?);
         }
         rest = behind.get(length..).unwrap_or(&[]);
         if flags & 0x10 != 0 {
@@ -312,6 +320,33 @@ fn lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> Ended {
                 return Err("lz4: a block's checksum does not fit");
             }
             rest = behind;
+        }
+    }
+}
+
+/// A block that copies from distance 0: the format forbids it, and the broker's library gives zeros there.
+fn lz4_with_zeros(mut block: &[u8], most: usize) -> Option<Vec<u8>> {
+    fn length(nibble: u8, block: &mut &[u8]) -> Option<usize> {
+        let (mut length, mut goes_on) = (usize::from(nibble), nibble == 15);
+        while goes_on {
+            let more = *block.split_off_first()?;
+            (length, goes_on) = (length.checked_add(more.into())?, more == 255);
+        }
+        Some(length)
+    }
+    let mut out = Vec::new();
+    loop {
+        let token = *block.split_off_first()?;
+        let literals = length(token >> 4, &mut block)?;
+        out.extend(block.split_off(..literals)?);
+        if block.is_empty() {
+            return (out.len() <= most).then_some(out);
+        }
+        let distance = u16::from_le_bytes(block.split_off(..2)?.try_into().ok()?);
+        let from = out.len().checked_sub(distance.into())?;
+        let copied = length(token & 15, &mut block)?.checked_add(4)?;
+        for at in from..from.checked_add(copied).filter(|end| *end <= most)? {
+            out.push(out.get(at).copied().unwrap_or(0));
         }
     }
 }
@@ -345,6 +380,32 @@ fn zstd(bytes: &[u8], reads: Zstd, out: &mut Vec<u8>) -> Ended {
             return Ok(());
         }
     }
+}
+
+/// The broker's library passes by a block of no bytes, also one that calls itself compressed. None where the frame has no such block.
+fn empty_blocks_as_raw(frame: &[u8]) -> Option<Vec<u8>> {
+    const KIND: u8 = 0b110;
+    const ONE_BYTE_REPEATED: u8 = 0b010;
+    const COMPRESSED: u8 = 0b100;
+    let mut blocks = frame;
+    ruzstd::decoding::FrameDecoder::new()
+        .init(&mut blocks)
+        .ok()?;
+    let (mut plain, mut at) = (frame.to_vec(), frame.len().checked_sub(blocks.len())?);
+    while let Some([low, middle, high, ..]) = plain.get_mut(at..) {
+        let mut size = u32::from_le_bytes([*low, *middle, *high, 0]) >> 3;
+        match *low & KIND {
+            ONE_BYTE_REPEATED => size = 1,
+            COMPRESSED if size == 0 => *low &= !KIND,
+            _ => {}
+        }
+        let is_last = *low & 1 == 1;
+        if is_last {
+            break;
+        }
+        at = at.checked_add(3)?.checked_add(size.try_into().ok()?)?;
+    }
+    (plain != frame).then_some(plain)
 }
 
 /// The least that tells what a frame is.
