@@ -154,8 +154,10 @@ pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
         if let Some(kind) = lane_of_role(&made.role) {
             return Some(kind);
         }
-        let mut alike = outcome.files.iter().filter(|file| file.role == made.role);
-        alike.find_map(|file| on_map(&file.path))
+        let alike = outcome.files.iter().filter(|file| file.role == made.role);
+        // One with a bad name is on no map; but of thousands of snapshots not each is looked for there.
+        let dropped = alike.filter(|file| file.before.is_some());
+        dropped.take(8).find_map(|file| on_map(&file.path))
     })
 }
 

@@ -225,7 +225,9 @@ fn bars(pieces: &[Piece], scale: &Scale) -> impl Iterator<Item = (Piece, Bar)> {
         .filter_map(move |piece| {
             let least = if small(&piece) { LEAST } else { 0.0 };
             let (x, width) = scale.stretch(piece.from, piece.to, least);
-            let is_seen = piece.from < scale.to && piece.to > scale.from && width > 0.05;
+            // A whole file counts however narrow it is: with its neighbours it fills a pixel.
+            let counts = width > 0.05 || pieces.len() == 1;
+            let is_seen = piece.from < scale.to && piece.to > scale.from && counts;
             let (tone, title) = (piece.tone, String::new());
             is_seen.then_some((
                 *piece,

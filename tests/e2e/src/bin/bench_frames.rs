@@ -25,6 +25,11 @@ const FRAMES: &str = r##"
         steps: frame => { if (frame % 3 === 0) click("next-step") },
     };
     const frame = () => new Promise(requestAnimationFrame);
+    if (what === "pan") {
+        // The whole log has nowhere to go.
+        click("zoom-in");
+        await frame();
+    }
     const times = [];
     let last = await frame();
     for (let number = 0; number < 120; number++) {

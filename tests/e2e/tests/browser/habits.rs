@@ -356,3 +356,16 @@ fn a_lesson_is_taken_with_the_keyboard_alone_in_each_language() -> Result<()> {
     assert_eq!(browser.severe()?, [""; 0]);
     Ok(())
 }
+
+/// The rail's width once counted as a part of the strip: a click on its first step led into the middle of the start.
+#[test]
+fn a_click_on_the_strip_leads_to_the_step_under_the_pointer() -> Result<()> {
+    let browser = Browser::at_sample("flipped-byte", "")?;
+    let script =
+        "const { x, y, width } = document.querySelector('#strip rect').getBoundingClientRect();
+        return width > 10 && { type: 'mousePressed', button: 'left', x: x + 1, y: y + 9 }";
+    browser.wait_for("the strip", |browser| {
+        browser.cdp("Input.dispatchMouseEvent", &browser.js(script, &json!([]))?)?;
+        browser.exists("#strip[aria-valuenow='1']")
+    })
+}

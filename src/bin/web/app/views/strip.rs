@@ -13,9 +13,19 @@ use yew::prelude::*;
 /// Left of all drawings is a column for names.
 pub const NAMES: f64 = 150.0;
 
+/// The element in which a pointer's event happened. Its `current_target` is the whole page: Yew listens there for all.
+pub fn around(event: &PointerEvent, css: &str) -> Option<Element> {
+    event
+        .target()?
+        .dyn_into::<Element>()
+        .ok()?
+        .closest(css)
+        .ok()?
+}
+
 /// The step under a pointer.
 pub fn step_under(shown: &Shown<'_>, event: &PointerEvent) -> Option<u32> {
-    let element = event.current_target()?.dyn_into::<Element>().ok()?;
+    let element = around(event, "#strip")?;
     let x = f64::from(event.client_x()) - element.get_bounding_client_rect().left() - NAMES;
     strip::step_at(&sections(shown), x)
 }
@@ -33,10 +43,7 @@ pub fn strip(shown: &Shown<'_>, link: &Link) -> Html {
         &facts! { step = shown.selected, of = shown.of() },
     );
     let onpointerdown = link.callback(|event: PointerEvent| {
-        if let Some(element) = event
-            .current_target()
-            .and_then(|target| target.dyn_into::<Element>().ok())
-        {
+        if let Some(element) = around(&event, "#strip") {
             // Without capture a drag ends where the pointer leaves the strip.
             let _ = element.set_pointer_capture(event.pointer_id());
         }

@@ -381,7 +381,7 @@ impl Component for Recovery {
             over: &over,
         };
         let dragging = self.drag.is_some().then_some("dragging");
-        let ways = place.map_or_else(Html::default, |place| doors(place, ctx.props()));
+        let ways = || place.map_or_else(Html::default, |place| doors(place, ctx.props()));
         html! {
             <>
             { patterns() }
@@ -426,7 +426,7 @@ impl Component for Recovery {
                             { match self.panel {
                                 Panel::Story => story(&shown, link),
                                 Panel::Why => why(&shown),
-                                Panel::Bytes => bytes(place, self.look.as_ref(), self.field, language, link, ways),
+                                Panel::Bytes => bytes(place, self.look.as_ref(), self.field, language, link, ways()),
                             } }
                         </div>
                     </section>

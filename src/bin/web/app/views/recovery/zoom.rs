@@ -1,7 +1,7 @@
 //! What is seen of the log: closer, farther, along; by keys, wheel and pointer; and what is asked for from near.
 
 use super::super::ViewProps;
-use super::super::strip::NAMES;
+use super::super::strip::{NAMES, around};
 use super::Recovery;
 use super::parts::{Msg, Zoom};
 use crate::app::state::Ask;
@@ -94,10 +94,7 @@ impl Recovery {
             }) {
                 return false;
             }
-            if let Some(area) = event
-                .current_target()
-                .and_then(|to| to.dyn_into::<Element>().ok())
-            {
+            if let Some(area) = around(event, ".map-area") {
                 // Without capture a drag ends where the pointer leaves the map.
                 let _ = area.set_pointer_capture(event.pointer_id());
             }
