@@ -54,6 +54,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// How far it has read, from the start of the slice.
+    #[inline(always)]
     pub fn pos(&self) -> usize {
         self.pos
     }

@@ -158,6 +158,7 @@ fn browser_tests() -> Result<Command> {
     let tests = || -> Result<Command> {
         let mut cargo = linting_cargo()?;
         cargo.args(["test", "--locked", "--no-fail-fast", "--package", "e2e"]);
+        cargo.args(["--lib", "--test", "browser"]);
         Ok(cargo)
     };
     workspace::run(tests()?.arg("--no-run"))?;

@@ -138,7 +138,6 @@ fn bind(wasm: &Path, dist: &Path, profile: Profile) -> Result<()> {
         .input_path(wasm)
         .web(true)?
         .typescript(false)
-        .debug(!release)
         .remove_name_section(release)
         .remove_producers_section(release)
         .generate(dist)?;
