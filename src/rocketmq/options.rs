@@ -316,13 +316,13 @@ impl Options {
         }
     }
 
-    /// How full a disk may be before old files go at once, and before any do.
+    /// How full a disk may be before clean-up begins at once, and before it takes files of any age.
     pub fn disk_marks(&self) -> (u64, u64) {
         let most = self.disk_max_used_space_ratio.clamp(10, 95);
         let forcibly = self.disk_space_clean_forcibly_ratio.clamp(30, 85);
         let (most, forcibly) = match self.release.policy().cleans_forcibly_alone {
             true => (most.min(forcibly), forcibly),
-            false => (most, most.max(85)),
+            false => (most, 85),
         };
         let forcibly = match self.clean_file_forcibly_enable {
             true => num::pos_of(forcibly.into()),

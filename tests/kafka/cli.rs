@@ -178,7 +178,8 @@ fn losses_and_plans_say_that_a_partition_without_its_topics_id_is_not_served() {
         let text = String::from_utf8_lossy(&done.stdout).into_owned();
         (text.contains("partition.metadata"), done.status.code())
     };
-    fs::write(on_disk.folder.join("meta.properties"), "version=1\n").unwrap();
+    let ids = "version=1\nnode.id=1\ncluster.id=A\n";
+    fs::write(on_disk.folder.join("meta.properties"), ids).unwrap();
     assert_eq!(said("losses", &[]), (false, Some(0)));
     fs::remove_file(on_disk.folder.join("mix-0/partition.metadata")).unwrap();
     for (command, more) in [

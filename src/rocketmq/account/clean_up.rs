@@ -6,6 +6,8 @@
 //! | more than `diskMaxUsedSpaceRatio` full | files of the log that nobody wrote to for `fileReservedTime` |
 //! | less | the same, at the hours of `deleteWhen` |
 //!
+//! Older releases wait for one of the two other reasons before they take files of any age.
+//!
 //! The last file stays. What then leads to no message any more goes too: files of queues and of the index.
 //!
 //! Source: `DefaultMessageStore$CleanCommitLogService`, `$CleanConsumeQueueService`, `MappedFileQueue#deleteExpiredFileByTime`,
@@ -118,24 +120,34 @@ pub(crate) fn clean_up(
         clean_up: CleanUp::default(),
     };
     let old = cleaning.ages.too_old(at)?;
-    let at_once = found
-        .disk()
-        .map_or(0, |disk| cleaning.for_the_disk(disk, old));
+    let (most, forcibly) = options.disk_marks();
+    let above = |mark| {
+        found
+            .disk()
+            .map_or(0, |disk| cleaning.for_the_disk(disk, mark, old))
+    };
+    let at_once = above(most);
+    let at_its_hour = old.max(above(forcibly));
     let newest = started.outcome.map.clock.last().map(|(_, time)| *time);
     let was_away = cleaning.ages.is_old(newest, at);
-    cleaning.log(at_once, old);
-    cleaning.queues(at_once, old)?;
-    cleaning.index(at_once, old)?;
+    let all = at_its_hour.max(at_once);
+    cleaning.log(at_once, all, old);
+    cleaning.queues(at_once, all)?;
+    cleaning.index(at_once, all)?;
     if let Some(disk) = found.disk().filter(|_| at_once > 0) {
         let finding = cleaning.finding("clean-up-disk", 0, at_once, disk.percent())?;
         cleaning.clean_up.tell(finding, was_away || at_once > old);
+    }
+    if let Some(disk) = found.disk().filter(|_| all > old.max(at_once)) {
+        let finding = cleaning.finding("clean-up-forced", at_once, all, disk.percent())?;
+        cleaning.clean_up.tell(finding, true);
     }
     if old > at_once {
         let finding = cleaning.finding("clean-up-old", at_once, old, 0)?;
         cleaning.clean_up.tell(finding, was_away);
     }
     let by_messages = cleaning.ages.too_old_by_messages(at);
-    if by_messages > old.max(at_once) {
+    if by_messages > all {
         let finding = cleaning.finding("clean-up-copied", 0, by_messages, 0)?;
         cleaning.clean_up.tell(finding, false);
     }
@@ -159,16 +171,16 @@ impl Cleaning<'_> {
         })
     }
 
-    /// How many files go until the disk is no longer too full. `old` ones are past their time.
-    fn for_the_disk(&self, mut disk: Disk, old: usize) -> usize {
+    /// How many files go until the disk is at a mark. `old` ones are past their time.
+    fn for_the_disk(&self, mut disk: Disk, mark: u64, old: usize) -> usize {
         let all = self.running.memory.log.files.len().saturating_sub(1);
-        let (most, forcibly) = self.options.disk_marks();
+        let (_, forcibly) = self.options.disk_marks();
         let mut gone = 0usize;
         for _ in 0..LOOKS {
             let until = match disk.percent() {
+                full if full <= mark => break,
                 full if full > forcibly => all,
-                full if full > most => old,
-                _ => break,
+                _ => old,
             };
             let to = until.min(gone.saturating_add(AT_ONE_LOOK));
             if to <= gone {
@@ -180,9 +192,9 @@ impl Cleaning<'_> {
         gone
     }
 
-    fn log(&mut self, at_once: usize, old: usize) {
+    fn log(&mut self, at_once: usize, all: usize, old: usize) {
         let files = self.running.memory.log.files.iter().enumerate();
-        for (number, file) in files.take(old.max(at_once)) {
+        for (number, file) in files.take(all) {
             let because = match number < old {
                 true => Because::Age,
                 false => Because::Disk,
@@ -200,14 +212,14 @@ impl Cleaning<'_> {
     }
 
     /// A file of a queue or the index whose last entry leads to a message that is deleted.
-    fn useless(&self, leads_to: i64, at_once: usize, old: usize) -> Option<Goes> {
-        (leads_to < self.begins(old.max(at_once))).then(|| Goes {
+    fn useless(&self, leads_to: i64, at_once: usize, all: usize) -> Option<Goes> {
+        (leads_to < self.begins(all)).then(|| Goes {
             because: Because::Useless,
             waits: leads_to >= self.begins(at_once),
         })
     }
 
-    fn queues(&mut self, at_once: usize, old: usize) -> Result<(), ReadError> {
+    fn queues(&mut self, at_once: usize, all: usize) -> Result<(), ReadError> {
         for queue in self.running.memory.queues.iter() {
             let size = queue.files.file_size;
             let Some((_, files)) = queue.files.files.split_last() else {
@@ -221,7 +233,7 @@ impl Cleaning<'_> {
                 let mut offset = [0; 8];
                 let reader = self.running.disk.reader(file.file);
                 reader.read_exact_at(pos_of(last.into()), &mut offset)?;
-                let Some(goes) = self.useless(i64::from_be_bytes(offset), at_once, old) else {
+                let Some(goes) = self.useless(i64::from_be_bytes(offset), at_once, all) else {
                     break;
                 };
                 let path = self.running.disk.path(file.file);
@@ -231,7 +243,7 @@ impl Cleaning<'_> {
         Ok(())
     }
 
-    fn index(&mut self, at_once: usize, old: usize) -> Result<(), ReadError> {
+    fn index(&mut self, at_once: usize, all: usize) -> Result<(), ReadError> {
         let (disk, dir) = (self.running.disk, layout::index_dir());
         let names = disk.names_in(&dir);
         let Some((_, names)) = names.split_last() else {
@@ -243,7 +255,7 @@ impl Cleaning<'_> {
                 continue;
             };
             let header = header_of(&path, disk.reader(file))?.unwrap_or_default();
-            let Some(goes) = self.useless(header.end_phy_offset, at_once, old) else {
+            let Some(goes) = self.useless(header.end_phy_offset, at_once, all) else {
                 break;
             };
             self.clean_up.files.insert(path, goes);

@@ -117,8 +117,8 @@ impl Wheel {
             .unwrap_or(i64::MAX)
     }
 
-    /// As they lie in the file.
+    /// Those that have a time, as they lie in the file.
     pub fn slots(&self) -> impl Iterator<Item = &Slot> {
-        self.slots.values()
+        self.slots.values().filter(|slot| slot.delayed_time != 0)
     }
 }
