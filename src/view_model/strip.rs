@@ -115,7 +115,7 @@ mod tests {
 
     #[test]
     fn of_thousands_of_partitions_no_more_sections_are_drawn_than_fit() {
-        let mut trace = fixture::crash().trace;
+        let mut trace = Trace::clone(&fixture::crash().trace);
         let once = trace.steps.clone();
         let steps = (0..5000).flat_map(|_| once.clone());
         trace.steps = (1..)
