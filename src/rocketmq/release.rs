@@ -17,7 +17,8 @@
 //! | 5.1.3 | an empty last file is deleted |
 //! | 5.2.0 | property CRC; queues are cut before the log; a controller's node counts what waits for the queue offsets |
 //! | 5.3.2 | a property CRC of 0 is believed; a size is held against what is left; the normal scan begins at the queues' end and dispatches what is behind it; the timer goes on within its queue |
-//! | 5.3.4, 5.4.0 | start file by its first message, which has to be good, at most `commitLogRecoverMaxNum` back; queues measured again before they are cut; tags indexed; unreadable files of `config/` deleted |
+//! | 5.3.4 | start file by its first message, which has to be good; queues measured again before they are cut; unreadable files of `config/` deleted |
+//! | 5.4.0 | that file at most `commitLogRecoverMaxNum` back; tags indexed |
 //! | 5.5.0 | `logicsPhysicalOffset` in the checkpoint, and the start file by it; `checkCommitLogOffsetOnRecover`; an empty last queue file is no error |
 //! | 5.5.1 | negative sizes first; a queue without files starts at 0 |
 //!
@@ -51,6 +52,7 @@ pub enum Known {
     R5_1_4,
     R5_3_1,
     R5_3_3,
+    R5_3_4,
     R5_4_0,
     R5_5_0,
     R5_5_1,
@@ -338,6 +340,7 @@ impl release::Known for Known {
         Self::R5_1_4,
         Self::R5_3_1,
         Self::R5_3_3,
+        Self::R5_3_4,
         Self::R5_4_0,
         Self::R5_5_0,
         Self::R5_5_1,
@@ -360,7 +363,8 @@ impl release::Known for Known {
             Self::R5_1_4 => row("5.1.4", "5.1.3", &["5.1.3"]),
             Self::R5_3_1 => row("5.3.1", "5.2.0", &["5.2.0", "5.3.0"]),
             Self::R5_3_3 => row("5.3.3", "5.3.2", &["5.3.2"]),
-            Self::R5_4_0 => row("5.4.0", "5.3.4", &["5.3.4"]),
+            Self::R5_3_4 => row("5.3.4", "5.3.4", &[]),
+            Self::R5_4_0 => row("5.4.0", "5.4.0", &[]),
             Self::R5_5_0 => row("5.5.0", "5.5.0", &[]),
             Self::R5_5_1 => row("5.5.1", "5.5.1", &[]),
         }
@@ -392,7 +396,7 @@ impl Known {
             Self::R5_1_1 | Self::R5_1_4 => &R5_1,
             Self::R5_3_1 => &R5_2,
             Self::R5_3_3 => &R5_3,
-            Self::R5_4_0 => &R5_4,
+            Self::R5_3_4 | Self::R5_4_0 => &R5_4,
             Self::R5_5_0 => &R5_5,
             Self::R5_5_1 => &R5_5_1,
         }

@@ -220,7 +220,7 @@ fn the_first_lagging_message_is_left_out_from_5_3_on() {
         assert_eq!(lag.messages("hazard-left-out"), 1, "{release}");
         assert_eq!(
             lag.releases("hazard-left-out"),
-            ["5.3.3", "5.4.0", "5.5.0", "5.5.1"]
+            ["5.3.3", "5.3.4", "5.4.0", "5.5.0", "5.5.1"]
         );
         let left_out = lag.told("hazard-left-out").unwrap();
         let place = left_out.place.as_ref().unwrap();

@@ -68,10 +68,10 @@ lines! {
     }
     // The states that 5.4 and later go through
     STATE_REACHED {
-        Info Store R5_4_0 "MessageStoreState transition from {from} to {to}; Time in previous state=#ms, Total time=#ms";
+        Info Store R5_3_4 "MessageStoreState transition from {from} to {to}; Time in previous state=#ms, Total time=#ms";
     }
     STATE_MISSED {
-        Warn Store R5_4_0 "MessageStoreState transition from {from} to {to} failed; Time in previous state=#ms, Total time=#ms";
+        Warn Store R5_3_4 "MessageStoreState transition from {from} to {to} failed; Time in previous state=#ms, Total time=#ms";
     }
 
     // load(): what is there
@@ -166,7 +166,7 @@ lines! {
     }
     RECOVER_MODE {
         Info Store R5_1_0 to R5_3_3 "message store recover mode: normal";
-        Info Store R5_4_0 "Start to recover consume queue concurrently=false";
+        Info Store R5_3_4 "Start to recover consume queue concurrently=false";
     }
     RECOVER_COST {
         Info Store R5_1_0 to R5_3_3 "message store recover total cost: # ms, recoverConsumeQueue: # ms, recoverCommitLog: # ms, recoverOffsetTable: # ms";
@@ -215,7 +215,7 @@ lines! {
         Info Store R4_4_0 to R5_3_3 "find check timestamp, {time} {shown}";
     }
     OLD_ENOUGH_FOR_INDEX {
-        Info Store R5_4_0 "CommitLog isMmapFileMatchedRecover find satisfied MmapFile for index, MmapFile storeTimestamp={time}, MmapFile phyOffset={offset}, indexMsgTimestamp={limit}, recoverNormally={shown}";
+        Info Store R5_3_4 "CommitLog isMmapFileMatchedRecover find satisfied MmapFile for index, MmapFile storeTimestamp={time}, MmapFile phyOffset={offset}, indexMsgTimestamp={limit}, recoverNormally={shown}";
     }
     START_FILE {
         Info Store R4_4_0 "recover from this mapped file $STORE/{file}";
