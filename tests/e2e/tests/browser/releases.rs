@@ -281,7 +281,7 @@ fn a_large_store_is_compared_only_when_it_is_asked_for() -> Result<()> {
     })?;
     browser.click("#beside-all")?;
     browser.wait_for("every release", |browser| {
-        Ok(browser.count("#beside-others tr[data-differs]")? == 12)
+        Ok(browser.count("#beside-others tr[data-differs]")? == 13)
     })?;
     browser.click(".rail [data-view='recovery']")?;
     browser.wait_for("the chips", |browser| {
