@@ -36,7 +36,7 @@ impl Default for Asked {
         Self {
             broker: None,
             releases: Vec::new(),
-            seeds: 105, // a few are excused
+            seeds: 115, // of the oldest releases up to a tenth are excused
         }
     }
 }
