@@ -26,7 +26,7 @@ use crate::recovery::checked::Checked;
 use crate::recovery::edit::Edit;
 use crate::recovery::foreseen::Foreseen;
 use crate::recovery::losses::LossCount;
-use crate::recovery::map::{Lane, LaneKind, MapFile};
+use crate::recovery::map::{Lane, LaneKind, MapFile, StoreMap};
 use crate::recovery::matrix;
 use crate::recovery::moments::{Moments, Stretch};
 use crate::recovery::outcome::FileFate;
@@ -34,7 +34,7 @@ use crate::recovery::own_log::HeldLog;
 use crate::recovery::partition::PartitionFate;
 use crate::recovery::plan::{Expected, Plan, Remedy};
 use crate::recovery::trace::Image;
-use crate::recovery::{Facts, Finding, Outcome, Place, Step};
+use crate::recovery::{Facts, Finding, Outcome, Place, Step, Trace};
 use crate::report::Wanted;
 use crate::report::loss_lines::Lines;
 use crate::report::script::Script;
@@ -43,7 +43,6 @@ use crate::store::find::Sought;
 use crate::view_model::side_by_side::Beside;
 use crate::what_if::{Gist, WhatIf};
 use serde::{Deserialize, Serialize};
-use std::mem::take;
 
 /// Page and worker must be of one build: a page from a cache and a worker from the net would misunderstand each other.
 pub const BUILD: &str = match option_env!("STORESCOPE_BUILD") {
@@ -65,12 +64,15 @@ pub enum Request {
     },
     /// Some of its files; their handles come beside, in the same order.
     Add { files: Vec<String> },
-    /// How many messages are lost: it was counted after the outcome was learnt.
-    Count { losses: LossCount },
     /// After the last file.
     Recover { asked: Asked },
-    /// What the other worker's recovery found, so that this one can tell records apart. The outcome's JSON comes beside.
-    Learn { asked: Asked },
+    /// A [`Response::Part`] of the worker that recovered comes beside, word for word.
+    Hear,
+    /// What it has heard is the outcome of that recovery, so that this one can tell records apart.
+    Learn {
+        asked: Asked,
+        losses: Option<LossCount>,
+    },
     /// A view wants to know something; the answer bears the same number.
     Ask { id: u32, question: Question },
 }
@@ -99,6 +101,8 @@ pub enum Question {
     OwnLog { pasted: Option<String> },
     /// What would come of a start if something were otherwise; tells how far it is too.
     WhatIf(Box<WhatIf>),
+    /// The outcome as the command line prints it.
+    Json,
     /// A document about the recovery.
     Report(Wanted),
     /// Where the broker stood at each message of a run.
@@ -179,7 +183,23 @@ pub enum Question {
     },
 }
 
+/// How much of an outcome a worker knows that did not recover.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Knowledge {
+    Nothing,
+    /// All but the steps, the fates of files and the count of losses: enough to look at the store as it was dropped.
+    Outline,
+    All,
+}
+
 impl Question {
+    pub fn needs(&self) -> Knowledge {
+        match self {
+            Self::Check | Self::WhatIf(_) | Self::Beside(_) => Knowledge::All,
+            _ => Knowledge::Outline,
+        }
+    }
+
     /// Which image of the store it is about: those after a recovery live in the worker that recovered.
     pub fn image(&self) -> Image {
         match self {
@@ -189,10 +209,11 @@ impl Question {
             | Self::Check
             | Self::Positions
             | Self::OtherNode { .. }
-            | Self::OwnLog { .. }
             | Self::WhatIf(_) => Image::Before,
             // Whose a fact is, only the worker knows that recovered: JSON does not tell.
             Self::Report(_) => Image::AfterReput,
+            // Nobody else is told what the broker prints.
+            Self::OwnLog { .. } | Self::Json => Image::AfterReput,
             Self::Courses | Self::Matrix | Self::Beside(_) => Image::Before,
             Self::Plans
             | Self::Remedies
@@ -229,6 +250,7 @@ pub enum Answer {
     /// None where none came.
     OwnLog(Option<Box<HeldLog>>),
     WhatIf(Result<Box<Gist>, String>),
+    Json(String),
     Report(String),
     Moments(Result<Moments, String>),
     /// `4.9.3`, oldest first, those with the same rules together.
@@ -362,11 +384,9 @@ pub enum Response {
     },
     /// What is known while a large log is read.
     Foreseen(Box<Foreseen>),
-    /// Of the outcome that follows.
     Part(Part),
-    /// The outcome without its parts. The whole JSON, as the command line prints it, comes beside.
+    /// All parts of the outcome have come.
     Recovered {
-        rest: Box<Outcome>,
         /// The worker's wasm memory after it, in bytes.
         memory: f64,
     },
@@ -402,9 +422,11 @@ pub enum Response {
     },
 }
 
-/// Up to [`PART`] members of one of an outcome's lists.
+/// An outcome without its lists, or up to [`PART`] members of one of them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Part {
+    Head(Box<Outcome>),
+    /// Without what the broker prints: that is most of their bytes, and no view shows it.
     Steps(Vec<Step>),
     Files(Vec<FileFate>),
     Partitions(Vec<PartitionFate>),
@@ -415,29 +437,54 @@ pub enum Part {
 }
 
 impl Part {
-    /// Hands on the lists of an outcome, part by part, and returns what is left without them.
-    pub fn split(outcome: &Outcome, send: &mut dyn FnMut(Part)) -> Outcome {
-        let mut rest = outcome.clone();
-        in_parts(&take(&mut rest.trace).steps, Part::Steps, send);
-        in_parts(&take(&mut rest.files), Part::Files, send);
-        in_parts(&take(&mut rest.partitions), Part::Partitions, send);
-        in_parts(&take(&mut rest.findings), Part::Findings, send);
-        in_parts(&take(&mut rest.map.files), Part::MapFiles, send);
-        in_parts(&take(&mut rest.map.lanes), Part::Lanes, send);
-        in_parts(&take(&mut rest.map.clock), Part::Clock, send);
-        rest
+    /// Hands on an outcome part by part: its head first, and its map before its steps.
+    pub fn split(outcome: &Outcome, send: &mut dyn FnMut(Part)) {
+        let map = &outcome.map;
+        send(Part::Head(Box::new(Outcome {
+            trace: Default::default(),
+            files: Vec::new(),
+            partitions: Vec::new(),
+            findings: Vec::new(),
+            map: StoreMap {
+                dirty: map.dirty.clone(),
+                ..StoreMap::default()
+            },
+            ..outcome.clone()
+        })));
+        in_parts(&outcome.partitions, Part::Partitions, send);
+        in_parts(&outcome.findings, Part::Findings, send);
+        in_parts(&map.files, Part::MapFiles, send);
+        in_parts(&map.lanes, Part::Lanes, send);
+        in_parts(&map.clock, Part::Clock, send);
+        in_parts(&outcome.files, Part::Files, send);
+        let silent = |step: &Step| Step {
+            log: Vec::new(),
+            ..step.clone()
+        };
+        for steps in Trace::portions(&outcome.trace.steps, PART) {
+            send(Part::Steps(steps.iter().map(silent).collect()));
+        }
     }
 
-    /// Puts a part back; parts of one list come in order.
-    pub fn put_into(self, outcome: &mut Outcome) {
+    pub fn belongs_to(&self) -> Knowledge {
         match self {
-            Self::Steps(part) => outcome.steps_mut().extend(part),
-            Self::Files(part) => outcome.files.extend(part),
-            Self::Partitions(part) => outcome.partitions.extend(part),
-            Self::Findings(part) => outcome.findings.extend(part),
-            Self::MapFiles(part) => outcome.map.files.extend(part),
-            Self::Lanes(part) => outcome.map.lanes.extend(part),
-            Self::Clock(part) => outcome.map.clock.extend(part),
+            Self::Steps(_) | Self::Files(_) => Knowledge::All,
+            _ => Knowledge::Outline,
+        }
+    }
+
+    /// Puts the parts together again, in the order in which they came.
+    pub fn put_into(self, outcome: &mut Option<Outcome>) {
+        match (self, outcome) {
+            (Self::Head(head), outcome) => *outcome = Some(*head),
+            (_, None) => {}
+            (Self::Steps(part), Some(outcome)) => outcome.steps_mut().extend(part),
+            (Self::Files(part), Some(outcome)) => outcome.files.extend(part),
+            (Self::Partitions(part), Some(outcome)) => outcome.partitions.extend(part),
+            (Self::Findings(part), Some(outcome)) => outcome.findings.extend(part),
+            (Self::MapFiles(part), Some(outcome)) => outcome.map.files.extend(part),
+            (Self::Lanes(part), Some(outcome)) => outcome.map.lanes.extend(part),
+            (Self::Clock(part), Some(outcome)) => outcome.map.clock.extend(part),
         }
     }
 }
@@ -491,15 +538,15 @@ mod tests {
     fn an_outcome_in_parts_is_the_outcome() {
         let whole = fixture::crash();
         let mut parts = Vec::new();
-        let mut rest = Part::split(&whole, &mut |part| parts.push(part));
-        assert!(rest.trace.steps.is_empty() && rest.map.files.is_empty());
+        Part::split(&whole, &mut |part| parts.push(part));
+        let mut heard = None;
         for part in parts {
             let sent = serde_json::to_string(&part).unwrap();
             serde_json::from_str::<Part>(&sent)
                 .unwrap()
-                .put_into(&mut rest);
+                .put_into(&mut heard);
         }
-        assert_eq!(rest, whole);
+        assert_eq!(heard, Some(whole));
     }
 
     /// A record of a million headers and a value of megabytes once froze the page that opened it.

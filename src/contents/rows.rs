@@ -96,11 +96,13 @@ fn written(outcome: &Outcome, until: Phase) -> BTreeMap<StorePath, u64> {
         .find(|step| step.phase <= until)
         .map_or(0, |step| step.number);
     let now = outcome.map.at(&outcome.trace, last);
-    let files = now.files.into_iter().filter(|file| {
+    let files = now.files.iter().filter(|file| {
         let lane = now.lanes.get(file.file.lane);
         lane.is_some_and(|lane| lane.lane.kind != LaneKind::Index)
     });
-    files.map(|file| (file.file.path, file.wrote)).collect()
+    files
+        .map(|file| (file.file.path.clone(), file.wrote))
+        .collect()
 }
 
 /// What becomes of a row's bytes.

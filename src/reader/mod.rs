@@ -37,8 +37,7 @@ pub trait Host: 'static {
     fn dropped(&self) -> Result<Store, String>;
     /// All of it will be read soon.
     fn expect_reading(&self);
-    /// `text` is the long text that some responses have beside them.
-    fn post(&self, response: &Response, text: Option<&str>, file: Option<Self::File>);
+    fn post(&self, response: &Response, file: Option<Self::File>);
     /// Milliseconds since 1970.
     fn now(&self) -> i64;
     /// How much memory this program has taken, in bytes.
@@ -48,6 +47,8 @@ pub trait Host: 'static {
 pub struct Reader<H: Host> {
     host: Rc<H>,
     open: Option<Open>,
+    /// Of another reader's outcome, until it is learnt.
+    heard: Option<Outcome>,
 }
 
 const NOTHING_OPEN: &str = "no store is open";
@@ -55,11 +56,15 @@ const TELL_EVERY_MS: i64 = 60;
 
 impl<H: Host> Reader<H> {
     pub fn new(host: Rc<H>) -> Self {
-        Self { host, open: None }
+        Self {
+            host,
+            open: None,
+            heard: None,
+        }
     }
 
     fn send(&self, response: &Response) {
-        self.host.post(response, None, None);
+        self.host.post(response, None);
     }
 
     /// `text` is what came beside the request.
@@ -80,15 +85,16 @@ impl<H: Host> Reader<H> {
                 self.open_asked(&asked, true)?;
                 self.recover(asked)?;
             }
-            Request::Learn { asked } => {
-                let outcome: Outcome =
-                    serde_json::from_str(text).map_err(|error| error.to_string())?;
-                self.open_asked(&asked, false)?.learn(outcome, &asked);
-            }
-            Request::Count { losses } => {
-                if let Some(outcome) = self.open()?.outcome.as_mut() {
-                    outcome.losses = Some(losses);
+            Request::Hear => {
+                let said = serde_json::from_str(text).map_err(|error| error.to_string())?;
+                if let Response::Part(part) = said {
+                    part.put_into(&mut self.heard);
                 }
+            }
+            Request::Learn { asked, losses } => {
+                let heard = self.heard.take().ok_or("no outcome was heard")?;
+                let outcome = Outcome { losses, ..heard };
+                self.open_asked(&asked, false)?.learn(outcome, &asked);
             }
             Request::Ask { id, question } => self.ask(id, question)?,
         }
@@ -124,8 +130,7 @@ impl<H: Host> Reader<H> {
                 (answer.shortened(), file)
             }
         };
-        self.host
-            .post(&Response::Answered { id, answer }, None, file);
+        self.host.post(&Response::Answered { id, answer }, file);
         Ok(())
     }
 
@@ -209,7 +214,7 @@ impl<H: Host> Reader<H> {
         let asked = asked.with(open.conf.as_ref());
         if let Some(foreseen) = brokers::foresee(&open.store, &asked) {
             let response = Response::Foreseen(Box::new(foreseen));
-            self.host.post(&response, None, None);
+            self.host.post(&response, None);
         }
         let mut tell = tell(self.host.clone(), reading);
         let mut recovered = brokers::recover(&open.store, &asked, false, &mut tell)
@@ -217,6 +222,12 @@ impl<H: Host> Reader<H> {
         let outcome = &mut recovered.outcome;
         outcome.findings.splice(0..0, open.findings.iter().cloned());
         text::fill_sentences(outcome);
+        // First: the page shows it while the rest is done here.
+        Part::split(outcome, &mut |part| {
+            self.host.post(&Response::Part(part), None)
+        });
+        let memory = self.host.memory();
+        self.host.post(&Response::Recovered { memory }, None);
         for stage in &recovered.stages {
             let image = Some(stage.after.to_store());
             match stage.name {
@@ -227,19 +238,10 @@ impl<H: Host> Reader<H> {
         }
         open.lists = Lists::of(outcome, &asked);
         open.asked = asked;
-        // First: the page reads them while the rest is done here.
-        let send = &mut |part| self.host.post(&Response::Part(part), None, None);
-        let told = Part::split(outcome, send);
-        let json = outcome.to_json();
         let is_small = outcome.ledger.total.bytes <= UNASKED_BYTES;
         open.outcome = Some(outcome.clone());
         open.started = Some(Rc::new(recovered));
         open.is_counted = false;
-        let recovered = Response::Recovered {
-            rest: Box::new(told),
-            memory: self.host.memory(),
-        };
-        self.host.post(&recovered, Some(&json), None);
         if is_small {
             self.count_losses();
         } else {
@@ -278,7 +280,7 @@ fn tell<H: Host>(host: Rc<H>, as_response: impl Fn(Progress) -> Response) -> imp
         let now = host.now();
         if now.saturating_sub(last_told) >= TELL_EVERY_MS {
             last_told = now;
-            host.post(&as_response(progress), None, None);
+            host.post(&as_response(progress), None);
         }
     }
 }

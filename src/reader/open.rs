@@ -175,6 +175,7 @@ impl Open {
                     recovered.map(|recovered| Box::new(Gist::beside(outcome, &recovered.outcome)));
                 Answer::WhatIf(gist.map_err(|bad| bad.to_string()))
             }
+            Question::Json => Answer::Json(self.outcome.as_ref().ok_or(NOTHING_OPEN)?.to_json()),
             Question::Report(wanted) => {
                 let evidence = evidence(&self.store, &self.findings, &self.asked, progress);
                 let evidence = evidence.map_err(|untried| untried.to_string())?;

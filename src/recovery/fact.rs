@@ -15,7 +15,7 @@
 
 use super::own_words;
 use crate::store::StorePath;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::borrow::Cow;
 use std::fmt;
 
@@ -158,16 +158,30 @@ impl<'de> Deserialize<'de> for Fact {
         if !from.is_human_readable() {
             return Typed::deserialize(from).map(Typed::into_fact);
         }
-        #[derive(Deserialize)]
-        #[serde(untagged)]
-        enum Plain {
-            Number(i64),
-            Text(String),
-        }
-        Ok(match Plain::deserialize(from)? {
-            Plain::Number(number) => Self::Content(number),
-            Plain::Text(text) => Self::text(text),
-        })
+        from.deserialize_any(Plain)
+    }
+}
+
+/// By hand: an untagged enum words an error for each text, before it sees that it is one.
+struct Plain;
+
+impl de::Visitor<'_> for Plain {
+    type Value = Fact;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a number or a text")
+    }
+
+    fn visit_i64<E>(self, number: i64) -> Result<Fact, E> {
+        Ok(Fact::Content(number))
+    }
+
+    fn visit_u64<E: de::Error>(self, number: u64) -> Result<Fact, E> {
+        i64::try_from(number).map(Fact::Content).map_err(E::custom)
+    }
+
+    fn visit_str<E>(self, text: &str) -> Result<Fact, E> {
+        Ok(Fact::text(text))
     }
 }
 

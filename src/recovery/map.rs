@@ -2,9 +2,11 @@
 //! the only way a view learns where things stand, so what is drawn at a step is what the steps up to it did.
 
 pub use super::lane::{Lane, LaneKind};
+use super::log_read::{LogRange, LogRead};
 use super::rule::Kind;
 use super::trace::{Change, LaneEnd, LaneMove, Mark, Trace};
 use crate::store::StorePath;
+use rpds::Vector;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -76,21 +78,21 @@ pub struct LaneNow {
     pub stretches: Vec<Stretch>,
 }
 
-/// A verified or filler range of log offsets.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LogRange {
-    pub from: i64,
-    pub to: i64,
-    pub messages: u64,
-    pub filler: bool,
+/// Entries of all lanes of a kind.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Sums {
+    pub rebuilt: i64,
+    pub cut: i64,
 }
 
-/// Where everything stands after a step.
+/// Where everything stands after a step. A copy costs next to nothing, however many files there are.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MapNow {
-    pub files: Vec<FileNow>,
-    pub lanes: Vec<LaneNow>,
-    pub log: Vec<LogRange>,
+    pub files: Vector<FileNow>,
+    pub lanes: Vector<LaneNow>,
+    pub of_queues: Sums,
+    pub of_index: Sums,
+    pub log: LogRead,
     pub marks: BTreeMap<Mark, Option<i64>>,
     /// The start came to its end: what it has not read it will not read.
     pub is_over: bool,
@@ -99,30 +101,10 @@ pub struct MapNow {
 impl StoreMap {
     /// The map after step `number` of the trace; 0 is the store as dropped.
     pub fn at(&self, trace: &Trace, number: u32) -> MapNow {
-        let mut now = MapNow {
-            files: self
-                .files
-                .iter()
-                .map(|file| FileNow {
-                    file: file.clone(),
-                    wrote: file.size,
-                    deleted: false,
-                    created: false,
-                })
-                .collect(),
-            lanes: self.lanes.iter().map(LaneNow::unread).collect(),
-            ..MapNow::default()
-        };
+        let mut now = MapNow::default();
+        now.complete(self);
         now.replay(trace, 0, number);
         now
-    }
-
-    /// The same out of a map that stands after step `done`, if that is known: who goes forward replays only the steps in between.
-    pub fn bring(&self, now: &mut MapNow, done: Option<u32>, trace: &Trace, number: u32) {
-        match done.filter(|done| *done <= number) {
-            Some(done) => now.replay(trace, done, number),
-            None => *now = self.at(trace, number),
-        }
     }
 
     /// The store as it lies there, before any start: with the ends of its queues and indexes and the times of its checkpoint, which the
@@ -169,11 +151,27 @@ impl LaneNow {
 }
 
 impl MapNow {
+    /// Before the first step: takes in the files and lanes that it does not have yet.
+    pub fn complete(&mut self, map: &StoreMap) {
+        let files = map.files.iter().skip(self.files.len());
+        self.files.extend(files.map(|file| FileNow {
+            file: file.clone(),
+            wrote: file.size,
+            deleted: false,
+            created: false,
+        }));
+        let lanes = map.lanes.iter().skip(self.lanes.len());
+        self.lanes.extend(lanes.map(LaneNow::unread));
+    }
+
+    pub fn kind_of(&self, file: &FileNow) -> Option<LaneKind> {
+        self.lanes.get(file.file.lane).map(|lane| lane.lane.kind)
+    }
+
     /// From the map after step `done` to that after step `number`.
-    fn replay(&mut self, trace: &Trace, done: u32, number: u32) {
-        let behind = |number| trace.steps.partition_point(|step| step.number <= number);
-        let steps = trace.steps.get(behind(done)..behind(number));
-        for change in steps.into_iter().flatten().flat_map(|step| &step.changes) {
+    pub fn replay(&mut self, trace: &Trace, done: u32, number: u32) {
+        let steps = trace.between(done, number);
+        for change in steps.iter().flat_map(|step| &step.changes) {
             self.apply(change);
         }
         self.is_over = trace.steps.last().is_some_and(|last| {
@@ -198,7 +196,7 @@ impl MapNow {
                 lane,
                 start,
                 size,
-            } => self.files.push(FileNow {
+            } => self.files.push_back_mut(FileNow {
                 file: MapFile {
                     path: path.clone(),
                     lane: *lane,
@@ -209,13 +207,13 @@ impl MapNow {
                 deleted: false,
                 created: true,
             }),
-            Change::Verified { from, to, messages } => self.log.push(LogRange {
+            Change::Verified { from, to, messages } => self.log.add(LogRange {
                 from: *from,
                 to: *to,
                 messages: *messages,
                 filler: false,
             }),
-            Change::Filler { from, to } => self.log.push(LogRange {
+            Change::Filler { from, to } => self.log.add(LogRange {
                 from: *from,
                 to: *to,
                 messages: 0,
@@ -224,7 +222,7 @@ impl MapNow {
             Change::Mark { mark, to, .. } => {
                 self.marks.insert(mark.clone(), *to);
             }
-            Change::NewLane { lane } => self.lanes.push(LaneNow {
+            Change::NewLane { lane } => self.lanes.push_back_mut(LaneNow {
                 known: true,
                 ..LaneNow::unread(lane)
             }),
@@ -235,7 +233,12 @@ impl MapNow {
                 how,
             } => {
                 if let Some(lane) = self.lanes.get_mut(*lane) {
-                    lane.move_end(*from, *to, *how);
+                    let sums = match lane.lane.kind {
+                        LaneKind::Queue => &mut self.of_queues,
+                        LaneKind::Index => &mut self.of_index,
+                        LaneKind::Log => &mut Sums::default(),
+                    };
+                    lane.move_end(*from, *to, *how, sums);
                 }
             }
         }
@@ -243,15 +246,21 @@ impl MapNow {
 }
 
 impl LaneNow {
-    fn move_end(&mut self, from: LaneEnd, to: LaneEnd, how: LaneMove) {
+    fn move_end(&mut self, from: LaneEnd, to: LaneEnd, how: LaneMove, sums: &mut Sums) {
         let entries = to.entries.saturating_sub(from.entries);
         // It begins at the first message that is written again, and goes on from where it was.
         let goes_on = how == LaneMove::Rebuilt && self.rebuilt > 0;
         let from = if goes_on { self.end } else { from };
         match how {
             LaneMove::Read => {}
-            LaneMove::Rebuilt => self.rebuilt = self.rebuilt.saturating_add(entries),
-            LaneMove::Cut | LaneMove::Destroyed => self.cut = self.cut.saturating_sub(entries),
+            LaneMove::Rebuilt => {
+                self.rebuilt = self.rebuilt.saturating_add(entries);
+                sums.rebuilt = sums.rebuilt.saturating_add(entries);
+            }
+            LaneMove::Cut | LaneMove::Destroyed => {
+                self.cut = self.cut.saturating_sub(entries);
+                sums.cut = sums.cut.saturating_sub(entries);
+            }
         }
         if how == LaneMove::Rebuilt && self.lane.log_start < 0 {
             self.lane.log_start = from.log_offset.max(0);
@@ -266,6 +275,14 @@ impl LaneNow {
         } else {
             (to.log_offset, from.log_offset)
         };
+        if goes_on
+            && let Some(last) = self.stretches.last_mut()
+            && (last.how, last.to) == (how, low)
+        {
+            last.to = high;
+            last.entries = last.entries.saturating_add(entries.saturating_abs());
+            return;
+        }
         let start = self.lane.log_start.max(0);
         self.stretches.push(Stretch {
             from: if how == LaneMove::Read || low < 0 {

@@ -11,6 +11,7 @@ pub mod fact;
 pub mod finding;
 pub mod foreseen;
 pub mod lane;
+pub mod log_read;
 pub mod losses;
 pub mod map;
 pub mod matrix;

@@ -5,9 +5,9 @@
 //! since the moment before. Nothing is worked out a second time by other rules.
 
 use super::fact::Fact;
-use super::map::{MapNow, StoreMap};
+use super::map::MapNow;
 use super::rule::Phase;
-use super::trace::{Change, LaneEnd, Step, Trace};
+use super::trace::{Change, LaneEnd, Step};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -75,9 +75,9 @@ impl Moments {
     }
 
     /// The map at a moment.
-    pub fn map(&self, map: &StoreMap, trace: &Trace, moment: usize) -> MapNow {
+    pub fn map(&self, after_step: impl FnOnce(u32) -> MapNow, moment: usize) -> MapNow {
         let steps = self.moments.get(moment).map_or(0, |moment| moment.steps);
-        let mut now = map.at(trace, steps);
+        let mut now = after_step(steps);
         for moment in self.moments.iter().take(moment.saturating_add(1)) {
             // A step on the way tells what had moved before it; what was read is told at the end of the run alone.
             let is_told = moment.steps < steps;

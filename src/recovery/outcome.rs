@@ -89,15 +89,6 @@ impl Outcome {
         serde_json::to_string(self).unwrap_or_default()
     }
 
-    /// Its JSON out of that which it had before the losses were counted, and had another sentence.
-    pub fn json_with_losses(&self, json: &str, sentence_before: &str) -> String {
-        let member = |text: &str| serde_json::json!(text).to_string();
-        let json = json.replacen(&member(sentence_before), &member(&self.end.sentence), 1);
-        let counted = serde_json::to_string(&self.losses).unwrap_or_default();
-        let members = json.strip_suffix('}').unwrap_or(&json);
-        format!("{members},\"losses\":{counted}}}")
-    }
-
     /// What becomes of it soon after a start at that moment.
     pub fn take_clean_up(&mut self, at: i64, clean_up: CleanUp) {
         self.options.at = Some(at);

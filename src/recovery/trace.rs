@@ -254,6 +254,29 @@ pub struct Trace {
     pub steps: Vec<Step>,
 }
 
+impl Trace {
+    /// The steps behind step `done`, up to step `number`.
+    pub fn between(&self, done: u32, number: u32) -> &[Step] {
+        let behind = |number| self.steps.partition_point(|step| step.number <= number);
+        self.steps
+            .get(behind(done)..behind(number))
+            .unwrap_or_default()
+    }
+
+    /// Each of about so many steps and changes: one step may change thousands of queues.
+    pub fn portions(steps: &[Step], size: usize) -> impl Iterator<Item = &[Step]> {
+        let mut room = size;
+        steps.split_inclusive(move |step| {
+            room = room.saturating_sub(step.changes.len().saturating_add(1));
+            let is_full = room == 0;
+            if is_full {
+                room = size;
+            }
+            is_full
+        })
+    }
+}
+
 /// A rule that fires more often than this is counted from there on, in the last step of it, and what the broker prints is no longer
 /// kept. Large enough for a step per queue file.
 const STEPS_PER_RULE: u32 = 20_000;

@@ -5,7 +5,6 @@ use super::markup::{STYLE, escaped};
 use crate::decode::num::long_len;
 use crate::facts;
 use crate::language::numbers;
-use crate::view_model::changed::Changed;
 use crate::view_model::scale::float;
 use crate::view_model::timeline::{self, Ground, Timeline, Wanted};
 use crate::view_model::{Bar, Tone};
@@ -49,12 +48,12 @@ pub(super) fn draw(report: &Report<'_>) -> String {
     let timeline = timeline::timeline(&Wanted {
         outcome: report.outcome,
         ground: &ground,
+        before: &report.last,
         now: &report.last,
-        place: None,
+        chosen: timeline::Chosen::default(),
         width: WIDTH - NAMES,
         window: None,
         queues: &ground.queues,
-        changed: &Changed::default(),
         queue_rows: ROWS,
         language: report.language,
     });

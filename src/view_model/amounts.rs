@@ -30,11 +30,11 @@ pub fn amounts(outcome: &Outcome, last: &MapNow) -> Amounts {
     let log_files: Vec<&FileNow> = last
         .files
         .iter()
-        .filter(|file| is_log(last, file))
+        .filter(|file| last.kind_of(file) == Some(LaneKind::Log))
         .collect();
     let (readable, unreadable) = (outcome.ledger.cut_readable, outcome.ledger.cut_unreadable);
     Amounts {
-        verified: read.verified(),
+        verified: last.log.verified,
         unread: log_bars::unread(&log_files, &read),
         dropped: long_of(readable.bytes.saturating_add(unreadable.bytes)),
         cut_messages: long_of(
@@ -54,10 +54,4 @@ pub fn amounts(outcome: &Outcome, last: &MapNow) -> Amounts {
         total: long_of(outcome.ledger.total.bytes),
         process_offset: timeline::process_offset(last),
     }
-}
-
-fn is_log(now: &MapNow, file: &FileNow) -> bool {
-    now.lanes
-        .get(file.file.lane)
-        .is_some_and(|lane| lane.lane.kind == LaneKind::Log)
 }

@@ -101,7 +101,7 @@ mod tests {
             record(501, 499),
         ];
         let known = ReadLog {
-            read: &[],
+            read: &Default::default(),
             end: None,
         };
         let seen = |from, to| -> Vec<(usize, f64, f64)> {

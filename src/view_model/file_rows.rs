@@ -155,9 +155,13 @@ pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
             return Some(kind);
         }
         let alike = outcome.files.iter().filter(|file| file.role == made.role);
-        // One with a bad name is on no map; but of thousands of snapshots not each is looked for there.
-        let dropped = alike.filter(|file| file.before.is_some());
-        dropped.take(8).find_map(|file| on_map(&file.path))
+        let alike: foldhash::HashSet<&StorePath> = alike.map(|file| &file.path).collect();
+        let like = outcome
+            .map
+            .files
+            .iter()
+            .find(|file| alike.contains(&file.path))?;
+        on_map(&like.path)
     })
 }
 

@@ -76,13 +76,11 @@ fn log_end(now: &MapNow) -> i64 {
 /// All index files in one row: what was destroyed shows where nothing was written over it again.
 pub fn index_bars(
     now: &MapNow,
+    lanes: &[usize],
     scale: &Scale,
     title: &impl Fn(&LaneNow, Tone, i64) -> String,
 ) -> Vec<Bar> {
-    let index = now
-        .lanes
-        .iter()
-        .filter(|lane| lane.lane.kind == LaneKind::Index);
+    let index = lanes.iter().filter_map(|lane| now.lanes.get(*lane));
     let end = log_end(now);
     let mut all: Vec<Bar> = index
         .flat_map(|lane| bars(lane, end, scale, title))

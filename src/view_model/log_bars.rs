@@ -4,7 +4,8 @@ use super::scale::Scale;
 use super::timeline::process_offset;
 use super::{Bar, Tone};
 use crate::decode::num::long_of;
-use crate::recovery::map::{FileNow, MapNow};
+use crate::recovery::log_read::LogRead;
+use crate::recovery::map::{FileNow, LaneKind, MapNow};
 
 /// A stretch of log offsets in one colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,83 +16,42 @@ pub struct Piece {
 }
 
 /// What the broker has read at a step.
-pub struct ReadSoFar {
-    /// Sorted and without overlap, so that a file finds its part fast.
-    read: Vec<Piece>,
+pub struct ReadSoFar<'m> {
+    read: &'m LogRead,
     /// What lies before it and was not read, the broker has gone by.
     front: i64,
 }
 
-impl ReadSoFar {
+impl<'m> ReadSoFar<'m> {
     /// Until the scan is over, the broker may still come to all that lies behind what it has read.
-    pub fn of(now: &MapNow) -> Self {
-        let scanned = now.log.iter().map(|range| range.to).max();
+    pub fn of(now: &'m MapNow) -> Self {
+        let scanned = now.log.furthest().map(|range| range.to);
         let front = match now.is_over {
             true => i64::MAX,
             false => process_offset(now).or(scanned).unwrap_or(i64::MIN),
         };
-        let mut sorted: Vec<Piece> = now
-            .log
-            .iter()
-            .map(|range| Piece {
-                from: range.from,
-                to: range.to,
-                tone: if range.filler {
-                    Tone::Blank
-                } else {
-                    Tone::Verified
-                },
-            })
-            .collect();
-        sorted.sort_by_key(|piece| (piece.from, piece.to));
-        let mut merged: Vec<Piece> = Vec::with_capacity(sorted.len());
-        for mut piece in sorted {
-            if let Some(last) = merged.last_mut() {
-                // Read twice (scan, then reput): once is enough.
-                piece.from = piece.from.max(last.to);
-                if piece.from >= piece.to {
-                    continue;
-                }
-                if last.tone == piece.tone && last.to == piece.from {
-                    last.to = piece.to;
-                    continue;
-                }
-            }
-            merged.push(piece);
-        }
         Self {
-            read: merged,
+            read: &now.log,
             front,
         }
     }
 
-    fn within(&self, from: i64, to: i64) -> impl Iterator<Item = Piece> + '_ {
-        let first = self.read.partition_point(|piece| piece.to <= from);
-        let rest = self.read.get(first..).unwrap_or(&[]);
-        rest.iter()
-            .take_while(move |piece| piece.from < to)
-            .map(move |piece| Piece {
-                from: piece.from.max(from),
-                to: piece.to.min(to),
-                ..*piece
-            })
-    }
-
-    /// Bytes whose every check held.
-    pub fn verified(&self) -> i64 {
-        let verified = self
-            .read
-            .iter()
-            .filter(|piece| piece.tone == Tone::Verified);
-        verified.fold(0, |sum, piece| {
-            sum.saturating_add(piece.to.saturating_sub(piece.from))
+    fn within(&self, from: i64, to: i64) -> impl Iterator<Item = Piece> {
+        self.read.within(from, to).map(move |range| Piece {
+            from: range.from.max(from),
+            to: range.to.min(to),
+            tone: if range.filler {
+                Tone::Blank
+            } else {
+                Tone::Verified
+            },
         })
     }
 }
 
 /// A file of the log in pieces. `dropped` are log offsets that hold data behind the cut; behind the write position all else is blank,
 /// and in a deleted file everything is behind it.
-pub fn pieces(now: &FileNow, read: &ReadSoFar, dropped: &[(i64, i64)]) -> Vec<Piece> {
+pub fn pieces(now: &FileNow, read: &ReadSoFar<'_>, dropped: &[(i64, i64)]) -> Vec<Piece> {
     let start = now.file.start;
     let end = start.saturating_add(long_of(now.file.size));
     let wrote = if now.deleted { 0 } else { long_of(now.wrote) };
@@ -107,10 +67,7 @@ pub fn pieces(now: &FileNow, read: &ReadSoFar, dropped: &[(i64, i64)]) -> Vec<Pi
     fill(&mut found, at, front, Tone::Trusted);
     fill(&mut found, front, wrote, Tone::Unread);
     at = wrote;
-    for &(from, to) in dropped
-        .iter()
-        .filter(|(from, to)| *from < end && *to > wrote)
-    {
+    for (from, to) in between(dropped, wrote, end) {
         fill(&mut found, at, from, Tone::Blank);
         let to = to.min(end);
         fill(&mut found, from.max(at), to, Tone::Lost);
@@ -121,13 +78,22 @@ pub fn pieces(now: &FileNow, read: &ReadSoFar, dropped: &[(i64, i64)]) -> Vec<Pi
 }
 
 fn fill(pieces: &mut Vec<Piece>, from: i64, to: i64, tone: Tone) {
-    if from < to {
-        pieces.push(Piece { from, to, tone });
+    match pieces.last_mut() {
+        _ if from >= to => {}
+        Some(last) if (last.to, last.tone) == (from, tone) => last.to = to,
+        _ => pieces.push(Piece { from, to, tone }),
     }
 }
 
+/// Of stretches in order, those of which something lies between two offsets.
+fn between(all: &[(i64, i64)], from: i64, to: i64) -> impl Iterator<Item = (i64, i64)> {
+    let before = all.partition_point(|(_, end)| *end <= from);
+    let rest = all.iter().skip(before).copied();
+    rest.take_while(move |(start, _)| *start < to)
+}
+
 /// Bytes that the broker has not read.
-pub fn unread(files: &[&FileNow], read: &ReadSoFar) -> i64 {
+pub fn unread(files: &[&FileNow], read: &ReadSoFar<'_>) -> i64 {
     let unread = |now: &&FileNow| {
         let pieces = pieces(now, read, &[]);
         let unread = pieces
@@ -157,54 +123,132 @@ pub struct FileBox {
 
 /// Files narrower than this share a box.
 const NARROW: f64 = 5.0;
+/// Those that fit into this together share a colour.
+const CROWD: f64 = 4.0;
 const LABEL: f64 = 88.0;
 const GAP: f64 = 1.5;
 /// What is lost, or read, is seen however small.
 const LEAST: f64 = 3.0;
 
-pub struct Files<'m> {
-    /// With their numbers in the map, by offset.
-    pub files: Vec<(usize, &'m FileNow)>,
-    pub read: ReadSoFar,
-    pub dropped: &'m [(i64, i64)],
+/// Where a file of the log lies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Span {
+    pub from: i64,
+    pub to: i64,
+    /// Its number in the map.
+    file: usize,
 }
 
-/// The boxes of all files, few enough to draw however many files there are.
+/// What is the same of the log at all steps, by offset.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Log {
+    pub files: Vec<Span>,
+    dropped: Vec<(i64, i64)>,
+}
+
+impl Log {
+    pub fn of(last: &MapNow, dropped: &[(i64, i64)]) -> Self {
+        let files = last.files.iter().enumerate();
+        let files = files.filter(|(_, now)| last.kind_of(now) == Some(LaneKind::Log));
+        let span = |(file, now): (usize, &FileNow)| Span {
+            from: now.file.start,
+            to: now.file.start.saturating_add(long_of(now.file.size)),
+            file,
+        };
+        let mut log = Self {
+            files: files.map(span).collect(),
+            dropped: dropped.to_vec(),
+        };
+        log.files.sort_by_key(|span| span.from);
+        log.dropped.sort_unstable();
+        log
+    }
+
+    /// The files from the one that holds an offset on, as far as they begin before another.
+    pub fn between(&self, from: i64, to: i64) -> &[Span] {
+        let begun = self.files.partition_point(|span| span.from < from);
+        let end = self.files.partition_point(|span| span.from < to);
+        let holds = |at: &usize| self.files.get(*at).is_some_and(|span| span.to > from);
+        let first = begun.checked_sub(1).filter(holds).unwrap_or(begun);
+        self.files.get(first..end).unwrap_or_default()
+    }
+
+    /// One colour for files that cannot be told apart: that something is lost is seen first, then that something was read.
+    fn in_sum(&self, now: &MapNow, read: &ReadSoFar<'_>, from: i64, to: i64) -> Option<Piece> {
+        let tone_at = |offset: i64| {
+            let span = self
+                .between(offset, to)
+                .iter()
+                .find(|span| span.to > offset)?;
+            let pieces = pieces(now.files.get(span.file)?, read, &self.dropped);
+            Some(pieces.iter().find(|piece| piece.to > offset)?.tone)
+        };
+        let dropped = between(&self.dropped, from, to).next();
+        let tone = match dropped.and_then(|(start, _)| tone_at(start.max(from))) {
+            Some(Tone::Lost) => Tone::Lost,
+            _ if now.log.has_verified(from, to) => Tone::Verified,
+            _ => tone_at(from)?,
+        };
+        Some(Piece { from, to, tone })
+    }
+}
+
+/// Each file alone, but together those that lie within the few pixels that anything needs to be seen.
+fn crowds<'f>(mut files: &'f [Span], scale: &Scale) -> impl Iterator<Item = &'f [Span]> {
+    std::iter::from_fn(move || {
+        let edge = scale.offset(scale.x(files.first()?.from) + CROWD);
+        let together = files.partition_point(|span| span.to <= edge);
+        files.split_off(..together.max(1))
+    })
+}
+
+/// The boxes of all files: how long that takes, and how many they are, goes by the pixels and not by the files.
 pub fn boxes(
-    log: &Files<'_>,
+    log: &Log,
+    map: &MapNow,
     scale: &Scale,
     title: &impl Fn(&FileNow, Piece) -> String,
 ) -> Vec<FileBox> {
+    let read = ReadSoFar::of(map);
     let mut found: Vec<FileBox> = Vec::new();
-    for &(number, now) in &log.files {
-        let end = now.file.start.saturating_add(long_of(now.file.size));
-        if end <= scale.from || now.file.start >= scale.to {
+    for crowd in crowds(log.between(scale.from, scale.to), scale) {
+        let Some((first, end)) = crowd.first().zip(crowd.last().map(|last| last.to)) else {
             continue;
-        }
-        let (x, width) = scale.stretch(now.file.start, end, 1.0);
-        let pieces = pieces(now, &log.read, log.dropped);
+        };
+        let Some(now) = map.files.get(first.file) else {
+            continue;
+        };
+        let (x, width) = scale.stretch(first.from, end, 1.0);
+        let pieces = match crowd {
+            [_] => pieces(now, &read, &log.dropped),
+            _ => Vec::from_iter(log.in_sum(map, &read, first.from, end)),
+        };
+        let title = |piece| match crowd {
+            [_] => title(now, piece),
+            _ => String::new(),
+        };
         if width < NARROW
             && let Some(last) = found.last_mut()
             && (last.count > 1 || last.width < NARROW)
             && x - (last.x + last.width) < 1.0
         {
-            last.count = last.count.saturating_add(1);
+            last.count = last.count.saturating_add(crowd.len());
             last.width = last.width.max(x + width - last.x);
             last.label = None;
             for (piece, bar) in bars(&pieces, scale) {
-                join(&mut last.bars, bar, || title(now, piece));
+                join(&mut last.bars, bar, || title(piece));
             }
             continue;
         }
         let box_width = if width < NARROW { width } else { width - GAP };
         let with_title = |(piece, bar)| Bar {
-            title: title(now, piece),
+            title: title(piece),
             ..bar
         };
         let bars = bars(&pieces, scale).map(with_title).collect();
         found.push(FileBox {
-            file: number,
-            count: 1,
+            file: first.file,
+            count: crowd.len(),
             x,
             width: box_width,
             label: (box_width >= LABEL).then(|| short_name(now.file.path.name())),
@@ -275,7 +319,8 @@ pub fn short_name(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::map::{LogRange, MapFile};
+    use crate::recovery::log_read::LogRange;
+    use crate::recovery::map::{MapFile, StoreMap};
     use crate::recovery::trace::Mark;
     use crate::store::StorePath;
 
@@ -302,19 +347,20 @@ mod tests {
         }
     }
 
-    fn read(ranges: &[LogRange], process_offset: Option<i64>) -> ReadSoFar {
+    fn read(ranges: &[LogRange], process_offset: Option<i64>) -> MapNow {
         let mut now = MapNow {
-            log: ranges.to_vec(),
+            log: ranges.iter().copied().collect(),
             ..MapNow::default()
         };
+        now.complete(&StoreMap::with_log("commitlog", 0));
         now.marks.insert(Mark::new("processOffset"), process_offset);
-        ReadSoFar::of(&now)
+        now
     }
 
     #[test]
     fn the_scan_goes_by_what_lies_before_its_start_and_has_not_come_to_what_lies_behind() {
-        let tones = |read: &ReadSoFar| {
-            let pieces = pieces(&file(0, 100, 100), read, &[]);
+        let tones = |now: &MapNow| {
+            let pieces = pieces(&file(0, 100, 100), &ReadSoFar::of(now), &[]);
             let tones = pieces
                 .iter()
                 .map(|piece| (piece.from, piece.to, piece.tone));
@@ -340,7 +386,7 @@ mod tests {
     #[test]
     fn behind_the_cut_data_is_lost_and_the_rest_blank() {
         let read = read(&[range(1000, 1060, false)], Some(1060));
-        let found = pieces(&file(1000, 100, 60), &read, &[(1060, 1070)]);
+        let found = pieces(&file(1000, 100, 60), &ReadSoFar::of(&read), &[(1060, 1070)]);
         let tones: Vec<_> = found
             .iter()
             .map(|piece| (piece.from, piece.to, piece.tone))
@@ -364,36 +410,43 @@ mod tests {
             range(60, 80, false),
         ];
         let read = read(&ranges, None);
-        assert_eq!(read.verified(), 70);
+        assert_eq!(read.log.verified, 70);
         let one = file(0, 100, 90);
-        assert_eq!(unread(&[&one], &read), 10);
+        assert_eq!(unread(&[&one], &ReadSoFar::of(&read)), 10);
     }
 
     #[test]
-    fn ten_thousand_files_are_few_boxes() {
-        let files: Vec<FileNow> = (0..10_000).map(|at| file(at * 1024, 1024, 1024)).collect();
-        let log = Files {
-            files: files.iter().enumerate().collect(),
-            read: read(&[range(9_000 * 1024, 10_000 * 1024, false)], None),
-            dropped: &[],
-        };
+    fn ten_thousand_files_are_few_boxes_and_a_byte_lost_in_one_of_them_is_seen() {
+        let mut now = read(&[range(9_000 * 1024, 10_000 * 1024, false)], None);
+        now.files
+            .extend((0..10_000).map(|at| file(at * 1024, 1024, 1024)));
+        now.files[4320].wrote = 1023;
+        let log = Log::of(&now, &[(4321 * 1024 - 1, 4321 * 1024)]);
         let scale = Scale::new(0, 10_000 * 1024, 800.0);
-        let boxes = boxes(&log, &scale, &|_, _| String::new());
+        let boxes = boxes(&log, &now, &scale, &|_, _| String::new());
         assert_eq!(boxes.iter().map(|one| one.count).sum::<usize>(), 10_000);
         assert!(boxes.len() <= 2, "{}", boxes.len());
-        assert!(boxes.iter().map(|one| one.bars.len()).sum::<usize>() < 10);
+        let tones: Vec<Tone> = boxes
+            .iter()
+            .flat_map(|one| &one.bars)
+            .map(|bar| bar.tone)
+            .collect();
+        assert_eq!(
+            tones,
+            [Tone::Trusted, Tone::Lost, Tone::Trusted, Tone::Verified]
+        );
     }
 
     #[test]
     fn a_kilobyte_lost_on_a_gigabyte_is_seen() {
         let one = file(0, 1 << 30, (1 << 29) as u64);
         let dropped = [(1 << 29, (1 << 29) + 1024)];
-        let log = Files {
-            files: vec![(0, &one)],
-            read: read(&[], Some(1 << 29)),
-            dropped: &dropped,
-        };
-        let boxes = boxes(&log, &Scale::new(0, 1 << 30, 800.0), &|_, _| String::new());
+        let mut now = read(&[], Some(1 << 29));
+        now.files.push_back_mut(one);
+        let log = Log::of(&now, &dropped);
+        let boxes = boxes(&log, &now, &Scale::new(0, 1 << 30, 800.0), &|_, _| {
+            String::new()
+        });
         let lost = boxes[0]
             .bars
             .iter()

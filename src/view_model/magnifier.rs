@@ -6,7 +6,7 @@ use crate::broker::{Record, RecordKind};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::Language;
-use crate::recovery::map::LogRange;
+use crate::recovery::log_read::LogRead;
 
 /// A record's box.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,21 +24,23 @@ pub struct RecordBox {
 
 /// What the broker knows of the log at the step shown.
 pub struct ReadLog<'k> {
-    pub read: &'k [LogRange],
+    pub read: &'k LogRead,
     /// Where the log ends for it, if it has said so.
     pub end: Option<i64>,
 }
 
 impl ReadLog<'_> {
     fn is_read(&self, offset: i64) -> bool {
-        self.read
-            .iter()
-            .any(|range| !range.filler && range.from <= offset && offset < range.to)
+        self.read.has_verified(offset, offset.saturating_add(1))
     }
 
     /// The scan is over, or reads behind this place.
     fn has_passed(&self, offset: i64) -> bool {
-        self.end.is_some() || self.read.iter().any(|range| range.from > offset)
+        self.end.is_some()
+            || self
+                .read
+                .furthest()
+                .is_some_and(|range| range.from > offset)
     }
 }
 
@@ -187,6 +189,7 @@ pub(super) fn label(text: &str, width: f64) -> Option<String> {
 mod tests {
     use super::*;
     use crate::recovery::Place;
+    use crate::recovery::log_read::LogRange;
     use crate::store::StorePath;
 
     fn record(at: i64, length: u64, kind: RecordKind) -> Record {
@@ -206,12 +209,12 @@ mod tests {
             record(400, 200, RecordKind::Message),
             record(600, 1 << 30, RecordKind::Zeros),
         ];
-        let read = [LogRange {
+        let read = LogRead::from_iter([LogRange {
             from: 0,
             to: 200,
             messages: 1,
             filler: false,
-        }];
+        }]);
         let tones = |end| {
             let boxes = boxes(&records, 250, &ReadLog { read: &read, end }, 600.0);
             let last = boxes.last().unwrap();
@@ -237,7 +240,7 @@ mod tests {
     #[test]
     fn a_tiny_record_can_still_be_hit() {
         let known = ReadLog {
-            read: &[],
+            read: &LogRead::default(),
             end: None,
         };
         let records = [
@@ -253,7 +256,7 @@ mod tests {
     #[test]
     fn the_neighbours_are_few() {
         let known = ReadLog {
-            read: &[],
+            read: &LogRead::default(),
             end: None,
         };
         let records: Vec<Record> = (0..50)

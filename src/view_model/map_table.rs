@@ -1,9 +1,12 @@
 //! The map's table twin: every file, lane and mark with its exact numbers at a step, straight from the replay.
 
-use super::changed::Changed;
+use super::changed;
 use super::timeline::Ground;
 use crate::recovery::map::{LaneKind, MapNow};
 use crate::recovery::outcome::Fate;
+
+/// Lines of a kind that a person scrolls through.
+pub const MOST_LINES: usize = 300;
 
 /// A file's row.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,26 +55,24 @@ pub struct MapTable {
     pub marks: Vec<MarkLine>,
 }
 
-pub fn table(ground: &Ground, now: &MapNow, changed: &Changed, most: usize) -> MapTable {
+pub fn table(ground: &Ground, before: &MapNow, now: &MapNow, most: usize) -> MapTable {
     let lane_name = |lane: usize| {
         now.lanes
             .get(lane)
             .map_or_else(String::new, |lane| lane.lane.name.clone())
     };
-    let lanes = || {
-        let lanes = now.lanes.iter().enumerate();
-        lanes.filter(|(_, at)| at.lane.kind != LaneKind::Log)
-    };
+    let lanes = now.lanes.iter().enumerate();
     MapTable {
         all_files: now.files.len(),
-        all_lanes: lanes().count(),
+        // The log's own has no line.
+        all_lanes: now.lanes.len().saturating_sub(1),
         files: now
             .files
             .iter()
             .enumerate()
             .take(most)
             .map(|(number, at)| FileLine {
-                changed: changed.files.contains(&number),
+                changed: before.files.get(number) != Some(at),
                 lane: lane_name(at.file.lane),
                 path: at.file.path.as_str().to_owned(),
                 start: at.file.start,
@@ -82,10 +83,11 @@ pub fn table(ground: &Ground, now: &MapNow, changed: &Changed, most: usize) -> M
                 fate: ground.fates.get(number).copied().flatten(),
             })
             .collect(),
-        lanes: lanes()
+        lanes: lanes
+            .filter(|(_, at)| at.lane.kind != LaneKind::Log)
             .take(most)
             .map(|(number, at)| LaneLine {
-                changed: changed.lanes.contains_key(&number),
+                changed: changed::lane(before, now, number).is_some(),
                 kind: at.lane.kind,
                 name: at.lane.name.clone(),
                 known: at.known,
@@ -99,7 +101,7 @@ pub fn table(ground: &Ground, now: &MapNow, changed: &Changed, most: usize) -> M
             .marks
             .iter()
             .map(|(mark, value)| MarkLine {
-                changed: changed.marks.contains(mark),
+                changed: before.marks.get(mark) != Some(value),
                 name: mark.0.to_string(),
                 value: *value,
             })
@@ -135,7 +137,7 @@ mod tests {
             let before = outcome
                 .map
                 .at(&outcome.trace, (step as u32).saturating_sub(1));
-            let table = table(&ground, &now, &Changed::between(&before, &now), 99);
+            let table = table(&ground, &before, &now, 99);
             assert_eq!(table.files.len(), now.files.len());
             assert_eq!(
                 table.lanes.len(),
@@ -152,6 +154,7 @@ mod tests {
                 5..=13 => 16,
                 _ => 15,
             };
+            assert_eq!(table.files[2].changed, step == 13, "step {step}");
             assert_eq!(order_1.entries, entries, "step {step}");
             assert_eq!(order_1.changed, step == 5 || step == 14, "step {step}");
         }

@@ -30,6 +30,7 @@ pub mod partitions;
 pub mod plans;
 pub mod positions;
 pub mod release_chips;
+pub mod replay;
 pub mod route;
 pub mod scale;
 pub mod scroll;

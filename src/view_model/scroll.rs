@@ -1,7 +1,8 @@
 //! A table of any length of which only the rows on the screen are on the page. A browser cannot scroll over more than some ten million
 //! pixels; beyond, a pixel of the scroll bar stands for several rows.
 
-use crate::decode::num::u64_of;
+use super::scale::float;
+use crate::decode::num::{long_of, u64_of};
 
 /// What a scrolled table shows.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -16,7 +17,7 @@ pub struct Slice {
 /// Of the whole table, at most.
 const TALLEST: f64 = 8_000_000.0;
 /// Rows beyond the screen, so that a small scroll finds them there.
-const SPARE: u64 = 12;
+const SPARE: u64 = 4;
 /// No screen shows more rows. A table that says it is taller has grown with what is in it, and would draw all of that.
 const MOST: u64 = 200;
 
@@ -74,6 +75,20 @@ pub fn top_for(row: u64, rows: u64, row_height: f64, height: f64) -> f64 {
     ((row as f64 - on_screen / 3.0).max(0.0) / last).min(1.0) * (TALLEST - height)
 }
 
+/// How far a wheel's turn by so many pixels scrolls a table that is too tall: as far as elsewhere would leap over rows that were never
+/// seen. None for any other table.
+pub fn turned(rows: u64, row_height: f64, pixels: f64) -> Option<f64> {
+    let tall = float(long_of(rows)) * row_height;
+    (tall > TALLEST).then(|| (pixels.abs() * TALLEST / tall).ceil().copysign(pixels))
+}
+
+/// Whether a row is on the screen, clear of its lower edge.
+pub fn is_seen(row: u64, rows: u64, row_height: f64, scroll_top: f64, height: f64) -> bool {
+    let Slice { first, above, .. } = slice(rows, row_height, scroll_top, height);
+    let y = above + float(long_of(row).saturating_sub(long_of(first))) * row_height - scroll_top;
+    (0.0..=height - 3.0 * row_height).contains(&y)
+}
+
 /// The rows that are here, and those that were asked for.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Held<R> {
@@ -122,6 +137,20 @@ impl<R> Held<R> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn in_ten_million_rows_each_can_be_brought_on_the_screen_and_the_wheel_leaps_over_none() {
+        let rows = 10_000_000;
+        for row in [0, 40, 100, 5_000_000] {
+            let top = top_for(row, rows, 26.0, 500.0);
+            assert!(is_seen(row, rows, 26.0, top, 500.0), "{row}");
+            assert!(!is_seen(row + 30, rows, 26.0, top, 500.0), "{row}");
+        }
+        let first = |top| slice(rows, 26.0, top, 500.0).first;
+        let turn = turned(rows, 26.0, -100.0).unwrap();
+        assert_eq!(first(4000.0) - first(4000.0 + turn), 5);
+        assert_eq!(turned(1000, 26.0, 100.0), None);
+    }
 
     #[test]
     fn a_table_as_tall_as_its_rows_does_not_draw_them_all() {

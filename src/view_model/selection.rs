@@ -1,6 +1,7 @@
 //! One selection drives all views: a step. Where it starts, where a key leads, and what to look at for it.
 
 use super::partitions;
+use super::replay::Replay;
 use super::steps::{self, Row};
 use crate::recovery::map::LaneKind;
 use crate::recovery::outcome::EndKind;
@@ -99,27 +100,22 @@ pub fn place(outcome: &Outcome, number: u32) -> Option<&Place> {
 }
 
 /// The log offset that a step is about: the magnifier looks there. Of a step about none, that of the one that decided.
-pub fn interest(outcome: &Outcome, number: u32, deciding: u32) -> Option<i64> {
+pub fn interest(outcome: &Outcome, replay: &Replay, number: u32, deciding: u32) -> Option<i64> {
     let step = steps::step(&outcome.trace, number)?;
-    of_place(outcome, step.place.as_ref())
+    of_place(replay, step.place.as_ref())
         .or_else(|| of_missing(step))
         .or_else(|| of_changes(step))
-        .or_else(|| of_place(outcome, place(outcome, deciding)))
+        .or_else(|| of_place(replay, place(outcome, deciding)))
         .or_else(|| outcome.marks.get(&Mark::new("processOffset"))?.after)
         .or_else(|| outcome.map.files.first().map(|file| file.start))
 }
 
 /// The log offset of a place in a file of the log.
-pub fn of_place(outcome: &Outcome, place: Option<&Place>) -> Option<i64> {
+pub fn of_place(replay: &Replay, place: Option<&Place>) -> Option<i64> {
     let place = place.filter(|place| place.image != Image::Missing)?;
-    let file = outcome
-        .map
-        .files
-        .iter()
-        .find(|file| file.path == place.file)?;
-    let lane = outcome.map.lanes.get(file.lane)?;
+    let now = replay.file(&place.file)?;
     let offset = crate::decode::num::long_of(place.offset);
-    (lane.kind == LaneKind::Log).then(|| file.start.saturating_add(offset))
+    (replay.last.kind_of(now) == Some(LaneKind::Log)).then(|| now.file.start.saturating_add(offset))
 }
 
 /// A file that is not there has no place on the map; the step says which offset was looked for.
@@ -155,7 +151,7 @@ mod tests {
             "check.body-crc"
         );
         assert_eq!(
-            interest(&outcome, first, deciding(&outcome)),
+            interest(&outcome, &Replay::of(&outcome), first, deciding(&outcome)),
             Some(fixture::CUT)
         );
     }

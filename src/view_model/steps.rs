@@ -5,6 +5,7 @@ use crate::language::{Language, Sentence, sentence};
 use crate::recovery::rule::{Kind, Phase};
 use crate::recovery::{Facts, Outcome, Step, Trace};
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 /// A row of the list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,6 +52,35 @@ pub fn row_of(rows: &[Row], step: u32) -> Option<usize> {
     rows.get(at)?.holds(step).then_some(at)
 }
 
+/// Rows on the page at most, …
+const WINDOW: usize = 160;
+/// … and to each side of the selected one in a longer list: a jump makes them all anew, within a frame.
+const NEAR: usize = 8;
+
+/// Which rows are on the page. They stay while the selected one is well among them.
+pub fn window_around(window: &Range<usize>, at: usize, rows: usize) -> Range<usize> {
+    if rows <= WINDOW {
+        return 0..rows;
+    }
+    let end = at.max(NEAR).saturating_add(NEAR).min(rows);
+    let start = end.saturating_sub(2 * NEAR);
+    match window.start <= start && (end..=rows).contains(&window.end) {
+        true => window.clone(),
+        false => start..end,
+    }
+}
+
+/// With so many earlier or later rows; at its other end go those that are too many.
+pub fn shifted(window: &Range<usize>, by: isize, rows: usize) -> Range<usize> {
+    if by < 0 {
+        let start = window.start.saturating_add_signed(by);
+        start..window.end.min(start.saturating_add(WINDOW))
+    } else {
+        let end = window.end.saturating_add_signed(by).min(rows);
+        window.start.max(end.saturating_sub(WINDOW))..end
+    }
+}
+
 /// Fewer like steps than this are not folded.
 const FOLD: usize = 3;
 /// So many different rules may take turns within a group: a queue's own recovery is three steps, again and again.
@@ -61,6 +91,8 @@ const TURNS: usize = 4;
 pub struct Run {
     pub first: u32,
     pub last: u32,
+    /// Else a few take turns.
+    pub is_one_rule: bool,
 }
 
 /// The runs of a trace, in order, without overlap. `loud` is never folded: the step that decided.
@@ -76,6 +108,7 @@ pub fn runs(trace: &Trace, loud: u32) -> Vec<Run> {
             found.push(Run {
                 first: first.number,
                 last,
+                is_one_rule: rest.iter().take(len).all(|step| step.rule == first.rule),
             });
         }
         rest = rest.get(len.max(1)..).unwrap_or(&[]);
@@ -139,28 +172,25 @@ pub fn kind_key(kind: Kind) -> &'static str {
 pub fn rows(trace: &Trace, runs: &[Run], open: &BTreeSet<u32>) -> Vec<Row> {
     let mut rows = Vec::new();
     let mut runs = runs.iter().peekable();
-    let mut folded_to = 0;
-    for step in &trace.steps {
-        if step.number <= folded_to {
-            continue;
-        }
-        if let Some(run) = runs.next_if(|run| run.first == step.number) {
-            let is_open = open.contains(&run.first);
-            rows.push(Row::Group {
-                first: run.first,
-                last: run.last,
-                open: is_open,
-            });
-            if !is_open {
-                folded_to = run.last;
+    let mut numbers = 1..=trace.steps.last().map_or(0, |step| step.number);
+    while let Some(number) = numbers.next() {
+        if let Some(&Run { first, last, .. }) = runs.next_if(|run| run.first == number) {
+            let open = open.contains(&first);
+            rows.push(Row::Group { first, last, open });
+            if !open {
+                numbers = last.saturating_add(1)..=*numbers.end();
                 continue;
             }
         }
-        rows.push(Row::Step {
-            number: step.number,
-        });
+        rows.push(Row::Step { number });
     }
     rows
+}
+
+/// The run that a step is in.
+pub fn run_of(runs: &[Run], step: u32) -> Option<&Run> {
+    let run = runs.get(runs.partition_point(|run| run.last < step));
+    run.filter(|run| run.first <= step)
 }
 
 pub fn step(trace: &Trace, number: u32) -> Option<&Step> {
@@ -226,15 +256,14 @@ pub fn tally_sentence(rule: &str, language: Language) -> Sentence {
 }
 
 /// What a folded run says: how many steps, and what they did.
-pub fn run_sentence(trace: &Trace, first: u32, last: u32, language: Language) -> Sentence {
-    let Some(head) = step(trace, first) else {
+pub fn run_sentence(trace: &Trace, run: &Run, language: Language) -> Sentence {
+    let Some(head) = step(trace, run.first) else {
         return Sentence::default();
     };
-    let steps = || (first..=last).filter_map(|number| step(trace, number));
-    let n = crate::decode::num::long_len(steps().count());
+    let n = run.last.saturating_sub(run.first).saturating_add(1);
     let facts: Facts = crate::facts! { n = n };
     let own = format!("run.{}", head.rule);
-    if steps().all(|step| step.rule == head.rule) {
+    if run.is_one_rule {
         if language.find(&own).is_some() {
             return language.sentence(&own, &facts);
         }
@@ -279,10 +308,33 @@ mod tests {
     use crate::view_model::fixture;
 
     #[test]
+    fn of_a_million_rows_a_jump_shows_the_near_ones_and_more_can_be_had() {
+        let rows = 1_000_000;
+        let near = window_around(&(0..0), 5000, rows);
+        assert_eq!(near, 4992..5008);
+        let more = shifted(&near, 80, rows);
+        assert_eq!(window_around(&more, 5050, rows), 4992..5088, "they stay");
+        assert_eq!(shifted(&more, -80, rows), 4912..5072);
+        assert_eq!(window_around(&more, rows - 1, rows), rows - 16..rows);
+        assert_eq!(
+            window_around(&more, 3, 100),
+            0..100,
+            "a short list is whole"
+        );
+    }
+
+    #[test]
     fn like_steps_are_folded_and_can_be_opened() {
         let trace = fixture::steps(&["load.log-files"; 6]);
         let runs = runs(&trace, 0);
-        assert_eq!(runs, [Run { first: 1, last: 6 }]);
+        assert_eq!(
+            runs,
+            [Run {
+                first: 1,
+                last: 6,
+                is_one_rule: true
+            }]
+        );
         assert_eq!(
             rows(&trace, &runs, &BTreeSet::new()),
             [Row::Group {
@@ -301,14 +353,32 @@ mod tests {
         let trace = fixture::steps(&["load.log-files"; 9]);
         assert_eq!(
             runs(&trace, 5),
-            [Run { first: 1, last: 4 }, Run { first: 6, last: 9 }]
+            [
+                Run {
+                    first: 1,
+                    last: 4,
+                    is_one_rule: true
+                },
+                Run {
+                    first: 6,
+                    last: 9,
+                    is_one_rule: true
+                }
+            ]
         );
     }
 
     #[test]
     fn rules_that_take_turns_are_one_run_and_the_next_rule_is_not() {
         let trace = fixture::steps(&["a", "b", "a", "b", "a", "b", "c"]);
-        assert_eq!(runs(&trace, 7), [Run { first: 1, last: 6 }]);
+        assert_eq!(
+            runs(&trace, 7),
+            [Run {
+                first: 1,
+                last: 6,
+                is_one_rule: false
+            }]
+        );
         let few = fixture::steps(&["a", "b", "a"]);
         assert_eq!(
             runs(&few, 0),

@@ -19,6 +19,8 @@ const GAP: f64 = 2.0;
 
 /// So wide a section can still be seen and hit.
 const NARROWEST: f64 = 8.0;
+/// No screen has a wider strip.
+const WIDEST: f64 = 8192.0;
 
 /// Sections in the order in which the broker comes to them, still without their places. A phase that is entered twice has two.
 pub fn phases(trace: &Trace) -> Vec<Section> {
@@ -35,7 +37,7 @@ pub fn phases(trace: &Trace) -> Vec<Section> {
             }),
         }
     }
-    found
+    that_fit(&found, WIDEST)
 }
 
 /// The same on a strip of a width.

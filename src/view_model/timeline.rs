@@ -1,11 +1,12 @@
 //! The map at one step, as boxes: the log by offset, queues and index below it on the same axis, marks across all of them.
 
-use super::changed::Changed;
 use super::lanes::{self, LaneRow};
-use super::log_bars::{self, FileBox, Files, Piece, ReadSoFar};
+use super::log_bars::{self, FileBox, Log, Piece};
+use super::map_table::MOST_LINES;
+use super::replay::Replay;
 use super::scale::{self, Scale, Tick};
 use super::words::{own, own_text};
-use super::{Bar, Tone};
+use super::{Bar, Tone, changed, selection};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::{Language, numbers};
@@ -13,7 +14,7 @@ use crate::recovery::map::{FileNow, LaneKind, LaneNow, MapNow};
 use crate::recovery::outcome::Fate;
 use crate::recovery::trace::Mark;
 use crate::recovery::{Change, Fact, Outcome, Place};
-use std::collections::BTreeMap;
+use foldhash::HashMap;
 
 /// What all steps share, worked out once when an outcome arrives.
 #[derive(Clone, Debug, PartialEq)]
@@ -25,23 +26,21 @@ pub struct Ground {
     pub queues: Vec<(usize, String)>,
     /// The log's end in the end, and the step that sets it.
     pub cut: Option<(i64, u32)>,
-    /// What becomes of each file, by its number in the map.
+    /// What becomes of each file that the table shows, by its number in the map.
     pub fates: Vec<Option<Fate>>,
-    /// The numbers of the log's files, by offset.
-    log_files: Vec<usize>,
+    log: Log,
+    /// By their numbers in the map.
+    index_lanes: Vec<usize>,
+    index_files: Vec<usize>,
+    /// The map's clock without the times that lie before an earlier one: a time is found in it by halving.
+    rising: Vec<(i64, i64)>,
 }
 
 impl Ground {
     /// `last` is the map after the last step.
     pub fn of(outcome: &Outcome, last: &MapNow) -> Self {
-        let mut ends = last
-            .files
-            .iter()
-            .filter(|now| is_log(last, now))
-            .map(|now| {
-                let start = now.file.start;
-                (start, start.saturating_add(long_of(now.file.size)))
-            });
+        let log = Log::of(last, &outcome.map.dirty);
+        let mut ends = log.files.iter().map(|span| (span.from, span.to));
         let (from, to) = match ends.next() {
             Some(first) => ends.fold(first, |(from, to), (start, end)| {
                 (from.min(start), to.max(end))
@@ -56,6 +55,9 @@ impl Ground {
                     .unwrap_or(0),
             ),
         };
+        let mut rising = outcome.map.clock.clone();
+        rising.dedup_by(|(_, next), (_, latest)| next < latest);
+        let index_lanes = numbers_of(&last.lanes, |lane| lane.lane.kind == LaneKind::Index);
         Self {
             from,
             to: to.max(from.saturating_add(1)),
@@ -65,34 +67,31 @@ impl Ground {
                 .collect(),
             cut: cut(outcome),
             fates: fates(outcome, last),
-            log_files: log_files(last),
+            log,
+            index_files: numbers_of(&last.files, |now| {
+                index_lanes.binary_search(&now.file.lane).is_ok()
+            }),
+            index_lanes,
+            rising,
         }
     }
 }
 
 fn fates(outcome: &Outcome, last: &MapNow) -> Vec<Option<Fate>> {
-    let by_path: BTreeMap<_, _> = outcome
-        .files
-        .iter()
-        .map(|file| (&file.path, file.fate))
-        .collect();
-    let fate = |now: &FileNow| by_path.get(&now.file.path).copied();
-    last.files.iter().map(fate).collect()
+    let shown = || last.files.iter().take(MOST_LINES).map(|now| &now.file.path);
+    let mut fates: HashMap<_, _> = shown().map(|path| (path, None)).collect();
+    for file in &outcome.files {
+        if let Some(fate) = fates.get_mut(&file.path) {
+            *fate = Some(file.fate);
+        }
+    }
+    shown().map(|path| *fates.get(path)?).collect()
 }
 
-fn log_files(last: &MapNow) -> Vec<usize> {
-    let files = last.files.iter().enumerate();
-    let mut files: Vec<_> = files.filter(|(_, file)| is_log(last, file)).collect();
-    files.sort_by_key(|(_, file)| file.file.start);
-    files.into_iter().map(|(number, _)| number).collect()
-}
-
-fn is_log(now: &MapNow, file: &FileNow) -> bool {
-    kind_of(now, file) == Some(LaneKind::Log)
-}
-
-fn kind_of(now: &MapNow, file: &FileNow) -> Option<LaneKind> {
-    now.lanes.get(file.file.lane).map(|lane| lane.lane.kind)
+fn numbers_of<T>(all: impl IntoIterator<Item = T>, is_meant: impl Fn(T) -> bool) -> Vec<usize> {
+    let all = all.into_iter().enumerate();
+    all.filter_map(|(number, one)| is_meant(one).then_some(number))
+        .collect()
 }
 
 fn cut(outcome: &Outcome) -> Option<(i64, u32)> {
@@ -192,12 +191,37 @@ pub struct ClockTick {
     pub time_ms: i64,
 }
 
+/// Where a place is on the map.
+#[derive(Clone, Copy, Default)]
+pub struct Chosen {
+    lane: Option<usize>,
+    in_log: Option<(i64, i64)>,
+}
+
+impl Chosen {
+    pub fn of(replay: &Replay, place: Option<&Place>) -> Self {
+        let Some(place) = place else {
+            return Self::default();
+        };
+        let from = selection::of_place(replay, Some(place));
+        Self {
+            lane: replay.file(&place.file).map(|now| now.file.lane),
+            in_log: from.map(|from| (from, from.saturating_add(long_of(place.length)))),
+        }
+    }
+}
+
+/// So many beginnings of files are enough to choose the ticks of the axis from.
+const TICKS_AMONG: usize = 1000;
+
 /// What to draw.
 pub struct Wanted<'w> {
     pub outcome: &'w Outcome,
     pub ground: &'w Ground,
+    /// What is other than here is marked.
+    pub before: &'w MapNow,
     pub now: &'w MapNow,
-    pub place: Option<&'w Place>,
+    pub chosen: Chosen,
     pub width: f64,
     /// The log offsets that are seen; None: all of them.
     pub window: Option<(i64, i64)>,
@@ -205,7 +229,6 @@ pub struct Wanted<'w> {
     pub queues: &'w [(usize, String)],
     /// Rows of queues at most.
     pub queue_rows: usize,
-    pub changed: &'w Changed,
     pub language: Language,
 }
 
@@ -220,19 +243,10 @@ pub fn timeline(wanted: &Wanted<'_>) -> Timeline {
     let language = *language;
     let (from, to) = wanted.window.unwrap_or((ground.from, ground.to));
     let scale = Scale::new(from, to, wanted.width);
-    let is_there = |number: &usize| Some((*number, now.files.get(*number)?));
-    let files: Vec<(usize, &FileNow)> = ground.log_files.iter().filter_map(is_there).collect();
-    let mut starts: Vec<i64> = files.iter().map(|(_, file)| file.file.start).collect();
-    starts.push(ground.to);
-    let log = Files {
-        files,
-        read: ReadSoFar::of(now),
-        dropped: &outcome.map.dirty,
-    };
-    let lane = wanted
-        .place
-        .and_then(|place| now.files.iter().find(|file| file.file.path == place.file))
-        .map(|file| file.file.lane);
+    let seen = ground.log.between(from, to.saturating_add(1));
+    let some = seen.iter().step_by(seen.len().div_ceil(TICKS_AMONG).max(1));
+    let starts: Vec<i64> = some.map(|span| span.from).chain([ground.to]).collect();
+    let lane = wanted.chosen.lane;
     let lane_title =
         |lane: &LaneNow, tone: Tone, entries: i64| lane_title(language, lane, tone, entries);
     let shown = shown_queues(wanted.queues, wanted.queue_rows, lane);
@@ -244,7 +258,7 @@ pub fn timeline(wanted: &Wanted<'_>) -> Timeline {
         .iter()
         .map(|(lane, name)| {
             let mut row = lanes::queue_row(now, *lane, name, &scale, &lane_title);
-            let changed = wanted.changed.lanes.get(lane).copied();
+            let changed = changed::lane(wanted.before, now, *lane);
             row.changed = changed.is_some();
             row.spot = changed.and_then(spot_of);
             row
@@ -252,16 +266,16 @@ pub fn timeline(wanted: &Wanted<'_>) -> Timeline {
         .collect();
     Timeline {
         ticks: scale::ticks(&scale, &starts),
-        files: log_bars::boxes(&log, &scale, &|file: &FileNow, piece| {
+        files: log_bars::boxes(&ground.log, now, &scale, &|file: &FileNow, piece| {
             piece_title(outcome, language, file, piece)
         }),
         more: wanted.queues.len().saturating_sub(shown.len()),
         queues,
-        index: lanes::index_bars(now, &scale, &lane_title),
-        index_files: now
-            .files
+        index: lanes::index_bars(now, &ground.index_lanes, &scale, &lane_title),
+        index_files: ground
+            .index_files
             .iter()
-            .filter(|file| !file.deleted && kind_of(now, file) == Some(LaneKind::Index))
+            .filter(|file| now.files.get(**file).is_some_and(|file| !file.deleted))
             .count(),
         coming: ground
             .cut
@@ -275,21 +289,28 @@ pub fn timeline(wanted: &Wanted<'_>) -> Timeline {
         process_offset: process_offset(now)
             .filter(|offset| scale.contains(*offset))
             .map(|offset| line(&scale, offset, PROCESS_OFFSET, numbers::grouped(offset))),
-        times: times(outcome, now, &scale),
-        spot: super::selection::of_place(outcome, wanted.place)
-            .zip(wanted.place)
-            .and_then(|(from, place)| spot_of((from, from.saturating_add(long_of(place.length))))),
+        times: times(&ground.rising, now, &scale),
+        spot: wanted.chosen.in_log.and_then(spot_of),
         lane,
-        changed: wanted
-            .changed
-            .log
-            .iter()
-            .filter_map(|range| spot_of(*range))
-            .collect(),
-        clock: clock_ticks(&outcome.map.clock, &scale),
+        changed: joined(now.log.since(&wanted.before.log).filter_map(spot_of)),
+        clock: clock_ticks(&outcome.map.clock, &ground.rising, &scale),
         words: Words::of(outcome, language),
         scale,
     }
+}
+
+/// Those that touch are one.
+fn joined(spots: impl Iterator<Item = Spot>) -> Vec<Spot> {
+    let mut found: Vec<Spot> = Vec::new();
+    for spot in spots {
+        match found.last_mut() {
+            Some(last) if (last.x..=last.x + last.width).contains(&spot.x) => {
+                last.width = last.width.max(spot.x + spot.width - last.x);
+            }
+            _ => found.push(spot),
+        }
+    }
+    found
 }
 
 /// The first rows, and the one that the selected step is about.
@@ -332,11 +353,11 @@ pub fn place_at(outcome: &Outcome, offset: i64) -> Option<Place> {
 }
 
 /// `physic`, `logics` and `index`, spelled as the checkpoint file's fields begin.
-fn times(outcome: &Outcome, now: &MapNow, scale: &Scale) -> Vec<Line> {
+fn times(clock: &[(i64, i64)], now: &MapNow, scale: &Scale) -> Vec<Line> {
     const SUFFIX: &str = "MsgTimestamp";
     let of_mark = |(mark, time): (&Mark, &Option<i64>)| {
         let (name, time) = (mark.0.strip_suffix(SUFFIX)?, (*time)?);
-        let offset = offset_of(&outcome.map.clock, time)?;
+        let offset = offset_of(clock, time)?;
         if !scale.contains(offset) {
             return None;
         }
@@ -350,10 +371,7 @@ fn times(outcome: &Outcome, now: &MapNow, scale: &Scale) -> Vec<Line> {
 
 /// Where the log stood at a time: between the two messages around it.
 fn offset_of(clock: &[(i64, i64)], time: i64) -> Option<i64> {
-    let after = clock
-        .iter()
-        .position(|(_, at)| *at > time)
-        .unwrap_or(clock.len());
+    let after = clock.partition_point(|(_, at)| *at <= time);
     let Some((offset, at)) = after.checked_sub(1).and_then(|before| clock.get(before)) else {
         return clock.first().map(|(offset, _)| *offset);
     };
@@ -367,7 +385,7 @@ fn offset_of(clock: &[(i64, i64)], time: i64) -> Option<i64> {
 }
 
 /// Round times, where the log stood then.
-fn clock_ticks(clock: &[(i64, i64)], scale: &Scale) -> Vec<ClockTick> {
+fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Vec<ClockTick> {
     let (Some((first, _)), Some((last, _))) = (clock.first(), clock.last()) else {
         return Vec::new();
     };
@@ -384,7 +402,7 @@ fn clock_ticks(clock: &[(i64, i64)], scale: &Scale) -> Vec<ClockTick> {
     let mut found: Vec<ClockTick> = Vec::new();
     let times = std::iter::successors(Some(whole), |at| at.checked_add(step));
     for time_ms in times.take_while(|at| *at <= end).take(200) {
-        let Some(offset) = offset_of(clock, time_ms).filter(|_| time_ms >= start) else {
+        let Some(offset) = offset_of(rising, time_ms).filter(|_| time_ms >= start) else {
             continue;
         };
         let x = scale.x(offset);
@@ -501,15 +519,12 @@ mod tests {
             outcome,
             ground: &ground,
             now: &outcome.map.at(&outcome.trace, step),
-            place: super::super::selection::place(outcome, step),
+            chosen: Chosen::of(&Replay::of(outcome), selection::place(outcome, step)),
             width: 4000.0,
             window: None,
             queues: &ground.queues,
             queue_rows: 3,
-            changed: &Changed::between(
-                &outcome.map.at(&outcome.trace, step.saturating_sub(1)),
-                &outcome.map.at(&outcome.trace, step),
-            ),
+            before: &outcome.map.at(&outcome.trace, step.saturating_sub(1)),
             language: Language::English,
         })
     }
@@ -552,12 +567,12 @@ mod tests {
                 outcome: &outcome,
                 ground: &ground,
                 now: &last,
-                place: None,
+                chosen: Chosen::default(),
                 width: 1000.0,
                 window: Some(window),
                 queues: &ground.queues,
                 queue_rows: 3,
-                changed: &Changed::default(),
+                before: &last,
                 language: Language::English,
             })
         };
@@ -579,17 +594,17 @@ mod tests {
     #[test]
     fn the_clock_shows_round_times_where_messages_tell_them() {
         let clock = [(0, 10_400), (1000, 20_400), (3000, 40_400)];
-        let ticks = clock_ticks(&clock, &Scale::new(0, 4000, 800.0));
+        let ticks = clock_ticks(&clock, &clock, &Scale::new(0, 4000, 800.0));
         let shown: Vec<_> = ticks.iter().map(|tick| tick.time_ms).collect();
         assert_eq!(shown, [15_000, 20_000, 25_000, 30_000, 35_000, 40_000]);
-        assert!(clock_ticks(&[], &Scale::new(0, 4000, 800.0)).is_empty());
-        let one = clock_ticks(&clock, &Scale::new(500, 510, 800.0));
+        assert!(clock_ticks(&[], &[], &Scale::new(0, 4000, 800.0)).is_empty());
+        let one = clock_ticks(&clock, &clock, &Scale::new(500, 510, 800.0));
         assert!(
             !one.is_empty() && one.iter().all(|tick| tick.time_ms / 1000 == 15),
             "{one:?}"
         );
         assert!(
-            clock_ticks(&clock, &Scale::new(3500, 4000, 800.0)).is_empty(),
+            clock_ticks(&clock, &clock, &Scale::new(3500, 4000, 800.0)).is_empty(),
             "nothing told there"
         );
     }

@@ -644,14 +644,14 @@ fn inside_a_run_the_map_is_that_of_the_message() {
             };
             runs.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
             same("messages", &run.messages, &(moments.moments.len() as i64))?;
-            let end = moments.map(&outcome.map, &outcome.trace, last);
+            let end = moments.map(|step| outcome.map.at(&outcome.trace, step), last);
             let whole = outcome.map.at(&outcome.trace, step.number);
             same("lanes at the end of the run", &ends(&whole), &ends(&end))?;
             same("read", &read(&whole), &read(&end))?;
             let log_end = whole.log.iter().map(|range| range.to).max();
             for at in 0..=last {
                 let moment = &moments.moments[at];
-                let now = moments.map(&outcome.map, &outcome.trace, at);
+                let now = moments.map(|step| outcome.map.at(&outcome.trace, step), at);
                 for lane in now.lanes.iter().filter(|lane| lane.rebuilt > 0) {
                     let Some((first, units)) = units.get(&lane.lane.name) else {
                         continue;

@@ -97,7 +97,11 @@ impl Row {
             Self::Many => many(storescope),
             Self::Browser => in_browser(storescope, "bench", &[&stores::rocketmq(1)?.folder]),
             Self::Frames => {
-                let stores = [stores::rocketmq(1)?.folder, stores::partitions(2000)?];
+                let stores = [
+                    stores::rocketmq(1)?.folder,
+                    stores::partitions(2000)?,
+                    stores::steps(1_000_000)?,
+                ];
                 in_browser(
                     storescope,
                     "bench_frames",

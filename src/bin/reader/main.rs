@@ -12,7 +12,7 @@ mod wire;
 
 use blob_file::BlobFile;
 use blob_parts::BlobParts;
-use js_sys::{Array, JsString};
+use js_sys::Array;
 use lately::Lately;
 use read_ahead::ReadAhead;
 use std::cell::RefCell;
@@ -45,10 +45,11 @@ fn serve(scope: DedicatedWorkerGlobalScope) {
         let data = event.data();
         let answered = wire::unpack(&data).and_then(|request| {
             worker.take(&request, &data)?;
-            reader.answer(request, &String::from(wire::text(&data)))
+            let text = wire::get(&data, wire::TEXT).and_then(|text| text.as_string());
+            reader.answer(request, &text.unwrap_or_default())
         });
         if let Err(why) = answered {
-            worker.post(&Response::Failed { why }, None, None);
+            worker.post(&Response::Failed { why }, None);
         }
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
@@ -145,13 +146,12 @@ impl Host for Worker {
         blob_file::hold_small(&files);
     }
 
-    fn post(&self, response: &Response, text: Option<&str>, file: Option<BlobParts>) {
+    fn post(&self, response: &Response, file: Option<BlobParts>) {
         match file.map(BlobParts::whole).transpose() {
             Ok(file) => {
                 let files: Vec<JsValue> = file.into_iter().map(Into::into).collect();
-                let text = text.map(JsString::from);
                 let beside = Beside {
-                    text: text.as_ref(),
+                    text: None,
                     files: &files,
                 };
                 post(&self.scope, response, beside);

@@ -1,19 +1,19 @@
 //! How a message is put into what `postMessage` takes: `{ message, text, files }`. The message is JSON: one encoding for 64-bit numbers
 //! everywhere, and one decoder in the program. A long text and file handles go beside it as they are.
 
-use js_sys::{Array, JsString, Object, Reflect};
+use js_sys::{Array, Object, Reflect};
 use serde::{Serialize, de::DeserializeOwned};
 use wasm_bindgen::JsValue;
 
-const MESSAGE: &str = "message";
-const TEXT: &str = "text";
+pub const MESSAGE: &str = "message";
+pub const TEXT: &str = "text";
 /// File handles that came with a message.
 pub const FILES: &str = "files";
 
 /// What goes beside a message.
 #[derive(Default)]
 pub struct Beside<'b> {
-    pub text: Option<&'b JsString>,
+    pub text: Option<&'b JsValue>,
     pub files: &'b [JsValue],
 }
 
@@ -47,11 +47,6 @@ pub fn unpack<M: DeserializeOwned>(data: &JsValue) -> Result<M, String> {
     let message = get(data, MESSAGE).and_then(|message| message.as_string());
     let message = message.ok_or("a message without words")?;
     serde_json::from_str(&message).map_err(|error| error.to_string())
-}
-
-/// As the browser holds it: it may be many megabytes long, and the page only hands it on.
-pub fn text(data: &JsValue) -> JsString {
-    get(data, TEXT).map_or_else(|| "".into(), JsString::from)
 }
 
 /// The browser's own words for what went wrong.

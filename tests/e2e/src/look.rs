@@ -95,17 +95,17 @@ impl Browser {
         Ok(hash.as_str().unwrap_or("").to_owned())
     }
 
-    /// The outcome as the page has it, once the lost messages are counted: that comes a little later.
+    /// The outcome as the page gives it. Its worker counts the lost messages before it answers.
     pub fn outcome(&self) -> Result<Value> {
         Ok(serde_json::from_str(&self.outcome_json()?)?)
     }
 
     pub fn outcome_json(&self) -> Result<String> {
         let mut json = String::new();
-        self.wait_for("the lost messages to be counted", |browser| {
+        self.wait_for("the outcome", |browser| {
             let now = browser.js("return window.storescope.outcomeJson()", &json!([]))?;
             json = now.as_str().unwrap_or("").to_owned();
-            Ok(json.contains("\"losses\":") || !json.contains("\"end\":{\"kind\":\"started\""))
+            Ok(!json.is_empty())
         })?;
         Ok(json)
     }

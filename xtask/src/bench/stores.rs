@@ -65,7 +65,7 @@ pub fn rocketmq(gib: u64) -> Result<Store> {
             let mut offset = begin;
             while offset + MESSAGE as u64 + 8 <= begin + LOG_FILE {
                 let place = Place::of(number, offset);
-                log.write_all(&message(&place))?;
+                log.write_all(&message(&place, MESSAGE))?;
                 let units = &mut queues[place.queue as usize];
                 units.extend(offset.to_be_bytes());
                 units.extend((MESSAGE as u32).to_be_bytes());
@@ -141,6 +141,33 @@ pub fn sparse(gib: u64) -> Result<PathBuf> {
     })
 }
 
+/// Three files whose recovery has more than so many steps. The one queue file that is left holds a single unit; so do those that the broker
+/// makes, and each of them is a step.
+pub fn steps(count: u64) -> Result<PathBuf> {
+    const MESSAGE: usize = 160;
+    const QUEUES: u64 = 1000;
+    made(&format!("steps-{count}"), |folder| {
+        let queue = folder.join(format!("consumequeue/{TOPIC}/0"));
+        let first = format!("{:020}", 0);
+        fs::create_dir_all(&queue)?;
+        fs::write(queue.join(&first), [0; 20])?;
+        fs::create_dir_all(folder.join("commitlog"))?;
+        let mut log = BufWriter::new(File::create(folder.join("commitlog").join(first))?);
+        for number in 0..count {
+            let place = Place {
+                number,
+                queue: number % QUEUES,
+                queue_offset: number / QUEUES,
+                log_offset: number * MESSAGE as u64,
+            };
+            log.write_all(&message(&place, MESSAGE))?;
+        }
+        log.into_inner()?.set_len(LOG_FILE)?;
+        fs::write(folder.join("abort"), "")?;
+        Ok(())
+    })
+}
+
 /// What fills a file up says so, and how long it is.
 fn blank(len: usize) -> Vec<u8> {
     [(len as u32).to_be_bytes(), 0xcbd4_3194u32.to_be_bytes()].concat()
@@ -166,9 +193,9 @@ impl Place {
 }
 
 /// A message as a producer of 4.9 sends it: a tag, a unique key, a body of random bytes.
-fn message(place: &Place) -> Vec<u8> {
-    let body = noise(place.number, body_len(MESSAGE));
-    let (head, tail) = around_body(place, MESSAGE, crc32fast::hash(&body));
+fn message(place: &Place, size: usize) -> Vec<u8> {
+    let body = noise(place.number, body_len(size));
+    let (head, tail) = around_body(place, size, crc32fast::hash(&body));
     [head, body, tail].concat()
 }
 
@@ -312,7 +339,7 @@ mod tests {
 
     #[test]
     fn a_message_has_the_size_it_says() {
-        let bytes = message(&Place::of(7, 7 * 1024));
+        let bytes = message(&Place::of(7, 7 * 1024), MESSAGE);
         assert_eq!(bytes.len(), MESSAGE);
         assert_eq!(bytes[..4], 1024u32.to_be_bytes());
     }

@@ -18,7 +18,7 @@ pub fn read(path: &Path) -> ExitCode {
     });
     std::panic::set_hook(Box::new(|info| {
         let why = info.to_string();
-        post(&Response::Died { why }, None, None);
+        post(&Response::Died { why }, None);
     }));
     let mut reader = Reader::new(host.clone());
     while let Ok(bytes) = next(&mut io::stdin().lock()) {
@@ -28,7 +28,7 @@ pub fn read(path: &Path) -> ExitCode {
             reader.answer(request, text)
         });
         if let Err(why) = answered {
-            host.post(&Response::Failed { why }, None, None);
+            host.post(&Response::Failed { why }, None);
         }
     }
     ExitCode::SUCCESS
@@ -56,8 +56,8 @@ impl Host for OnHost {
     /// The system reads ahead by itself.
     fn expect_reading(&self) {}
 
-    fn post(&self, response: &Response, text: Option<&str>, file: Option<Held>) {
-        post(response, text, file);
+    fn post(&self, response: &Response, file: Option<Held>) {
+        post(response, file);
     }
 
     fn now(&self) -> i64 {
@@ -70,11 +70,11 @@ impl Host for OnHost {
     }
 }
 
-fn post(response: &Response, text: Option<&str>, file: Option<Held>) {
+fn post(response: &Response, file: Option<Held>) {
     let file = file.unwrap_or_default().0;
     let message = serde_json::to_string(response).map_err(io::Error::other);
     let posted = message.and_then(|message| {
-        let frame = pack(&message, text.unwrap_or_default(), &file);
+        let frame = pack(&message, "", &file);
         let frame = frame.ok_or(io::ErrorKind::FileTooLarge)?;
         let length = u32::try_from(frame.len()).map_err(io::Error::other)?;
         let mut out = io::stdout().lock();

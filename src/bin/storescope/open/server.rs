@@ -124,7 +124,7 @@ async fn file(State(served): State<Arc<Served>>, Named(name): Named<String>) -> 
         .unwrap_or_default()
 }
 
-/// Longer than any outcome that a page hands on to its second worker.
+/// Longer than anything that a page sends: a pasted log, or itself for a capsule.
 const LONGEST_MESSAGE: usize = 1 << 30;
 
 async fn reader(

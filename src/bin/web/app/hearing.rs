@@ -5,11 +5,10 @@ use super::state::{Ask, Compare, Compared, Loaded, NoStore, Screen, Shared, Stag
 use super::views::failure;
 use super::worker_link::{Death, Heard};
 use super::{App, route, state, tell_outcome};
-use js_sys::JsString;
 use std::rc::Rc;
-use storescope::protocol::{Opened, Response};
+use storescope::protocol::{Knowledge, Opened, Response};
+use storescope::recovery::Severity;
 use storescope::recovery::losses::LossCount;
-use storescope::recovery::{Outcome, Severity};
 use storescope::view_model::route::{Route, Source};
 
 impl App {
@@ -19,7 +18,10 @@ impl App {
         }
         let response = match heard {
             Heard::Response(response) => *response,
-            Heard::Recovered { rest, json, memory } => return self.recovered(*rest, json, memory),
+            Heard::Part(part, words) => {
+                self.coming.add(part, words);
+                return false;
+            }
             Heard::Dead(death) => {
                 self.readers.bury(who);
                 self.asked.retain(|_, (asked, _)| *asked != who);
@@ -41,12 +43,9 @@ impl App {
                 }
                 None => false,
             },
-            Response::Part(part) => {
-                self.parts.push(part);
-                false
-            }
-            // It comes with its JSON, as a message of its own.
-            Response::Recovered { .. } => false,
+            // It is heard with its words.
+            Response::Part(_) => false,
+            Response::Recovered { memory } => self.recovered(memory),
             Response::Counted { losses, sentence } => self.counted(losses, sentence),
             Response::FirstHour { hazards } => self.learn_more(|loaded| {
                 // What a sample or a capsule tells happened long ago: nobody starts that broker today.
@@ -108,26 +107,17 @@ impl App {
         false
     }
 
-    pub(super) fn recovered(&mut self, mut outcome: Outcome, json: JsString, memory: f64) -> bool {
+    pub(super) fn recovered(&mut self, memory: f64) -> bool {
+        let coming = std::mem::take(&mut self.coming);
         let (Some(work), Some(opened)) = (self.work.take(), self.opened.take()) else {
             // A worker that took a dead one's place; the page knows the outcome.
-            self.parts.clear();
             return false;
         };
-        for part in self.parts.drain(..) {
-            part.put_into(&mut outcome);
-        }
-        let loaded = Loaded::new(
-            work.token,
-            opened,
-            (work.source.clone(), work.asked.clone()),
-            (json, memory),
-            outcome,
-        );
-        if let Err(why) = self.readers.recovered(&self.files, &loaded) {
-            return self.ended(Who::Inspect, What::Death(Death::Because(why)));
-        }
+        let Some(loaded) = coming.finish(&work, opened) else {
+            return false;
+        };
         let loaded = Shared(Rc::new(loaded));
+        self.readers.know(loaded.clone(), Knowledge::Nothing);
         if work.hidden {
             self.picture = Some(loaded);
             return true;
@@ -144,15 +134,14 @@ impl App {
             };
             route::push(&self.route);
         }
-        self.screen = Screen::Recovery(loaded.clone());
-        tell_outcome(loaded);
+        self.screen = Screen::Recovery(loaded);
+        tell_outcome(self.asking.clone(), memory);
         true
     }
 
     /// The lost messages were counted: the verdict says how many.
     fn counted(&mut self, losses: Option<LossCount>, sentence: String) -> bool {
-        // A worker that cannot be told has died, and that is told when it does.
-        let _ = self.readers.counted(losses);
+        self.readers.counted();
         self.learn_more(|loaded| {
             let losses = losses.filter(|losses| loaded.outcome.losses != Some(*losses))?;
             Some(loaded.with_losses(losses, sentence))
@@ -170,11 +159,9 @@ impl App {
         };
         let learnt = Shared(Rc::new(learnt));
         *loaded = learnt.clone();
-        if is_held {
-            if matches!(self.screen, Screen::Recovery(_)) {
-                self.screen = Screen::Recovery(learnt.clone());
-            }
-            tell_outcome(learnt);
+        self.readers.know(learnt.clone(), Knowledge::Outline);
+        if is_held && matches!(self.screen, Screen::Recovery(_)) {
+            self.screen = Screen::Recovery(learnt);
         }
         true
     }
@@ -192,11 +179,11 @@ impl App {
         }
     }
 
-    /// A worker that is gone gets a successor, which learns what it knew.
+    /// A worker that is gone gets a successor, unless other work has begun.
     fn revive(&mut self, who: Who) -> Result<(), String> {
-        match &self.held {
-            Some(held) => self.readers.revive(who, &self.files, held),
-            None => Ok(()),
+        match self.work {
+            Some(_) => Ok(()),
+            None => self.readers.revive(who, &self.files),
         }
     }
 
@@ -225,7 +212,7 @@ impl App {
     fn heard_comparing(&mut self, heard: Heard) -> bool {
         let response = match heard {
             Heard::Response(response) => *response,
-            Heard::Recovered { .. } => return false,
+            Heard::Part(..) => return false,
             Heard::Dead(death) => {
                 self.readers.bury(Who::Compare);
                 let why = failure::sentence(&What::Death(death), self.language);

@@ -17,14 +17,16 @@ use crate::first::{self, Start, dropped, fetch, handed, preferences, samples, sp
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use readers::{Readers, Who};
-use state::{Ask, Compare, Compared, Loaded, Screen, Shared, Stage, What, Work};
+use state::{Ask, Coming, Compare, Compared, Loaded, Screen, Shared, Stage, What, Work};
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use storescope::broker::Asked;
 use storescope::language::Language;
-use storescope::protocol::{Answer, Opened, Part};
+use storescope::protocol::{Answer, Opened, Question};
 use storescope::view_model::route::{Go, Route, Source};
 use wasm_bindgen::prelude::*;
 use worker_link::Heard;
+use yew::platform::pinned::oneshot;
 use yew::prelude::*;
 
 pub fn start() {
@@ -107,8 +109,9 @@ struct App {
     _listeners: Vec<EventListener>,
     timer: Option<Timeout>,
     next_hand: Option<Timeout>,
-    /// Of an outcome that is coming.
-    parts: Vec<Part>,
+    coming: Coming,
+    /// How somebody asks who is no view.
+    asking: Callback<Ask>,
     /// The outcome was just copied, and the button says so.
     copied: Option<Timeout>,
     link_copied: Option<Timeout>,
@@ -166,7 +169,8 @@ impl Component for App {
                 .collect(),
             timer: None,
             next_hand: None,
-            parts: Vec::new(),
+            coming: Coming::default(),
+            asking: link.callback(Msg::Ask),
             copied: None,
             link_copied: None,
         }
@@ -237,12 +241,13 @@ impl Component for App {
                 theme.choose();
             }
             Msg::CopyJson => {
-                let Screen::Recovery(loaded) = &self.screen else {
-                    return false;
-                };
-                let json = loaded.json();
-                ctx.link()
-                    .send_future(async move { Msg::Copied(copy(&json).await) });
+                let json = outcome_json(self.asking.clone());
+                ctx.link().send_future(async move {
+                    Msg::Copied(match json.await {
+                        Some(json) => copy(&json).await,
+                        None => false,
+                    })
+                });
                 return false;
             }
             Msg::CopyLink => {
@@ -422,10 +427,28 @@ impl App {
     }
 }
 
-/// `window.storescope`: the outcome as the command line prints it, and how much memory it took; for tests and for the curious.
-fn tell_outcome(loaded: Shared<Loaded>) {
-    let memory = loaded.memory;
-    let give = Closure::<dyn Fn() -> JsValue>::new(move || loaded.json().into());
+/// As the command line prints it: it may be a gigabyte long, and is made when it is wanted. None where the worker ends first, or another
+/// outcome comes.
+async fn outcome_json(ask: Callback<Ask>) -> Option<String> {
+    let (tell, told) = oneshot::channel();
+    let tell = Cell::new(Some(tell));
+    let reply = Callback::from(move |answer| {
+        if let (Answer::Json(json), Some(tell)) = (answer, tell.take()) {
+            // Who waits no longer needs none.
+            let _ = tell.send(json);
+        }
+    });
+    let question = Question::Json;
+    ask.emit(Ask { question, reply });
+    told.await.ok()
+}
+
+/// `window.storescope`: a promise of the outcome's JSON, and how much memory it took; for tests and for the curious.
+fn tell_outcome(ask: Callback<Ask>, memory: f64) {
+    let give = Closure::<dyn Fn() -> js_sys::Promise>::new(move || {
+        let json = outcome_json(ask.clone());
+        wasm_bindgen_futures::future_to_promise(async { Ok(json.await.into()) })
+    });
     let object = js_sys::Object::new();
     let set = js_sys::Reflect::set(&object, &"outcomeJson".into(), &give.into_js_value());
     let bytes = Closure::<dyn Fn() -> f64>::new(move || memory);

@@ -107,7 +107,6 @@ impl App {
         work.stage = Stage::Handing { files: 0 };
         self.files = files;
         self.opened = None;
-        self.parts.clear();
         match self.readers.open(&self.files.names) {
             Ok(()) => self.hand(ctx, token),
             Err(why) => self.fail(What::Death(Death::Because(why))),
@@ -234,7 +233,6 @@ impl App {
         if let Some(work) = &mut self.work {
             work.stage = Stage::Starting;
         }
-        self.parts.clear();
         // A worker says so if it opens another store.
         self.opened = Some(held.opened.clone());
         if let Err(why) = self.readers.recover(&asked) {

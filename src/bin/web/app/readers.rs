@@ -4,12 +4,11 @@
 //! The images after a recovery live in the one that recovered, so looks at those go there; all others go to the second.
 
 use super::dropped::{Dropped, Files};
-use super::state::Loaded;
+use super::state::{Loaded, Shared};
 use super::worker_link::{Heard, WorkerLink};
 use crate::wire::Beside;
 use storescope::broker::Asked;
-use storescope::protocol::{BUILD, Question, Request};
-use storescope::recovery::losses::LossCount;
+use storescope::protocol::{BUILD, Knowledge, Question, Request};
 use storescope::recovery::trace::Image;
 use wasm_bindgen::JsValue;
 use yew::Callback;
@@ -46,6 +45,8 @@ pub struct Readers {
     recover: Option<WorkerLink>,
     inspect: Option<WorkerLink>,
     compare: Option<WorkerLink>,
+    /// What came of the last recovery of the files that they have. The others learn it when they are asked something.
+    loaded: Option<Shared<Loaded>>,
     /// The recovering one computes and hears nothing.
     busy: bool,
     last_id: u32,
@@ -58,6 +59,7 @@ impl Readers {
             recover: None,
             inspect: None,
             compare: None,
+            loaded: None,
             busy: false,
             last_id: 0,
         };
@@ -67,7 +69,7 @@ impl Readers {
         readers
     }
 
-    fn link(&mut self, who: Who) -> Result<&WorkerLink, String> {
+    fn link(&mut self, who: Who) -> Result<&mut WorkerLink, String> {
         let slot = match who {
             Who::Recover => &mut self.recover,
             Who::Inspect => &mut self.inspect,
@@ -77,12 +79,13 @@ impl Readers {
             let hear = self.hear.reform(move |heard| (who, heard));
             *slot = Some(WorkerLink::start(who.name(), hear)?);
         }
-        slot.as_ref().ok_or_else(|| "the worker is gone".to_owned())
+        slot.as_mut().ok_or_else(|| "the worker is gone".to_owned())
     }
 
     /// Begins with a store, in both.
     pub fn open(&mut self, names: &Dropped) -> Result<(), String> {
         self.cancel();
+        self.loaded = None;
         let (name, dirs) = (names.name.clone(), names.dirs.clone());
         self.send_both(
             &Request::Open {
@@ -123,27 +126,17 @@ impl Readers {
         )
     }
 
-    /// There is an outcome, and the second worker learns it. The first one still counts what it costs.
-    pub fn recovered(&mut self, files: &Files, loaded: &Loaded) -> Result<(), String> {
-        if self.is_there(Who::Inspect) {
-            return self.teach(Who::Inspect, loaded);
+    /// There is an outcome, or more is known of it.
+    pub fn know(&mut self, loaded: Shared<Loaded>, still_true: Knowledge) {
+        self.loaded = Some(loaded);
+        for link in self.inspect.iter_mut().chain(&mut self.compare) {
+            link.keep(still_true);
         }
-        self.revive(Who::Inspect, files, loaded)
     }
 
-    /// The first worker is done, and the second one learns the count.
-    pub fn counted(&mut self, losses: Option<LossCount>) -> Result<(), String> {
+    /// The first worker is done.
+    pub fn counted(&mut self) {
         self.busy = false;
-        // One that has to be started anew learns it with the outcome.
-        let (Some(losses), Some(link)) = (losses, &self.inspect) else {
-            return Ok(());
-        };
-        link.send(&Request::Count { losses }, Beside::default())
-    }
-
-    fn teach(&mut self, who: Who, loaded: &Loaded) -> Result<(), String> {
-        let (asked, losses) = (loaded.asked.clone(), loaded.outcome.losses);
-        self.link(who)?.teach(&loaded.first_json, asked, losses)
     }
 
     /// Ends a running recovery.
@@ -170,16 +163,16 @@ impl Readers {
         }
     }
 
-    /// Gives a worker that is not there, or no more, the same files and what came of their recovery.
-    pub fn revive(&mut self, who: Who, files: &Files, loaded: &Loaded) -> Result<(), String> {
-        if self.is_there(who) {
+    /// Gives a worker that is not there, or no more, the same files.
+    pub fn revive(&mut self, who: Who, files: &Files) -> Result<(), String> {
+        let Some(loaded) = self.loaded.clone().filter(|_| !self.is_there(who)) else {
             return Ok(());
-        }
+        };
         self.link(who)?.open(files)?;
         match who {
             // The images after the start are its own: it makes them again, and then hears what is asked about them.
             Who::Recover => self.recover(&loaded.asked),
-            Who::Inspect | Who::Compare => self.teach(who, loaded),
+            Who::Inspect | Who::Compare => Ok(()),
         }
     }
 
@@ -193,6 +186,10 @@ impl Readers {
 
     /// Returns the number that the answer will bear.
     pub fn ask(&mut self, who: Who, question: Question) -> Result<u32, String> {
+        if let Some(loaded) = self.loaded.clone().filter(|_| who != Who::Recover) {
+            self.link(who)?
+                .teach(&loaded, &loaded.asked, question.needs())?;
+        }
         self.last_id = self.last_id.wrapping_add(1);
         let id = self.last_id;
         let request = Request::Ask { id, question };

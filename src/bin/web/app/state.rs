@@ -2,19 +2,22 @@
 
 use super::dropped::Files;
 use super::worker_link::Death;
-use js_sys::JsString;
+use std::cell::RefCell;
 use std::rc::Rc;
 use storescope::broker::Asked;
-use storescope::protocol::{Answer, Opened, Question};
+use storescope::language::Language;
+use storescope::protocol::{Answer, Knowledge, Opened, Part, Question};
 use storescope::recovery::foreseen::Foreseen;
 use storescope::recovery::losses::LossCount;
-use storescope::recovery::map::MapNow;
 use storescope::recovery::{Finding, Outcome};
+use storescope::view_model::replay::Replay;
 use storescope::view_model::route::{Source, View};
 use storescope::view_model::steps::Run;
 use storescope::view_model::strip::{self, Section};
+use storescope::view_model::terms::Terms;
 use storescope::view_model::timeline::Ground;
 use storescope::view_model::{selection, steps, stories};
+use wasm_bindgen::JsValue;
 use yew::Callback;
 
 /// Which screen.
@@ -90,6 +93,48 @@ pub enum Stage {
     },
 }
 
+/// An outcome on its way. Its steps are replayed as they come, so that the page is never busy for long.
+#[derive(Default)]
+pub struct Coming {
+    outcome: Option<Outcome>,
+    replay: Replay,
+    told: Vec<(Knowledge, JsValue)>,
+}
+
+impl Coming {
+    pub fn add(&mut self, part: Part, words: JsValue) {
+        if matches!(part, Part::Head(_)) {
+            // The one before may have been cancelled half way.
+            *self = Self::default();
+        }
+        self.told.push((part.belongs_to(), words));
+        part.put_into(&mut self.outcome);
+        if let Some(outcome) = &self.outcome {
+            self.replay.follow(outcome);
+        }
+    }
+
+    pub fn finish(self, work: &Work, opened: Opened) -> Option<Loaded> {
+        let outcome = self.outcome?;
+        let deciding = selection::deciding(&outcome);
+        Some(Loaded {
+            token: work.token,
+            opened,
+            source: work.source.clone(),
+            asked: work.asked.clone(),
+            told: self.told.into(),
+            ground: Ground::of(&outcome, &self.replay.last).into(),
+            replay: self.replay.into(),
+            deciding,
+            runs: steps::runs(&outcome.trace, deciding),
+            phases: strip::phases(&outcome.trace),
+            outcome,
+            soon: Vec::new(),
+            terms: RefCell::default(),
+        })
+    }
+}
+
 /// A recovery, and what every view of it needs.
 #[derive(Clone)]
 pub struct Loaded {
@@ -97,20 +142,18 @@ pub struct Loaded {
     pub opened: Opened,
     pub source: Source,
     pub asked: Asked,
-    /// The outcome as the worker first told it, …
-    pub first_json: JsString,
-    /// … and the verdict's sentence in that, once the losses were counted and it is another.
-    pub first_sentence: Option<String>,
-    /// What the recovering worker took, in bytes.
-    pub memory: f64,
+    /// The parts of the outcome as the worker told them, to be handed on to others.
+    pub told: Rc<[(Knowledge, JsValue)]>,
     pub outcome: Outcome,
     /// What the broker's clean-up would delete within the hour, were it started now. Apart from the outcome, which is the same at any time.
     pub soon: Vec<Finding>,
-    pub last: MapNow,
-    pub ground: Ground,
+    pub replay: Rc<Replay>,
+    pub ground: Rc<Ground>,
     pub deciding: u32,
     pub runs: Vec<Run>,
     pub phases: Vec<Section>,
+    /// In the language that was asked for last.
+    pub(super) terms: RefCell<Option<(Language, Rc<Terms>)>>,
 }
 
 impl Loaded {
@@ -133,51 +176,20 @@ impl Loaded {
         watched.unwrap_or(self.deciding)
     }
 
-    pub fn new(
-        token: u32,
-        opened: Opened,
-        (source, asked): (Source, Asked),
-        (json, memory): (JsString, f64),
-        outcome: Outcome,
-    ) -> Self {
-        let deciding = selection::deciding(&outcome);
-        let last = outcome.map.at(&outcome.trace, u32::MAX);
-        Self {
-            token,
-            opened,
-            source,
-            asked,
-            first_json: json,
-            first_sentence: None,
-            memory,
-            ground: Ground::of(&outcome, &last),
-            last,
-            deciding,
-            runs: steps::runs(&outcome.trace, deciding),
-            phases: strip::phases(&outcome.trace),
-            outcome,
-            soon: Vec::new(),
-        }
+    /// The words of the store's broker that explain themselves.
+    pub fn terms(&self, language: Language) -> Rc<Terms> {
+        let mut known = self.terms.borrow_mut();
+        known.take_if(|(of, _)| *of != language);
+        let find = || (language, Terms::of(&self.outcome.broker, language).into());
+        known.get_or_insert_with(find).1.clone()
     }
-}
 
-impl Loaded {
     /// The same with what was counted after it.
     pub fn with_losses(&self, losses: LossCount, sentence: String) -> Self {
         let mut counted = self.clone();
-        let before = std::mem::replace(&mut counted.outcome.end.sentence, sentence);
-        counted.first_sentence.get_or_insert(before);
+        counted.outcome.end.sentence = sentence;
         counted.outcome.losses = Some(losses);
         counted
-    }
-
-    /// As the command line prints it.
-    pub fn json(&self) -> String {
-        let json = String::from(&self.first_json);
-        match &self.first_sentence {
-            Some(sentence) => self.outcome.json_with_losses(&json, sentence),
-            None => json,
-        }
     }
 
     /// Whether this is the same start, but for what was done to the store before.

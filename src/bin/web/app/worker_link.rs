@@ -2,13 +2,12 @@
 
 use super::dropped::Files;
 use super::fetch;
+use super::state::Loaded;
 use crate::wire::{self, Beside};
 use gloo::timers::callback::Timeout;
-use js_sys::{Array, JsString};
+use js_sys::Array;
 use storescope::broker::Asked;
-use storescope::protocol::{BUILD, PART, Request, Response};
-use storescope::recovery::Outcome;
-use storescope::recovery::losses::LossCount;
+use storescope::protocol::{BUILD, Knowledge, PART, Part, Request, Response};
 use wasm_bindgen::prelude::*;
 use web_sys::{ErrorEvent, MessageEvent, Url, Worker, WorkerOptions};
 use yew::Callback;
@@ -17,12 +16,8 @@ use yew::Callback;
 #[derive(Clone, Debug, PartialEq)]
 pub enum Heard {
     Response(Box<Response>),
-    /// The outcome, but for its parts, and its JSON.
-    Recovered {
-        rest: Box<Outcome>,
-        json: JsString,
-        memory: f64,
-    },
+    /// With the words in which it came.
+    Part(Part, JsValue),
     /// It is gone, and this is what is known.
     Dead(Death),
 }
@@ -52,6 +47,7 @@ const LAST_WORDS_MS: u32 = 100;
 
 pub struct WorkerLink {
     worker: Worker,
+    knows: Knowledge,
     _on_message: Closure<dyn FnMut(MessageEvent)>,
     _on_error: Closure<dyn FnMut(ErrorEvent)>,
 }
@@ -79,6 +75,7 @@ impl WorkerLink {
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
         Ok(Self {
             worker,
+            knows: Knowledge::Nothing,
             _on_message: on_message,
             _on_error: on_error,
         })
@@ -106,18 +103,28 @@ impl WorkerLink {
         Ok(())
     }
 
-    /// Tells it what came of a recovery that another one ran.
+    /// Tells it what came of a recovery that another one ran, unless it knows as much as is needed.
     pub fn teach(
-        &self,
-        json: &JsString,
-        asked: Asked,
-        losses: Option<LossCount>,
+        &mut self,
+        loaded: &Loaded,
+        asked: &Asked,
+        needed: Knowledge,
     ) -> Result<(), String> {
-        let text = Some(json);
-        self.send(&Request::Learn { asked }, Beside { text, files: &[] })?;
-        losses.map_or(Ok(()), |losses| {
-            self.send(&Request::Count { losses }, Beside::default())
-        })
+        if self.knows >= needed {
+            return Ok(());
+        }
+        for (_, words) in loaded.told.iter().filter(|(part_of, _)| *part_of <= needed) {
+            let text = Some(words);
+            self.send(&Request::Hear, Beside { text, files: &[] })?;
+        }
+        self.knows = needed;
+        let (asked, losses) = (asked.clone(), loaded.outcome.losses);
+        self.send(&Request::Learn { asked, losses }, Beside::default())
+    }
+
+    /// Whatever it knows beyond that is no longer so.
+    pub fn keep(&mut self, still_true: Knowledge) {
+        self.knows = self.knows.min(still_true);
     }
 
     pub fn send(&self, request: &Request, beside: Beside<'_>) -> Result<(), String> {
@@ -141,11 +148,9 @@ fn understand(data: &JsValue) -> Heard {
     match wire::unpack::<Response>(data) {
         Ok(Response::Ready { build }) if build != BUILD => Heard::Dead(Death::OtherBuild),
         Ok(Response::Died { why }) => Heard::Dead(Death::Because(why)),
-        Ok(Response::Recovered { rest, memory }) => Heard::Recovered {
-            rest,
-            memory,
-            json: wire::text(data),
-        },
+        Ok(Response::Part(part)) => {
+            Heard::Part(part, wire::get(data, wire::MESSAGE).unwrap_or_default())
+        }
         Ok(Response::Answered { id, mut answer }) => {
             if let Some(file) = address_beside(data) {
                 answer.save_from(file);

@@ -1,28 +1,37 @@
-//! The part of `cargo xtask bench` that looks whether the page stays smooth: a table of a million rows, and a timeline of as many steps as
-//! thousands of partitions give. What a person does is done in each frame, and how long the frames take is counted.
+//! The part of `cargo xtask bench` that looks whether the page stays smooth: a table of a million rows, and timelines of up to a million
+//! steps. What a person does is done in each frame, and how long the frames take is counted.
 
 use e2e::{Browser, Page, Result};
-use serde_json::{Value, json};
-use std::{env, path::PathBuf};
+use serde_json::json;
+use std::{
+    env,
+    path::{Path, PathBuf},
+};
 
-/// Does something in each of 120 frames, and gives how long each took.
+/// Does something in each of 300 frames, and gives how long each took.
 const FRAMES: &str = r##"
     const [what] = arguments;
     const grid = document.querySelector(".grid-area");
     const click = id => document.getElementById(id).click();
-    const area = document.querySelector(".map-area");
-    const point = (type, x) => {
-        const { left, top, height } = area.getBoundingClientRect();
-        const at = { clientX: left + x, clientY: top + height / 2, buttons: 1, pointerId: 1, bubbles: true };
+    const point = (css, type, part) => {
+        const area = document.querySelector(css);
+        const { left, top, width, height } = area.getBoundingClientRect();
+        const at = { clientX: left + part * width, clientY: top + height / 2, buttons: 1, pointerId: 1, bubbles: true };
         area.dispatchEvent(new PointerEvent(type, at));
     };
+    // Back and forth, never twice to one place, and the same in each run.
+    const somewhere = frame => (frame + 1) * 0.618034 % 1;
     const acts = {
         scroll: () => grid.scrollTop += 400,
-        jump: frame => { if (frame % 6 === 0) grid.scrollTop = Math.random() * grid.scrollHeight },
+        jump: frame => {
+            if (frame % 6 !== 0) return;
+            if (grid) grid.scrollTop = somewhere(frame) * grid.scrollHeight;
+            else point("#strip", "pointerdown", 0.2 + 0.8 * somewhere(frame));
+        },
         zoom: frame => { if (frame % 6 === 0) click(frame % 60 < 30 ? "zoom-in" : "zoom-out") },
-        pan: frame => point(frame === 0 ? "pointerdown" : "pointermove", 400 + 200 * Math.sin(frame / 20)),
+        pan: frame => point(".map-area", frame === 0 ? "pointerdown" : "pointermove", 0.6 + 0.3 * Math.sin(frame / 20)),
         play: frame => { if (frame === 0) click("play") },
-        steps: frame => { if (frame % 3 === 0) click("next-step") },
+        step: frame => { if (frame % 3 === 0) click("next-step") },
     };
     const frame = () => new Promise(requestAnimationFrame);
     if (what === "pan") {
@@ -32,64 +41,81 @@ const FRAMES: &str = r##"
     }
     const times = [];
     let last = await frame();
-    for (let number = 0; number < 120; number++) {
+    for (let number = 0; number < 300; number++) {
         acts[what](number);
         const now = await frame();
         times.push(now - last);
         last = now;
     }
-    if (what === "pan") point("pointerup", 400);
+    if (what === "pan") point(".map-area", "pointerup", 0.6);
     if (what === "play" && document.querySelector("#play[aria-pressed=true]")) click("play");
     return times;
 "##;
 
+/// To the middle of the timeline. Folded steps would be passed in one move, so those there are opened; and it plays at its fastest.
+const TO_THE_MIDDLE: &str = r##"
+    const middle = Math.floor(document.getElementById("position").dataset.of / 2);
+    location.hash += `&step=${middle}`;
+    while (document.getElementById("position").dataset.step != middle) await new Promise(requestAnimationFrame);
+    document.querySelector("#steps .current .fold")?.click();
+    const speed = document.getElementById("speed");
+    speed.selectedIndex = speed.length - 1;
+    speed.dispatchEvent(new Event("change", { bubbles: true }));
+"##;
+
 fn main() -> Result<()> {
     let mut stores = env::args().skip(1).map(PathBuf::from);
-    let (Some(rows), Some(steps)) = (stores.next(), stores.next()) else {
-        return Err("bench_frames STORE-WITH-ROWS STORE-WITH-STEPS".into());
-    };
+    let rows = stores
+        .next()
+        .ok_or("bench_frames STORE-WITH-ROWS STORE-WITH-STEPS…")?;
     let browser = Browser::at_full_speed()?;
     browser.set_viewport(1280, 720)?;
+    table(&browser, &rows)?;
+    stores.try_for_each(|steps| timeline(&browser, &steps))
+}
 
-    let opened = Page::open(&rows, &[])?;
-    browser.goto(opened.url())?;
+fn open(browser: &Browser, store: &Path) -> Result<Page> {
+    let page = Page::open(store, &[])?;
+    browser.goto(page.url())?;
+    browser.wait_for("the verdict", |browser| browser.exists("#verdict"))?;
+    browser.wait_for("the lost messages to be counted", |browser| {
+        browser.exists("[data-tile=lost]")
+    })?;
+    Ok(page)
+}
+
+fn table(browser: &Browser, store: &Path) -> Result<()> {
+    let _page = open(browser, store)?;
     browser.click("[data-view='messages']")?;
     browser.wait_data("#messages-count", "done", "true")?;
-    println!(
-        "frames: a table of {} rows",
-        browser.data("#messages", "rows")?
-    );
+    let rows = grouped(browser, &browser.data("#messages", "rows")?)?;
     for act in ["scroll", "jump"] {
-        measure(&browser, act)?;
-    }
-
-    let opened = Page::open(&steps, &[])?;
-    browser.goto(opened.url())?;
-    browser.wait_for("the verdict", |browser| browser.exists("#position"))?;
-    println!(
-        "frames: a timeline of {} steps",
-        browser.data("#position", "of")?
-    );
-    for act in ["steps", "zoom", "pan", "play"] {
-        measure(&browser, act)?;
+        measure(browser, &format!("{rows} rows"), act)?;
     }
     Ok(())
 }
 
-fn measure(browser: &Browser, act: &str) -> Result<()> {
-    let times = browser.js(FRAMES, &json!([act]))?;
-    let mut times: Vec<f64> = times
-        .as_array()
-        .into_iter()
-        .flatten()
-        .filter_map(Value::as_f64)
-        .collect();
-    times.sort_by(f64::total_cmp);
+fn timeline(browser: &Browser, store: &Path) -> Result<()> {
+    let _page = open(browser, store)?;
+    browser.js(TO_THE_MIDDLE, &json!([]))?;
+    let steps = grouped(browser, &browser.data("#position", "of")?)?;
+    for act in ["step", "play", "jump", "zoom", "pan"] {
+        measure(browser, &format!("{steps} steps"), act)?;
+    }
+    Ok(())
+}
+
+fn grouped(browser: &Browser, number: &str) -> Result<String> {
+    let script = "return Number(arguments[0]).toLocaleString('en')";
+    Ok(serde_json::from_value(
+        browser.js(script, &json!([number]))?,
+    )?)
+}
+
+fn measure(browser: &Browser, of: &str, act: &str) -> Result<()> {
+    let times: Vec<f64> = serde_json::from_value(browser.js(FRAMES, &json!([act]))?)?;
     let fast = times.iter().filter(|time| **time < 20.0).count();
-    println!(
-        "frames: {act}: {} of 100 under 20 ms (wanted 95), the longest {:.0} ms",
-        fast * 100 / times.len().max(1),
-        times.last().copied().unwrap_or_default()
-    );
+    let fast = fast * 100 / times.len().max(1);
+    println!("| {of}, {act}: frames under 20 ms | {fast} of 100 | 95 |");
     Ok(())
 }

@@ -49,10 +49,7 @@ pub fn bring(node: &NodeRef, row: u64, rows: u64) {
         return;
     };
     let seen = Scroll::of(&element);
-    // The head stays on the screen, over the first rows.
-    let first = (seen.top / ROW_HEIGHT) as u64;
-    let last = ((seen.top + seen.height - 3.0 * ROW_HEIGHT) / ROW_HEIGHT) as u64;
-    if !(first..=last).contains(&row) {
+    if !scroll::is_seen(row, rows, ROW_HEIGHT, seen.top, seen.height) {
         element.set_scroll_top(scroll::top_for(row, rows, ROW_HEIGHT, seen.height) as i32);
     }
 }
@@ -118,6 +115,19 @@ pub fn grid(grid: &Grid<'_>, rows: Html) -> Html {
             stepped.emit(step);
         }
     });
+    let (node, total) = (grid.node.clone(), grid.total);
+    let onwheel = Callback::from(move |event: WheelEvent| {
+        let is_up_or_down = !event.ctrl_key()
+            && !event.shift_key()
+            && event.delta_y().abs() > event.delta_x().abs();
+        if is_up_or_down
+            && let Some(by) = scroll::turned(total, ROW_HEIGHT, event.delta_y())
+            && let Some(area) = node.cast::<Element>()
+        {
+            event.prevent_default();
+            area.scroll_by_with_x_and_y(0.0, by);
+        }
+    });
     let space = |height: f64| {
         let columns = grid.columns.len().to_string();
         html! { <tr class="space" aria-hidden="true"><td colspan={columns} height={format!("{height:.0}")}></td></tr> }
@@ -128,7 +138,7 @@ pub fn grid(grid: &Grid<'_>, rows: Html) -> Html {
         None => html! { <col class={*class} /> },
     });
     html! {
-        <div class="grid-area" ref={grid.node.clone()} onscroll={scrolled} {onkeydown} tabindex="0" data-own-keys="true"
+        <div class="grid-area" ref={grid.node.clone()} onscroll={scrolled} {onwheel} {onkeydown} tabindex="0" data-own-keys="true"
             role="region" aria-label={grid.label.to_owned()}>
             <table class="grid" id={grid.id} aria-rowcount={grid.total.to_string()} data-rows={grid.total.to_string()}>
                 <colgroup>{ for columns }</colgroup>

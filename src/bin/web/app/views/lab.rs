@@ -18,7 +18,6 @@ use storescope::protocol::{Answer, Question};
 use storescope::recovery::action::{Action, AtRisk};
 use storescope::recovery::{Fact, Place};
 use storescope::store::StorePath;
-use storescope::view_model::changed::Changed;
 use storescope::view_model::lab::{self, Offer};
 use storescope::view_model::log_bars::short_name;
 use storescope::view_model::route::{Go, Route, View};
@@ -180,7 +179,7 @@ fn place(props: &ViewProps) -> Option<&Place> {
 /// Until a person chooses: the last record that the broker keeps.
 fn find_last_record(ctx: &Context<Lab>) {
     let loaded = &ctx.props().loaded;
-    let end = timeline::process_offset(&loaded.last).unwrap_or(loaded.ground.to);
+    let end = timeline::process_offset(&loaded.replay.last).unwrap_or(loaded.ground.to);
     let last = end.saturating_sub(1).max(loaded.ground.from);
     ask_around(ctx, last, move |records| Msg::Pointed(last, records));
 }
@@ -283,7 +282,7 @@ impl Lab {
             loaded, language, ..
         } = props;
         let language = *language;
-        let amounts = verdict::amounts(&loaded.outcome, &loaded.last);
+        let amounts = verdict::amounts(&loaded.outcome, &loaded.replay.last);
         let headline = verdict::headline(&loaded.outcome, &amounts, language);
         let before = self.before.as_ref().map(|before| {
             let rows = lab::otherwise(before, language);
@@ -309,8 +308,8 @@ impl Lab {
         let loaded = &props.loaded;
         let shown = Shown {
             loaded,
-            before: &loaded.last,
-            now: &loaded.last,
+            before: &loaded.replay.last,
+            now: &loaded.replay.last,
             selected: loaded.steps(),
             width: self.width,
             language: props.language,
@@ -331,7 +330,6 @@ impl Lab {
             readers: None,
             foretold: true,
             pins: None,
-            changed: &Changed::default(),
             over: &over,
         };
         html! {

@@ -17,13 +17,13 @@ use storescope::lesson::{Lesson as Told, Try, Words};
 use storescope::protocol::{Answer, Question};
 use storescope::recovery::Facts;
 use storescope::recovery::map::MapNow;
-use storescope::view_model::changed::Changed;
 use storescope::view_model::route::{Go, View};
 use web_sys::Element;
 use yew::prelude::*;
 
 pub enum Msg {
     Width(f64),
+    Outcome(Value),
     Positions(Value),
     /// None: the question once more.
     Answer(Option<usize>),
@@ -36,6 +36,8 @@ pub struct Lesson {
     _measure: Option<Width>,
     /// As it lies there.
     found: MapNow,
+    /// As their JSON is printed, once that has come.
+    outcome: Option<Value>,
     positions: Value,
     /// Somebody has just answered: what comes of it stands below, on a small screen out of sight.
     is_answered_now: bool,
@@ -52,6 +54,12 @@ impl Component for Lesson {
 
     fn create(ctx: &Context<Self>) -> Self {
         let ViewProps { loaded, ask, .. } = ctx.props();
+        let reply = ctx.link().batch_callback(|answer| match answer {
+            Answer::Json(json) => serde_json::from_str(&json).ok().map(Msg::Outcome),
+            _ => None,
+        });
+        let question = Question::Json;
+        ask.emit(Ask { question, reply });
         if matches!(&loaded.opened.lesson, Some(Ok(lesson)) if lesson.asks_for_positions()) {
             let reply = ctx.link().batch_callback(|answer| match answer {
                 Answer::Positions(Ok(positions)) => {
@@ -68,6 +76,7 @@ impl Component for Lesson {
             width: 0.0,
             _measure: None,
             found: loaded.outcome.map.as_found(&loaded.outcome.trace),
+            outcome: None,
             positions: Value::Null,
             is_answered_now: false,
         }
@@ -89,6 +98,7 @@ impl Component for Lesson {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Width(width) => self.width = width,
+            Msg::Outcome(outcome) => self.outcome = Some(outcome),
             Msg::Positions(positions) => self.positions = positions,
             Msg::Answer(answered) => {
                 self.is_answered_now = answered.is_some();
@@ -157,7 +167,7 @@ impl Lesson {
         } = ctx.props();
         let now = match answered(ctx) {
             None => &self.found,
-            Some(_) => &loaded.last,
+            Some(_) => &loaded.replay.last,
         };
         let shown = Shown {
             loaded,
@@ -175,7 +185,6 @@ impl Lesson {
             readers: None,
             foretold: false,
             pins: None,
-            changed: &Changed::default(),
             over: &|_, _| html! {},
         };
         map(&shown, None, &look)
@@ -191,8 +200,10 @@ impl Lesson {
             ..
         } = ctx.props();
         let (language, terms) = (*language, ctx.props().terms());
-        let outcome: Value = serde_json::from_str(&loaded.json()).unwrap_or_default();
-        let Some(answer) = lesson.answer(&outcome, &self.positions) else {
+        let Some(outcome) = &self.outcome else {
+            return html! {};
+        };
+        let Some(answer) = lesson.answer(outcome, &self.positions) else {
             let path = facts! { path = lesson.answer.clone() };
             return html! { <p class="problem-inline">{ sentence::show(&language.sentence("lesson.no-answer", &path)) }</p> };
         };

@@ -7,13 +7,12 @@ use std::collections::BTreeMap;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::Place;
-use storescope::view_model::changed::Changed;
 use storescope::view_model::lane_choice::LaneChoice;
 use storescope::view_model::lanes::LaneRow;
 use storescope::view_model::positions::Readers;
 use storescope::view_model::scale::Scale;
 use storescope::view_model::terms::Terms;
-use storescope::view_model::timeline::{self, Line, Timeline, Wanted};
+use storescope::view_model::timeline::{self, Chosen, Line, Timeline, Wanted};
 use storescope::view_model::{Bar, Tone};
 use yew::prelude::*;
 
@@ -54,8 +53,6 @@ pub struct MapLook<'m> {
     pub queues: &'m [(usize, String)],
     /// Which of them are pinned, and how to change that.
     pub pins: Option<(&'m LaneChoice, Callback<String>)>,
-    /// What the selected step did, to be marked.
-    pub changed: &'m Changed,
     /// Where consumer groups go on, if that is asked for.
     pub readers: Option<&'m Readers>,
     /// The mark that ends the log is drawn ahead of the step that sets it. Who is asked for it must not see it.
@@ -70,12 +67,12 @@ pub fn map(shown: &Shown<'_>, place: Option<&Place>, look: &MapLook<'_>) -> Html
     let mut timeline = timeline::timeline(&Wanted {
         outcome: &shown.loaded.outcome,
         ground: &shown.loaded.ground,
+        before: shown.before,
         now: shown.now,
-        place,
+        chosen: Chosen::of(&shown.loaded.replay, place),
         width: (shown.width - NAMES).max(1.0),
         window: look.window,
         queues: look.queues,
-        changed: look.changed,
         queue_rows: match rows {
             Queues::Picture => COMPACT_QUEUES,
             Queues::Few(_) => FEW_QUEUES,

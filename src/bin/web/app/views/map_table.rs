@@ -4,19 +4,25 @@ use super::Shown;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::map::LaneKind;
-use storescope::view_model::changed::Changed;
 use storescope::view_model::map_table::{self, FileLine, LaneLine, MarkLine};
 use yew::prelude::*;
 
-/// Rows of a kind: what a person scrolls through, and, while it is only there for screen readers and tests, what the page is quick
-/// with at every step.
-const ROWS: usize = 300;
-const HIDDEN_ROWS: usize = 120;
+/// While it is not seen it must not slow the steps down: a small map is there whole, and of a larger one the beginning.
+const SMALL: usize = 120;
+const BEGINNING: usize = 8;
 
-pub fn map_table(shown: &Shown<'_>, changed: &Changed, visible: bool) -> Html {
-    let language = shown.language;
-    let most = if visible { ROWS } else { HIDDEN_ROWS };
-    let table = map_table::table(&shown.loaded.ground, shown.now, changed, most);
+pub fn map_table(shown: &Shown<'_>, visible: bool) -> Html {
+    let Shown {
+        loaded, language, ..
+    } = *shown;
+    let last = &loaded.replay.last;
+    let is_small = last.files.len().max(last.lanes.len()) <= SMALL;
+    let most = if visible || is_small {
+        map_table::MOST_LINES
+    } else {
+        BEGINNING
+    };
+    let table = map_table::table(&loaded.ground, shown.before, shown.now, most);
     let text = |key| language.text(key);
     let more = |rows: usize, columns: usize| {
         let hidden = rows.saturating_sub(most);

@@ -71,6 +71,7 @@ pub mod write_own;
 use crate::app::state::{Ask, Compare, Loaded, Shared};
 use crate::first::{icons, picker, sentence};
 use others::Others;
+use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::contents::positions::Positions;
 use storescope::language::Language;
@@ -132,8 +133,8 @@ impl ViewProps {
     }
 
     /// The words of the store's broker that explain themselves.
-    pub fn terms(&self) -> Terms {
-        Terms::of(&self.loaded.outcome.broker, self.language)
+    pub fn terms(&self) -> Rc<Terms> {
+        self.loaded.terms(self.language)
     }
 
     /// A text in the words of the store's broker.
@@ -162,8 +163,8 @@ pub struct Shown<'s> {
 
 impl Shown<'_> {
     /// The words of the store's broker that explain themselves.
-    pub fn terms(&self) -> Terms {
-        Terms::of(&self.loaded.outcome.broker, self.language)
+    pub fn terms(&self) -> Rc<Terms> {
+        self.loaded.terms(self.language)
     }
 
     /// The number of steps.

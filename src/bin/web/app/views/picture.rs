@@ -10,7 +10,6 @@ use gloo::timers::callback::Timeout;
 use std::collections::BTreeSet;
 use storescope::language::Language;
 use storescope::recovery::map::MapNow;
-use storescope::view_model::changed::Changed;
 use storescope::view_model::steps::Row;
 use storescope::view_model::{selection, steps};
 use web_sys::{Element, HtmlInputElement};
@@ -70,7 +69,7 @@ impl Component for Picture {
             width: 0.0,
             _measure: None,
             step: None,
-            now: loaded.last.clone(),
+            now: loaded.replay.last.clone(),
             rows: steps::rows(&loaded.outcome.trace, &loaded.runs, &BTreeSet::new()),
             playing: None,
             _acts: acts,
@@ -150,7 +149,6 @@ impl Component for Picture {
             window: None,
             queues: &loaded.ground.queues,
             pins: None,
-            changed: &Changed::default(),
             over: &|_, _| html! {},
         };
         let oninput = ctx.link().batch_callback(|event: InputEvent| {

@@ -8,7 +8,6 @@ use gloo::timers::callback::Timeout;
 use storescope::protocol::{Answer, Question};
 use storescope::recovery::map::MapNow;
 use storescope::recovery::moments::{Moments, RunOfMessages, Stretch};
-use storescope::view_model::changed::Changed;
 use storescope::view_model::route::Go;
 use storescope::view_model::selection::{self, Move};
 use storescope::view_model::steps::{self, Row};
@@ -20,9 +19,6 @@ pub struct Playback {
     pub inside: Option<i64>,
     pub before: MapNow,
     pub now: MapNow,
-    /// After which steps these two stand, unless they stand inside one.
-    after: Option<(u32, u32)>,
-    pub changed: Changed,
     moments: Asked,
     pub speed: usize,
     playing: Option<Timeout>,
@@ -61,8 +57,6 @@ impl Playback {
             inside: None,
             before: MapNow::default(),
             now: MapNow::default(),
-            after: None,
-            changed: Changed::default(),
             moments: Asked::Nothing,
             speed: 1,
             playing: None,
@@ -81,36 +75,33 @@ impl Playback {
         self.selected = step;
         let run = self.run(loaded);
         self.inside = inside.filter(|_| run.is_some());
-        let (map, trace) = (&loaded.outcome.map, &loaded.outcome.trace);
+        let after = |step| loaded.replay.at(&loaded.outcome.trace, step);
         let earlier = match steps::row_of(rows, step).and_then(|at| rows.get(at)) {
             Some(Row::Group { first, .. }) => first.saturating_sub(1),
             _ => step.saturating_sub(1),
         };
-        let (before_after, now_after) = self.after.take().unzip();
-        map.bring(&mut self.before, before_after, trace, earlier);
+        self.before = after(earlier);
         if let (Some(offset), Some(run)) = (self.inside, run) {
             self.need(run.stretch, ask);
             self.now = self.at_moment(loaded, offset, &run);
         } else {
-            map.bring(&mut self.now, now_after, trace, step);
-            self.after = Some((earlier, step));
+            self.now = after(step);
         }
-        self.changed = Changed::between(&self.before, &self.now);
     }
 
     fn at_moment(&mut self, loaded: &Loaded, offset: i64, run: &RunOfMessages) -> MapNow {
-        let (map, trace) = (&loaded.outcome.map, &loaded.outcome.trace);
+        let after = |step| loaded.replay.at(&loaded.outcome.trace, step);
         match &self.moments {
             Asked::Here(moments) if moments.stretch == run.stretch => {
                 let Some(moment) = moments.at(offset) else {
                     return self.before.clone();
                 };
                 if let Some(earlier) = moment.checked_sub(1) {
-                    self.before = moments.map(map, trace, earlier);
+                    self.before = moments.map(after, earlier);
                 }
-                moments.map(map, trace, moment)
+                moments.map(after, moment)
             }
-            Asked::Failed(_) => map.at(trace, self.selected),
+            Asked::Failed(_) => after(self.selected),
             _ => self.before.clone(),
         }
     }

@@ -46,10 +46,9 @@ pub fn roll_up(props: &ViewProps) -> Html {
             </div>
             <ol class="worst">
                 { for worst.take(WORST).map(|partition| {
-                    let to = at(props, partition);
-                    let go = go.clone();
+                    let (view, chosen) = (props.clone(), partition.clone());
                     html! {
-                        <li><button class="plain" data-partition={partition.name.clone()} onclick={move |_| go.emit(Go::To(Box::new(to.clone())))}>
+                        <li><button class="plain" data-partition={partition.name.clone()} onclick={move |_| view.go.emit(Go::To(Box::new(at(&view, &chosen))))}>
                             <code>{ &partition.name }</code>
                             <b class={format!("tone-{}", partitions::tone(partition.verdict).word())}>{ partitions::word(partition.verdict, *language) }</b>
                             <span>{ sentence::show(&partitions::sentence(partition, *language)) }</span>

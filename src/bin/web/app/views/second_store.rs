@@ -12,7 +12,7 @@ use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::facts;
 use storescope::language::Language;
-use storescope::protocol::{Answer, Opened, Question, Request, Response};
+use storescope::protocol::{Answer, Knowledge, Opened, Question, Request, Response};
 use storescope::view_model::nodes::ON_HOST;
 use storescope::view_model::route::{Route, Source};
 use yew::prelude::*;
@@ -92,7 +92,7 @@ impl Component for SecondStore {
                 let what = What::Death(death);
                 Some(Err(super::failure::sentence(&what, ctx.props().language)))
             }
-            Msg::Heard(Heard::Recovered { .. }) => return false,
+            Msg::Heard(Heard::Part(..)) => return false,
         };
         if known.is_some() {
             self.worker = None;
@@ -175,7 +175,7 @@ impl SecondStore {
         let Some(ours) = &ctx.props().beside else {
             return self.ask(ctx, None);
         };
-        worker.teach(&ours.first_json, Asked::default(), ours.outcome.losses)
+        worker.teach(ours, &Asked::default(), Knowledge::All)
     }
 
     fn ask(&self, ctx: &Context<Self>, opened: Option<Box<Opened>>) -> Result<(), String> {

@@ -169,7 +169,7 @@ fn of_start(props: &ViewProps) -> Sentence {
     } = props;
     let outcome = &loaded.outcome;
     if outcome.end.kind != EndKind::Started {
-        return verdict::verdict(outcome, &loaded.last, *language).headline;
+        return verdict::verdict(outcome, &loaded.replay.last, *language).headline;
     }
     let facts = facts! { bytes = outcome.ledger.unread.bytes };
     language.sentence("self-check.start.says", &facts)

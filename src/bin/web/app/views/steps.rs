@@ -4,27 +4,25 @@ use super::recovery::parts::{Link, Msg};
 use super::terms::explained_in_button;
 use super::{Shown, icons};
 use crate::app::state::{Loaded, Shared};
-use std::rc::Rc;
+use std::ops::Range;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, Sentence};
 use storescope::view_model::steps::{self, Row};
-use storescope::view_model::terms::Terms;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-/// Rows on the page at a time, around the selected one. An opened group of twenty thousand steps stays quick.
-const WINDOW: usize = 160;
+/// Rows that come when a person asks for more.
 const SHIFT: isize = 80;
 
 pub fn step_list(
     shown: &Shown<'_>,
     loaded: &Shared<Loaded>,
     rows: &[Row],
-    from: usize,
+    window: &Range<usize>,
     link: &Link,
 ) -> Html {
-    let (language, terms) = (shown.language, Rc::new(shown.terms()));
+    let language = shown.language;
     let line = |row: &Row| {
         let (key, first) = match *row {
             Row::Step { number } => (number.to_string(), number),
@@ -32,10 +30,9 @@ pub fn step_list(
         };
         html! {
             <Line {key} row={row.clone()} current={row.holds(shown.selected)} later={first > shown.selected}
-                loaded={loaded.clone()} {language} terms={terms.clone()} link={link.clone()} />
+                loaded={loaded.clone()} {language} link={link.clone()} />
         }
     };
-    let to = from.saturating_add(WINDOW).min(rows.len());
     let rest = |key, n: usize, by: isize| {
         let label = language.plain(key, &facts! { n = n });
         html! {
@@ -48,21 +45,11 @@ pub fn step_list(
         <section class="steps">
             <h2 id="steps-head">{ language.text("steps.head") }<span class="quiet">{ format!("{} / {}", shown.selected, shown.of()) }</span></h2>
             <ol id="steps" aria-labelledby="steps-head">
-                { rest("steps.earlier", from, -SHIFT) }
-                { for rows.get(from..to).unwrap_or(&[]).iter().map(line) }
-                { rest("steps.later", rows.len().saturating_sub(to), SHIFT) }
+                { rest("steps.earlier", window.start, -SHIFT) }
+                <>{ for rows.get(window.clone()).unwrap_or(&[]).iter().map(line) }</>
+                { rest("steps.later", rows.len().saturating_sub(window.end), SHIFT) }
             </ol>
         </section>
-    }
-}
-
-/// The first row of the window. It stays where it is while the selected row is inside it.
-pub fn window_around(start: usize, at: usize, rows: usize) -> usize {
-    let last = rows.saturating_sub(WINDOW);
-    if (start..start + WINDOW).contains(&at) {
-        start.min(last)
-    } else {
-        at.saturating_sub(WINDOW / 2).min(last)
     }
 }
 
@@ -73,11 +60,10 @@ struct LineProps {
     later: bool,
     loaded: Shared<Loaded>,
     language: Language,
-    terms: Rc<Terms>,
     link: Link,
 }
 
-/// Terms follow from store and language, and a link always leads to the same view.
+/// A link always leads to the same view.
 impl PartialEq for LineProps {
     fn eq(&self, other: &Self) -> bool {
         let looks = |line: &Self| (line.current, line.later, line.language, line.loaded.token);
@@ -88,71 +74,66 @@ impl PartialEq for LineProps {
 /// A component, so that a step on makes two sentences anew and not all of them.
 #[component]
 fn Line(line: &LineProps) -> Html {
-    match line.row {
-        Row::Step { number } => one(number, line),
-        Row::Group { first, last, open } => group((first, last), open, line),
-    }
+    let shown = match line.row {
+        Row::Step { number } => line.one(number),
+        Row::Group { first, open, .. } => line.group(first, open),
+    };
+    shown.unwrap_or_default()
 }
 
-fn one(number: u32, line: &LineProps) -> Html {
-    let LineProps {
-        loaded,
-        terms,
-        link,
-        ..
-    } = line;
-    let (language, current) = (line.language, line.current);
-    let Some(step) = steps::step(&loaded.outcome.trace, number) else {
-        return html! {};
-    };
-    let class = classes!(
-        "step",
-        format!("step-{}", steps::tone(&loaded.outcome, step).word()),
-        current.then_some("current"),
-        line.later.then_some("later"),
-        (number == loaded.deciding).then_some("deciding"),
-    );
-    html! {
-        <li {class}>
-            <button data-step={number.to_string()} data-rule={step.rule.to_string()} aria-current={current.then_some("step")}
-                tabindex={if current { "0" } else { "-1" }} onclick={link.callback(move |_| Msg::Select(number))}>
-                <span class="no">{ number }</span><span class="says">{ explained_in_button(&steps::sentence(step, language), terms) }</span>
-            </button>
-        </li>
+impl LineProps {
+    fn one(&self, number: u32) -> Option<Html> {
+        let outcome = &self.loaded.outcome;
+        let step = steps::step(&outcome.trace, number)?;
+        let class = classes!(
+            self.class(),
+            format!("step-{}", steps::tone(outcome, step).word()),
+            (number == self.loaded.deciding).then_some("deciding")
+        );
+        Some(html! {
+            <li {class}>
+                <button data-step={number.to_string()} data-rule={step.rule.to_string()} aria-current={self.current.then_some("step")}
+                    tabindex={self.tabindex()} onclick={self.link.callback(move |_| Msg::Select(number))}>
+                    { self.says(number.to_string(), &steps::sentence(step, self.language)) }
+                </button>
+            </li>
+        })
     }
-}
 
-fn group((first, last): (u32, u32), open: bool, line: &LineProps) -> Html {
-    let LineProps {
-        loaded,
-        terms,
-        link,
-        ..
-    } = line;
-    let (language, current) = (line.language, line.current);
-    let class = classes!(
-        "step",
-        "group",
-        current.then_some("current"),
-        line.later.then_some("later"),
-        open.then_some("open"),
-    );
-    let said = steps::run_sentence(&loaded.outcome.trace, first, last, language);
-    let fold = link.callback(move |_: MouseEvent| Msg::Fold { first });
-    let choose = if open {
-        fold.clone()
-    } else {
-        link.callback(move |_: MouseEvent| Msg::Select(last))
-    };
-    let label = language.text(if open { "steps.close" } else { "steps.open" });
-    html! {
-        <li {class}>
-            <button data-first={first.to_string()} data-last={last.to_string()} aria-current={current.then_some("step")}
-                tabindex={if current { "0" } else { "-1" }} onclick={choose}>
-                <span class="no">{ format!("{first}–{last}") }</span><span class="says">{ explained_in_button(&said, terms) }</span>
-            </button>
-            <button class="fold plain" aria-expanded={open.to_string()} aria-label={label} title={label} onclick={fold}>{ icons::chevron() }</button>
-        </li>
+    fn group(&self, first: u32, open: bool) -> Option<Html> {
+        let run = steps::run_of(&self.loaded.runs, first)?;
+        let said = steps::run_sentence(&self.loaded.outcome.trace, run, self.language);
+        let last = run.last;
+        let fold = self.link.callback(move |_: MouseEvent| Msg::Fold { first });
+        let (choose, label) = match open {
+            true => (fold.clone(), "steps.close"),
+            false => (self.link.callback(move |_| Msg::Select(last)), "steps.open"),
+        };
+        let label = self.language.text(label);
+        Some(html! {
+            <li class={classes!(self.class(), "group", open.then_some("open"))}>
+                <button data-first={first.to_string()} data-last={last.to_string()} aria-current={self.current.then_some("step")}
+                    tabindex={self.tabindex()} onclick={choose}>{ self.says(format!("{first}–{last}"), &said) }</button>
+                <button class="fold plain" aria-expanded={open.to_string()} aria-label={label} title={label} onclick={fold}>{ icons::chevron() }</button>
+            </li>
+        })
+    }
+
+    fn class(&self) -> Classes {
+        classes!(
+            "step",
+            self.current.then_some("current"),
+            self.later.then_some("later")
+        )
+    }
+
+    fn tabindex(&self) -> &'static str {
+        if self.current { "0" } else { "-1" }
+    }
+
+    fn says(&self, number: String, sentence: &Sentence) -> Html {
+        let says = explained_in_button(sentence, &self.loaded.terms(self.language));
+        html! { <><span class="no">{ number }</span><span class="says">{ says }</span></> }
     }
 }
 

@@ -183,7 +183,7 @@ fn show_chip(chip: &Chip, link: &Link) -> Html {
 }
 
 fn process_offset(shown: &Shown<'_>) -> Html {
-    let Some(offset) = timeline::process_offset(&shown.loaded.last) else {
+    let Some(offset) = timeline::process_offset(&shown.loaded.replay.last) else {
         return html! {};
     };
     let text = shown

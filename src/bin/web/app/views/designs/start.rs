@@ -8,7 +8,7 @@ use crate::wire::Beside;
 use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::language::Language;
-use storescope::protocol::{Answer, Part, Question, Request, Response};
+use storescope::protocol::{Answer, Question, Request, Response};
 use storescope::recovery::Outcome;
 use storescope::view_model::designs::Side;
 use yew::Callback;
@@ -17,7 +17,6 @@ pub struct Start {
     asked: Asked,
     /// None before the files are here, and when all is known.
     worker: Option<WorkerLink>,
-    parts: Vec<Part>,
     outcome: Option<Outcome>,
     pub side: Option<Result<Rc<Side>, What>>,
 }
@@ -40,7 +39,6 @@ impl Start {
                 ..Asked::default()
             },
             worker: None,
-            parts: Vec::new(),
             outcome: None,
             side: None,
         }
@@ -75,20 +73,12 @@ impl Start {
     /// Whether there is something new to show.
     pub fn hear(&mut self, heard: Heard) -> bool {
         match heard {
-            Heard::Recovered { rest, .. } => {
-                let mut outcome = *rest;
-                for part in self.parts.drain(..) {
-                    part.put_into(&mut outcome);
-                }
-                self.outcome = Some(outcome);
+            Heard::Part(part, _) => {
+                part.put_into(&mut self.outcome);
                 return false;
             }
             Heard::Dead(death) => self.fail(What::Death(death)),
             Heard::Response(response) => match *response {
-                Response::Part(part) => {
-                    self.parts.push(part);
-                    return false;
-                }
                 Response::Answered {
                     answer: Answer::Losses(Ok(lost)),
                     ..

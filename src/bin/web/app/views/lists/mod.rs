@@ -244,7 +244,7 @@ fn kind(props: &ViewProps) -> LaneKind {
 /// Those that there are of them.
 fn lists(props: &ViewProps) -> Vec<ListName> {
     let loaded = &props.loaded;
-    list_names::names(&loaded.outcome, &loaded.last, kind(props))
+    list_names::names(&loaded.outcome, &loaded.replay.last, kind(props))
 }
 
 impl Lists {

@@ -7,7 +7,6 @@ use storescope::broker::Asked;
 use storescope::facts;
 use storescope::recovery::difference::{Difference, difference};
 use storescope::recovery::map::MapNow;
-use storescope::view_model::changed::Changed;
 use storescope::view_model::route::{Go, Route};
 use storescope::view_model::{plans, selection, verdict};
 use yew::prelude::*;
@@ -16,6 +15,7 @@ use yew::prelude::*;
 pub struct AsItIs {
     loaded: Shared<Loaded>,
     difference: Difference,
+    amounts: verdict::Amounts,
     step: u32,
     now: MapNow,
 }
@@ -26,6 +26,7 @@ impl AsItIs {
         let loaded = props.as_it_is.clone()?;
         Some(Self {
             difference: difference(&loaded.outcome, &props.loaded.outcome),
+            amounts: verdict::amounts(&loaded.outcome, &loaded.replay.last),
             step: 0,
             now: MapNow::default(),
             loaded,
@@ -35,7 +36,7 @@ impl AsItIs {
     pub fn stand(&mut self, step: u32) {
         let outcome = &self.loaded.outcome;
         self.step = self.difference.left_at(step);
-        self.now = outcome.map.at(&outcome.trace, self.step);
+        self.now = self.loaded.replay.at(&outcome.trace, self.step);
     }
 
     /// Below the map, on the same axis.
@@ -57,12 +58,10 @@ impl AsItIs {
             window,
             queues: &loaded.ground.queues,
             pins: None,
-            changed: &Changed::default(),
             over: &|_, _| html! {},
         };
         let place = selection::place(&loaded.outcome, self.step);
-        let amounts = verdict::amounts(&loaded.outcome, &loaded.last);
-        let headline = verdict::headline(&loaded.outcome, &amounts, language);
+        let headline = verdict::headline(&loaded.outcome, &self.amounts, language);
         html! {
             <section class="as-it-is" id="as-it-is" data-step={self.step.to_string()} aria-labelledby="as-it-is-head">
                 <h2 id="as-it-is-head">{ language.text("start.as-it-is") }</h2>

@@ -32,6 +32,7 @@ use as_it_is::AsItIs;
 use gloo::events::EventListener;
 use parts::{CloseUp, Link, Look, Msg, Panel, Records};
 use std::collections::BTreeSet;
+use std::ops::Range;
 use storescope::language::Language;
 use storescope::protocol::Answer;
 use storescope::recovery::moments::Stretch;
@@ -49,10 +50,10 @@ use yew::prelude::*;
 pub struct Recovery {
     playback: Playback,
     verdict: Verdict,
-    /// Groups of steps that are open, by their first one; the rows that this leads to; and the first row on the page.
+    /// Groups of steps that are open, by their first one; the rows that this leads to; and which of them are on the page.
     open: BTreeSet<u32>,
     rows: Vec<Row>,
-    first_row: usize,
+    window: Range<usize>,
     look: Option<Look>,
     records: Option<Records>,
     near: CloseUp,
@@ -97,10 +98,10 @@ impl Component for Recovery {
         let open = BTreeSet::new();
         let mut view = Self {
             playback: Playback::new(),
-            verdict: judge::verdict(&loaded.outcome, &loaded.last, *language),
+            verdict: judge::verdict(&loaded.outcome, &loaded.replay.last, *language),
             rows: steps::rows(&loaded.outcome.trace, &loaded.runs, &open),
             open,
-            first_row: 0,
+            window: 0..0,
             look: None,
             records: None,
             near: CloseUp::default(),
@@ -138,7 +139,7 @@ impl Component for Recovery {
         } = ctx.props();
         // The lost messages are counted after the verdict was first shown.
         if old.language != *language || old.loaded.outcome.losses != loaded.outcome.losses {
-            self.verdict = judge::verdict(&loaded.outcome, &loaded.last, *language);
+            self.verdict = judge::verdict(&loaded.outcome, &loaded.replay.last, *language);
         }
         if old.positions != ctx.props().positions {
             self.choose_readers(ctx);
@@ -207,18 +208,14 @@ impl Component for Recovery {
             }
             Msg::FoldHere => {
                 let selected = self.playback.selected;
-                let here = |run: &&Run| (run.first..=run.last).contains(&selected);
-                let Some(first) = loaded.runs.iter().find(here).map(|run| run.first) else {
+                let Some(&Run { first, .. }) = steps::run_of(&loaded.runs, selected) else {
                     return false;
                 };
                 ctx.link().send_message(Msg::Fold { first });
                 return false;
             }
             Msg::ShiftSteps(by) => {
-                self.first_row = self
-                    .first_row
-                    .saturating_add_signed(by)
-                    .min(self.rows.len())
+                self.window = steps::shifted(&self.window, by, self.rows.len());
             }
             Msg::Play if self.playback.is_playing() => self.playback.stop(),
             Msg::Play => {
@@ -375,7 +372,6 @@ impl Component for Recovery {
             window,
             queues: &self.queues,
             pins: Some((&self.choice, link.callback(Msg::Pin))),
-            changed: &self.playback.changed,
             readers: self.readers.as_ref(),
             foretold: true,
             over: &over,
@@ -407,13 +403,13 @@ impl Component for Recovery {
                                 { magnifier(&shown, self.records.as_ref(), picked, &link.callback(Msg::Record)) }
                             </div>
                         </div>
-                        { map_table(&shown, &self.playback.changed, self.table) }
+                        { map_table(&shown, self.table) }
                     </section>
                     { grounds(&shown, &self.verdict, ctx.props(), link) }
                     { roll_up(ctx.props()) }
                 </div>
                 <aside class="side" aria-label={language.text("steps.head")}>
-                    { step_list(&shown, &ctx.props().loaded, &self.rows, self.first_row, link) }
+                    { step_list(&shown, &ctx.props().loaded, &self.rows, &self.window, link) }
                     <section class="below">
                         <div role="tablist" class="tabs">
                             if stories::is_told(&ctx.props().loaded.source) {
@@ -485,10 +481,9 @@ impl Recovery {
             self.reveal_selected();
             self.look_at_place(ctx);
         }
-        let interest = self
-            .playback
-            .inside
-            .or_else(|| selection::interest(&loaded.outcome, step, loaded.deciding));
+        let interest = self.playback.inside.or_else(|| {
+            selection::interest(&loaded.outcome, &loaded.replay, step, loaded.deciding)
+        });
         if let Some(around) = interest {
             self.find_records(ctx, around);
         }
@@ -504,7 +499,7 @@ impl Recovery {
     fn choose_lanes(&mut self, ctx: &Context<Self>) {
         let ViewProps { loaded, route, .. } = ctx.props();
         self.choice = LaneChoice::parse(route.filter(View::Recovery));
-        self.queues = self.choice.of(&loaded.ground.queues, &loaded.last);
+        self.queues = self.choice.of(&loaded.ground.queues, &loaded.replay.last);
         // Of many queues only the first have a row: those are shown that a group reads.
         if let Some(readers) = &self.readers {
             self.queues
@@ -529,7 +524,7 @@ impl Recovery {
 
     fn reveal_selected(&mut self) {
         let at = steps::row_of(&self.rows, self.playback.selected).unwrap_or(0);
-        self.first_row = step_view::window_around(self.first_row, at, self.rows.len());
+        self.window = steps::window_around(&self.window, at, self.rows.len());
         self.reveal = Some(Reveal::Step);
     }
 

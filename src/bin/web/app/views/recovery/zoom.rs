@@ -27,7 +27,12 @@ impl Recovery {
         let loaded = &ctx.props().loaded;
         let (whole, window) = self.seen(ctx);
         let interest = self.playback.inside.or_else(|| {
-            selection::interest(&loaded.outcome, self.playback.selected, loaded.deciding)
+            selection::interest(
+                &loaded.outcome,
+                &loaded.replay,
+                self.playback.selected,
+                loaded.deciding,
+            )
         });
         let middle = window.0.midpoint(window.1);
         let near = interest.filter(|offset| (window.0..=window.1).contains(offset));
@@ -38,7 +43,7 @@ impl Recovery {
             Zoom::Fit => None,
             Zoom::Step => {
                 let place = self.place(ctx);
-                let from = selection::of_place(&loaded.outcome, place).or(interest)?;
+                let from = selection::of_place(&loaded.replay, place).or(interest)?;
                 let length = place.map_or(0, |place| i64::try_from(place.length).unwrap_or(0));
                 scale::around(whole, (from, from.saturating_add(length)))
             }
