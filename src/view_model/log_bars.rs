@@ -54,8 +54,7 @@ impl<'m> ReadSoFar<'m> {
 pub fn pieces(now: &FileNow, read: &ReadSoFar<'_>, dropped: &[(i64, i64)]) -> Vec<Piece> {
     let start = now.file.start;
     let end = start.saturating_add(long_of(now.file.size));
-    let wrote = if now.deleted { 0 } else { long_of(now.wrote) };
-    let wrote = start.saturating_add(wrote).min(end);
+    let wrote = written_to(now);
     let mut found = Vec::new();
     let mut at = start;
     for piece in read.within(start, wrote) {
@@ -95,15 +94,23 @@ fn between(all: &[(i64, i64)], from: i64, to: i64) -> impl Iterator<Item = (i64,
 /// Bytes that the broker has not read.
 pub fn unread(files: &[&FileNow], read: &ReadSoFar<'_>) -> i64 {
     let unread = |now: &&FileNow| {
-        let pieces = pieces(now, read, &[]);
-        let unread = pieces
-            .iter()
-            .filter(|piece| matches!(piece.tone, Tone::Trusted | Tone::Unread));
-        unread.fold(0i64, |sum, piece| {
-            sum.saturating_add(piece.to.saturating_sub(piece.from))
-        })
+        let (start, wrote) = (now.file.start, written_to(now));
+        let less =
+            |left: i64, piece: Piece| left.saturating_sub(piece.to.saturating_sub(piece.from));
+        read.within(start, wrote)
+            .fold(wrote.saturating_sub(start), less)
     };
     files.iter().map(unread).fold(0, i64::saturating_add)
+}
+
+/// As a log offset.
+fn written_to(now: &FileNow) -> i64 {
+    let wrote = if now.deleted {
+        0
+    } else {
+        now.wrote.min(now.file.size)
+    };
+    now.file.start.saturating_add(long_of(wrote))
 }
 
 /// A file's box on the map.

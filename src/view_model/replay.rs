@@ -3,6 +3,7 @@
 use crate::recovery::map::{FileNow, MapNow};
 use crate::recovery::{Outcome, Trace};
 use crate::store::StorePath;
+use foldhash::HashMap;
 use std::collections::BTreeMap;
 
 /// Steps and changes between two maps that are kept.
@@ -17,7 +18,7 @@ pub struct Replay {
     /// The number of that step.
     done: u32,
     /// Of the files on the map.
-    numbers: BTreeMap<StorePath, usize>,
+    numbers: HashMap<StorePath, usize>,
 }
 
 impl Replay {

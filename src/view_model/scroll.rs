@@ -9,15 +9,43 @@ use crate::decode::num::{long_of, u64_of};
 pub struct Slice {
     pub first: u64,
     pub count: u64,
+    /// Rows of the whole table.
+    pub of: u64,
     /// Space above and below the rows, in pixels.
     pub above: f64,
     pub below: f64,
 }
 
+impl Slice {
+    /// With the rows of so many more frames for who scrolls on as he came from row `stood`. A jump tells nothing.
+    fn with_next(self, stood: u64, frames: u64) -> Self {
+        let by = self.first.abs_diff(stood);
+        let ahead = if by <= self.count.saturating_mul(3) {
+            by.saturating_mul(frames)
+        } else {
+            0
+        };
+        let first = if self.first < stood {
+            self.first.saturating_sub(ahead)
+        } else {
+            self.first
+        };
+        let count = self
+            .count
+            .saturating_add(ahead)
+            .min(self.of.saturating_sub(first));
+        Self {
+            first,
+            count,
+            ..self
+        }
+    }
+}
+
 /// Of the whole table, at most.
 const TALLEST: f64 = 8_000_000.0;
 /// Rows beyond the screen, so that a small scroll finds them there.
-const SPARE: u64 = 4;
+const SPARE: u64 = 2;
 /// No screen shows more rows. A table that says it is taller has grown with what is in it, and would draw all of that.
 const MOST: u64 = 200;
 
@@ -55,6 +83,7 @@ pub fn slice(rows: u64, row_height: f64, scroll_top: f64, height: f64) -> Slice 
     Slice {
         first,
         count,
+        of: rows,
         above,
         below,
     }
@@ -96,6 +125,10 @@ pub struct Held<R> {
     rows: Vec<R>,
     asked: Option<(u64, u64)>,
     is_waiting: bool,
+    /// The first row of the slice before.
+    stood: u64,
+    /// Rows that were leapt over, back and forth.
+    leapt: u64,
 }
 
 impl<R> Default for Held<R> {
@@ -105,6 +138,8 @@ impl<R> Default for Held<R> {
             rows: Vec::new(),
             asked: None,
             is_waiting: false,
+            stood: 0,
+            leapt: 0,
         }
     }
 }
@@ -113,15 +148,31 @@ impl<R> Held<R> {
     /// What to ask for, so that a slice can be drawn: first row and count. One question at a time; and what was answered with fewer rows
     /// than there should be is not asked for again, for the answer would be the same for ever.
     pub fn ask_for(&mut self, slice: Slice) -> Option<(u64, u64)> {
-        let wanted = (slice.first, slice.count);
-        let end = self.first.saturating_add(u64_of(self.rows.len()));
-        let is_here = self.first <= slice.first && slice.first.saturating_add(slice.count) <= end;
+        let stood = std::mem::replace(&mut self.stood, slice.first);
+        if slice.first.abs_diff(stood) > slice.count / 2 {
+            self.leapt = self.leapt.wrapping_add(slice.first).wrapping_sub(stood);
+        }
+        // Rows are here before they are scrolled to, and not every frame has to ask.
+        let is_here = self.has(slice.with_next(stood, 2));
+        let ahead = slice.with_next(stood, 6);
+        let wanted = (ahead.first, ahead.count);
         if slice.count == 0 || is_here || self.is_waiting || self.asked == Some(wanted) {
             return None;
         }
         self.is_waiting = true;
         self.asked = Some(wanted);
         self.asked
+    }
+
+    /// Which element of the page shows a row. While it scrolls by, the same one; after a leap those that are there get other texts, which
+    /// costs less than new ones.
+    pub fn key(&self, number: u64) -> u64 {
+        number.wrapping_sub(self.leapt)
+    }
+
+    pub fn has(&self, slice: Slice) -> bool {
+        let end = self.first.saturating_add(u64_of(self.rows.len()));
+        self.first <= slice.first && slice.first.saturating_add(slice.count) <= end
     }
 
     pub fn put(&mut self, first: u64, rows: Vec<R>) {
@@ -164,6 +215,7 @@ mod tests {
         let slice = |first| Slice {
             first,
             count: 10,
+            of: 100,
             above: 0.0,
             below: 0.0,
         };
@@ -178,6 +230,10 @@ mod tests {
         assert_eq!(held.row(2), Some(&'c'));
         assert_eq!(held.ask_for(slice(0)), None, "there are no more");
         assert_eq!(held.ask_for(slice(50)), Some((50, 10)));
+        for (scrolled_to, with_next) in [(55, (55, 40)), (80, (80, 20)), (70, (10, 70))] {
+            held.put(0, Vec::new());
+            assert_eq!(held.ask_for(slice(scrolled_to)), Some(with_next));
+        }
     }
 
     #[test]

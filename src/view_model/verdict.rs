@@ -318,7 +318,7 @@ fn next(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sentence {
 /// One for each rule that has a short text, in the order of the steps; and what ended the scan or the start in any case.
 fn chips(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<Chip> {
     let deciding = selection::deciding(outcome);
-    let mut seen = BTreeSet::new();
+    let mut seen = foldhash::HashSet::default();
     let mut found = Vec::new();
     if outcome.broker.found != "asked" {
         let broker = &outcome.broker;

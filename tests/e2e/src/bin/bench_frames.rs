@@ -22,6 +22,7 @@ const FRAMES: &str = r##"
     // Back and forth, never twice to one place, and the same in each run.
     const somewhere = frame => (frame + 1) * 0.618034 % 1;
     const acts = {
+        wheel: () => grid.dispatchEvent(new WheelEvent("wheel", { deltaY: 120, bubbles: true, cancelable: true })),
         scroll: () => grid.scrollTop += 400,
         jump: frame => {
             if (frame % 6 !== 0) return;
@@ -89,7 +90,7 @@ fn table(browser: &Browser, store: &Path) -> Result<()> {
     browser.click("[data-view='messages']")?;
     browser.wait_data("#messages-count", "done", "true")?;
     let rows = grouped(browser, &browser.data("#messages", "rows")?)?;
-    for act in ["scroll", "jump"] {
+    for act in ["wheel", "scroll", "jump"] {
         measure(browser, &format!("{rows} rows"), act)?;
     }
     Ok(())

@@ -2,9 +2,12 @@
 
 use super::Shown;
 use super::recovery::parts::{Link, Msg};
+use std::rc::Rc;
 use storescope::facts;
+use storescope::language::Language;
 use storescope::recovery::rule::Phase;
 use storescope::view_model::selection::Move;
+use storescope::view_model::terms::Terms;
 use storescope::view_model::{steps, strip};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent};
@@ -35,7 +38,7 @@ fn sections(shown: &Shown<'_>) -> Vec<strip::Section> {
 }
 
 pub fn strip(shown: &Shown<'_>, link: &Link) -> Html {
-    let (language, terms) = (shown.language, shown.terms());
+    let language = shown.language;
     let sections = sections(shown);
     let x = NAMES + strip::position(&sections, shown.selected);
     let value = language.plain(
@@ -70,22 +73,38 @@ pub fn strip(shown: &Shown<'_>, link: &Link) -> Html {
             data-own-keys="true" {onpointerdown} {onpointermove} {onkeydown}>
             <svg width={shown.width.to_string()} height="34" aria-hidden="true">
                 <text class="name" x="0" y="20">{ language.text("strip.steps") }</text>
-                { for sections.iter().map(|section| {
-                    let label = language.text(steps::phase_key("phase", section.phase));
-                    let fits = section.width > label.chars().count() as f64 * 6.4 + 10.0;
-                    html! {
-                        <g class={classes!("section", look(section.phase))} data-term={terms.in_label(label)}>
-                            <title>{ label }</title>
-                            <rect x={(NAMES + section.x).to_string()} y="6" width={section.width.to_string()} height="20" rx="3" />
-                            if fits { <text x={(NAMES + section.x + 7.0).to_string()} y="20">{ label }</text> }
-                        </g>
-                    }
-                }) }
+                <Sections {sections} {language} terms={shown.terms()} />
                 <path class="position-line" d={format!("M{x:.1} 3V30")} />
                 <circle class="position-knob" cx={format!("{x:.1}")} cy="5" r="4" />
             </svg>
         </div>
     }
+}
+
+#[derive(PartialEq, Properties)]
+struct SectionsProps {
+    sections: Vec<strip::Section>,
+    language: Language,
+    terms: Rc<Terms>,
+}
+
+/// A component, for they are the same at every step.
+#[component]
+fn Sections(props: &SectionsProps) -> Html {
+    let one = |section: &strip::Section| {
+        let label = props
+            .language
+            .text(steps::phase_key("phase", section.phase));
+        let fits = section.width > label.chars().count() as f64 * 6.4 + 10.0;
+        html! {
+            <g class={classes!("section", look(section.phase))} data-term={props.terms.in_label(label)}>
+                <title>{ label }</title>
+                <rect x={(NAMES + section.x).to_string()} y="6" width={section.width.to_string()} height="20" rx="3" />
+                if fits { <text x={(NAMES + section.x + 7.0).to_string()} y="20">{ label }</text> }
+            </g>
+        }
+    };
+    props.sections.iter().map(one).collect()
 }
 
 fn look(phase: Phase) -> &'static str {

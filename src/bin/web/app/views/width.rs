@@ -4,7 +4,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{Element, ResizeObserver};
 use yew::Callback;
 
-/// Tells the inner width of an element now and whenever it changes, until dropped.
+/// Tells the inner width of an element before it is first painted and whenever it changes, until dropped.
 pub struct Width {
     observer: ResizeObserver,
     _measure: Closure<dyn FnMut()>,
@@ -12,7 +12,6 @@ pub struct Width {
 
 impl Width {
     pub fn of(element: Element, tell: Callback<f64>) -> Option<Self> {
-        tell.emit(f64::from(element.client_width()));
         let measured = element.clone();
         let measure =
             Closure::<dyn FnMut()>::new(move || tell.emit(f64::from(measured.client_width())));

@@ -387,7 +387,7 @@ impl Workbench {
                 let lost = props.loaded.outcome.losses?.lost();
                 return Some(numbers::grouped(long_of(lost)));
             }
-            View::Recovery => return Some(props.loaded.steps().to_string()),
+            View::Recovery => props.loaded.outcome.trace.steps.len(),
             View::Plans => self.others.plans.as_ref()?.as_ref().ok()?.len(),
             View::Partitions => props.loaded.outcome.partitions.len(),
             View::Files => props.loaded.outcome.files.len(),

@@ -135,7 +135,7 @@ impl Lists {
         let language = ctx.props().language;
         let index = (number + 1).to_string();
         let Some(row) = self.held.row(number) else {
-            return html! { <tr key={number} aria-rowindex={index} class="coming"><td colspan={columns.to_string()}>{ "…" }</td></tr> };
+            return html! { <tr key={self.held.key(number)} aria-rowindex={index} class="coming"><td colspan={columns.to_string()}>{ "…" }</td></tr> };
         };
         let on = self.at == Some(number);
         let place = row.place.clone();
@@ -149,7 +149,7 @@ impl Lists {
         );
         let (note, title) = note(row, language);
         html! {
-            <tr key={number} {class} aria-rowindex={index} aria-selected={on.to_string()} {onclick} data-number={row.number.to_string()}
+            <tr key={self.held.key(number)} {class} aria-rowindex={index} aria-selected={on.to_string()} {onclick} data-number={row.number.to_string()}
                 data-wrong={row.wrong.as_ref().map(|why| why.id.clone())}>
                 <td class="c-number">{ numbers::grouped(row.number) }</td>
                 <td class="c-note" title={title}>{ note }</td>

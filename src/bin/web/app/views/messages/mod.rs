@@ -150,9 +150,11 @@ impl Component for Messages {
             // The worker has forgotten the search: another one took its place.
             Msg::Rows(_, _, Ok(rows)) if rows.is_empty() => self.begin(ctx),
             Msg::Rows(_, from, Ok(rows)) => {
+                let is_missed = !self.held.has(self.scroll.slice(self.rows));
                 self.held.put(from, rows);
                 self.choose_coming(ctx);
                 self.want_rows(ctx);
+                return is_missed;
             }
             Msg::RowOf(_, row) => {
                 self.at = row.or(self.at);

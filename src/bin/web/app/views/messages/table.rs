@@ -205,7 +205,7 @@ impl Messages {
         let columns = Self::heads(ctx).len();
         let has_records = ctx.props().loaded.outcome.broker.has_records();
         let Some(row) = self.held.row(number) else {
-            return html! { <tr key={number} aria-rowindex={index} class="coming"><td colspan={columns.to_string()}>{ "…" }</td></tr> };
+            return html! { <tr key={self.held.key(number)} aria-rowindex={index} class="coming"><td colspan={columns.to_string()}>{ "…" }</td></tr> };
         };
         let on = self.at == Some(number);
         let place = row.place.clone();
@@ -239,7 +239,7 @@ impl Messages {
             _ => row.log_offset,
         };
         html! {
-            <tr key={number} {class} aria-rowindex={index} aria-selected={on.to_string()} {onclick}
+            <tr key={self.held.key(number)} {class} aria-rowindex={index} aria-selected={on.to_string()} {onclick}
                 data-offset={of_log.map(|offset| offset.to_string())} data-fate={fate_word(row.fate)}>
                 <td class={OFFSET.0} title={place}>{ offset }</td>{ cells }
             </tr>

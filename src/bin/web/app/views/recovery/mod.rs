@@ -164,6 +164,9 @@ impl Component for Recovery {
             self._wheel = zoom::listen_to_wheel(&element, ctx.link().callback(Msg::Wheel));
             self._measure = Width::of(element, ctx.link().callback(Msg::Width));
         }
+        if !self.is_laid_out() {
+            return;
+        }
         match self.reveal.take() {
             Some(Reveal::Step) => step_view::bring_into_view(),
             Some(Reveal::Field) => bytes::bring_into_view(),
@@ -318,7 +321,8 @@ impl Component for Recovery {
             }
             Msg::Looked(look) => match &mut self.look {
                 Some(asked) if asked.place == look.place && asked.from == look.from => {
-                    *asked = look
+                    *asked = look;
+                    return self.panel == Panel::Bytes;
                 }
                 _ => return false,
             },
@@ -389,7 +393,7 @@ impl Component for Recovery {
                     <section class="card timeline" aria-label={language.text("timeline.label")}>
                         { player(&shown, &self.playback, link) }
                         <div ref={self.drawings.clone()}>
-                            { strip(&shown, link) }
+                            if self.is_laid_out() { { strip(&shown, link) } }
                             { inside(&shown, &self.playback, link) }
                             { counters(&shown) }
                             { map_tools(&shown, window, &self.choice, self.table, self.shows_readers, link) }
@@ -397,7 +401,7 @@ impl Component for Recovery {
                                 <div class={classes!("map-area", dragging)} onpointerdown={link.callback(Msg::Drag)}
                                     onpointermove={link.batch_callback(|event: PointerEvent| (event.buttons() == 1).then_some(Msg::Drag(event)))}
                                     onpointerup={link.callback(|_| Msg::Drop)} onpointercancel={link.callback(|_| Msg::Drop)}>
-                                    { map(&shown, place, &look) }
+                                    if self.is_laid_out() { { map(&shown, place, &look) } }
                                 </div>
                                 { for self.as_it_is.as_ref().map(|plain| plain.show(&shown, window)) }
                                 { magnifier(&shown, self.records.as_ref(), picked, &link.callback(Msg::Record)) }
@@ -434,6 +438,11 @@ impl Component for Recovery {
 }
 
 impl Recovery {
+    /// What needs sizes waits until the browser has worked them out, before it first paints: two tasks, and neither is long.
+    fn is_laid_out(&self) -> bool {
+        self.width > 0.0
+    }
+
     fn shown<'s>(&'s self, ctx: &'s Context<Self>) -> Shown<'s> {
         let ViewProps {
             loaded, language, ..
