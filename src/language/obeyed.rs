@@ -20,7 +20,11 @@ pub fn spelled_lines(json: &str) -> Cow<'_, str> {
 
 fn spelled_but(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
     let is_bad = |c: char| is_obeyed(c) && !stays(c);
-    if !text.contains(is_bad) {
+    // Millions of lines may come by, most of them plain ASCII: without an early end, many bytes are looked at at once.
+    let is_plain = text
+        .bytes()
+        .fold(true, |is, byte| is & matches!(byte, b' '..=b'~'));
+    if is_plain || !text.contains(is_bad) {
         return Cow::Borrowed(text);
     }
     let mut spelled = String::with_capacity(text.len());

@@ -3,6 +3,7 @@
 //! Not here: how they are found. A broker compares the store as it was dropped, which gives the evidence, with what a start makes of it.
 
 use super::trace::Place;
+use crate::decode::num::usize_of;
 use serde::{Deserialize, Serialize};
 
 /// A message that consumers will no longer get as it was stored. What nothing tells is left out.
@@ -70,11 +71,14 @@ impl Loss {
 
     /// A row for each message.
     pub fn each(self) -> impl Iterator<Item = Self> {
-        (0..=self.more).map(move |behind| Self {
-            slot: self.slot.behind(behind),
-            more: 0,
-            ..self.clone()
-        })
+        let rows = usize_of(self.more).saturating_add(1);
+        std::iter::repeat_n(self, rows)
+            .zip(0..)
+            .map(|(first, behind)| Self {
+                slot: first.slot.behind(behind),
+                more: 0,
+                ..first
+            })
     }
 }
 

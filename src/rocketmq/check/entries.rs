@@ -458,7 +458,7 @@ fn keys(message: &Message<'_>) -> Keys {
         return Keys::default();
     }
     let properties = request.properties(message.record);
-    let prefix = java::hash_onto(java::hash(&message.topic()), "#");
+    let prefix = java::hash_onto(java::hash(message.topic), "#");
     let of_key = |key| index_file::key_hash(java::hash_utf8(prefix, key));
     let of_tag = |tag| index_file::key_hash(java::hash_utf8(java::hash_onto(prefix, "T#"), tag));
     let all = properties.uniq_key().into_iter().chain(properties.keys());

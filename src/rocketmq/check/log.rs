@@ -166,12 +166,14 @@ impl Walk<'_, '_> {
             let why = match checked {
                 Checked::Message(request) => {
                     let len = pos_of(i64::from(request.msg_size)).max(1);
+                    let record = bytes.get(..usize_of(len)).unwrap_or(bytes);
                     let message = Message {
                         path: &file.path,
                         at,
                         offset: file.start.wrapping_add(long_of(at)),
                         request: &request,
-                        record: bytes.get(..usize_of(len)).unwrap_or(bytes),
+                        record,
+                        topic: &request.topic(record),
                     };
                     let stands_here = request.commit_log_offset == message.offset;
                     if trouble.is_none() || stands_here {
@@ -487,7 +489,7 @@ fn too_long(bytes: &[u8]) -> Checked {
 
 /// Where properties that were never written begin, and how many zeros there are: a text holds none.
 fn zeros_in(properties: &[u8]) -> Option<(u64, u64)> {
-    let first = properties.iter().position(|byte| *byte == 0)?;
+    let first = memchr::memchr(0, properties)?;
     let zeros = properties.iter().filter(|byte| **byte == 0).count();
     Some((u64_of(first), u64_of(zeros)))
 }

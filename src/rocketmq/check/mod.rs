@@ -42,6 +42,7 @@ struct Message<'m> {
     offset: i64,
     request: &'m DispatchRequest,
     record: &'m [u8],
+    topic: &'m str,
 }
 
 impl Message<'_> {
@@ -50,12 +51,8 @@ impl Message<'_> {
         Place::before(self.path, self.at, size)
     }
 
-    fn topic(&self) -> std::borrow::Cow<'_, str> {
-        self.request.topic(self.record)
-    }
-
-    fn queue(&self) -> String {
-        format!("{}/{}", self.topic(), self.request.queue_id)
+    fn queue(&self) -> Fact {
+        Fact::queue(format!("{}/{}", self.topic, self.request.queue_id))
     }
 }
 

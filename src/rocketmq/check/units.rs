@@ -21,6 +21,7 @@ use crate::rocketmq::start::check_message::SCHEDULE_TOPIC;
 use crate::rocketmq::start::queues_elsewhere::QueuesElsewhere;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath, Window};
+use foldhash::fast::FixedState;
 use std::collections::HashMap;
 
 /// Whether a queue points to a message.
@@ -34,7 +35,7 @@ pub(super) enum IsQueued {
 
 pub(super) struct Units<'s> {
     queues: Vec<Queue<'s>>,
-    by_topic: HashMap<String, Vec<(i32, usize)>>,
+    by_topic: HashMap<String, Vec<(i32, usize)>, FixedState>,
     log_end: i64,
     log_start: i64,
     elsewhere: QueuesElsewhere,
@@ -83,7 +84,7 @@ impl<'s> Units<'s> {
     ) -> Result<Self, ReadError> {
         let mut units = Self {
             queues: Vec::new(),
-            by_topic: HashMap::new(),
+            by_topic: HashMap::default(),
             log_end: -1,
             log_start: 0,
             elsewhere: QueuesElsewhere::of(layout, &reading.options),
@@ -155,7 +156,7 @@ impl<'s> Units<'s> {
     fn find(&mut self, message: &Message<'_>) -> Option<&mut Queue<'s>> {
         let at = self
             .by_topic
-            .get(&*message.topic())?
+            .get(message.topic)?
             .iter()
             .find(|(id, _)| *id == message.request.queue_id)?
             .1;
@@ -197,20 +198,20 @@ impl<'s> Units<'s> {
 
     /// The message is of the log: its queue ought to have it.
     pub fn expect(&mut self, message: &Message<'_>, known: IsQueued, notes: &mut Notes) {
-        if !is_queued(message.request.sys_flag) || self.elsewhere.holds(&message.topic()) {
+        if !is_queued(message.request.sys_flag) || self.elsewhere.holds(message.topic) {
             return;
         }
-        let (number, label) = (message.request.queue_offset, message.queue());
+        let number = message.request.queue_offset;
         let Some(queue) = self.find(message) else {
             let key = QueueKey {
-                topic: message.topic().into_owned(),
+                topic: message.topic.to_owned(),
                 id: message.request.queue_id,
             };
             notes.add(
                 "queue-missing",
                 Severity::Warning,
                 message.place(),
-                facts! { queue = Fact::queue(label), offset = message.offset },
+                facts! { queue = message.queue(), offset = message.offset },
             );
             // Told once: from here on it is an empty queue.
             let at = self.queues.len();
@@ -241,7 +242,7 @@ impl<'s> Units<'s> {
                     Severity::Warning,
                     Place::before(message.path, message.at.saturating_add(20), 8),
                     facts! {
-                        queue = Fact::queue(label.as_str()),
+                        queue = message.queue(),
                         offset = message.offset,
                         expected = expected,
                         found = number,
@@ -258,16 +259,16 @@ impl<'s> Units<'s> {
                 "queue-front-missing",
                 Severity::Warning,
                 message.place(),
-                facts! { queue = Fact::queue(label), offset = message.offset, number = number },
+                facts! { queue = message.queue(), offset = message.offset, number = number },
             );
         } else if queue.is_behind(number) {
-            let place = queue.end_place();
-            let behind = queue.behind.get_or_insert(Behind {
+            let mut behind = queue.behind.take().unwrap_or_else(|| Behind {
                 messages: 0,
                 first: message.offset,
-                place,
+                place: queue.end_place(),
             });
             behind.messages = behind.messages.saturating_add(1);
+            queue.behind = Some(behind);
         }
     }
 
@@ -368,7 +369,6 @@ impl<'s> Queue<'s> {
             return Ok(None);
         };
         let data = file.data;
-        let path = file.path.clone();
         let window = match &mut self.window {
             Some((of, window)) if *of == at => window,
             slot => {
@@ -378,7 +378,7 @@ impl<'s> Queue<'s> {
         };
         let bytes = window
             .from(inside, usize_of(UNIT_U64))
-            .map_err(|error| error.in_file(path.as_str()))?;
+            .map_err(|error| error.in_file(file.path.as_str()))?;
         Ok(consume_queue::unit(&mut Cursor::whole(bytes), &mut ()).ok())
     }
 
@@ -411,6 +411,9 @@ impl<'s> Queue<'s> {
         let request = message.request;
         let tags = request.properties(message.record).tags_code();
         let expected = request.deliver_at.unwrap_or(tags);
+        if unit.tags_code == expected && queue_ext::address(expected).is_none() {
+            return Ok(());
+        }
         let extended = extension::look(store, &self.key.label(), unit.tags_code)?;
         let found = extended.tags_code(unit.tags_code);
         if found == Some(expected) {

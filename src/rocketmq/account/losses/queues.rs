@@ -10,12 +10,13 @@ use super::units::Units;
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
 use crate::store::ReadError;
+use foldhash::fast::FixedState;
 use std::collections::HashMap;
 use std::ops::Range;
 
 pub struct Queues<'s> {
     queues: Vec<Queue<'s>>,
-    by_topic: HashMap<String, Vec<(i32, usize)>>,
+    by_topic: HashMap<String, Vec<(i32, usize)>, FixedState>,
     /// How many files all of them have together.
     files: usize,
     /// So many of them, the first ones, have files in the store as it was dropped.
@@ -66,7 +67,7 @@ impl<'s> Queues<'s> {
     pub fn with_files(files: usize) -> Self {
         Self {
             queues: Vec::new(),
-            by_topic: HashMap::new(),
+            by_topic: HashMap::default(),
             files,
             dropped: 0,
         }
