@@ -50,6 +50,7 @@ pub fn plans(
             .collect(),
         progress,
         tried: 0,
+        damaged: Some(Vec::new()),
     };
     let mut as_it_is = search.judge(store, started, asked, &[])?;
     as_it_is.plan.expect.lost_by_crash = search.crash(&as_it_is.plan)?.lost;
@@ -63,19 +64,19 @@ pub fn plans(
         needed.push(remedy);
         base = search.start(&needed)?;
     }
+    let damaged = search.damaged.take().unwrap_or_default();
     let remedies = match search.is_done(&mut base, 0)? {
         true => Vec::new(),
         false => {
             let steps = steps_of(&needed);
             let (edited, asked) = (edit::apply(store, &steps)?, with_settings(asked, &steps));
-            brokers::of(store, &asked).remedies(&edited, &asked, &base.damaged)?
+            brokers::of(store, &asked).remedies(&edited, &asked, &damaged)?
         }
     };
     let lost = base.plan.expect.losses.unwrap_or_default();
     let restored = remedies.iter().map(|remedy| remedy.restores);
     let can_be_saved = restored.fold(lost.readable, u64::saturating_add);
     let least = lost.lost().saturating_sub(can_be_saved);
-    let damaged = base.damaged.clone();
     let mut tried = vec![as_it_is, base];
     for some in subsets(&remedies).take(MOST_TRIED) {
         let all: Vec<Remedy> = needed.iter().chain(some).cloned().collect();
@@ -108,7 +109,8 @@ pub fn plans(
 
 /// What may be done to a copy before a start, for a person to choose from.
 pub fn remedies(store: &Store, started: &Recovered, asked: &Asked) -> Result<Vec<Remedy>, Untried> {
-    let (_, damaged) = count(store, started, asked)?;
+    let mut damaged = Vec::new();
+    count(store, started, asked, &mut damaged)?;
     Ok(brokers::of(store, asked).remedies(store, asked, &damaged)?)
 }
 
@@ -117,14 +119,14 @@ fn count(
     found: &Store,
     started: &Recovered,
     asked: &Asked,
-) -> Result<(Option<LossCount>, Vec<Loss>), ReadError> {
-    let mut damaged = Vec::new();
-    let count = brokers::losses(found, started, asked, &mut |loss| {
+    damaged: &mut Vec<Loss>,
+) -> Result<Option<LossCount>, ReadError> {
+    damaged.clear();
+    brokers::losses(found, started, asked, &mut |loss| {
         if loss.fate.is_loss() && !loss.readable {
             damaged.push(loss);
         }
-    })?;
-    Ok((count, damaged))
+    })
 }
 
 /// What is damaged here may be whole there. What comes of it nobody can work out: the files are to be looked at anew.
@@ -163,6 +165,8 @@ struct Search<'s> {
     others: Vec<String>,
     progress: &'s mut dyn FnMut(Progress),
     tried: u64,
+    /// The lost messages of the last way whose own bytes are not whole, until the remedies are made of them: there may be millions.
+    damaged: Option<Vec<Loss>>,
 }
 
 /// A way that was tried.
@@ -171,8 +175,6 @@ struct Way {
     plan: Plan,
     /// What has to be done as well before the broker serves.
     needs: Option<Remedy>,
-    /// The lost messages whose own bytes are not whole.
-    damaged: Vec<Loss>,
 }
 
 impl Way {
@@ -222,7 +224,7 @@ impl Search<'_> {
                 ..with_settings(self.asked, &steps)
             };
             let started = brokers::recover(&edited, &asked, false, self.progress)?;
-            let (losses, _) = count(self.found, &started, &asked)?;
+            let losses = brokers::losses(self.found, &started, &asked, &mut drop)?;
             let lost = losses.map(LossCount::lost);
             if lost.is_none_or(|lost| lost > least) {
                 let broker = &started.outcome.broker;
@@ -289,7 +291,7 @@ impl Search<'_> {
             return Ok(Crash::default());
         };
         let again = brokers::recover(&running.after.to_store(), &asked, false, self.progress)?;
-        let (losses, _) = count(self.found, &again, &asked)?;
+        let losses = brokers::losses(self.found, &again, &asked, &mut drop)?;
         let (cut, lost) = (again.outcome.ledger, losses.map_or(0, LossCount::lost));
         let cut = [cut.cut_readable, cut.cut_unreadable, cut.unwritten];
         Ok(Crash {
@@ -299,13 +301,16 @@ impl Search<'_> {
     }
 
     fn judge(
-        &self,
+        &mut self,
         edited: &Store,
         started: &Recovered,
         asked: &Asked,
         remedies: &[Remedy],
     ) -> Result<Way, Untried> {
-        let (losses, damaged) = count(self.found, started, asked)?;
+        let losses = match &mut self.damaged {
+            Some(damaged) => count(self.found, started, asked, damaged)?,
+            None => brokers::losses(self.found, started, asked, &mut drop)?,
+        };
         let outcome = &started.outcome;
         let broker = brokers::of(self.found, asked);
         let needs = broker.needed(edited, asked, outcome);
@@ -330,11 +335,7 @@ impl Search<'_> {
             elsewhere: Vec::new(),
             log: loud_lines(outcome),
         };
-        Ok(Way {
-            plan,
-            needs,
-            damaged,
-        })
+        Ok(Way { plan, needs })
     }
 }
 
