@@ -20,6 +20,7 @@ pub mod notes;
 pub mod outcome;
 pub mod own_log;
 pub mod own_words;
+pub mod partial;
 pub mod partition;
 pub mod plan;
 pub mod release;

@@ -9,6 +9,7 @@ use crate::facts;
 use crate::language::{Language, Sentence, numbers};
 use crate::recovery::map::MapNow;
 use crate::recovery::outcome::{Counts, EndKind};
+use crate::recovery::partial;
 use crate::recovery::rule::Phase;
 use crate::recovery::{Fact, Facts, Finding, Outcome, Severity};
 use std::collections::BTreeSet;
@@ -58,7 +59,7 @@ pub fn verdict(outcome: &Outcome, last: &MapNow, language: Language) -> Verdict 
         tone: tone(outcome, &amounts),
         headline: headline(outcome, &amounts, language),
         because: because(outcome, &amounts, language),
-        next: next(outcome, &amounts, language),
+        next: older_files(outcome, language).then(next(outcome, &amounts, language)),
         chips: chips(outcome, &amounts, language),
         tiles: tiles(outcome, &amounts, language),
     }
@@ -264,6 +265,13 @@ fn restore(outcome: &Outcome, language: Language) -> Option<Sentence> {
         let is_there = language.find(&key).is_some();
         is_there.then(|| language.sentence(&key, &finding.facts))
     })
+}
+
+/// What to copy before any advice is taken, where only the last files may be here.
+fn older_files(outcome: &Outcome, language: Language) -> Sentence {
+    let advice =
+        partial::limit_of(outcome).map(|told| language.sentence("next.older-files", &told.facts));
+    advice.unwrap_or_default()
 }
 
 /// Whether the start throws away what can be kept. Then a plan says how.

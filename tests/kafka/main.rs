@@ -10,6 +10,7 @@ mod ids;
 mod losses;
 mod oracle;
 mod own_log;
+mod partial;
 mod partitions;
 mod plans;
 mod positions;

@@ -458,6 +458,7 @@ fn every_kind_has_a_made_case() {
             "hazard-",
             "lock-",
             "loose-",
+            "partial-",
             "port-",
             "member-",
             "positions-",

@@ -15,6 +15,7 @@ mod membership;
 mod oracle;
 mod other_logs;
 mod own_log;
+mod partial;
 mod plans;
 mod playback;
 mod positions;

@@ -13,6 +13,7 @@
 //! | [`consumer`] | what a consumer is given once the broker runs |
 //! | [`offsets`] | a set of offsets |
 //! | [`memories`] | lines of its own log that tell what was there before |
+//! | [`partial`] | files that are not here, and that the start would have read |
 //! | [`state`] | the broker's state under the names of the real brokers' dumps |
 
 pub(crate) mod aside;
@@ -23,6 +24,7 @@ pub mod losses;
 pub(crate) mod memories;
 pub(crate) mod metadata;
 pub(crate) mod offsets;
+pub(crate) mod partial;
 pub(crate) mod partitions;
 pub(crate) mod retention;
 pub(crate) mod state;
@@ -116,6 +118,7 @@ pub fn recover_without(
     if end.kind == EndKind::Started {
         findings.extend(aside::findings(&broker, &aside));
     }
+    findings.extend(partial::findings(&broker));
     findings.extend(absent(&broker));
     findings.extend(forgotten(&broker));
     findings.extend(locked(store));

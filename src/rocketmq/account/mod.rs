@@ -9,6 +9,7 @@
 //! | [`index_lost`] | index entries that a start costs |
 //! | [`membership`] | what a node of a controller's group should have in order |
 //! | [`losses`] | every message that consumers will not get |
+//! | [`partial`] | files that are not here, and that the start would have read |
 //! | [`state`] | the broker's state under the names of the real brokers' dumps |
 
 pub(crate) mod clean_up;
@@ -18,6 +19,7 @@ pub(crate) mod index_lost;
 pub(crate) mod ledger;
 pub mod losses;
 pub(crate) mod membership;
+pub(crate) mod partial;
 pub(crate) mod state;
 
 use super::contents::running::Memory;
@@ -106,6 +108,7 @@ pub fn recover_without(
         findings.extend(hazards.unwrap_or_default());
         findings.extend(membership::findings(&broker).unwrap_or_default());
     }
+    findings.extend(partial::findings(&broker));
     let files = broker.file_fates(&layout, &end, &sorted.dirty);
     let state = with_state.then(|| broker.state_tree(&end));
     let mut map = std::mem::take(&mut broker.map.before);

@@ -1,0 +1,175 @@
+//! Only the last segments of a partition are here, or not all files of them: which of the others the start would have read. A segment that
+//! is not here is named by its offsets, since nothing tells where it began.
+//!
+//! Not here: partitions that are not here at all, and logs that end too soon ([`super`]).
+
+use crate::facts;
+use crate::kafka::format::checkpoint::{self, epoch_entry};
+use crate::kafka::format::layout;
+use crate::kafka::start::Starting;
+use crate::kafka::start::batches::small_file;
+use crate::kafka::start::seen::Read;
+use crate::recovery::partial::Absence;
+use crate::recovery::{Facts, Finding, Place, Severity};
+use crate::store::StorePath;
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(crate) fn findings(broker: &Starting<'_>) -> Vec<Finding> {
+    let (mut told, mut limits, mut unread) = (Vec::new(), Vec::new(), Vec::new());
+    let open = broker
+        .logs
+        .iter()
+        .filter_map(|log| Some((&log.dir, log.producers.first_unstable()?)));
+    let open: BTreeMap<&StorePath, i64> = open.collect();
+    let loadings = broker.seen.loadings.iter();
+    for log in loadings.filter_map(|loading| Log::of(broker, &loading.dir)) {
+        if let Some((absence, walked)) = log.older_walked() {
+            limits.push((absence, log.dir));
+            told.push(walked);
+        } else if !log.is_metadata() {
+            unread
+                .extend((log.start > log.checkpointed(&broker.seen.log_starts)).then_some(log.dir));
+            told.extend(log.snapshot());
+        }
+        told.extend(open.get(log.dir).and_then(|first| log.transaction(*first)));
+        told.extend(log.indexes());
+    }
+    if let Some((absence, dir)) = limits.into_iter().min() {
+        told.insert(0, absence.limit(dir));
+    }
+    if let Some(first) = unread.first() {
+        told.push(name(
+            "k-partial-unread",
+            first,
+            facts! { partitions = unread.len() },
+        ));
+    }
+    told
+}
+
+/// A partition as it was dropped, by the offsets in the names of its files.
+struct Log<'b, 's> {
+    broker: &'b Starting<'s>,
+    dir: &'b StorePath,
+    /// As checkpoints call it.
+    key: String,
+    /// Where its first segment begins.
+    start: i64,
+    segments: BTreeSet<i64>,
+    indexes: BTreeSet<i64>,
+    snapshots: BTreeSet<i64>,
+}
+
+impl<'b, 's> Log<'b, 's> {
+    fn of(broker: &'b Starting<'s>, dir: &'b StorePath) -> Option<Self> {
+        let name = layout::dir_name(dir.as_str(), &layout::DirMark::ALL);
+        let name = name.filter(|name| name.mark != layout::DirMark::Delete)?;
+        let files = broker.store.list(dir)?;
+        let offsets = |extension: &str| -> BTreeSet<i64> {
+            let files = files.iter().filter(|file| file.name.ends_with(extension));
+            files
+                .filter_map(|file| layout::offset_of(&file.name).ok())
+                .collect()
+        };
+        let segments = offsets(layout::LOG);
+        Some(Self {
+            broker,
+            dir,
+            key: format!("{}-{}", name.topic, name.partition),
+            start: *segments.first()?,
+            segments,
+            indexes: offsets(layout::INDEX),
+            snapshots: offsets(layout::SNAPSHOT),
+        })
+    }
+
+    /// The walk begins in the segment that holds the recovery point.
+    fn older_walked(&self) -> Option<(Absence, Finding)> {
+        let point = self.walked_from().filter(|point| *point < self.start)?;
+        let began = self.began();
+        let absence = match began {
+            Some(began) if began >= self.start => return None,
+            Some(_) => Absence::NotCleanedUp,
+            None => Absence::Unexplained,
+        };
+        let facts = facts! { from = point.max(began.unwrap_or(0)), to = self.start };
+        Some((absence, name("k-partial-walked", self.dir, facts)))
+    }
+
+    /// Producers are built from the newest snapshot in front of the walk, or after a clean stop from the one at the log's end.
+    fn snapshot(&self) -> Option<Finding> {
+        let (wanted, newest) = match self.walked_from() {
+            Some(point) => {
+                let base = *self.segments.range(..=point).next_back()?;
+                (base, self.snapshots.range(..=base).next_back())
+            }
+            None => (
+                self.checkpointed(&self.broker.seen.recovery_points),
+                self.snapshots.last(),
+            ),
+        };
+        let is_missing = self.broker.policy.old.is_none()
+            && wanted > 0
+            && newest.is_none_or(|newest| *newest < self.start)
+            && self.began().is_none_or(|began| began < wanted);
+        let path = layout::file(self.dir, wanted, layout::SNAPSHOT, "");
+        is_missing.then(|| name("k-partial-snapshot", &path, facts! {}))
+    }
+
+    /// The first record of the oldest open transaction is looked up, however far back it lies.
+    fn transaction(&self, first: i64) -> Option<Finding> {
+        let is_missing = first < self.start && self.began().is_none_or(|began| began < self.start);
+        is_missing.then(|| name("k-partial-transaction", self.dir, facts! { from = first }))
+    }
+
+    /// A segment without its offset index is checked and cut by itself, wherever the walk begins.
+    fn indexes(&self) -> Option<Finding> {
+        let mut missing = self.segments.difference(&self.indexes);
+        let path = layout::file(self.dir, *missing.next()?, layout::INDEX, "");
+        let facts = facts! { segments = missing.count().saturating_add(1) };
+        Some(name("k-partial-index", &path, facts))
+    }
+
+    /// None where a clean stop spares the walk.
+    fn walked_from(&self) -> Option<i64> {
+        let seen = &self.broker.seen;
+        match self.is_metadata() {
+            true => Some(0),
+            false => seen
+                .flag
+                .is_none()
+                .then(|| self.checkpointed(&seen.recovery_points)),
+        }
+    }
+
+    /// Where the log began on the broker: retention moves the first leader epoch up to there. The checkpoint of log starts may be a minute
+    /// older than that, so alone it can only tell that nothing is missing.
+    fn began(&self) -> Option<i64> {
+        let checkpointed = self.checkpointed(&self.broker.seen.log_starts);
+        if checkpointed >= self.start {
+            return Some(checkpointed);
+        }
+        let file = self
+            .broker
+            .store
+            .get(&self.dir.join(layout::LEADER_EPOCHS))?;
+        let epochs = checkpoint::entries(&small_file(&**file).ok()?, epoch_entry).ok()?;
+        // One that begins later tells nothing: records of the old formats have no epoch.
+        let (_, first) = epochs.first().filter(|(_, first)| *first <= self.start)?;
+        Some(checkpointed.max(*first))
+    }
+
+    fn checkpointed(&self, read: &Read) -> i64 {
+        let offset = read.offsets.as_ref().and_then(|all| all.get(&self.key));
+        offset.map_or(0, |offset| 0.max(*offset))
+    }
+
+    fn is_metadata(&self) -> bool {
+        self.dir.as_str() == layout::METADATA_DIR
+    }
+}
+
+fn name(id: &str, path: &StorePath, mut facts: Facts) -> Finding {
+    facts.insert("path".into(), path.into());
+    Finding::new(id, Severity::Info, Some(Place::missing(path)), facts)
+}

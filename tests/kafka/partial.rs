@@ -1,0 +1,170 @@
+//! Somebody copies only the last segments of each partition: the verdict is that of the whole directory, or names what else to copy.
+
+use crate::support::case::Unpacked;
+use crate::support::kafka::{Case, case, cases};
+use crate::support::{assert_none, on_all, recover, store_of};
+use std::collections::BTreeMap;
+use storescope::language::Language;
+use storescope::recovery::{Fact, Finding, Outcome};
+
+/// Folder and base offset of a segment's file.
+fn segment(path: &str) -> Option<(&str, i64)> {
+    let (dir, name) = path.split_once('/')?;
+    Some((dir, name.split_once('.')?.0.parse().ok()?))
+}
+
+/// The newest first.
+fn bases(case: &Case, dir: &str) -> Vec<i64> {
+    let logs = case.files().keys().filter(|path| path.ends_with(".log"));
+    let logs = logs.filter_map(|path| segment(path).filter(|(of, _)| *of == dir));
+    let mut bases: Vec<i64> = logs.map(|(_, base)| base).collect();
+    bases.sort_by(|a, b| b.cmp(a));
+    bases
+}
+
+/// The last segments of each partition, without the files whose names end so.
+fn last(segments: usize, without: &[&str], case: &Case) -> Unpacked {
+    let mut part = case.unpacked.clone();
+    part.files.retain(|path, _| {
+        let is_older = |(dir, base)| bases(case, dir).get(segments - 1) > Some(&base);
+        segment(path)
+            .is_none_or(|of| !is_older(of) && !without.iter().any(|end| path.ends_with(end)))
+    });
+    part
+}
+
+fn start(case: &Case, store: &Unpacked) -> Outcome {
+    recover(&store_of(store.clone()), &case.asked()).outcome
+}
+
+fn names(finding: &Finding, path: &str, case: &Case) -> bool {
+    let (Some((dir, base)), Some(place)) = (segment(path), &finding.place) else {
+        return false;
+    };
+    match finding.id.as_str() {
+        "k-partial-walked" | "k-partial-transaction" => {
+            let from = finding.facts.get("from").unwrap().as_number().unwrap();
+            let holding = bases(case, dir).into_iter().find(|base| *base <= from);
+            place.file.as_str() == dir && Some(base) >= holding
+        }
+        "k-partial-index" => place.file.parent().as_str() == dir && path.ends_with("index"),
+        "k-partial-snapshot" => place.file.as_str() == path,
+        _ => false,
+    }
+}
+
+/// Copies what is named until nothing is that the directory has. Then the verdict must be that of all of it.
+fn misleads(case: &&Case) -> Option<String> {
+    let whole = start(case, &case.unpacked);
+    let cut = |outcome: &Outcome| {
+        let ends = outcome
+            .partitions
+            .iter()
+            .map(|log| (log.name.clone(), log.log_end.after));
+        (outcome.end.kind, ends.collect::<BTreeMap<_, _>>())
+    };
+    let bare = ["index", ".snapshot"];
+    let copies: [(usize, &[&str]); 4] = [(1, &[]), (2, &[]), (1, &bare), (usize::MAX, &bare)];
+    copies.into_iter().find_map(|(segments, without)| {
+        let mut part = last(segments, without, case);
+        loop {
+            let outcome = start(case, &part);
+            if cut(&outcome) == cut(&whole) {
+                return None;
+            }
+            // Segments that are not walked are opened all the same, and the finding says that this can fail.
+            let refused = whole.end.facts.get("path").and_then(Fact::as_text);
+            let is_left = |path: &str| path.ends_with("index") && !part.files.contains_key(path);
+            // 0.11 drops producers whose records are not in the log, and so knows nothing of their transactions.
+            let is_forgotten = case.release.starts_with("0.11")
+                && whole.end.rule.as_deref() == Some("k.transaction-not-found");
+            if (refused.is_some_and(is_left) || is_forgotten)
+                && told(&outcome).contains(&"k-partial-unread")
+            {
+                return None;
+            }
+            let mut left = case.files().clone();
+            left.retain(|path, _| {
+                !part.files.contains_key(path)
+                    && outcome.findings.iter().any(|told| names(told, path, case))
+            });
+            if left.is_empty() {
+                return Some(format!(
+                    "the last {segments} without {without:?}: {:?}, all: {:?} {:?} {:?} {:?}",
+                    cut(&outcome),
+                    cut(&whole),
+                    whole.end.rule,
+                    whole.end.facts.get("path"),
+                    told(&outcome)
+                ));
+            }
+            part.files.extend(left);
+        }
+    })
+}
+
+/// The findings of this kind, whose sentences have no gaps.
+fn told(outcome: &Outcome) -> Vec<&str> {
+    let told = outcome
+        .findings
+        .iter()
+        .filter(|told| told.id.contains("partial-"));
+    for (finding, language) in told
+        .clone()
+        .flat_map(|told| Language::ALL.map(|language| (told, language)))
+    {
+        assert!(!language.finding(finding).to_string().contains('{'));
+    }
+    told.map(|told| told.id.as_str()).collect()
+}
+
+#[test]
+fn the_last_segments_and_those_that_are_named_give_the_ends_of_the_whole_logs() {
+    let cases = cases();
+    assert_none(
+        cases.iter().map(|case| case.label()),
+        on_all(&cases, misleads),
+    );
+}
+
+#[test]
+fn the_leader_epochs_tell_a_copy_from_what_retention_leaves() {
+    const EPOCHS: &str = "mix-0/leader-epoch-checkpoint";
+    let case = case("3.9.2", "attributes-crc-fixed");
+    assert_eq!(told(&start(&case, &case.unpacked)), [""; 0]);
+    let mut part = last(1, &[], &case);
+    let copied = start(&case, &part);
+    assert_eq!(told(&copied), ["partial-copy", "k-partial-walked"]);
+    assert!(copied.is_limited());
+
+    part.files.remove(EPOCHS);
+    let open = start(&case, &part);
+    assert_eq!(told(&open), ["partial-perhaps", "k-partial-walked"]);
+    assert!(!open.is_limited());
+
+    let moved_up = format!("0\n1\n10 {}\n", bases(&case, "mix-0")[0]);
+    part.files.insert(EPOCHS.to_owned(), moved_up.into_bytes());
+    assert_eq!(start(&case, &part).limits().count(), 0);
+}
+
+#[test]
+fn after_a_clean_stop_the_last_segment_decides_with_its_index_and_snapshot() {
+    let case = case("3.9.2", "clean-shutdown");
+    assert_eq!(
+        told(&start(&case, &last(1, &[], &case))),
+        ["k-partial-transaction", "k-partial-unread"]
+    );
+    for (without, id) in [
+        (".index", "k-partial-index"),
+        (".snapshot", "k-partial-snapshot"),
+    ] {
+        let outcome = start(&case, &last(1, &[without], &case));
+        assert!(told(&outcome).contains(&id));
+        for named in outcome.findings.iter().filter(|told| told.id == id) {
+            assert!(
+                case.files()
+                    .contains_key(named.facts.get("path").unwrap().as_text().unwrap())
+            );
+        }
+    }
+}

@@ -1,0 +1,181 @@
+//! Somebody copies only the last files of a store: the verdict is that of the whole store, or names what else to copy.
+
+use crate::support::case::{Case, Unpacked};
+use crate::support::{all_forms, asked, assert_none, case, on_all, recover, store_of};
+use storescope::language::Language;
+use storescope::recovery::{Finding, Outcome, Severity};
+use storescope::rocketmq::start::PROCESS_OFFSET;
+use storescope::view_model::text;
+
+fn is_log(dir: &str) -> bool {
+    dir == "commitlog" || dir.starts_with("dledger-") && dir.ends_with("/data")
+}
+
+fn is_queue(dir: &str) -> bool {
+    dir.starts_with("consumequeue/")
+}
+
+/// With the last files alone of some folders.
+fn last(files: usize, of: fn(&str) -> bool, store: &Unpacked) -> Unpacked {
+    let paths = store.files.keys().filter_map(|path| path.rsplit_once('/'));
+    let paths = paths.filter(|(dir, name)| of(dir) && name.parse::<u64>().is_ok());
+    let mut part = store.clone();
+    for folder in paths.collect::<Vec<_>>().chunk_by(|a, b| a.0 == b.0) {
+        for (dir, name) in folder.iter().rev().skip(files) {
+            part.files.remove(&format!("{dir}/{name}"));
+        }
+    }
+    part
+}
+
+fn start(case: &Case, store: &Unpacked) -> Outcome {
+    recover(&store_of(store.clone()), &asked(case)).outcome
+}
+
+fn told<'o>(outcome: &'o Outcome, id: &str) -> Option<&'o Finding> {
+    outcome.findings.iter().find(|finding| finding.id == id)
+}
+
+fn names(finding: &Finding, path: &str, store: &Unpacked) -> bool {
+    let (dir, _) = path.rsplit_once('/').unwrap();
+    match finding.id.as_str() {
+        "partial-scanned" | "partial-searched" | "partial-dispatched" => {
+            let from = finding.facts.get("from").unwrap().as_number().unwrap();
+            // For one that the broker lacks, the next older one.
+            let oldest = format!("{dir}/{from:020}");
+            let oldest = store.files.range(..=oldest).next_back();
+            is_log(dir) && oldest.is_none_or(|(oldest, _)| oldest.as_str() <= path)
+        }
+        "partial-queue" => finding.facts.get("path").unwrap().as_text() == Some(path),
+        _ => false,
+    }
+}
+
+/// Copies what is named until nothing is that the store has. Then the verdict must be that of all of it.
+fn misleads(case: &Case) -> Option<String> {
+    let store = case.store();
+    let whole = start(case, &store);
+    let cut = |outcome: &Outcome| {
+        (
+            outcome.end.kind,
+            outcome.marks.get(&PROCESS_OFFSET).copied(),
+        )
+    };
+    let all = usize::MAX;
+    [(1, all), (2, 1), (3, all)]
+        .into_iter()
+        .find_map(|(of_log, of_queues)| {
+            let mut part = last(of_queues, is_queue, &last(of_log, is_log, &store));
+            loop {
+                let outcome = start(case, &part);
+                if cut(&outcome) == cut(&whole) {
+                    return None;
+                }
+                let mut left = store.files.clone();
+                left.retain(|path, _| !part.files.contains_key(path));
+                // Any file can be of a wrong length, also one that is not read.
+                let mut loading = whole
+                    .trace
+                    .steps
+                    .iter()
+                    .filter(|step| step.rule.ends_with("-length"));
+                if loading.any(|step| {
+                    step.place
+                        .as_ref()
+                        .is_some_and(|at| left.contains_key(at.file.as_str()))
+                }) {
+                    return None;
+                }
+                left.retain(|path, _| {
+                    outcome
+                        .findings
+                        .iter()
+                        .any(|told| names(told, path, &store))
+                });
+                if left.is_empty() {
+                    return Some(format!(
+                        "the last {of_log}: {:?}, all: {:?} {:?}",
+                        cut(&outcome),
+                        cut(&whole),
+                        whole.end.rule
+                    ));
+                }
+                part.files.extend(left);
+            }
+        })
+}
+
+#[test]
+fn the_last_files_and_those_that_are_named_give_the_cut_of_the_whole_store() {
+    let cases = all_forms();
+    assert_none(cases.iter().map(Case::label), on_all(&cases, misleads));
+}
+
+#[test]
+fn after_a_clean_stop_three_files_decide() {
+    let case = case("clean-shutdown");
+    let store = case.store();
+    let mut part = last(1, is_log, &store);
+    assert!(
+        !start(&case, &part).is_limited(),
+        "with its lock it counts as whole"
+    );
+    part.files.remove("lock");
+    let one = start(&case, &part);
+    assert_eq!(
+        told(&one, "partial-copy").unwrap().severity,
+        Severity::Warning
+    );
+    let said = Language::English
+        .finding(told(&one, "partial-scanned").unwrap())
+        .to_string();
+    let log = store
+        .files
+        .keys()
+        .filter_map(|path| path.strip_prefix("commitlog/"));
+    let named: Vec<bool> = log.map(|name| said.contains(name)).collect();
+    assert_eq!(named, [false, false, true, true, false], "{said}");
+
+    let three = start(&case, &last(3, is_log, &store));
+    assert_eq!(three.limits().count(), 0);
+    assert!(told(&three, "partial-unread").is_some());
+    let whole = start(&case, &store);
+    assert!(
+        !whole
+            .findings
+            .iter()
+            .any(|told| told.id.starts_with("partial-"))
+    );
+}
+
+#[test]
+fn what_clean_up_may_have_left_is_no_warning() {
+    let case = case("clean-shutdown");
+    let outcome = start(&case, &last(1, |_| true, &case.store()));
+    assert!(!outcome.is_limited());
+    assert!(told(&outcome, "partial-perhaps").is_some());
+    let said = text::whole(&outcome, Language::English).join("\n");
+    assert!(
+        said.contains("Next: If the broker has older files"),
+        "{said}"
+    );
+}
+
+#[test]
+fn messages_that_seem_to_be_in_no_queue_come_with_the_name_of_its_file() {
+    let case = case("clean-shutdown");
+    let store = case.store();
+    let mut part = last(1, is_queue, &last(2, is_log, &store));
+    let outcome = start(&case, &part);
+    assert!(outcome.hazards().next().is_some());
+    let mut named = store.files.clone();
+    named.retain(|path, _| {
+        is_queue(path)
+            && outcome
+                .findings
+                .iter()
+                .any(|told| names(told, path, &store))
+    });
+    part.files.extend(named);
+    assert_eq!(start(&case, &part).hazards().next(), None);
+}
