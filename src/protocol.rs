@@ -377,6 +377,10 @@ pub enum Response {
     Ready {
         build: String,
     },
+    /// So many files were found by now, where the reader looks for them itself.
+    Listing {
+        files: usize,
+    },
     Opened(Box<Opened>),
     Progress {
         bytes: u64,

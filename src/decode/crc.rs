@@ -6,10 +6,10 @@ pub fn rocketmq_crc32(bytes: &[u8]) -> u32 {
 }
 
 #[cfg(not(target_arch = "wasm32"))]
-use crc32fast::hash as crc32;
+pub use {crc32c::crc32c, crc32fast::hash as crc32};
 
 #[cfg(target_arch = "wasm32")]
-use crc_fold::crc32;
+pub use crc_fold::{crc32, crc32c};
 
 /// The polynomials, the lowest power in the highest bit.
 pub const IEEE: u32 = 0xedb8_8320;

@@ -48,6 +48,7 @@ pub fn hash(text: &str) -> i32 {
 }
 
 /// The hash of a longer string whose first part hashes to `head` and whose rest is `text`.
+#[inline]
 pub fn hash_onto(head: i32, text: &str) -> i32 {
     hash_utf8(head, text.as_bytes())
 }
@@ -63,15 +64,19 @@ pub fn hash_utf8(head: i32, bytes: &[u8]) -> i32 {
     })
 }
 
-/// Four characters a round: `31⁴h + 31³a + 31²b + 31c + d` needs one multiplication in sequence instead of four.
+/// Eight characters a round: side by side in one word they are joined to pairs, and those to fours, by one multiplication each.
 fn hash_ascii(head: i32, bytes: &[u8]) -> i32 {
-    let (rounds, rest) = bytes.as_chunks::<4>();
-    let hash = rounds.iter().fold(head, |hash, &[a, b, c, d]| {
-        hash.wrapping_mul(923_521)
-            .wrapping_add(i32::from(a).wrapping_mul(29_791))
-            .wrapping_add(i32::from(b).wrapping_mul(961))
-            .wrapping_add(i32::from(c).wrapping_mul(31))
-            .wrapping_add(i32::from(d))
+    let join = |word: u64, bits: u32, every_other: u64, times: u64| {
+        let (first, second) = (word & every_other, word.wrapping_shr(bits) & every_other);
+        first.wrapping_mul(times).wrapping_add(second)
+    };
+    let (rounds, rest) = bytes.as_chunks::<8>();
+    let hash = rounds.iter().fold(head, |hash, round| {
+        let pairs = join(u64::from_le_bytes(*round), 8, 0x00ff_00ff_00ff_00ff, 31);
+        let fours = join(pairs, 16, 0x0000_ffff_0000_ffff, 31 * 31);
+        let all = join(fours, 32, 0xffff_ffff, 31 * 31 * 31 * 31);
+        hash.wrapping_mul(const { 31i32.wrapping_pow(8) })
+            .wrapping_add(super::num::java_int(all.cast_signed()))
     });
     rest.iter().fold(hash, |hash, &unit| {
         hash.wrapping_mul(31).wrapping_add(i32::from(unit))

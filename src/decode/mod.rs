@@ -32,7 +32,8 @@ pub enum Stop {
 #[derive(Clone)]
 pub struct Cursor<'a> {
     bytes: &'a [u8],
-    pos: usize,
+    /// Those that are not read yet.
+    rest: &'a [u8],
     /// Bytes of the file from the start of `bytes` on.
     left: u64,
 }
@@ -41,9 +42,10 @@ impl<'a> Cursor<'a> {
     /// `left` is how much of the file there is from the start of `bytes` on; what `bytes` holds beyond it is not read.
     pub fn new(bytes: &'a [u8], left: u64) -> Self {
         let len = num::usize_of(left).min(bytes.len());
+        let bytes = bytes.get(..len).unwrap_or(bytes);
         Self {
-            bytes: bytes.get(..len).unwrap_or(bytes),
-            pos: 0,
+            bytes,
+            rest: bytes,
             left,
         }
     }
@@ -56,40 +58,42 @@ impl<'a> Cursor<'a> {
     /// How far it has read, from the start of the slice.
     #[inline(always)]
     pub fn pos(&self) -> usize {
-        self.pos
+        self.bytes.len().wrapping_sub(self.rest.len())
     }
 
     /// Bytes of the file from here on.
+    #[inline(always)]
     pub fn left(&self) -> u64 {
-        self.left.saturating_sub(u64_of(self.pos))
+        self.left.saturating_sub(u64_of(self.pos()))
     }
 
-    /// What was read already, between two places.
-    pub fn behind(&self, from: usize, to: usize) -> &'a [u8] {
-        self.bytes.get(from..to.min(self.pos)).unwrap_or(&[])
+    /// What was read already.
+    #[inline(always)]
+    pub fn behind(&self) -> &'a [u8] {
+        self.bytes.get(..self.pos()).unwrap_or(&[])
     }
 
     #[inline(always)]
     pub fn take(&mut self, len: usize) -> Result<&'a [u8], Stop> {
-        let end = self.pos.saturating_add(len);
-        match self.bytes.get(self.pos..end) {
-            Some(bytes) => {
-                self.pos = end;
+        match self.rest.split_at_checked(len) {
+            Some((bytes, rest)) => {
+                self.rest = rest;
                 Ok(bytes)
             }
             None => Err(self.stop(len)),
         }
     }
 
-    #[cold]
+    #[inline(always)]
     fn stop(&self, len: usize) -> Stop {
-        let end = self.pos.saturating_add(len);
+        std::hint::cold_path();
+        let end = self.pos().saturating_add(len);
         if u64_of(end) <= self.left {
             Stop::NeedMore { bytes: end }
         } else {
             Stop::Underflow {
                 need: u64_of(len),
-                left: self.left.saturating_sub(u64_of(self.pos)),
+                left: self.left.saturating_sub(u64_of(self.pos())),
             }
         }
     }

@@ -13,8 +13,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::UNIX_EPOCH;
 use walkdir::WalkDir;
 
-/// Every file and folder below `root`, or the one file it is. Symbolic links are followed, as the broker does.
-pub fn open(root: &Path) -> io::Result<Store> {
+/// Every file and folder below `root`, or the one file it is. Symbolic links are followed, as the broker does. `listed` hears how many files
+/// there are so far.
+pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
     let name = root
         .canonicalize()
         .unwrap_or_else(|_| root.to_path_buf())
@@ -25,7 +26,9 @@ pub fn open(root: &Path) -> io::Result<Store> {
     let open = Arc::new(OpenFiles::default());
     let file = |path: &Path, meta: &Metadata| -> io::Result<Rc<dyn ReadAt>> {
         // A broker maps all of its files, whether it reads them at its start or not.
-        File::open(path)?;
+        if !is_for_everybody(meta) {
+            File::open(path)?;
+        }
         Ok(Rc::new(DiskFile {
             path: path.to_owned(),
             size: meta.len(),
@@ -51,8 +54,20 @@ pub fn open(root: &Path) -> io::Result<Store> {
             },
             Met::Unread(error) => note(&mut store, inner, path, &error),
         }
+        listed(store.len());
     });
     Ok(store)
+}
+
+/// Owner, group and all others may read it.
+#[cfg(unix)]
+fn is_for_everybody(meta: &Metadata) -> bool {
+    std::os::unix::fs::MetadataExt::mode(meta) & 0o444 == 0o444
+}
+
+#[cfg(not(unix))]
+fn is_for_everybody(_: &Metadata) -> bool {
+    false
 }
 
 fn modified(meta: &Metadata) -> Option<i64> {

@@ -13,6 +13,7 @@ pub mod overlay;
 mod packed;
 pub mod pieces;
 mod read_at;
+pub mod stripes;
 mod window;
 
 pub use read_at::{ReadAt, ReadError};
@@ -56,15 +57,18 @@ impl StorePath {
 
     /// The last part: `commitlog/000…` has the name `000…`.
     pub fn name(&self) -> &str {
-        self.0.rsplit('/').next().unwrap_or("")
+        self.split().1
     }
 
     /// The folder this lies in; the root for a single name.
     pub fn parent(&self) -> Self {
-        match self.0.rsplit_once('/') {
-            Some((parent, _)) => Self(parent.into()),
-            None => Self("".into()),
-        }
+        Self(self.split().0.into())
+    }
+
+    fn split(&self) -> (&str, &str) {
+        let slash = memchr::memrchr(b'/', self.0.as_bytes());
+        let around = |at: usize| self.0.get(..at).zip(self.0.get(at.saturating_add(1)..));
+        slash.and_then(around).unwrap_or(("", &self.0))
     }
 
     /// The path seen from `folder`, if it lies below it.
@@ -156,6 +160,20 @@ impl Store {
     pub fn insert(&mut self, path: StorePath, file: Rc<dyn ReadAt>) {
         self.insert_dir(path.parent());
         self.files.insert(path, file);
+        self.told = None;
+    }
+
+    /// Many at once, which takes least where they come in order.
+    pub fn extend(&mut self, files: impl Iterator<Item = (StorePath, Rc<dyn ReadAt>)>) {
+        let mut files: BTreeMap<_, _> = files.collect();
+        let mut last = "";
+        for path in files.keys() {
+            let (dir, _) = path.split();
+            if std::mem::replace(&mut last, dir) != dir {
+                self.insert_dir(path.parent());
+            }
+        }
+        self.files.append(&mut files);
         self.told = None;
     }
 

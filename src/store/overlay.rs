@@ -258,21 +258,17 @@ pub struct Overlay {
 
 impl Overlay {
     pub fn over(store: &Store) -> Self {
-        let mut overlay = Self {
+        let as_it_is = |(path, file): (&StorePath, &Rc<dyn ReadAt>)| {
+            OverlayFile::new(path.clone(), Some(file.clone()), file.size())
+        };
+        let paths = store.files().map(|(path, _)| path.clone());
+        Self {
             name: store.name().to_owned(),
-            files: Vec::with_capacity(store.len()),
-            present: BTreeMap::new(),
+            files: store.files().map(as_it_is).collect(),
+            present: paths.zip((0..).map(FileNo)).collect(),
             dirs: store.dirs().cloned().collect(),
             lies_on: store.disk(),
-        };
-        for (path, file) in store.files() {
-            overlay.add(OverlayFile::new(
-                path.clone(),
-                Some(file.clone()),
-                file.size(),
-            ));
         }
-        overlay
     }
 
     fn add(&mut self, file: OverlayFile) -> FileNo {
@@ -475,9 +471,8 @@ impl Overlay {
         for dir in &self.dirs {
             store.insert_dir(dir.clone());
         }
-        for (path, no) in &self.present {
-            store.insert(path.clone(), self.shared(*no));
-        }
+        let files = self.present.iter();
+        store.extend(files.map(|(path, no)| (path.clone(), self.shared(*no))));
         store
     }
 }

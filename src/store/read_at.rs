@@ -45,13 +45,14 @@ pub trait ReadAt {
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError>;
 }
 
-/// How many threads are worth their start for a file of a size, on this host.
+/// How many more threads are worth their start for a file of a size, on this host.
 pub(super) fn threads_for(size: u64) -> usize {
     const LEAST: u64 = 8 << 20;
     /// More would wait for the one that decides.
     const MOST: usize = 8;
     match size {
-        LEAST.. => std::thread::available_parallelism().map_or(0, |cores| cores.get().min(MOST)),
+        LEAST.. => std::thread::available_parallelism()
+            .map_or(0, |cores| cores.get().min(MOST).saturating_sub(1)),
         _ => 0,
     }
 }

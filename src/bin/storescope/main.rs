@@ -18,7 +18,7 @@ mod terminal;
 mod written;
 
 use call::{Call, Command, USAGE};
-use progress::telling;
+use progress::{listing, telling};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::SystemTime;
@@ -35,9 +35,8 @@ use storescope::what_if::{self, evidence::evidence};
 use terminal::{Answer, FAILED, tell};
 use written::NewFile;
 
-#[cfg(target_env = "musl")]
 #[global_allocator]
-static MEMORY: dlmalloc::GlobalDlmalloc = dlmalloc::GlobalDlmalloc;
+static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     let mut call = match call::parse() {
@@ -77,9 +76,10 @@ fn open_page(call: &Call) -> ExitCode {
 }
 
 /// The files at a path, as they lie there.
-fn dropped(path: &Path) -> Result<Store, String> {
-    let files =
-        |path: &Path| disk::open(path).map_err(|error| format!("{}: {error}", path.display()));
+fn dropped(path: &Path, listed: &mut dyn FnMut(usize)) -> Result<Store, String> {
+    let mut files = |path: &Path| {
+        disk::open(path, listed).map_err(|error| format!("{}: {error}", path.display()))
+    };
     let mut dropped = files(path)?;
     // Who owns a capsule has its names beside it.
     let names = capsule::names_of(path);
@@ -93,7 +93,7 @@ fn dropped(path: &Path) -> Result<Store, String> {
 
 /// Finds the store that was asked for; the settings of a broker.conf beside it are put to use.
 fn open(path: &Path, asked: &mut Asked) -> Result<Opened, String> {
-    let dropped = dropped(path)?;
+    let dropped = listing(|listed| dropped(path, listed))?;
     let opened = telling(|tell| brokers::ALL.open(dropped, asked, tell));
     let opened = opened.map_err(|bad| bad.to_string())?;
     *asked = asked.with(opened.conf.as_ref());

@@ -1,7 +1,7 @@
 //! `offsets`: where consumers go on; of two nodes, what is lost with either.
 
 use super::call::Call;
-use super::progress::telling;
+use super::progress::{listing, telling};
 use super::terminal::{self, Answer};
 use super::{failed, now_ms};
 use std::path::Path;
@@ -45,7 +45,8 @@ pub fn of_two(call: &Call, other: &Path) -> ExitCode {
     asked.at = asked.at.or_else(now_ms);
     let say = |why: Why| nodes::refusal(&why, Language::English);
     let positions = |path: &Path| {
-        let dropped = disk::open(path).map_err(|error| format!("{}: {error}", path.display()))?;
+        let dropped = listing(|listed| disk::open(path, listed));
+        let dropped = dropped.map_err(|error| format!("{}: {error}", path.display()))?;
         telling(|tell| what_if::nodes::positions(dropped, &asked, tell)).map_err(say)
     };
     let pair = positions(&call.path).and_then(|left| {

@@ -223,7 +223,7 @@ pub const DELETE_HORIZON: i16 = 0x40;
 
 /// The checksum of a whole v2 batch.
 pub fn computed_crc(batch: &[u8]) -> u32 {
-    crc32c::crc32c(batch.get(21..).unwrap_or(&[]))
+    crate::decode::crc::crc32c(batch.get(21..).unwrap_or(&[]))
 }
 
 /// `0x0011 gzip, transactional`

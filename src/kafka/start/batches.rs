@@ -1,5 +1,6 @@
 //! Batches of a segment's file, one after the other, as `FileLogInputStream` gives them: without looking whether they are sound.
 
+use super::ahead::Ahead;
 use super::{Failure, Run, Thrown, failure};
 use crate::decode::num::usize_of;
 use crate::facts;
@@ -24,6 +25,8 @@ pub(crate) struct Batch {
     pub header: Header,
     /// Read by a release that knows no v2: whatever the magic says, it is a message.
     is_message: bool,
+    /// Another thread has found that its checksum holds.
+    is_sound: bool,
 }
 
 /// The largest message that a release reads, where it looks.
@@ -38,6 +41,7 @@ pub(crate) struct Batches<'f> {
     reading: Reading,
     /// Bytes that came out of batches so far.
     opened: u64,
+    ahead: Option<Ahead<'f>>,
 }
 
 impl<'f> Batches<'f> {
@@ -51,6 +55,15 @@ impl<'f> Batches<'f> {
             largest: None,
             reading: Reading::Batches,
             opened: 0,
+            ahead: None,
+        }
+    }
+
+    /// For a check of each batch from the first on: other threads help.
+    pub fn checked(file: &'f dyn ReadAt, path: &'f StorePath, end: u64) -> Self {
+        Self {
+            ahead: Ahead::of(file),
+            ..Self::new(file, path, 0, end)
         }
     }
 
@@ -80,8 +93,11 @@ impl<'f> Batches<'f> {
         if header_end > self.end || header_end == self.end && !self.reading.ends_at_short() {
             return Ok(None);
         }
-        let head = self.window.from(self.position, batch::HEADER);
-        let header = Header::new(head.map_err(|error| error.in_file(self.path.as_str()))?);
+        let ahead = self.ahead.as_mut();
+        let (header, is_sound) = match ahead.and_then(|ahead| ahead.sound_at(self.position)) {
+            Some(header) => (header, !self.is_of_messages()),
+            None => (self.header()?, false),
+        };
         let (Ok(offset), Ok(length)) = (header.offset(), header.length()) else {
             return Err(self.beyond().into());
         };
@@ -125,9 +141,16 @@ impl<'f> Batches<'f> {
             magic,
             header,
             is_message: self.is_of_messages(),
+            is_sound,
         };
         self.position = self.position.saturating_add(size);
         Ok(Some(batch))
+    }
+
+    fn header(&mut self) -> Result<Header, ReadError> {
+        let head = self.window.from(self.position, batch::HEADER);
+        head.map(Header::new)
+            .map_err(|error| error.in_file(self.path.as_str()))
     }
 
     /// Behind the last batch: what is left may be the beginning of one that does not fit. The broker ends its walk there without a word, and
@@ -152,8 +175,7 @@ impl<'f> Batches<'f> {
         if self.position.saturating_add(batch::LOG_OVERHEAD) >= end {
             return Ok(None);
         }
-        let head = self.window.from(self.position, batch::HEADER);
-        let header = Header::new(head.map_err(|error| error.in_file(self.path.as_str()))?);
+        let header = self.header()?;
         let (Ok(offset), Ok(length)) = (header.offset(), header.length()) else {
             return Ok(None);
         };
@@ -165,6 +187,7 @@ impl<'f> Batches<'f> {
             magic: header.magic().unwrap_or(0),
             header,
             is_message: true,
+            is_sound: false,
         }))
     }
 
@@ -221,6 +244,9 @@ impl<'f> Batches<'f> {
 
     /// `RecordBatch.ensureValid`: the checksum, and of v2 that there is a whole header.
     pub fn ensure_valid(&mut self, batch: &Batch) -> Run {
+        if batch.is_sound {
+            return Ok(());
+        }
         let corrupt = |rule, place, facts| Err(Thrown::Corrupt(Failure { rule, place, facts }));
         let path = self.path;
         let at = batch.position;

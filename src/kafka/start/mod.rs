@@ -10,6 +10,7 @@
 //! | [`load_old`] | the same of 0.8 to 0.10 |
 //! | [`segment`] | `LogSegment`: check, cut, look-up |
 //! | [`batches`] | `FileLogInputStream`: batches of a file, one after the other |
+//! | [`ahead`] | their checksums, by other threads |
 //! | [`index`] | `OffsetIndex`, `TimeIndex`, `TransactionIndex` |
 //! | [`producers`] | `ProducerStateManager` |
 //! | [`epochs`] | `LeaderEpochFileCache` |
@@ -18,6 +19,7 @@
 //! | [`server_log`] | what the broker itself writes about it all |
 //! | [`seen`] | what is noted on the way |
 
+mod ahead;
 pub(crate) mod axis;
 pub(crate) mod batches;
 pub(crate) mod epochs;

@@ -217,6 +217,7 @@ pub struct Frame {
     pub magic: i32,
 }
 
+#[inline(always)]
 pub fn frame(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<Frame, Stop> {
     let total_size = int(cursor, fields, "totalSize")?;
     let at = cursor.pos();
@@ -261,7 +262,7 @@ pub fn head<'a>(
 }
 
 /// The same; without `v6_hosts` as a release reads it to which every host has eight bytes.
-#[inline]
+#[inline(always)]
 pub fn head_by<'a>(
     cursor: &mut Cursor<'a>,
     room: Option<i32>,
@@ -321,7 +322,7 @@ pub struct Tail<'a> {
 }
 
 /// Reads on behind [`head`].
-#[inline]
+#[inline(always)]
 pub fn tail<'a>(
     cursor: &mut Cursor<'a>,
     version: Version,
@@ -372,16 +373,17 @@ pub struct Properties<'p> {
 impl<'p> Iterator for Properties<'p> {
     type Item = (&'p [u8], &'p [u8]);
 
+    #[inline(always)]
     fn next(&mut self) -> Option<Self::Item> {
         loop {
-            let name_end = memchr::memchr2(1, 2, self.rest)?;
+            let name_end = first_of([1, 2], self.rest)?;
             let (name, behind) = self.rest.split_at_checked(name_end)?;
             let (separator, behind) = behind.split_first()?;
             self.rest = behind;
             if *separator == 2 {
                 continue;
             }
-            let value_end = memchr::memchr(2, behind).unwrap_or(behind.len());
+            let value_end = first_of([2], behind).unwrap_or(behind.len());
             let (value, behind) = behind.split_at_checked(value_end)?;
             self.rest = behind.split_first().map_or(&[], |(_, behind)| behind);
             if !name.is_empty() && !value.is_empty() {
@@ -389,6 +391,29 @@ impl<'p> Iterator for Properties<'p> {
             }
         }
     }
+}
+
+/// Where the first separator stands, a word at a time: names and values are over before a library's wider search has begun.
+#[inline(always)]
+fn first_of<const N: usize>(separators: [u8; N], bytes: &[u8]) -> Option<usize> {
+    let eight = |byte| u64::from_le_bytes([byte; 8]);
+    // Its lowest bit that is set lies in the first byte that is zero.
+    let zeros = |word: u64| word.wrapping_sub(eight(1)) & !word & eight(0x80);
+    let (words, rest) = bytes.as_chunks::<8>();
+    let mut at = 0usize;
+    for word in words.iter().copied().map(u64::from_le_bytes) {
+        let found = separators
+            .iter()
+            .fold(0, |found, one| found | zeros(word ^ eight(*one)));
+        if found != 0 {
+            return at.checked_add(num::usize_of((found.trailing_zeros() / 8).into()));
+        }
+        at = at.wrapping_add(8);
+    }
+    at.checked_add(
+        rest.iter()
+            .position(|byte| separators.iter().any(|one| one == byte))?,
+    )
 }
 
 /// The value of one property, the last of that name.

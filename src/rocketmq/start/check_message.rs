@@ -53,6 +53,7 @@ impl Check<'_> {
         }
     }
 
+    #[inline]
     fn has(&self, rule: &'static Rule) -> bool {
         self.rules.has(rule)
     }
@@ -60,7 +61,7 @@ impl Check<'_> {
 
 /// The array that the broker copies a record's parts through: one for each record, or, from 5.5.1 on, one that is kept and as long as the
 /// longest record so far. Only where the reader gives up on a record with a wrong size hangs on it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Buffer(Option<i32>);
 
 impl Buffer {
@@ -111,7 +112,7 @@ pub struct Bad {
 const MAX_ARRAY: i32 = i32::MAX - 2;
 
 /// Checks the record at the cursor. `Err` asks for more bytes of the file.
-#[inline]
+#[inline(always)]
 pub fn check_message(cursor: &mut Cursor<'_>, check: Check<'_>) -> Result<Checked, NeedMore> {
     let claimed = cursor.clone().i32().unwrap_or(0);
     let judged = judge(cursor, check);
@@ -170,7 +171,7 @@ impl From<Reject> for Failed {
     }
 }
 
-#[inline]
+#[inline(always)]
 fn judge(cursor: &mut Cursor<'_>, check: Check<'_>) -> Result<Checked, Failed> {
     if check.has(&rules::CHECK_REMAINING) {
         check_remaining(cursor, check)?;
@@ -216,9 +217,12 @@ fn judge(cursor: &mut Cursor<'_>, check: Check<'_>) -> Result<Checked, Failed> {
     if check.dup_info && check.has(&rules::CHECK_DUP_INFO) {
         check_dup_info(tail.properties)?;
     }
-    let deliver_at = deliver_at(tail.topic, tail.properties, head.store_timestamp, check)?;
+    let deliver_at = match tail.topic == SCHEDULE_TOPIC.as_bytes() {
+        true => deliver_at(tail.properties, head.store_timestamp, check)?,
+        false => None,
+    };
     if check.crc && check.property_crc {
-        check_property_crc(cursor, frame.total_size, tail.properties, check)?;
+        check_property_crc(cursor.behind(), frame.total_size, tail.properties, check)?;
     }
     let sum = message::expected_length(
         version,
@@ -261,6 +265,7 @@ fn range(at: usize, bytes: &[u8]) -> Range<usize> {
 
 /// From 5.2 on the size is held against what is left before anything is read by it. In Java's `int`, so that a size near the smallest
 /// number counts as a large one.
+#[inline(always)]
 fn check_remaining(cursor: &mut Cursor<'_>, check: Check<'_>) -> Result<(), Failed> {
     const SIZE: u64 = 4;
     let left = cursor.left();
@@ -306,7 +311,7 @@ const PROPERTY_CRC_LEN: usize = 20;
 /// The record but for its last twenty bytes, against the ten digits in them, the lowest first. The record is taken to end where the
 /// reader stands, and to begin `totalSize` before.
 fn check_property_crc(
-    cursor: &Cursor<'_>,
+    read: &[u8],
     total_size: i32,
     properties: &[u8],
     check: Check<'_>,
@@ -331,9 +336,11 @@ fn check_property_crc(
     if stored == 0 && check.has(&rules::CHECK_PROPERTY_CRC_ZERO) {
         return Err(Reject::PropertyCrcZero);
     }
-    let end = cursor.pos();
+    let end = read.len();
     let from = end.saturating_sub(num::usize_of(num::pos_of(i64::from(total_size))));
-    let covered = cursor.behind(from, end.saturating_sub(PROPERTY_CRC_LEN));
+    let covered = read
+        .get(from..end.saturating_sub(PROPERTY_CRC_LEN))
+        .unwrap_or(&[]);
     let (stored, computed) = (num::u32_bits(stored), rocketmq_crc32(covered));
     if stored != computed && check.has(&rules::CHECK_PROPERTY_CRC) {
         return Err(Reject::PropertyCrc { stored, computed });
@@ -367,6 +374,7 @@ fn check_inner_batch(properties: &[u8]) -> Result<(), Reject> {
 }
 
 /// `new byte[totalSize]` comes before any look at how much is left, up to 5.1.
+#[inline(always)]
 fn check_array(frame: Frame, check: Check<'_>) -> Result<(), Reject> {
     let stored = frame.total_size;
     if stored < 0 && check.has(&rules::CHECK_NEGATIVE_SIZE) {
@@ -380,14 +388,10 @@ fn check_array(frame: Frame, check: Check<'_>) -> Result<(), Reject> {
 
 /// When a delayed message is due, by its level; a level that is no number makes the record a bad one.
 fn deliver_at(
-    topic: &[u8],
     properties: &[u8],
     store_timestamp: i64,
     check: Check<'_>,
 ) -> Result<Option<i64>, Reject> {
-    if topic != SCHEDULE_TOPIC.as_bytes() {
-        return Ok(None);
-    }
     let Some(delay) = Properties::by(properties, check.splits_values).delay else {
         return Ok(None);
     };

@@ -149,6 +149,7 @@ impl ConsumeQueues {
     }
 
     /// By the topic's bytes, as messages hold it.
+    #[inline]
     pub fn find(&self, topic: &[u8], id: i32) -> Option<usize> {
         let last = self.topics.get(self.asked_last.get());
         let found = match last.filter(|last| last.name.as_bytes() == topic) {

@@ -33,6 +33,7 @@ pub(crate) struct Dispatched {
 }
 
 impl Dispatched {
+    #[inline]
     pub fn count(&mut self, rule: &'static Rule) {
         match self
             .tally
@@ -260,6 +261,7 @@ impl Starting<'_> {
     }
 
     /// Of a queue that is known the topic need not be read as text.
+    #[inline]
     pub(crate) fn queue_of(&mut self, record: &Record<'_>) -> usize {
         let id = record.request.queue_id;
         let known = self.queues.find(record.topic_bytes(), id);

@@ -26,6 +26,7 @@ pub struct DispatchRequest {
 
 impl DispatchRequest {
     /// Puts its texts behind others: from now on they lie there, and no longer in the record.
+    #[inline]
     pub(crate) fn move_texts(&mut self, record: &[u8], texts: &mut Vec<u8>) {
         let from = self.topic.start;
         let moved = |range: &Range<usize>| {
@@ -53,6 +54,7 @@ impl DispatchRequest {
     }
 
     /// The same as a release reads them that `splits_values`, or not.
+    #[inline]
     pub(crate) fn properties_by<'r>(
         &self,
         record: &'r [u8],
@@ -81,6 +83,7 @@ impl<'r> Properties<'r> {
         Self::by(bytes, false)
     }
 
+    #[inline]
     pub(crate) fn by(bytes: &'r [u8], splits_values: bool) -> Self {
         let mut found = Self::default();
         for (name, value) in message::properties(bytes) {

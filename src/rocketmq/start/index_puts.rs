@@ -56,6 +56,7 @@ impl<'r> Record<'r> {
 
 /// The hashes under which a record is put into the index, in this order: its id, each key and, from 5.4 on, the tag as a key of its own
 /// kind. A message that was rolled back is not put there.
+#[inline(always)]
 pub(crate) fn key_hashes<'r>(
     request: &DispatchRequest,
     topic: &[u8],

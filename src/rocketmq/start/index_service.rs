@@ -271,7 +271,7 @@ impl Starting<'_> {
             self.dispatched.count(&rules::INDEX_OFF);
             return Ok(());
         }
-        let Some(mut at) = self.last_index_file()? else {
+        let Some(at) = self.last_index_file()? else {
             return Ok(());
         };
         let end = self
@@ -297,10 +297,8 @@ impl Starting<'_> {
             self.dispatched.count(&rules::INDEX_TAGS);
         }
         let hashes = key_hashes(request, record.topic_bytes(), properties, self.rules);
-        for (before, hash) in hashes.enumerate() {
-            at = self.put_key(at, hash, record, before)?;
-        }
-        Ok(())
+        let put = |at, (before, hash)| self.put_key(at, hash, record, before);
+        hashes.enumerate().try_fold(at, put).map(drop)
     }
 
     /// `getAndCreateLastIndexFile`: the last file, or a new one where it is full. A new one begins where the full one ended.

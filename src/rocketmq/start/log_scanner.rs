@@ -1,7 +1,7 @@
 //! Reads a log file from front to back and checks its records, ahead of who decides about them.
 //!
 //! Facts without decisions: a [`Block`] of whole good records, and what comes behind the last one. A host with threads cuts the file into
-//! stripes. Each thread looks for the first record of its stripe and checks from there, waiting for no other. That is a guess, for a body may
+//! [`Stripes`]. Each thread looks for the first record of its stripe and checks from there, waiting for no other. That is a guess, for a body may
 //! hold what looks like a record: a stripe is taken only if it begins exactly where the scan has come to. What no thread offers, and every
 //! bad record, the scan reads itself. So the records are the same with any number of threads.
 //!
@@ -13,12 +13,12 @@ use super::dispatch_request::DispatchRequest;
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::recovery::release::InForce;
-use crate::rocketmq::format::message::{self, Version};
+use crate::rocketmq::format::message;
 use crate::rocketmq::release::Known;
+use crate::store::stripes::{LONGEST, Stripes};
 use crate::store::{ReadAt, ReadError, Window};
 use std::collections::VecDeque;
 use std::ops::Range;
-use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
 /// Records that were checked, one after the other.
 #[derive(Default)]
@@ -36,6 +36,16 @@ pub(crate) struct Block {
 }
 
 impl Block {
+    /// Its good records, in memory of their own. Written there one by one, each would wait for memory that another core has read last.
+    fn good(&self) -> Self {
+        Self {
+            requests: self.requests.clone(),
+            texts: self.texts.clone(),
+            end: None,
+            ..*self
+        }
+    }
+
     /// Empty, in the same memory.
     fn anew(mut self, start: u64) -> Self {
         self.requests.clear();
@@ -92,90 +102,71 @@ impl Checking {
 /// Gives the blocks of a file in order.
 pub(crate) struct LogScanner<'f> {
     reader: Reader<'f>,
-    /// The one whose stripe is next in front.
-    threads: VecDeque<Ahead>,
-    /// Where that stripe begins.
-    next_stripe: u64,
+    stripes: Option<Stripes<'f, Guessed>>,
+    guessed: Guessed,
 }
 
-/// A thread that reads every so many stripes.
-struct Ahead {
-    stripes: Receiver<Block>,
-    used: SyncSender<Block>,
-}
-
-/// So many stripes of a thread may wait to be decided about.
-const WAITING: usize = 2;
-
-/// Many reads long: to wake another thread costs as much as to check a hundred messages.
-fn stripe_len(file: &dyn ReadAt) -> u64 {
-    u64_of(file.block()).saturating_mul(32)
-}
+/// The blocks of a stripe, each with the buffer that the records up to its end take.
+type Guessed = VecDeque<(Block, Buffer)>;
 
 impl<'f> LogScanner<'f> {
     pub fn open(file: &'f dyn ReadAt, checking: Checking) -> Self {
-        let (files, len) = (file.for_threads(), stripe_len(file));
-        let every = files.len();
-        let threads = files.into_iter().enumerate().map(|(no, own)| {
-            let starts = (0..file.size())
-                .step_by(usize_of(len))
-                .skip(no)
-                .step_by(every);
-            let stripes = starts.map(move |start| start..start.saturating_add(len));
-            Ahead::start(own, checking.clone(), stripes)
-        });
         Self {
-            threads: threads.collect(),
-            reader: Reader::from(file, checking, 0),
-            next_stripe: 0,
+            reader: Reader::from(file, checking.clone(), 0),
+            guessed: Guessed::new(),
+            stripes: Stripes::of(file, move |file, stripe| {
+                guess(file, checking.clone(), stripe)
+            }),
         }
     }
 
     /// The next block; an empty one without an end does not come up. `used` is one that nobody needs any more: its memory serves again.
     pub fn next(&mut self, used: Option<Block>) -> Result<Block, ReadError> {
         let (used, reader) = (used.unwrap_or_default(), &mut self.reader);
-        if self.threads.is_empty() {
+        let Some(stripes) = &mut self.stripes else {
             return reader.read_block(used);
+        };
+        if let Some(guessed) = stripes.reach(reader.at) {
+            self.guessed = guessed;
         }
-        while self.next_stripe <= reader.at {
-            self.next_stripe = self.next_stripe.saturating_add(stripe_len(reader.file));
-            self.threads.rotate_left(1);
-            if let Some(thread) = self.threads.back()
-                && let Ok(stripe) = thread.stripes.recv()
-                && stripe.start == reader.at
-                && stripe.stop > stripe.start
-            {
-                // It may have all the memory it needs.
-                let _ = thread.used.try_send(used);
-                reader.pass(&stripe);
-                return Ok(stripe);
-            }
+        if let Some((block, buffer)) = self.guessed.pop_front()
+            && block.start == reader.at
+        {
+            reader.at = block.stop;
+            reader.checking.buffer = reader.checking.buffer.max(buffer);
+            return Ok(block);
         }
+        self.guessed.clear();
         let mut block = used.anew(reader.at);
-        reader.read_on(&mut block, self.next_stripe, usize::MAX)?;
+        reader.read_on(&mut block, stripes.end(), usize::MAX)?;
         Ok(block)
     }
 }
 
-impl Ahead {
-    /// It ends with its stripes, or when nobody listens. One that the host does not start offers nothing.
-    fn start(
-        file: Box<dyn ReadAt + Send>,
-        checking: Checking,
-        its_stripes: impl Iterator<Item = Range<u64>> + Send + 'static,
-    ) -> Self {
-        let (offer, stripes) = sync_channel(WAITING);
-        let (used, given_back) = sync_channel(WAITING);
-        let read = move || {
-            let mut reader = Reader::from(&*file, checking, 0);
-            let read = |stripe| reader.guess(stripe, given_back.try_recv().unwrap_or_default());
-            its_stripes.map(read).all(|block| offer.send(block).is_ok())
-        };
-        let _ = std::thread::Builder::new()
-            .name("scan".to_owned())
-            .spawn(read);
-        Self { stripes, used }
+/// The good records that begin in a stripe, from what looks like its first one on. Why they end is for the scan to find.
+fn guess(file: &dyn ReadAt, mut checking: Checking, stripe: Range<u64>) -> Guessed {
+    // What is good with the shortest one is good with any.
+    checking.buffer.forget();
+    let start = first_in(file, &stripe).unwrap_or(stripe.end);
+    let mut reader = Reader::from(file, checking, start);
+    let (mut guessed, mut block) = (Guessed::new(), Block::default());
+    while reader.at < stripe.end && block.end.is_none() {
+        block = block.anew(reader.at);
+        if reader.read_on(&mut block, stripe.end, LONGEST).is_err() || block.requests.is_empty() {
+            break;
+        }
+        guessed.push_back((block.good(), reader.checking.buffer));
     }
+    guessed
+}
+
+fn first_in(file: &dyn ReadAt, stripe: &Range<u64>) -> Option<u64> {
+    let mut window = Window::with_block(file, LOOK);
+    stripe.clone().step_by(LOOK).find_map(|from| {
+        let bytes = window.from(from, LOOK + 8).ok()?;
+        let at = message::find_magic(bytes.get(usize_of(message::MAGIC_AT)..)?)?;
+        Some(from.saturating_add(u64_of(at)))
+    })
 }
 
 pub(crate) struct Reader<'f> {
@@ -202,70 +193,29 @@ impl<'f> Reader<'f> {
         Ok(block)
     }
 
-    /// Goes on behind records that another one has read.
-    fn pass(&mut self, block: &Block) {
-        self.at = block.stop;
-        for request in &block.requests {
-            self.checking.buffer.keep(request.msg_size);
-        }
-    }
-
-    /// The good records that begin in a stripe, from what looks like its first one on. Why they end is for the scan to find.
-    fn guess(&mut self, stripe: Range<u64>, used: Block) -> Block {
-        self.at = self.first_in(&stripe).unwrap_or(stripe.end);
-        // What is good with the shortest one is good with any.
-        self.checking.buffer.forget();
-        let longest = usize_of(stripe_len(self.file));
-        let mut block = used.anew(self.at);
-        while self.at < stripe.end && self.read_on(&mut block, stripe.end, longest) == Ok(true) {}
-        block.end = None;
-        block
-    }
-
-    fn first_in(&self, stripe: &Range<u64>) -> Option<u64> {
-        let is_record = |bytes: &[u8]| {
-            let frame = message::frame(&mut Cursor::whole(bytes), &mut ());
-            frame.is_ok_and(|frame| Version::is_message(frame.magic))
-        };
-        // Both versions' magic numbers begin so.
-        let [first, ..] = message::MESSAGE_MAGIC.to_be_bytes();
-        let mut window = Window::with_block(self.file, LOOK);
-        stripe.clone().step_by(LOOK).find_map(|from| {
-            let bytes = window.from(from, LOOK + 8).ok()?;
-            let mut found = memchr::memchr_iter(first, bytes.get(usize_of(message::MAGIC_AT)..)?);
-            let at = found.find(|at| bytes.get(*at..).is_some_and(is_record))?;
-            Some(from.saturating_add(u64_of(at)))
-        })
-    }
-
-    /// Adds the records of one read to a block, those that begin before `until`. Whether it may go on: not behind the scan's end, nor at a
-    /// record that asks for more than `longest` bytes.
-    fn read_on(
-        &mut self,
-        block: &mut Block,
-        until: u64,
-        longest: usize,
-    ) -> Result<bool, ReadError> {
+    /// Adds the records of one read to a block, those that begin before `until`. None that asks for more than `longest` bytes.
+    fn read_on(&mut self, block: &mut Block, until: u64, longest: usize) -> Result<(), ReadError> {
         let (start, file) = (self.at, self.file);
         let left = file.size().saturating_sub(start);
         let read = |bytes: &mut Vec<u8>, want: usize| {
             bytes.resize(usize_of(left).min(want), 0);
             file.read_exact_at(start, bytes)
         };
-        read(&mut self.bytes, file.block())?;
         let mut check = self.checking.check();
         let (mut good, enough) = (0, usize_of(until.saturating_sub(start)));
+        read(
+            &mut self.bytes,
+            file.block().min(enough.saturating_add(LOOK)),
+        )?;
         while block.end.is_none() && good < enough {
             let record = self.bytes.get(good..).unwrap_or(&[]);
             let mut cursor = Cursor::new(record, left.saturating_sub(u64_of(good)));
             match check_message(&mut cursor, check) {
-                Ok(Checked::Message(request)) => {
+                Ok(Checked::Message(mut request)) => {
                     good = good.saturating_add(usize_of(len_of(request.msg_size)));
                     check.buffer.keep(request.msg_size);
-                    block
-                        .requests
-                        .push_mut(request)
-                        .move_texts(record, &mut block.texts);
+                    request.move_texts(record, &mut block.texts);
+                    block.requests.push(request);
                 }
                 Ok(Checked::Blank) => block.end = Some(BlockEnd::Blank),
                 Ok(Checked::Bad(bad)) => block.end = Some(BlockEnd::Bad(bad)),
@@ -280,41 +230,18 @@ impl<'f> Reader<'f> {
         self.checking.buffer = check.buffer;
         self.at = start.saturating_add(u64_of(good));
         block.stop = self.at;
-        Ok(good > 0 && block.end.is_none())
+        Ok(())
     }
 }
 
-/// Bytes in which a stripe's first record is looked for at a time.
-const LOOK: usize = 16 << 10;
+/// Most records are shorter: so far a stripe's first one is looked for at a time, and its last one read beyond it.
+const LOOK: usize = 8 << 10;
 
 #[cfg(test)]
 mod tests {
     use super::super::check_message::tests::message;
     use super::*;
-
-    #[derive(Clone)]
-    struct ByThree {
-        bytes: Vec<u8>,
-        block: usize,
-    }
-
-    impl ReadAt for ByThree {
-        fn size(&self) -> u64 {
-            self.bytes.size()
-        }
-
-        fn block(&self) -> usize {
-            self.block
-        }
-
-        fn for_threads(&self) -> Vec<Box<dyn ReadAt + Send>> {
-            (0..3).map(|_| Box::new(self.clone()) as _).collect()
-        }
-
-        fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
-            self.bytes.read_exact_at(offset, buf)
-        }
-    }
+    use crate::store::stripes::tests::ByThree;
 
     /// A tool that mirrors a cluster sends stored messages as bodies; and behind a torn one stand more that are whole.
     #[test]

@@ -157,6 +157,7 @@ impl PlaceSet {
     }
 
     /// A message, by its own words for where it stands in its queue and in the log.
+    #[inline]
     pub fn add_message(&mut self, request: &DispatchRequest, texts: &[u8]) {
         let queue = Self::queue(request.topic_bytes(texts), request.queue_id);
         self.add(queue, request.queue_offset, request.commit_log_offset);

@@ -42,6 +42,9 @@ fn next(from: &mut impl Read) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
+/// A listing tells how far it is after so many files.
+const TOLD_FILES: usize = 2000;
+
 struct OnHost {
     path: PathBuf,
 }
@@ -50,7 +53,11 @@ impl Host for OnHost {
     type File = Held;
 
     fn dropped(&self) -> Result<Store, String> {
-        dropped(&self.path)
+        dropped(&self.path, &mut |files| {
+            if files % TOLD_FILES == 0 && files > 0 {
+                self.post(&Response::Listing { files }, None, None);
+            }
+        })
     }
 
     /// The system reads ahead by itself.

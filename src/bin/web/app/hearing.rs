@@ -31,7 +31,11 @@ impl App {
         match response {
             Response::Ready { .. } => false,
             Response::Opened(opened) if who == Who::Recover => self.opened_store(*opened),
-            Response::Opened(_) => false,
+            Response::Listing { files } if who == Who::Recover => {
+                let token = self.work.as_ref().map_or(0, |work| work.token);
+                self.stage(token, Stage::Walking { files })
+            }
+            Response::Opened(_) | Response::Listing { .. } => false,
             Response::Progress { bytes, of } => {
                 let token = self.work.as_ref().map_or(0, |work| work.token);
                 self.stage(token, Stage::Reading { bytes, of })
@@ -233,6 +237,7 @@ impl App {
                 self.reply_comparing(Compared::Failed(why));
             }
             Response::Ready { .. }
+            | Response::Listing { .. }
             | Response::Opened(_)
             | Response::Foreseen(_)
             | Response::Part(_)
