@@ -8,10 +8,12 @@ use crate::{
 use std::{env, path::PathBuf};
 
 /// With its C library inside: on Linux a program runs wherever the kernel is.
+const STATIC: &str = "-Ctarget-feature=+crt-static";
+/// Not musl: a scan compares and copies a few bytes for every message, which glibc does with vectors.
 const TARGET: Option<&str> = if cfg!(target_os = "linux") {
     match cfg!(target_arch = "aarch64") {
-        true => Some("aarch64-unknown-linux-musl"),
-        false => Some("x86_64-unknown-linux-musl"),
+        true => Some("aarch64-unknown-linux-gnu"),
+        false => Some("x86_64-unknown-linux-gnu"),
     }
 } else {
     None
@@ -30,7 +32,7 @@ pub fn build() -> Result<PathBuf> {
     cargo.args(["--package", "storescope", "--bin", "storescope"]);
     if let Some(target) = TARGET {
         prerequisites::ensure_target(target)?;
-        cargo.args(["--target", target]);
+        cargo.args(["--target", target]).env("RUSTFLAGS", STATIC);
     }
     workspace::run(&mut cargo)?;
     let folder = workspace::target_dir()?

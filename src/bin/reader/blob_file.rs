@@ -15,6 +15,8 @@ use web_sys::{Blob, File, FileReaderSync};
 pub struct BlobFile {
     name: String,
     blob: Blob,
+    /// Asked for far too often to ask the browser each time.
+    size: u64,
     reader: Rc<FileReaderSync>,
     lately: Rc<Lately>,
     ahead: Option<Rc<ReadAhead>>,
@@ -32,6 +34,7 @@ impl BlobFile {
     ) -> Self {
         Self {
             name,
+            size: blob.size() as u64,
             blob,
             reader,
             lately,
@@ -77,7 +80,7 @@ fn read(reader: &FileReaderSync, blob: &Blob) -> Result<Uint8Array, String> {
 
 impl ReadAt for BlobFile {
     fn size(&self) -> u64 {
-        self.blob.size() as u64
+        self.size
     }
 
     fn modified(&self) -> Option<i64> {
@@ -87,9 +90,9 @@ impl ReadAt for BlobFile {
 
     /// A call costs about a millisecond, whatever its length; what is read ahead costs none.
     fn block(&self) -> usize {
-        match self.ahead {
-            Some(_) => read_ahead::SLOT as usize,
-            None => 16 << 20,
+        match &self.ahead {
+            Some(ahead) if ahead.works() && self.size() > read_ahead::WORTH_IT => read_ahead::BLOCK,
+            _ => 16 << 20,
         }
     }
 
@@ -103,6 +106,7 @@ impl ReadAt for BlobFile {
                 .map_err(|error| error.in_file(&self.name));
         }
         if let Some(ahead) = &self.ahead
+            && !Lately::takes(buf.len())
             && ahead.read(&self.blob, offset, buf)
         {
             return Ok(());

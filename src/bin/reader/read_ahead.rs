@@ -5,35 +5,40 @@
 //! back and never returns.
 
 use js_sys::{Atomics, Int32Array, Object, Reflect, SharedArrayBuffer, Uint8Array};
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, LazyCell, RefCell};
+use std::ops::Range;
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, Worker};
 
-/// How much a scan should ask for at once.
-pub const SLOT: u32 = 4 << 20;
-const SLOTS: u32 = 4;
+/// How much a scan should ask for at once: what is still in the processor's cache when it is checked.
+pub const BLOCK: usize = 1 << 20;
 /// A shorter rest of a file is read before the other worker has heard of it.
-const WORTH_IT: u64 = 16 << 20;
-/// Longer than any disk takes for one slot. Then this worker reads for itself.
+pub const WORTH_IT: u64 = 16 << 20;
+/// Who has read so much of a file, one piece behind the other, scans it.
+const SCANNED: u64 = 2 << 20;
+/// Each is a stream of the browser's, which takes some milliseconds to begin.
+const SLOT: u64 = 24 << 20;
+const SLOTS: u64 = 4;
+/// Longer than any disk takes for its next bytes. Then this worker reads for itself.
 const PATIENCE_MS: f64 = 10_000.0;
 
 pub struct ReadAhead {
     worker: Worker,
+    ring: LazyCell<Uint8Array>,
     stream: RefCell<Option<Stream>>,
+    /// What was read last without it, one piece behind the other.
+    run: Cell<Option<(Blob, Range<u64>)>>,
     failed: Cell<bool>,
 }
 
-/// What is read ahead of one file.
+/// What is read ahead of one file: from `start` on, one slice after the other, each into the next slot.
 struct Stream {
     file: Blob,
-    /// Word 0: 1 when nobody wants more. Word 1 + n: the bytes in slot n; 0 while it is free, −1 where reading failed.
+    start: u64,
+    /// Word 0: 1 when nobody wants more. Word 1 + n: the bytes in slot n by now; 0 frees it, −1 where reading failed.
     state: Int32Array,
-    ring: Uint8Array,
-    slot: u32,
-    /// Where in the file the slot's bytes begin.
-    from: u64,
-    /// The slot's bytes, once they are there.
-    bytes: u64,
+    /// The first slice whose slot is not freed.
+    held: u64,
 }
 
 impl ReadAhead {
@@ -42,120 +47,137 @@ impl ReadAhead {
         let worker = Reflect::get(&js_sys::global(), &"ahead".into()).ok()?;
         Some(Self {
             worker: worker.dyn_into().ok()?,
+            ring: LazyCell::new(|| Uint8Array::new(&SharedArrayBuffer::new((SLOT * SLOTS) as u32))),
             stream: RefCell::new(None),
+            run: Cell::new(None),
             failed: Cell::new(false),
         })
     }
 
+    pub fn works(&self) -> bool {
+        !self.failed.get()
+    }
+
     /// Fills `buf` from what was read ahead; `false` where the caller must read it.
     pub fn read(&self, file: &Blob, offset: u64, buf: &mut [u8]) -> bool {
-        if self.failed.get() {
+        let wanted = offset..offset + buf.len() as u64;
+        if !self.works() || buf.len() as u64 > SLOT || wanted.end > file.size() as u64 {
             return false;
         }
         let mut stream = self.stream.borrow_mut();
         if !stream
             .as_ref()
-            .is_some_and(|stream| stream.leads_to(file, offset))
+            .is_some_and(|stream| stream.reaches(file, &wanted))
         {
-            let rest = file.size() as u64 - offset;
-            if rest < WORTH_IT || (buf.len() as u64) < u64::from(SLOT) {
+            if !self.is_scan(file, wanted) {
                 return false;
             }
-            *stream = Stream::begin(&self.worker, file, offset).ok();
+            // It ends before the next one has the ring.
+            *stream = None;
+            *stream = self.begin(file, offset).ok();
         }
+        self.run.set(None);
         let filled = stream
             .as_mut()
-            .is_some_and(|stream| stream.fill(offset, buf));
+            .is_some_and(|stream| stream.fill(&self.ring, offset, buf));
         if !filled {
             *stream = None;
             self.failed.set(true);
         }
         filled
     }
+
+    /// With this read too.
+    fn is_scan(&self, file: &Blob, read: Range<u64>) -> bool {
+        if file.size() as u64 - read.start < WORTH_IT {
+            return false;
+        }
+        let start = match self.run.take() {
+            Some((last, run)) if last == *file && (run.start..=run.end).contains(&read.start) => {
+                run.start
+            }
+            _ => read.start,
+        };
+        self.run.set(Some((file.clone(), start..read.end)));
+        read.start - start >= SCANNED
+    }
+
+    fn begin(&self, file: &Blob, start: u64) -> Result<Stream, JsValue> {
+        let state = Int32Array::new(&SharedArrayBuffer::new(4 * (1 + SLOTS as u32)));
+        let rest = file.slice_with_f64(start as f64)?;
+        let message = Object::new();
+        Reflect::set(&message, &"blob".into(), &rest)?;
+        Reflect::set(&message, &"ring".into(), &self.ring)?;
+        Reflect::set(&message, &"state".into(), &state)?;
+        self.worker.post_message(&message)?;
+        Ok(Stream {
+            file: file.clone(),
+            start,
+            state,
+            held: 0,
+        })
+    }
 }
 
 impl Stream {
-    fn begin(worker: &Worker, file: &Blob, from: u64) -> Result<Self, JsValue> {
-        let state = SharedArrayBuffer::new(4 * (1 + SLOTS));
-        let ring = SharedArrayBuffer::new(SLOT * SLOTS);
-        let message = Object::new();
-        let rest = file.slice_with_f64(from as f64)?;
-        for (key, value) in [
-            ("blob", rest.as_ref()),
-            ("state", state.as_ref()),
-            ("ring", ring.as_ref()),
-            ("slots", &SLOTS.into()),
-        ] {
-            Reflect::set(&message, &key.into(), value)?;
-        }
-        worker.post_message(&message)?;
-        Ok(Self {
-            file: file.clone(),
-            state: Int32Array::new(&state),
-            ring: Uint8Array::new(&ring),
-            slot: 0,
-            from,
-            bytes: 0,
-        })
+    fn reaches(&self, file: &Blob, wanted: &Range<u64>) -> bool {
+        let from = self.start + self.held * SLOT;
+        self.file == *file && from <= wanted.start && wanted.end <= from + SLOT * SLOTS
     }
 
-    /// Whether it comes to that place, or is there: what was given back is gone.
-    fn leads_to(&self, file: &Blob, offset: u64) -> bool {
-        let reach = u64::from(SLOT * SLOTS);
-        self.file.loose_eq(file) && offset >= self.from && offset < self.from + reach
-    }
-
-    fn fill(&mut self, offset: u64, buf: &mut [u8]) -> bool {
-        let mut at = offset;
-        let mut rest = buf;
-        while !rest.is_empty() {
-            if self.bytes == 0 && !self.wait() {
+    fn fill(&mut self, ring: &Uint8Array, offset: u64, mut buf: &mut [u8]) -> bool {
+        let mut at = offset - self.start;
+        // Only what lies before this read: the next may begin anywhere in it, with a record that it cut in two.
+        while self.held < at / SLOT {
+            if !self.wait_for(self.held, SLOT) {
                 return false;
             }
-            let end = self.from + self.bytes;
-            if at >= end {
-                self.give_back();
-                continue;
+            self.free(self.held);
+            self.held += 1;
+        }
+        while !buf.is_empty() {
+            let len = (buf.len() as u64).min(SLOT - at % SLOT);
+            if !self.wait_for(at / SLOT, at % SLOT + len) {
+                return false;
             }
-            let len = rest.len().min((end - at) as usize);
-            let (now, later) = rest.split_at_mut(len);
-            let start = self.slot * SLOT + (at - self.from) as u32;
-            self.ring.subarray(start, start + len as u32).copy_to(now);
-            at += len as u64;
-            rest = later;
+            let (now, later) = buf.split_at_mut(len as usize);
+            let in_ring = at % (SLOT * SLOTS);
+            ring.subarray(in_ring as u32, (in_ring + len) as u32)
+                .copy_to(now);
+            (at, buf) = (at + len, later);
         }
         true
     }
 
-    /// Until the slot's bytes are there.
-    fn wait(&mut self) -> bool {
-        let word = 1 + self.slot;
-        let _ = Atomics::wait_with_timeout(&self.state, word, 0, PATIENCE_MS);
-        let bytes = Atomics::load(&self.state, word).unwrap_or(-1);
-        self.bytes = u64::try_from(bytes).unwrap_or(0);
-        bytes > 0
+    /// Until so many bytes of a slice are there.
+    fn wait_for(&self, slice: u64, bytes: u64) -> bool {
+        while let Ok(there @ 0..) = Atomics::load(&self.state, word_of(slice)) {
+            if there as u64 >= bytes {
+                return true;
+            }
+            let woken = Atomics::wait_with_timeout(&self.state, word_of(slice), there, PATIENCE_MS);
+            if !woken.is_ok_and(|why| why != "timed-out") {
+                break;
+            }
+        }
+        false
     }
 
-    fn give_back(&mut self) {
-        self.from += self.bytes;
-        self.bytes = 0;
-        self.free(1 + self.slot, 0);
-        self.slot = (self.slot + 1) % SLOTS;
-    }
-
-    fn free(&self, word: u32, value: i32) {
+    fn free(&self, slice: u64) {
         // Both only fail on an array that is not shared.
-        let _ = Atomics::store(&self.state, word, value);
-        let _ = Atomics::notify(&self.state, word);
+        let _ = Atomics::store(&self.state, word_of(slice), 0);
+        let _ = Atomics::notify(&self.state, word_of(slice));
     }
+}
+
+fn word_of(slice: u64) -> u32 {
+    1 + (slice % SLOTS) as u32
 }
 
 impl Drop for Stream {
     /// The other worker may wait for a slot: it is told that nobody wants more.
     fn drop(&mut self) {
         let _ = Atomics::store(&self.state, 0, 1);
-        for slot in 0..SLOTS {
-            self.free(1 + slot, 0);
-        }
+        (0..SLOTS).for_each(|slice| self.free(slice));
     }
 }

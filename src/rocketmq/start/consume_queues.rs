@@ -21,6 +21,7 @@ use crate::rocketmq::release::QueueEnd;
 use crate::rocketmq::rules;
 use crate::store::{ReadAt, ReadError, Store, StorePath, Window};
 use foldhash::fast::FixedState;
+use litemap::LiteMap;
 use std::cell::Cell;
 use std::collections::{BTreeMap, HashMap};
 
@@ -96,7 +97,21 @@ const QUEUES_OF_A_TOPIC: usize = 16;
 
 struct Topic {
     name: String,
-    queues: HashMap<i32, usize, FixedState>,
+    queues: LiteMap<i32, usize>,
+}
+
+impl Topic {
+    /// Queues are numbered from 0 on, so that most stand at their number.
+    #[inline]
+    fn queue(&self, id: i32) -> Option<usize> {
+        match usize::try_from(id)
+            .ok()
+            .and_then(|at| self.queues.get_indexed(at))
+        {
+            Some((there, no)) if *there == id => Some(*no),
+            _ => self.queues.get(&id).copied(),
+        }
+    }
 }
 
 /// All queues, found by topic and number.
@@ -160,7 +175,7 @@ impl ConsumeQueues {
                 self.topics.get(no)?
             }
         };
-        found.queues.get(&id).copied()
+        found.queue(id)
     }
 
     fn put(&mut self, queue: ConsumeQueue) -> usize {
@@ -172,7 +187,7 @@ impl ConsumeQueues {
             .or_insert_with(|| {
                 self.topics.push(Topic {
                     name: name.clone(),
-                    queues: HashMap::default(),
+                    queues: LiteMap::new(),
                 });
                 self.topics.len().saturating_sub(1)
             });

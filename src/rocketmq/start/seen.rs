@@ -10,7 +10,7 @@ use crate::rocketmq::format::checkpoint::Checkpoint;
 use foldhash::fast::FixedState;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::hash::BuildHasher as _;
+use std::hash::{BuildHasher as _, Hasher as _};
 
 /// What is noted on the way.
 #[derive(Default)]
@@ -146,13 +146,16 @@ pub struct PlaceSet {
 impl PlaceSet {
     /// A queue, as [`Self::add`] wants it.
     pub fn queue(topic: &[u8], id: i32) -> u64 {
-        FixedState::default().hash_one((topic, id))
+        let mut hasher = FixedState::default().build_hasher();
+        hasher.write(topic);
+        hasher.write_i32(id);
+        hasher.finish()
     }
 
     /// By its number in a queue and its offset in the log.
     pub fn add(&mut self, queue: u64, number: i64, offset: i64) {
         self.count = self.count.wrapping_add(1);
-        let hash = FixedState::default().hash_one((queue, number, offset));
+        let hash = FixedState::default().hash_one((queue.wrapping_add_signed(number), offset));
         self.sum = self.sum.wrapping_add(hash);
     }
 

@@ -33,7 +33,7 @@ impl App {
             Response::Opened(opened) if who == Who::Recover => self.opened_store(*opened),
             Response::Listing { files } if who == Who::Recover => {
                 let token = self.work.as_ref().map_or(0, |work| work.token);
-                self.stage(token, Stage::Walking { files })
+                self.stage(token, Stage::Listing { files })
             }
             Response::Opened(_) | Response::Listing { .. } => false,
             Response::Progress { bytes, of } => {

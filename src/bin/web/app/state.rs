@@ -82,6 +82,10 @@ pub enum Stage {
     Walking {
         files: usize,
     },
+    /// The same on the host of `storescope open`.
+    Listing {
+        files: usize,
+    },
     /// So many files have been handed over.
     Handing {
         files: usize,

@@ -9,10 +9,13 @@ use storescope::view_model::foreseen;
 use yew::html::Scope;
 use yew::prelude::*;
 
+/// A browser takes seconds to hand out so many files.
+const SLOW_TO_DROP: usize = 4000;
+
 pub fn working(work: &Work, language: Language, link: &Scope<App>) -> Html {
     let title = language.plain("work.finding", &facts! { name = &work.name });
     let (line, of, done) = match work.stage {
-        Stage::Walking { files } => (
+        Stage::Walking { files } | Stage::Listing { files } => (
             language.plain("drop.reading", &facts! { n = files }),
             None,
             None,
@@ -31,6 +34,9 @@ pub fn working(work: &Work, language: Language, link: &Scope<App>) -> Html {
                 <h1>{ title }</h1>
                 <progress max={of} value={done} />
                 <p class="quiet" role="status">{ line }</p>
+                if matches!(work.stage, Stage::Walking { files: SLOW_TO_DROP.. }) {
+                    <p id="faster">{ language.text("drop.faster") }</p>
+                }
                 if let Some(foreseen) = &work.foreseen {
                     <div id="foreseen">
                         { for foreseen::sentences(foreseen, language).iter().map(|told| html! { <p>{ sentence::show(told) }</p> }) }
