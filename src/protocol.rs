@@ -462,8 +462,13 @@ impl Part {
         in_parts(&map.clock, Part::Clock, send);
         in_parts(&outcome.files, Part::Files, send);
         let silent = |step: &Step| Step {
+            rule: step.rule.clone(),
+            place: step.place.clone(),
+            facts: step.facts.clone(),
+            tally: step.tally.clone(),
+            changes: step.changes.clone(),
             log: Vec::new(),
-            ..step.clone()
+            ..*step
         };
         for steps in Trace::portions(&outcome.trace.steps, PART) {
             send(Part::Steps(steps.iter().map(silent).collect()));

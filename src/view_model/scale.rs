@@ -116,6 +116,7 @@ pub fn whole(number: f64) -> i64 {
 
 /// Marks of an axis closer than this are left out.
 const TICK_SPACE: f64 = 96.0;
+const LONG_NUMBER: i64 = 100_000_000;
 
 /// A labelled point of an axis.
 #[derive(Clone, Debug, PartialEq)]
@@ -162,7 +163,10 @@ fn fitting(scale: &Scale, offsets: impl Iterator<Item = i64>) -> Vec<Tick> {
     let mut found: Vec<Tick> = Vec::new();
     for offset in offsets {
         let x = scale.x(offset);
-        let free = found.last().is_none_or(|last| x - last.x >= TICK_SPACE);
+        // A long number at the right end stands left of its tick, and not around it.
+        let is_pushed = x > scale.width - TICK_SPACE && offset >= LONG_NUMBER;
+        let space = TICK_SPACE * if is_pushed { 1.5 } else { 1.0 };
+        let free = found.last().is_none_or(|last| x - last.x >= space);
         if free && scale.contains(offset) {
             found.push(Tick { x, offset });
         }

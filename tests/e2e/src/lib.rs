@@ -15,7 +15,7 @@ mod wire;
 
 pub use browser::{Browser, ColourScheme};
 pub use on_disk::OnDisk;
-pub use page::Page;
+pub use page::{Page, command_line};
 
 /// A test says what it waited for and what it saw instead; nobody handles these errors one by one.
 pub type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;

@@ -43,17 +43,13 @@ impl Page {
         Self::served_by(xtask)
     }
 
-    /// The page over a store on this machine, as `storescope open` serves it: the program in `$STORESCOPE`, or else the one of these sources.
+    /// The page over a store on this machine, as `storescope open` serves it.
     pub fn open(store: &Path, options: &[&str]) -> Result<Self> {
-        let program = match env::var_os("STORESCOPE") {
-            Some(program) => program.into(),
-            None => {
-                // It takes the built page.
-                Self::shared()?;
-                build(&["--package", "storescope", "--bin", "storescope"])?
-            }
-        };
-        let mut program = Command::new(program);
+        if env::var_os("STORESCOPE").is_none() {
+            // It takes the built page.
+            Self::shared()?;
+        }
+        let mut program = Command::new(command_line()?);
         program.arg("open").arg(store).args(options);
         Self::served_by(program)
     }
@@ -93,6 +89,14 @@ impl Drop for Page {
         // It may have ended already, which is all that is wanted.
         let _ = self.server.kill();
         let _ = self.server.wait();
+    }
+}
+
+/// The program in `$STORESCOPE`, or else the one of these sources.
+pub fn command_line() -> Result<PathBuf> {
+    match env::var_os("STORESCOPE") {
+        Some(program) => Ok(program.into()),
+        None => build(&["--package", "storescope", "--bin", "storescope"]),
     }
 }
 

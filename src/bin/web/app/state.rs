@@ -111,7 +111,6 @@ impl Coming {
             // The one before may have been cancelled half way.
             *self = Self::default();
         }
-        make_room();
         self.told.push((part.belongs_to(), words));
         part.put_into(&mut self.outcome);
         if let Some(outcome) = &self.outcome {
@@ -138,11 +137,6 @@ impl Coming {
             terms: RefCell::default(),
         })
     }
-}
-
-/// The allocator asks the browser for 64 KiB at a time, and each time costs more than filling them. What is freed here it has at hand.
-fn make_room() {
-    std::hint::black_box(Vec::<u8>::with_capacity(16 << 20));
 }
 
 /// A recovery, and what every view of it needs.

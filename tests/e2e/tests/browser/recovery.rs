@@ -218,21 +218,7 @@ fn a_refused_start_is_a_verdict() -> Result<()> {
 /// The page and the command line run one library: the same answer, to the byte.
 #[test]
 fn twenty_stores_give_the_outcome_of_the_command_line_byte_for_byte() -> Result<()> {
-    let built = Command::new(env!("CARGO"))
-        .current_dir(root())
-        .args([
-            "build",
-            "--locked",
-            "--package",
-            "storescope",
-            "--bin",
-            "storescope",
-        ])
-        .status()?;
-    assert!(built.success());
-    let target =
-        std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root().join("target"), PathBuf::from);
-    let storescope = target.join("debug/storescope");
+    let storescope = e2e::command_line()?;
     let fresh: Vec<Case> = case::of_release(&case::cases_folder(&root()).join("4.9.3"))
         .into_iter()
         .filter(|case| case.name.starts_with("fuzz-"))

@@ -38,18 +38,8 @@ fn lines(report: &str) -> Vec<&str> {
 }
 
 fn of_command_line(store: &Path, file: &Path) -> Result<String> {
-    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-    let status = Command::new(cargo)
-        .current_dir(root())
-        .args([
-            "run",
-            "--locked",
-            "--quiet",
-            "--bin",
-            "storescope",
-            "--",
-            "report",
-        ])
+    let status = Command::new(e2e::command_line()?)
+        .arg("report")
         .arg(store)
         .arg("-o")
         .arg(file)
