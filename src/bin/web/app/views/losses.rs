@@ -19,6 +19,7 @@ use storescope::view_model::loss_filter::{self, Parsed};
 use storescope::view_model::losses;
 use storescope::view_model::message_filter;
 use storescope::view_model::route::{Go, View};
+use storescope::view_model::scroll::Held;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -54,8 +55,7 @@ pub struct Losses {
     /// Which filter: answers to an older one are late.
     search: u32,
     total: u64,
-    /// Rows that are here, from the first one's number on.
-    held: (u64, Vec<Loss>),
+    held: Held<Loss>,
     scroll: Scroll,
     at: Option<u64>,
     export: Export,
@@ -91,7 +91,7 @@ impl Component for Losses {
             topics: Vec::new(),
             search: 0,
             total: 0,
-            held: (0, Vec::new()),
+            held: Held::default(),
             scroll: Scroll::default(),
             at: None,
             export: Export::No,
@@ -130,7 +130,7 @@ impl Component for Losses {
             Msg::Rows(_, _, Err(unread)) => self.unread = Some(unread),
             Msg::Rows(_, from, Ok(rows)) => {
                 self.total = rows.total;
-                self.held = (from, rows.rows);
+                self.held.put(from, rows.rows);
                 self.want_rows(ctx);
             }
             Msg::Scrolled(scroll) => {
@@ -230,7 +230,7 @@ impl Losses {
         self.parsed = loss_filter::parse(ctx.props().route.filter(View::Losses));
         self.search = self.search.wrapping_add(1);
         self.at = None;
-        self.held = (0, Vec::new());
+        self.held = Held::default();
         if self.wanted {
             let count = self.scroll.slice(SOME).count;
             self.ask(ctx, 0, count);
@@ -242,11 +242,8 @@ impl Losses {
     }
 
     fn want_rows(&mut self, ctx: &Context<Self>) {
-        let slice = self.scroll.slice(self.total);
-        let held = self.held.0..self.held.0 + self.held.1.len() as u64;
-        let is_here = held.contains(&slice.first) && slice.first + slice.count <= held.end;
-        if slice.count > 0 && !is_here {
-            self.ask(ctx, slice.first, slice.count);
+        if let Some((from, count)) = self.held.ask_for(self.scroll.slice(self.total)) {
+            self.ask(ctx, from, count);
         }
     }
 
@@ -266,11 +263,6 @@ impl Losses {
                 Some(Msg::Rows(search, from, rows))
             }),
         });
-    }
-
-    fn row(&self, number: u64) -> Option<&Loss> {
-        let at = number.checked_sub(self.held.0)?;
-        self.held.1.get(usize::try_from(at).ok()?)
     }
 
     fn toolbar(&self, ctx: &Context<Self>) -> Html {
@@ -381,8 +373,8 @@ impl Losses {
     fn one(&self, number: u64, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         let index = (number + 1).to_string();
-        let Some(loss) = self.row(number) else {
-            return html! { <tr key={number} aria-rowindex={index} class="coming"><td colspan={COLUMNS.len().to_string()}>{ "…" }</td></tr> };
+        let Some(loss) = self.held.row(number) else {
+            return html! { <tr key={self.held.key(number)} aria-rowindex={index} class="coming"><td colspan={COLUMNS.len().to_string()}>{ "…" }</td></tr> };
         };
         let is_on = self.at == Some(number);
         let keys = [&loss.keys, &loss.uniq_key];
@@ -394,7 +386,7 @@ impl Losses {
             "losses.no"
         };
         html! {
-            <tr key={number} class={classes!(is_on.then_some("on"))} aria-rowindex={index} aria-selected={is_on.to_string()}
+            <tr key={self.held.key(number)} class={classes!(is_on.then_some("on"))} aria-rowindex={index} aria-selected={is_on.to_string()}
                 data-fate={loss.fate.word()} data-loss={losses::name(loss)} onclick={ctx.link().callback(move |_| Msg::Choose(number))}>
                 <td class="c-topic" title={loss.topic.clone()}>{ &loss.topic }</td>
                 <td class="c-queue">{ loss.slot.of() }<span class="quiet">{ " # " }</span>{ numbers::grouped(loss.slot.offset()) }</td>
@@ -409,7 +401,7 @@ impl Losses {
 
     /// Why the chosen one is lost, what tells of it, and the way to its bytes.
     fn chosen(&self, ctx: &Context<Self>) -> Html {
-        let Some(loss) = self.at.and_then(|at| self.row(at)) else {
+        let Some(loss) = self.at.and_then(|at| self.held.row(at)) else {
             return html! {};
         };
         html! {
