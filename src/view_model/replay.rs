@@ -68,7 +68,6 @@ impl Replay {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::Part;
     use crate::recovery::Step;
     use crate::view_model::fixture;
 
@@ -77,12 +76,13 @@ mod tests {
         let mut whole = fixture::crash();
         let steps = whole.trace.steps.clone().into_iter().cycle();
         let numbered = |(number, step)| Step { number, ..step };
-        *whole.steps_mut() = (1..=1200).zip(steps).map(numbered).collect();
-        let (mut outcome, mut replay) = (None, Replay::default());
-        Part::split(&whole, &mut |part| {
-            part.put_into(&mut outcome);
-            replay.follow(outcome.as_ref().unwrap());
-        });
+        let steps: Vec<Step> = (1..=1200).zip(steps).map(numbered).collect();
+        whole.steps_mut().clear();
+        let mut replay = Replay::of(&whole);
+        for part in steps.chunks(500) {
+            whole.steps_mut().extend_from_slice(part);
+            replay.follow(&whole);
+        }
         assert!(replay.kept.len() > 4);
         let Outcome { map, trace, .. } = &whole;
         for number in (0..=1201).rev() {

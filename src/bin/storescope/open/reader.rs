@@ -55,7 +55,7 @@ impl Host for OnHost {
     fn dropped(&self) -> Result<Store, String> {
         dropped(&self.path, &mut |files| {
             if files % TOLD_FILES == 0 && files > 0 {
-                self.post(&Response::Listing { files }, None, None);
+                self.post(&Response::Listing { files }, None);
             }
         })
     }
