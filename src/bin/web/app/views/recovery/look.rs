@@ -1,7 +1,7 @@
 //! The bytes and records that are shown beside the steps: what was asked for, and the answers.
 
 use super::Recovery;
-use super::parts::{LOOK_BYTES, Look, Msg, Records};
+use super::parts::{LOOK_BYTES, Look, Msg, Panel, Records};
 use crate::app::state::Ask;
 use storescope::protocol::{Answer, Question};
 use storescope::recovery::Place;
@@ -19,9 +19,16 @@ impl Recovery {
         picked.or_else(|| selection::place(&ctx.props().loaded.outcome, self.playback.selected))
     }
 
+    /// Bytes are read only while they are seen.
+    pub(super) fn show_panel(&mut self, ctx: &Context<Self>, panel: Panel) {
+        if std::mem::replace(&mut self.panel, panel) != panel {
+            self.look_at_place(ctx);
+        }
+    }
+
     pub(super) fn look_at_place(&mut self, ctx: &Context<Self>) {
         self.field = None;
-        let place = self.place(ctx);
+        let place = self.place(ctx).filter(|_| self.panel == Panel::Bytes);
         if let Some(place) = place.filter(|place| place.image != Image::Missing) {
             self.look(ctx, place.clone(), None);
         }
@@ -55,6 +62,9 @@ impl Recovery {
     }
 
     pub(super) fn find_records(&mut self, ctx: &Context<Self>, around: i64) {
+        if self.records.as_ref().map(|asked| asked.around) == Some(around) {
+            return;
+        }
         let records = self.records.take().and_then(|asked| asked.records);
         self.records = Some(Records { around, records });
         let question = Question::Records {

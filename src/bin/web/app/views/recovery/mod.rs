@@ -308,10 +308,10 @@ impl Component for Recovery {
                 ctx.props().find_positions.emit(());
                 self.choose_readers(ctx);
             }
-            Msg::Show(panel) => self.panel = panel,
+            Msg::Show(panel) => self.show_panel(ctx, panel),
             Msg::Record(place) => {
                 self.field = None;
-                self.panel = Panel::Bytes;
+                self.show_panel(ctx, Panel::Bytes);
                 ctx.props().go.emit(Go::Choose(Some(place)));
             }
             Msg::Bytes { from } => {
@@ -322,7 +322,6 @@ impl Component for Recovery {
             Msg::Looked(look) => match &mut self.look {
                 Some(asked) if asked.place == look.place && asked.from == look.from => {
                     *asked = look;
-                    return self.panel == Panel::Bytes;
                 }
                 _ => return false,
             },
