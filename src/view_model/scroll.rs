@@ -64,8 +64,7 @@ pub fn slice(rows: u64, row_height: f64, scroll_top: f64, height: f64) -> Slice 
     let first_seen = if exact {
         (top / row_height).floor() as u64
     } else {
-        let last = rows.saturating_sub(on_screen) as f64;
-        (top / room * last).round() as u64
+        (top / room * last_on_top(rows, row_height, height)).round() as u64
     };
     let first = first_seen.saturating_sub(SPARE);
     let end = first_seen
@@ -89,6 +88,11 @@ pub fn slice(rows: u64, row_height: f64, scroll_top: f64, height: f64) -> Slice 
     }
 }
 
+/// The first row on the screen at the end of a table: below the head, the last one is still whole.
+fn last_on_top(rows: u64, row_height: f64, height: f64) -> f64 {
+    (float(long_of(rows)) - (height / row_height).floor() + 3.0).max(1.0)
+}
+
 /// Where to scroll so that a row is a third down the screen.
 #[expect(
     clippy::as_conversions,
@@ -100,7 +104,7 @@ pub fn top_for(row: u64, rows: u64, row_height: f64, height: f64) -> f64 {
         return (row as f64 * row_height - height / 3.0).max(0.0);
     }
     let on_screen = (height / row_height).ceil().max(1.0);
-    let last = (rows as f64 - on_screen).max(1.0);
+    let last = last_on_top(rows, row_height, height);
     ((row as f64 - on_screen / 3.0).max(0.0) / last).min(1.0) * (TALLEST - height)
 }
 
@@ -192,7 +196,7 @@ mod tests {
     #[test]
     fn in_ten_million_rows_each_can_be_brought_on_the_screen_and_the_wheel_leaps_over_none() {
         let rows = 10_000_000;
-        for row in [0, 40, 100, 5_000_000] {
+        for row in [0, 40, 100, 5_000_000, rows - 1] {
             let top = top_for(row, rows, 26.0, 500.0);
             assert!(is_seen(row, rows, 26.0, top, 500.0), "{row}");
             assert!(!is_seen(row + 30, rows, 26.0, top, 500.0), "{row}");
