@@ -1,4 +1,4 @@
-//! `cargo xtask bench`: what storescope takes, as a table of ratios. The machine's own speed drops out of a ratio, so that two runs on two machines
+//! `cargo xtask bench`: what storescope takes, as one table in Markdown, in ratios where it can. The machine's own speed drops out of a ratio, so that two runs on two machines
 //! can be compared; what is held against each other runs in turn, so that a slow moment hits both.
 //!
 //! | file | what it has |
@@ -10,6 +10,7 @@ mod brokers;
 mod stores;
 
 use crate::{Result, fuzz::processor_time, program, workspace};
+use brokers::Real;
 use std::{
     env,
     fs::{self, File},
@@ -19,6 +20,7 @@ use std::{
     thread,
     time::{Duration, Instant},
 };
+use stores::Store;
 
 const ROUNDS: usize = 5;
 
@@ -60,7 +62,7 @@ pub enum Row {
     Large,
     /// 2,000 partitions with 38,000 files: the command line, `open`, and the page.
     Many,
-    /// The page on 1 GiB of log.
+    /// The page on the same 4 GiB of log.
     Browser,
     /// Whether a million rows scroll, and a long timeline plays.
     Frames,
@@ -95,7 +97,7 @@ impl Row {
             Self::Native => native(storescope, with_broker),
             Self::Large => large(storescope),
             Self::Many => many(storescope),
-            Self::Browser => in_browser(storescope, "bench", &[&stores::rocketmq(1)?.folder]),
+            Self::Browser => browser(storescope),
             Self::Frames => {
                 let stores = [
                     stores::rocketmq(1)?.folder,
@@ -116,6 +118,7 @@ impl Row {
 pub fn run(asked: Asked) -> Result<ExitCode> {
     // As people run it, with the page that they open. With one that is named, the page in `dist/` is taken as it is.
     let storescope = program::named_or(program::build)?;
+    println!("| | measured | wanted |\n|---|---|---|");
     for row in Row::ALL {
         if asked.only.is_none_or(|only| only == row) {
             row.run(&storescope, asked.with_broker)?;
@@ -126,7 +129,7 @@ pub fn run(asked: Asked) -> Result<ExitCode> {
 
 fn in_browser(storescope: &Path, program: &str, arguments: &[&Path]) -> Result<()> {
     let mut browser = workspace::cargo()?;
-    browser.args(["run", "--release", "--locked", "--package", "e2e"]);
+    browser.args(["run", "--quiet", "--locked", "--package", "e2e"]);
     browser.args(["--bin", program, "--"]).args(arguments);
     browser.env("PAGE_BUILT_BY", env::current_exe()?);
     browser.env("STORESCOPE", storescope);
@@ -135,52 +138,85 @@ fn in_browser(storescope: &Path, program: &str, arguments: &[&Path]) -> Result<(
 
 /// Each command against a plain read of the log that it reads.
 fn native(storescope: &Path, with_broker: bool) -> Result<()> {
-    let rocketmq = stores::rocketmq(4)?;
-    let bare = stores::without_queues(&rocketmq)?;
+    let whole = stores::rocketmq(4)?;
+    let (bare, cut) = (stores::without_queues(&whole)?, stores::cut_early()?);
     let kafka = stores::kafka(4)?;
-    let of_4_9_3 = ["--broker", "rocketmq-4.9.3"];
-    let no_index = [&of_4_9_3[..], &["--set", "messageIndexEnable=false"]].concat();
-    let rows = [
+    let rows = |name: &str, store: &Store, call: &str, wanted: [&str; 2]| -> Result<f64> {
+        let (ratio, cpu) = against_a_read(storescope, store, call)?;
+        println!("| {name}: of a plain read | {ratio:.2} | {} |", wanted[0]);
+        println!("| {name}: CPU-seconds a GiB | {cpu:.2} | {} |", wanted[1]);
+        Ok(cpu)
+    };
+    for (name, store, real, wanted, times) in [
         (
-            "RocketMQ recover, queues there",
-            "recover",
-            &rocketmq,
-            &no_index[..],
+            "RocketMQ, queues there, no index",
+            &whole,
+            Real::WITHOUT_INDEX,
+            ["0.6", "0.4"],
+            2.5,
         ),
-        ("RocketMQ recover, all rebuilt", "recover", &bare, &of_4_9_3),
-        ("RocketMQ check", "check", &rocketmq, &of_4_9_3),
-        ("RocketMQ losses", "losses", &rocketmq, &of_4_9_3),
         (
-            "Kafka recover",
-            "recover",
-            &kafka,
-            &["--broker", "kafka-3.9.2"],
+            "RocketMQ, all rebuilt",
+            &bare,
+            Real::ROCKETMQ,
+            ["", ""],
+            2.0,
         ),
-    ];
-    println!("| | of a plain read | CPU-seconds a GiB |\n|---|---|---|");
-    for (name, command, store, options) in rows {
-        let mut ratios = Vec::new();
-        let mut cpu = Vec::new();
-        for _ in 0..ROUNDS {
-            let read = time(|| plain_read(&store.log))?;
-            let before = processor_time()?;
-            let done = time(|| {
-                let mut call = Command::new(storescope);
-                call.arg(command).arg(&store.folder).args(options);
-                let status = call.stdout(Stdio::null()).stderr(Stdio::null()).status()?;
-                match status.code() {
-                    Some(0 | 1) => Ok(()),
-                    code => Err(format!("storescope {command} ended with {code:?}").into()),
-                }
-            })?;
-            ratios.push(read.as_secs_f64() / done.as_secs_f64());
-            let used = processor_time()? - before;
-            cpu.push(used.as_secs_f64() / store.gib);
+        ("Kafka", &kafka, Real::KAFKA, ["0.6", "0.4"], 1.5),
+    ] {
+        let cpu = rows(name, store, &real.call("recover"), wanted)?;
+        if with_broker {
+            let (release, ratio) = (real.release, real.cpu(store)? / cpu);
+            println!("| {name}: times the real {release}, per CPU-second | {ratio:.1} | {times} |");
         }
-        println!("| {name} | {:.2} | {:.2} |", median(ratios), median(cpu));
     }
-    if with_broker {
-        brokers::run(&rocketmq, &bare, &kafka)?;
+    for (name, store, command) in [
+        ("`check`", &whole, "check"),
+        ("`losses`, none", &whole, "losses"),
+        ("`losses`, a million behind a cut", &cut, "losses"),
+        ("`plan` that saves them", &cut, "plan"),
+    ] {
+        rows(name, store, &Real::ROCKETMQ.call(command), ["", ""])?;
+    }
+    Ok(())
+}
+
+/// How a call's speed is to that of a plain read, and its CPU-seconds a GiB.
+fn against_a_read(storescope: &Path, store: &Store, call: &str) -> Result<(f64, f64)> {
+    let (mut ratios, mut cpu) = (Vec::new(), Vec::new());
+    for _ in 0..ROUNDS {
+        // Into the system's cache.
+        plain_read(&store.log)?;
+        let read = time(|| plain_read(&store.log))?;
+        let before = processor_time()?;
+        let done = time(|| answer(storescope, call, &store.folder))?;
+        ratios.push(read.div_duration_f64(done));
+        cpu.push((processor_time()? - before).as_secs_f64() / store.gib);
+    }
+    Ok((median(ratios), median(cpu)))
+}
+
+fn answer(storescope: &Path, call: &str, store: &Path) -> Result<()> {
+    let mut program = Command::new(storescope);
+    program.args(call.split_whitespace()).arg(store);
+    program.stdout(Stdio::null()).stderr(Stdio::null());
+    match program.status()?.code() {
+        Some(0 | 1) => Ok(()),
+        code => Err(format!("storescope {call} ended with {code:?}").into()),
+    }
+}
+
+fn browser(storescope: &Path) -> Result<()> {
+    for (name, store) in [
+        ("RocketMQ, index rebuilt", stores::rocketmq(4)?),
+        ("Kafka", stores::kafka(4)?),
+    ] {
+        plain_read(&store.log)?;
+        in_browser(
+            storescope,
+            "bench",
+            &["log".as_ref(), name.as_ref(), &store.folder],
+        )?;
     }
     Ok(())
 }
@@ -205,11 +241,9 @@ fn large(storescope: &Path) -> Result<()> {
     let (took, read) = (start.elapsed(), figure(&call, "io", "rchar:")?);
     call.kill()?;
     call.wait()?;
-    println!(
-        "20 GiB: what is to be expected, after {} ms and {} KiB read",
-        took.as_millis(),
-        read >> 10
-    );
+    let (took, read) = (took.as_millis(), read >> 10);
+    println!("| 20 GiB: what the start will come to | {took} ms | 500 |");
+    println!("| 20 GiB: read until then | {read} KiB | 32 MiB |");
 
     let mut call = recover(64)?.stderr(Stdio::null()).spawn()?;
     let mut memory = 0;
@@ -218,8 +252,15 @@ fn large(storescope: &Path) -> Result<()> {
         memory = figure(&call, "status", "VmHWM:").map_or(memory, |now| memory.max(now));
         thread::sleep(Duration::from_millis(20));
     }
-    println!("64 GiB, all rebuilt: {} MiB of memory", memory >> 10);
-    in_browser(storescope, "bench_large", &[&stores::sparse(20)?])
+    println!(
+        "| 64 GiB, all rebuilt: memory | {} MiB | 300 |",
+        memory >> 10
+    );
+    in_browser(
+        storescope,
+        "bench",
+        &["large".as_ref(), &stores::sparse(20)?],
+    )
 }
 
 /// What Linux says of a running program.
@@ -234,20 +275,17 @@ fn many(storescope: &Path) -> Result<()> {
     let store = stores::partitions(2000)?;
     let mut times = Vec::new();
     for _ in 0..ROUNDS {
-        let done = time(|| {
-            let mut call = Command::new(storescope);
-            call.arg("recover").arg(&store);
-            call.args(["--broker", "kafka-3.9.2"]);
-            call.stdout(Stdio::null()).stderr(Stdio::null()).status()?;
-            Ok(())
-        })?;
-        times.push(done.as_secs_f64());
+        times.push(time(|| answer(storescope, "recover", &store))?.as_secs_f64());
     }
     println!(
-        "2,000 partitions, 38,000 files: the command line's verdict after {:.1} s",
+        "| 2,000 partitions in 38,000 files, command line | {:.1} s | 3 |",
         median(times)
     );
-    in_browser(storescope, "bench_many", &[&store])
+    in_browser(
+        storescope,
+        "bench",
+        &["many".as_ref(), &store, &stores::as_tar(&store)?],
+    )
 }
 
 fn time(work: impl FnOnce() -> Result<()>) -> Result<Duration> {
@@ -262,10 +300,13 @@ fn median(mut figures: Vec<f64>) -> f64 {
 }
 
 fn plain_read(files: &[PathBuf]) -> Result<()> {
-    let mut block = vec![0; 1 << 20];
+    // At a page's begin: a few bytes behind one, where malloc puts it, some processors copy five times as slowly.
+    let mut memory = vec![0u8; 2 << 20];
+    let page = memory.as_ptr().align_offset(4096);
+    let block = &mut memory[page..][..1 << 20];
     for path in files {
         let mut file = File::open(path)?;
-        while file.read(&mut block)? > 0 {}
+        while file.read(block)? > 0 {}
     }
     Ok(())
 }

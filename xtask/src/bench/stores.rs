@@ -35,7 +35,7 @@ impl Store {
 fn made(name: &str, make: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
     let folder = workspace::target_dir()?.join("bench").join(name);
     if !folder.exists() {
-        println!("making {name}");
+        eprintln!("making {name}");
         let half = folder.with_extension("half");
         if half.exists() {
             fs::remove_dir_all(&half)?;
@@ -45,6 +45,22 @@ fn made(name: &str, make: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
         fs::rename(&half, &folder)?;
     }
     Ok(folder)
+}
+
+/// The files of `log` are linked.
+pub fn copy_into(from: &Path, to: &Path, log: &[PathBuf]) -> Result<()> {
+    fs::create_dir_all(to)?;
+    for from in files(from)? {
+        let to = to.join(from.file_name().unwrap_or_default());
+        if from.is_dir() {
+            copy_into(&from, &to, log)?;
+        } else if log.contains(&from) {
+            fs::hard_link(from, to)?;
+        } else {
+            fs::copy(from, to)?;
+        }
+    }
+    Ok(())
 }
 
 const LOG_FILE: u64 = 1 << 30;
@@ -113,6 +129,29 @@ pub fn without_queues(store: &Store) -> Result<Store> {
     Store::of(folder, "commitlog")
 }
 
+/// A GiB whose second message has a wrong byte: all others lie behind the cut.
+pub fn cut_early() -> Result<Store> {
+    let folder = made("rocketmq-1-cut", |folder| {
+        copy_into(&rocketmq(1)?.folder, folder, &[])?;
+        let mut log = File::options()
+            .write(true)
+            .open(folder.join(format!("commitlog/{:020}", 0)))?;
+        log.seek(SeekFrom::Start(1500))?;
+        Ok(log.write_all(b"X")?)
+    })?;
+    Store::of(folder, "commitlog")
+}
+
+pub fn as_tar(store: &Path) -> Result<PathBuf> {
+    let name = store.file_name().unwrap_or_default().to_string_lossy();
+    let folder = made(&format!("{name}-tar"), |folder| {
+        let mut tar = tar::Builder::new(File::create(folder.join("store.tar"))?);
+        tar.append_dir_all(&*name, store)?;
+        Ok(tar.finish()?)
+    })?;
+    Ok(folder.join("store.tar"))
+}
+
 /// A log of any length that takes an eighth of it on the disk: 64 KiB messages whose bodies are zeros that were never written.
 pub fn sparse(gib: u64) -> Result<PathBuf> {
     const MESSAGE: usize = 64 << 10;
@@ -125,7 +164,7 @@ pub fn sparse(gib: u64) -> Result<PathBuf> {
             log.set_len(LOG_FILE)?;
             let messages = LOG_FILE / MESSAGE as u64 - 1;
             for at in (0..messages).map(|message| message * MESSAGE as u64) {
-                let number = (begin + at) / MESSAGE as u64;
+                let number = begin / LOG_FILE * messages + at / MESSAGE as u64;
                 let place = Place::of(number, begin + at);
                 let (head, tail) = around_body(&place, MESSAGE, sum);
                 log.seek(SeekFrom::Start(at))?;

@@ -1,92 +1,151 @@
-//! The browser's half of `cargo xtask bench`: a large store recovered by the page, against the best plain read of the same file there.
-//!
-//! Watched meanwhile: tasks that hold the page's main thread, and the memory of the wasm that recovers.
+//! The rows of `cargo xtask bench` about the way from a store to its verdict on the page: dropped, and through `storescope open`.
 
 use e2e::{Browser, Page, Result};
-use serde_json::json;
-use std::{env, path::PathBuf};
-
-/// Keeps the dropped log file for the plain read, and every long task of the main thread.
-const WATCH: &str = r#"
-    window.bench = { tasks: [], file: null };
-    new PerformanceObserver(list => bench.tasks.push(...list.getEntries().map(task => task.duration))).observe({ entryTypes: ["longtask"] });
-    const find = entry => {
-        if (entry.isFile && entry.fullPath.includes("/commitlog/")) entry.file(file => bench.file = file);
-        if (entry.isDirectory) entry.createReader().readEntries(entries => entries.forEach(find));
-    };
-    addEventListener("drop", event => {
-        for (const item of event.dataTransfer.items) find(item.webkitGetAsEntry());
-        bench.dropped = performance.now();
-    }, true);
-    const look = () => window.storescope?.outcomeJson ? bench.shown = performance.now() : setTimeout(look, 5);
-    look();
-"#;
-
-/// Milliseconds of the fastest way to read the whole file and do nothing with it.
-const PLAIN_READ: &str = r#"
-    const ways = {
-        async stream(file) {
-            const reader = file.stream().getReader({ mode: "byob" });
-            let buffer = new ArrayBuffer(4 << 20);
-            for (;;) {
-                const { done, value } = await reader.read(new Uint8Array(buffer));
-                if (done) return;
-                buffer = value.buffer;
-            }
-        },
-        async slices(file) {
-            for (let at = 0; at < file.size; at += 16 << 20) await file.slice(at, at + (16 << 20)).arrayBuffer();
-        },
-    };
-    let best = Infinity;
-    for (const way of Object.values(ways)) {
-        const start = performance.now();
-        await way(bench.file);
-        best = Math.min(best, performance.now() - start);
-    }
-    return best;
-"#;
+use serde_json::{Value, json};
+use std::{env, path::Path, thread, time::Duration};
 
 const ROUNDS: usize = 5;
 
 fn main() -> Result<()> {
-    let store = PathBuf::from(env::args().nth(1).ok_or("bench STORE")?);
-    let page = Page::serve()?;
-    let mut ratios = Vec::new();
-    let (mut longest, mut memory) = (0.0f64, 0.0f64);
-    for _ in 0..ROUNDS {
-        let browser = Browser::at_full_speed()?;
-        browser.goto(page.url())?;
-        browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
-        browser.js(WATCH, &json!([]))?;
-        browser.drop_paths("#drop", &[&store])?;
-        browser.wait_for("the verdict", |browser| {
-            Ok(browser.js("return bench.shown ?? 0", &json!([]))?.as_f64() > Some(0.0))
-        })?;
-        let number = |script: &str| -> Result<f64> {
-            let value = browser.js(script, &json!([]))?;
-            value
-                .as_f64()
-                .ok_or_else(|| format!("{script}: {value}").into())
-        };
-        let recovered = number("return bench.shown - bench.dropped")?;
-        longest = longest.max(number("return Math.max(0, ...bench.tasks)")?);
-        memory = memory.max(number("return storescope.wasmBytes() / 2 ** 20")?);
-        let read = number(PLAIN_READ)?;
-        let ratio = read / recovered;
-        println!(
-            "browser: best plain read {:.0} MiB/s, drop to verdict {:.0} MiB/s, ratio {ratio:.2}",
-            1024.0 / read * 1000.0,
-            1024.0 / recovered * 1000.0
-        );
-        ratios.push(ratio);
+    let call: Vec<String> = env::args().skip(1).collect();
+    match call.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+        ["log", name, store] => log(name, Path::new(store)),
+        ["large", store] => large(Path::new(store)),
+        ["many", store, tar] => many(Path::new(store), Path::new(tar)),
+        _ => Err("bench log NAME STORE | large STORE | many STORE TAR".into()),
     }
-    ratios.sort_by(f64::total_cmp);
-    println!(
-        "browser: ratio, median of {ROUNDS}: {:.2} (wanted 0.70)",
-        ratios[ROUNDS / 2]
-    );
-    println!("browser: longest task of the main thread {longest:.0} ms (wanted at most 100)");
-    println!("browser: memory of the recovering wasm {memory:.0} MiB (wanted less than 256)");
+}
+
+fn log(name: &str, store: &Path) -> Result<()> {
+    let [ratio, task, of_open] = medians(ROUNDS, || {
+        let read = Visit::first_screen()?.plainly(store, "bestRead()")?;
+        let (dropped, task) = Visit::dropped(store)?.verdict()?;
+        Ok([read / dropped, task, dropped / opened(store)?.0])
+    })?;
+    println!("| {name}, dropped: of the best read and copy into wasm | {ratio:.2} | 0.7 |");
+    println!("| {name}, dropped: longest task of the main thread | {task:.0} ms | 100 |");
+    println!("| {name}, through `open`: times as fast as dropped | {of_open:.1} | |");
     Ok(())
+}
+
+/// A store that no browser holds in memory.
+fn large(store: &Path) -> Result<()> {
+    let [foreseen, stopped] = medians(ROUNDS, || {
+        let visit = Visit::dropped(store)?;
+        Ok([visit.until("foreseen")?, visit.number("cancel()")?])
+    })?;
+    println!("| 20 GiB, dropped: what the start will come to | {foreseen:.0} ms | 500 |");
+    println!("| 20 GiB, dropped: from Cancel to the first screen | {stopped:.0} ms | 200 |");
+    let visit = Visit::dropped(store)?;
+    let (_, task) = visit.verdict()?;
+    let memory = visit.number("wasmMiB()")?;
+    println!("| 20 GiB, dropped, all rebuilt: memory of the wasm | {memory:.0} MiB | 256 |");
+    println!("| 20 GiB, dropped: longest task of the main thread | {task:.0} ms | 100 |");
+    Ok(())
+}
+
+fn many(store: &Path, tar: &Path) -> Result<()> {
+    let row = |way: &str, rounds, verdict: &dyn Fn() -> Result<(f64, f64)>| -> Result<()> {
+        let [took, task] = medians(rounds, || verdict().map(Into::into))?;
+        println!(
+            "| 2,000 partitions, {way}: the verdict | {:.1} s | 3 |",
+            took / 1e3
+        );
+        println!(
+            "| 2,000 partitions, {way}: longest task of the main thread | {task:.0} ms | 100 |"
+        );
+        Ok(())
+    };
+    row("through `open`", ROUNDS, &|| opened(store))?;
+    row("dropped as a .tar", ROUNDS, &|| {
+        Visit::dropped(tar)?.verdict()
+    })?;
+    row("dropped as a folder", 1, &|| {
+        Visit::dropped(store)?.verdict()
+    })?;
+    let handed = Visit::first_screen()?.plainly(store, "handOut()")? / 1e3;
+    println!(
+        "| 2,000 partitions: the browser alone hands out the folder's files | {handed:.1} s | |"
+    );
+    Ok(())
+}
+
+fn medians<const N: usize>(
+    rounds: usize,
+    round: impl Fn() -> Result<[f64; N]>,
+) -> Result<[f64; N]> {
+    let mut all = (0..rounds).map(|_| round()).collect::<Result<Vec<_>>>()?;
+    Ok(std::array::from_fn(|figure| {
+        all.sort_by(|one, other| one[figure].total_cmp(&other[figure]));
+        all[rounds / 2][figure]
+    }))
+}
+
+/// From the moment at which the browser asks for the page.
+fn opened(store: &Path) -> Result<(f64, f64)> {
+    let page = Page::open(store, &[])?;
+    Visit::of(&page)?.verdict()
+}
+
+/// A fresh browser in which `bench.js` watches the page.
+struct Visit(Browser);
+
+impl Visit {
+    fn of(page: &Page) -> Result<Self> {
+        let browser = Browser::at_full_speed()?;
+        browser.set_viewport(1280, 720)?;
+        // For the workers of the plain read.
+        browser.cdp("Page.setBypassCSP", &json!({"enabled": true}))?;
+        let watch = json!({"source": include_str!("bench.js")});
+        browser.cdp("Page.addScriptToEvaluateOnNewDocument", &watch)?;
+        browser.goto(page.url())?;
+        Ok(Self(browser))
+    }
+
+    /// When a person has fetched the folder.
+    fn first_screen() -> Result<Self> {
+        let visit = Self::of(Page::shared()?)?;
+        visit.until("drop")?;
+        thread::sleep(Duration::from_secs(2));
+        Ok(visit)
+    }
+
+    fn dropped(store: &Path) -> Result<Self> {
+        let visit = Self::first_screen()?;
+        visit.0.drop_paths("#drop", &[store])?;
+        Ok(visit)
+    }
+
+    /// What something takes that the browser does with a dropped store, of which the page hears nothing.
+    fn plainly(&self, store: &Path, work: &str) -> Result<f64> {
+        self.ask("keepsDrop = true")?;
+        self.0.drop_paths("#drop", &[store])?;
+        self.number(work)
+    }
+
+    /// Milliseconds until it is there, and those of the longest task up to a second behind it.
+    fn verdict(&self) -> Result<(f64, f64)> {
+        let took = self.until("verdict")?;
+        thread::sleep(Duration::from_secs(1));
+        Ok((took, self.number("longestTask")?))
+    }
+
+    /// Milliseconds until an element came. The page takes the time: asking it often would cost some.
+    fn until(&self, id: &str) -> Result<f64> {
+        for _ in 0..1200 {
+            if let Some(took) = self.ask(&format!("came.{id}"))?.as_f64() {
+                return Ok(took);
+            }
+            thread::sleep(Duration::from_millis(250));
+        }
+        Err(format!("waited in vain for #{id}").into())
+    }
+
+    fn number(&self, what: &str) -> Result<f64> {
+        Ok(serde_json::from_value(self.ask(what)?)?)
+    }
+
+    fn ask(&self, what: &str) -> Result<Value> {
+        self.0.js(&format!("return bench.{what}"), &json!([]))
+    }
 }

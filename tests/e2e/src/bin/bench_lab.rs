@@ -46,12 +46,10 @@ fn main() -> Result<()> {
             times.push(time.as_f64().ok_or("no time")?);
         }
         times.sort_by(f64::total_cmp);
-        let (median, longest) = (times[ROUNDS / 2], times[ROUNDS - 1]);
-        println!("lab: {sample}: median {median:.0} ms, longest {longest:.0} ms");
-        slowest = slowest.max(median);
+        slowest = slowest.max(times[ROUNDS / 2]);
     }
     println!(
-        "lab: from an edit to its outcome, the slowest sample: {slowest:.0} ms (wanted at most 100)"
+        "| crash lab, the slowest sample: from an edit to its outcome | {slowest:.0} ms | 100 |"
     );
     Ok(())
 }

@@ -22,6 +22,7 @@ mod losses;
 mod open;
 mod plans;
 mod positions;
+mod read_ahead;
 mod recovery;
 mod releases;
 mod report;
