@@ -20,14 +20,15 @@ self.addEventListener("message", ({ data: { blob, ring, state } }) => {
   }
 
   async function fill(slot) {
-    let buffer = new ArrayBuffer(1 << 20);
+    let buffer = new ArrayBuffer(2 << 20);
     for (let from = slot * size; from < blob.size && (await isFreed(slot)); from += ring.length) {
       const slice = blob.slice(from, from + size);
       const reader = slice.stream().getReader({ mode: "byob" });
       reading.add(reader);
       try {
         for (let bytes = 0; bytes < slice.size; ) {
-          const { done, value } = await reader.read(new Uint8Array(buffer));
+          const min = Math.min(buffer.byteLength, slice.size - bytes);
+          const { done, value } = await reader.read(new Uint8Array(buffer), { min });
           // The ring may be another file's by now.
           if (ended()) return await reader.cancel();
           if (done) throw new Error("the file has become shorter");

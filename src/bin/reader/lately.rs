@@ -5,7 +5,8 @@ use std::cell::RefCell;
 use std::collections::VecDeque;
 
 const BLOCK: u64 = 128 << 10;
-const KEPT: usize = 32;
+/// An archive has its folders in any order, and each is come to several times: 48 MiB hold the small files of two thousand partitions.
+const KEPT: usize = 384;
 
 struct Block {
     file: String,

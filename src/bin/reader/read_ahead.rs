@@ -141,9 +141,7 @@ impl Stream {
                 return false;
             }
             let (now, later) = buf.split_at_mut(len as usize);
-            let in_ring = at % (SLOT * SLOTS);
-            ring.subarray(in_ring as u32, (in_ring + len) as u32)
-                .copy_to(now);
+            copy_shared(ring, (at % (SLOT * SLOTS)) as u32, now);
             (at, buf) = (at + len, later);
         }
         true
@@ -167,6 +165,19 @@ impl Stream {
         // Both only fail on an array that is not shared.
         let _ = Atomics::store(&self.state, word_of(slice), 0);
         let _ = Atomics::notify(&self.state, word_of(slice));
+    }
+}
+
+/// Shared memory is copied word by word where both sides begin alike in a word, else byte by byte, which takes four times as long. So it goes
+/// a few bytes too far, and is moved back from there.
+fn copy_shared(ring: &Uint8Array, from: u32, to: &mut [u8]) {
+    let copy = |from: u32, to: &mut [u8]| ring.subarray(from, from + to.len() as u32).copy_to(to);
+    let further = ((from as usize).wrapping_sub(to.as_ptr().addr()) % 8).min(to.len());
+    let most = to.len() - further;
+    copy(from, &mut to[further..]);
+    if further > 0 {
+        to.copy_within(further.., 0);
+        copy(from + most as u32, &mut to[most..]);
     }
 }
 
