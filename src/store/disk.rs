@@ -26,9 +26,7 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
     let open = Arc::new(OpenFiles::default());
     let file = |path: &Path, meta: &Metadata| -> io::Result<Rc<dyn ReadAt>> {
         // A broker maps all of its files, whether it reads them at its start or not.
-        if !is_for_everybody(meta) {
-            File::open(path)?;
-        }
+        may_read(path)?;
         Ok(Rc::new(DiskFile {
             path: path.to_owned(),
             size: meta.len(),
@@ -59,15 +57,15 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
     Ok(store)
 }
 
-/// Owner, group and all others may read it.
-#[cfg(unix)]
-fn is_for_everybody(meta: &Metadata) -> bool {
-    std::os::unix::fs::MetadataExt::mode(meta) & 0o444 == 0o444
+/// To ask takes half as long as to try.
+#[cfg(target_os = "linux")]
+fn may_read(path: &Path) -> io::Result<()> {
+    rustix::fs::access(path, rustix::fs::Access::READ_OK).or_else(|_| File::open(path).map(drop))
 }
 
-#[cfg(not(unix))]
-fn is_for_everybody(_: &Metadata) -> bool {
-    false
+#[cfg(not(target_os = "linux"))]
+fn may_read(path: &Path) -> io::Result<()> {
+    File::open(path).map(drop)
 }
 
 fn modified(meta: &Metadata) -> Option<i64> {

@@ -72,11 +72,13 @@ impl<'b, 's> Log<'b, 's> {
                 .collect()
         };
         let segments = offsets(layout::LOG);
+        // A compaction that was interrupted: the start makes segments of these.
+        let swapped = offsets(&[layout::LOG, layout::SWAP].concat());
         Some(Self {
             broker,
             dir,
             key: format!("{}-{}", name.topic, name.partition),
-            start: *segments.first()?,
+            start: *segments.union(&swapped).next()?,
             segments,
             indexes: offsets(layout::INDEX),
             snapshots: offsets(layout::SNAPSHOT),
