@@ -6,7 +6,7 @@ pub fn rocketmq_crc32(bytes: &[u8]) -> u32 {
 }
 
 #[cfg(not(target_arch = "wasm32"))]
-pub use {crc32c::crc32c, crc32fast::hash as crc32};
+pub use {crc32c::crc32c, libdeflater::crc32};
 
 #[cfg(target_arch = "wasm32")]
 pub use crc_fold::{crc32, crc32c};

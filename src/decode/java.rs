@@ -1,5 +1,6 @@
 //! Where a verdict hangs on how Java reads text: decoding bytes, hashing strings, parsing numbers.
 
+use super::num::java_int;
 use std::borrow::Cow;
 
 /// `new String(bytes, UTF_8)`: as Rust decodes it, but for an encoded surrogate, whole or cut off, which Java replaces by one
@@ -56,30 +57,35 @@ pub fn hash_onto(head: i32, text: &str) -> i32 {
 /// The same of text that is not decoded yet: most tags and keys are plain ASCII.
 #[inline]
 pub fn hash_utf8(head: i32, bytes: &[u8]) -> i32 {
-    if bytes.is_ascii() {
-        return hash_ascii(head, bytes);
-    }
+    hash_ascii(head, bytes).unwrap_or_else(|| hash_utf16(head, bytes))
+}
+
+#[cold]
+fn hash_utf16(head: i32, bytes: &[u8]) -> i32 {
     string(bytes).encode_utf16().fold(head, |hash, unit| {
         hash.wrapping_mul(31).wrapping_add(i32::from(unit))
     })
 }
 
 /// Eight characters a round: side by side in one word they are joined to pairs, and those to fours, by one multiplication each.
-fn hash_ascii(head: i32, bytes: &[u8]) -> i32 {
+#[inline]
+fn hash_ascii(head: i32, bytes: &[u8]) -> Option<i32> {
     let join = |word: u64, bits: u32, every_other: u64, times: u64| {
         let (first, second) = (word & every_other, word.wrapping_shr(bits) & every_other);
         first.wrapping_mul(times).wrapping_add(second)
     };
     let (rounds, rest) = bytes.as_chunks::<8>();
-    let hash = rounds.iter().fold(head, |hash, round| {
-        let pairs = join(u64::from_le_bytes(*round), 8, 0x00ff_00ff_00ff_00ff, 31);
+    let hash = rounds.iter().try_fold(head, |hash, round| {
+        let word = u64::from_le_bytes(*round);
+        let pairs = join(word, 8, 0x00ff_00ff_00ff_00ff, 31);
         let fours = join(pairs, 16, 0x0000_ffff_0000_ffff, 31 * 31);
-        let all = join(fours, 32, 0xffff_ffff, 31 * 31 * 31 * 31);
-        hash.wrapping_mul(const { 31i32.wrapping_pow(8) })
-            .wrapping_add(super::num::java_int(all.cast_signed()))
-    });
-    rest.iter().fold(hash, |hash, &unit| {
-        hash.wrapping_mul(31).wrapping_add(i32::from(unit))
+        let eight = java_int(join(fours, 32, 0xffff_ffff, 31 * 31 * 31 * 31).cast_signed());
+        let before = hash.wrapping_mul(const { 31i32.wrapping_pow(8) });
+        (word & 0x8080_8080_8080_8080 == 0).then_some(before.wrapping_add(eight))
+    })?;
+    rest.iter().try_fold(hash, |hash, &unit| {
+        unit.is_ascii()
+            .then_some(hash.wrapping_mul(31).wrapping_add(i32::from(unit)))
     })
 }
 

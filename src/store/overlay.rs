@@ -129,7 +129,22 @@ impl OverlayFile {
         }
     }
 
+    /// Most often a few bytes, in the middle of a page that was written to just before.
+    #[inline(always)]
     fn write(&mut self, offset: u64, bytes: &[u8]) -> Result<(), ReadError> {
+        if let skip @ 1.. = usize_of(offset % PAGE_U64)
+            && let Some(Some(page)) = self.pages.get_mut(usize_of(offset / PAGE_U64))
+            && let Some(page) = Rc::get_mut(page)
+            && let Some(into) = page.bytes.get_mut(skip..skip.saturating_add(bytes.len()))
+        {
+            into.copy_from_slice(bytes);
+            self.written_to = offset.saturating_add(u64_of(bytes.len()));
+            return Ok(());
+        }
+        self.write_pages(offset, bytes)
+    }
+
+    fn write_pages(&mut self, offset: u64, bytes: &[u8]) -> Result<(), ReadError> {
         let mut at = offset;
         let mut rest = bytes;
         while !rest.is_empty() {
@@ -323,6 +338,7 @@ impl Overlay {
         }
     }
 
+    #[inline]
     pub fn write(&mut self, file: FileNo, offset: u64, bytes: &[u8]) -> Result<(), ReadError> {
         match self.files.get_mut(file.0) {
             Some(file) => file.write(offset, bytes),

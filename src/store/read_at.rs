@@ -4,6 +4,8 @@ use crate::decode::num::{u64_of, usize_of};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::rc::Rc;
+use std::sync::LazyLock;
+use std::thread::available_parallelism;
 
 /// Positioned reads of a file whose size is known. Synchronous on every host: in a browser the library runs in a worker.
 pub trait ReadAt {
@@ -11,7 +13,7 @@ pub trait ReadAt {
 
     /// How much to read at once when reading from front to back: what fits a processor's cache, unless each call costs much.
     fn block(&self) -> usize {
-        128 << 10
+        256 << 10
     }
 
     /// The same file for other threads that read it at the same time, one for each that is worth its start: none where the host has no
@@ -50,9 +52,11 @@ pub(super) fn threads_for(size: u64) -> usize {
     const LEAST: u64 = 8 << 20;
     /// More would wait for the one that decides.
     const MOST: usize = 8;
+    /// Asked once: the system reads several files for its answer.
+    static CORES: LazyLock<usize> =
+        LazyLock::new(|| available_parallelism().map_or(1, usize::from));
     match size {
-        LEAST.. => std::thread::available_parallelism()
-            .map_or(0, |cores| cores.get().min(MOST).saturating_sub(1)),
+        LEAST.. => CORES.min(MOST).saturating_sub(1),
         _ => 0,
     }
 }

@@ -29,7 +29,7 @@ type Job<T> = (Range<u64>, SyncSender<T>);
 /// Reads in a stripe: so many that the search for its first record hardly counts.
 const READS: u64 = 16;
 /// Stripes dealt out for each thread: so many that none falls asleep, which costs as much as a hundred messages do.
-const AHEAD: usize = 6;
+const AHEAD: usize = 4;
 
 /// A longer record is left to the scan itself: a guess that is wrong may claim any length.
 pub const LONGEST: usize = 8 << 20;

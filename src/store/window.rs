@@ -77,16 +77,20 @@ impl<'f> Window<'f> {
         if !self.holds(offset, want) {
             self.reach(offset, want)?;
         }
-        let skip = usize_of(offset.saturating_sub(self.start));
-        Ok(self.bytes.get(skip..).unwrap_or(&[]))
+        Ok(self.held(offset).unwrap_or(&[]))
     }
 
     #[inline]
     fn holds(&self, offset: u64, want: usize) -> bool {
-        let held_end = self.start.saturating_add(u64_of(self.bytes.len()));
-        offset >= self.start && offset.saturating_add(u64_of(want)) <= held_end
+        self.held(offset).is_some_and(|held| held.len() >= want)
     }
 
+    #[inline]
+    fn held(&self, offset: u64) -> Option<&[u8]> {
+        self.bytes.get(usize_of(offset.checked_sub(self.start)?)..)
+    }
+
+    #[cold]
     fn reach(&mut self, offset: u64, want: usize) -> Result<(), ReadError> {
         let left = usize_of(self.file.size().saturating_sub(offset));
         let want = want.min(left);

@@ -249,10 +249,10 @@ impl<'f> Units<'f> {
     }
 
     /// The next unit; `None` where fewer than its bytes are left, at which Java throws.
-    #[inline]
+    #[inline(always)]
     pub fn next(&mut self) -> Result<Option<Unit>, ReadError> {
         let bytes = self.window.from(self.at, 20)?;
-        self.at = self.at.saturating_add(UNIT_U64);
+        self.at = self.at.wrapping_add(UNIT_U64);
         Ok(consume_queue::unit(&mut Cursor::whole(bytes), &mut ()).ok())
     }
 }
