@@ -57,10 +57,14 @@ const LOST_TOPICS: usize = 50;
 impl Open {
     /// What came of its recovery, which another reader ran.
     pub fn learn(&mut self, outcome: Outcome, asked: &Asked) {
-        self.lists = Lists::of(&outcome, asked);
+        let with_conf = asked.with(self.conf.as_ref());
+        // Else it is more of the same outcome, and what was searched or started for it still holds.
+        if self.outcome.is_none() || self.asked != with_conf {
+            self.lists = Lists::of(&outcome, asked);
+            self.asked = with_conf;
+            self.started = None;
+        }
         self.outcome = Some(outcome);
-        self.asked = asked.with(self.conf.as_ref());
-        self.started = None;
     }
 
     /// Reads the whole log for it, once, and only where the start was run here. With it comes the verdict's sentence, which has the count.

@@ -218,11 +218,12 @@ impl Component for App {
                 self.show_route();
                 return false;
             }
-            Msg::Cancel => {
+            // The store that was shown before cannot be asked about any more once the workers have the new files.
+            Msg::Cancel if self.readers.have_outcome() || self.screen == Screen::First => {
                 self.readers.cancel();
                 self.work = None;
             }
-            Msg::StartOver => {
+            Msg::Cancel | Msg::StartOver => {
                 self.readers.cancel();
                 self.work = None;
                 self.screen = Screen::First;

@@ -146,6 +146,11 @@ impl Readers {
         }
     }
 
+    /// Of the files that they have.
+    pub fn have_outcome(&self) -> bool {
+        self.loaded.is_some()
+    }
+
     /// A recovery runs.
     pub fn is_busy(&self) -> bool {
         self.busy
