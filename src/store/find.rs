@@ -140,7 +140,7 @@ mod tests {
     #[test]
     fn bytes_are_found_across_blocks_and_after_a_pause() {
         let mut file = vec![0u8; 300 << 10];
-        let at = (128 << 10) - 2;
+        let at = file.block() - 2;
         file[at..at + 4].copy_from_slice(b"stop");
         assert_eq!(
             find(&file, b"stop", 0, u64::MAX).unwrap(),

@@ -88,6 +88,7 @@ impl<'b, 's> Log<'b, 's> {
             && !options.writes_twice();
         match (scan.path, normal_start) {
             _ if scan.start > 0 || scan.start_matched => known(0),
+            // Also where its scan would begin here: older entries can still keep it from starting.
             _ if self.broker.dledger.is_some() => at_most(i64::MAX),
             (Some(Path::Normal), NormalStart::ThirdLastFile) => {
                 known(3i64.saturating_sub(self.files))

@@ -203,7 +203,7 @@ impl Starting<'_> {
         json!({
             "path": path,
             "startFile": start,
-            "startFileMatchedCheckpoint": scan.path == Some(Path::Abnormal) && scan.start_matched && self.dledger.is_none(),
+            "startFileMatchedCheckpoint": scan.path == Some(Path::Abnormal) && scan.start_matched,
             "visitedFiles": scan.visited,
             "endedBy": scan.ended_by,
             "endBufferPosition": scan.end_buffer_position.filter(|_| tells_end),

@@ -166,7 +166,6 @@ impl<'s> Starting<'s> {
             let place = self.whole(file.file);
             let facts = facts! { path = &place.file, unread = self.bytes_before(at) };
             if at == 0 || self.holds(&rules::DLEDGER_START, agrees) {
-                self.scan.start_matched = agrees && self.log.files.len() >= 3;
                 self.step(&rules::DLEDGER_START, Some(place), facts, Vec::new());
                 break;
             }
