@@ -147,6 +147,9 @@ impl Host for Worker {
     }
 
     fn post(&self, response: &Response, file: Option<BlobParts>) {
+        if let Response::Progress { .. } = response {
+            wire::make_room(8 << 20);
+        }
         match file.map(BlobParts::whole).transpose() {
             Ok(file) => {
                 let files: Vec<JsValue> = file.into_iter().map(Into::into).collect();

@@ -46,7 +46,17 @@ pub fn get(data: &JsValue, key: &str) -> Option<JsValue> {
 pub fn unpack<M: DeserializeOwned>(data: &JsValue) -> Result<M, String> {
     let message = get(data, MESSAGE).and_then(|message| message.as_string());
     let message = message.ok_or("a message without words")?;
+    make_room(message.len().saturating_mul(64).min(16 << 20));
     serde_json::from_str(&message).map_err(|error| error.to_string())
+}
+
+/// Before much is built. By itself wasm's memory grows by 64 KiB at a time, each of which costs a call to the browser; what is given back here
+/// stays with the allocator.
+pub fn make_room(bytes: usize) {
+    let mut room = Vec::<u8>::new();
+    // Where there is not so much, there may be enough.
+    let _ = room.try_reserve(bytes);
+    std::hint::black_box(room);
 }
 
 /// The browser's own words for what went wrong.

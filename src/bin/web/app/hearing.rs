@@ -4,15 +4,17 @@ use super::readers::Who;
 use super::state::{Ask, Compare, Compared, Loaded, NoStore, Screen, Shared, Stage, What};
 use super::views::failure;
 use super::worker_link::{Death, Heard};
-use super::{App, route, state, tell_outcome};
+use super::{App, Msg, route, state, tell_outcome};
+use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 use storescope::protocol::{Knowledge, Opened, Response};
 use storescope::recovery::Severity;
 use storescope::recovery::losses::LossCount;
 use storescope::view_model::route::{Route, Source};
+use yew::Context;
 
 impl App {
-    pub(super) fn heard(&mut self, who: Who, heard: Heard) -> bool {
+    pub(super) fn heard(&mut self, ctx: &Context<Self>, who: Who, heard: Heard) -> bool {
         if who == Who::Compare {
             return self.heard_comparing(heard);
         }
@@ -49,7 +51,14 @@ impl App {
             },
             // It is heard with its words.
             Response::Part(_) => false,
-            Response::Recovered { memory } => self.recovered(memory),
+            Response::Recovered { memory } => {
+                if self.recovered(memory) {
+                    // In a task of its own: for thousands of partitions each of the two takes long enough.
+                    let link = ctx.link().clone();
+                    self.timer = Some(Timeout::new(0, move || link.send_message(Msg::Draw)));
+                }
+                false
+            }
             Response::Counted { losses, sentence } => self.counted(losses, sentence),
             Response::FirstHour { hazards } => self.learn_more(|loaded| {
                 // What a sample or a capsule tells happened long ago: nobody starts that broker today.

@@ -59,6 +59,7 @@ pub enum Msg {
     Gathered(u32, Result<Files, What>),
     Hand(u32),
     StillWorking(u32),
+    Draw,
     Samples(Vec<Sample>),
     Heard(Who, Heard),
     Ask(Ask),
@@ -285,7 +286,8 @@ impl Component for App {
                 self.samples = Some(samples);
                 self.make_picture(ctx);
             }
-            Msg::Heard(who, heard) => return self.heard(who, heard),
+            Msg::Heard(who, heard) => return self.heard(ctx, who, heard),
+            Msg::Draw => {}
             Msg::Ask(ask) => {
                 self.ask(ask);
                 return self.trouble.is_some();
