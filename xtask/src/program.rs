@@ -7,8 +7,9 @@ use crate::{
 };
 use std::{env, path::PathBuf};
 
-/// With its C library inside: on Linux a program runs wherever the kernel is.
-const STATIC: &str = "-Ctarget-feature=+crt-static";
+/// With its C library inside: on Linux a program runs wherever the kernel is. That is asked for random bytes directly: else a static program
+/// would look for `/dev/urandom`, which a bare root lacks.
+const STATIC: &str = r#"-Ctarget-feature=+crt-static --cfg getrandom_backend="linux_getrandom""#;
 /// Not musl: a scan compares and copies a few bytes for every message, which glibc does with vectors.
 const TARGET: Option<&str> = if cfg!(target_os = "linux") {
     match cfg!(target_arch = "aarch64") {
