@@ -46,7 +46,13 @@ impl Browser {
     /// Instead of a drop: `storescope open` serves the page over the store where it lies.
     fn open_on_host(&self, folder: &Path) -> Result<()> {
         let page = Page::open(folder, &[])?;
-        self.goto(page.url())?;
+        // A link that waits for these files leads to the same view there.
+        let name = folder.file_name().unwrap_or_default().to_string_lossy();
+        let link = match self.hash()?.strip_prefix(&format!("#store={name}&")) {
+            Some(view) => format!("#store={name} (storescope open)&{view}"),
+            None => String::new(),
+        };
+        self.goto(&format!("{}{link}", page.url()))?;
         self.opened.replace(Some(page));
         self.wait_for("the store", |browser| browser.exists(".rail"))
     }
