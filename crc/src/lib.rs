@@ -1,38 +1,43 @@
 //! CRC-32 (IEEE) and CRC-32C (Castagnoli) for wasm, which has no carry-less multiply.
 //!
 //! A CRC is the remainder of the message, taken as a polynomial, by a polynomial P. Adding a multiple of P changes no remainder, so with
-//! a *sparse* multiple the front of the message can be moved further back by a few shifts and xors, until only the last bytes are left
-//! for a table. With y = 1/x these are such multiples (found by search, held by the tests):
+//! a *sparse* multiple the front of the message can be moved further back by a few xors, until only the last bytes are left for a table.
+//! With y = 1/x these are such multiples (found by search, held by the tests):
 //!
 //! | | |
 //! |---|---|
-//! | IEEE | y¹⁴⁵ + y¹⁸³ + y²¹¹ + y³⁰⁰ = 1 |
-//! | Castagnoli | y¹⁵⁴ + y¹⁷⁷ + y¹⁸³ + y²⁵⁸ + y²⁹⁰ = 1 |
+//! | IEEE | y³⁷ + y⁴⁹ + y⁶⁰ + y⁶² + y⁷⁵ + y⁸⁰ + y¹⁰⁹ = 1 |
+//! | Castagnoli | y⁴⁷ + y⁵¹ + y⁵⁵ + y⁸⁵ + y⁹⁰ + y¹⁰⁰ + y¹⁰⁴ = 1 |
 //!
-//! All exponents lie between 2·64 and 5·64: what a 64-bit word sends on arrives two to five words later. Some three times as fast as
-//! code with tables; on other hosts use a library that has the processor's own multiply.
+//! Squaring doubles each exponent and changes nothing else, so the same holds for whole bytes as for bits: a byte counts again so many bytes
+//! further. All exponents lie between 16 and 7·16: sixteen bytes are done at once, from the seven such words before them. On other hosts use
+//! a library that has the processor's own multiply.
+
+mod word;
+
+use word::Word;
 
 trait Polynomial {
     /// Bits reversed, as the tables need it.
     const REVERSED: u32;
-    /// How many bits further a bit counts again.
-    const SHIFTS: &'static [u32];
+    /// How many bytes further a byte counts again.
+    const DISTANCES: [usize; 7];
     /// `TABLES[n][byte]`: the remainder of a byte that n more bytes follow.
-    const TABLES: &'static [[u32; 256]; 8];
+    const TABLES: &'static [[u32; 256]; 16];
 }
 
 struct Ieee;
 impl Polynomial for Ieee {
     const REVERSED: u32 = 0xedb8_8320;
-    const SHIFTS: &'static [u32] = &[145, 183, 211, 300];
-    const TABLES: &'static [[u32; 256]; 8] = &tables(Self::REVERSED);
+    const DISTANCES: [usize; 7] = [37, 49, 60, 62, 75, 80, 109];
+    const TABLES: &'static [[u32; 256]; 16] = &tables(Self::REVERSED);
 }
 
 struct Castagnoli;
 impl Polynomial for Castagnoli {
     const REVERSED: u32 = 0x82f6_3b78;
-    const SHIFTS: &'static [u32] = &[154, 177, 183, 258, 290];
-    const TABLES: &'static [[u32; 256]; 8] = &tables(Self::REVERSED);
+    const DISTANCES: [usize; 7] = [47, 51, 55, 85, 90, 100, 104];
+    const TABLES: &'static [[u32; 256]; 16] = &tables(Self::REVERSED);
 }
 
 /// CRC-32 as in zip, gzip and `java.util.zip.CRC32`.
@@ -45,75 +50,76 @@ pub fn crc32c(bytes: &[u8]) -> u32 {
     fold::<Castagnoli>(bytes)
 }
 
-/// Shorter messages go through the table alone.
-const WORTH_FOLDING: usize = 128;
-/// What four folded words may still have sent on: five words.
-const REST: usize = 5 * 8;
+/// So many words further a word reaches.
+const REACH: usize = 7;
 
 fn fold<P: Polynomial>(bytes: &[u8]) -> u32 {
-    if bytes.len() < WORTH_FOLDING {
+    let (words, rest) = bytes.as_chunks::<16>();
+    let Some(([first, front @ ..], last)) = words.split_last_chunk::<REACH>() else {
         return !by_table::<P>(!0, bytes);
+    };
+    let mut folded = Folded([Word::ZERO; REACH]);
+    // A CRC begins with all ones.
+    folded.push(Word::of(first) ^ Word::of(&0xffff_ffff_u128.to_le_bytes()));
+    for word in front {
+        folded.push(Word::of(word) ^ folded.due::<P>());
     }
-    let (blocks, _) = bytes[..bytes.len() - REST].as_chunks::<32>();
-    // What earlier words have sent to the next five. A CRC begins with all ones.
-    let mut due = [0xffff_ffff, 0, 0, 0, 0];
-    for block in blocks {
-        let (words, _) = block.as_chunks::<8>();
-        let a = u64::from_le_bytes(words[0]) ^ due[0];
-        let b = u64::from_le_bytes(words[1]) ^ due[1];
-        let c = u64::from_le_bytes(words[2]) ^ due[2] ^ sent::<P, 2>(a);
-        let d = u64::from_le_bytes(words[3]) ^ due[3] ^ sent::<P, 3>(a) ^ sent::<P, 2>(b);
-        due = [
-            due[4] ^ sent::<P, 4>(a) ^ sent::<P, 3>(b) ^ sent::<P, 2>(c),
-            sent::<P, 5>(a) ^ sent::<P, 4>(b) ^ sent::<P, 3>(c) ^ sent::<P, 2>(d),
-            sent::<P, 5>(b) ^ sent::<P, 4>(c) ^ sent::<P, 3>(d),
-            sent::<P, 5>(c) ^ sent::<P, 4>(d),
-            sent::<P, 5>(d),
-        ];
+    let mut left = *last;
+    for word in &mut left {
+        *word = (Word::of(word) ^ folded.due::<P>()).bytes();
+        folded.push(Word::ZERO);
     }
-    let (next_five, behind) = bytes[blocks.len() * 32..].split_at(REST);
-    let mut rest = [0; REST];
-    for ((rest, next), due) in rest.chunks_mut(8).zip(next_five.as_chunks().0).zip(due) {
-        rest.copy_from_slice(&(u64::from_le_bytes(*next) ^ due).to_le_bytes());
-    }
-    !by_table::<P>(by_table::<P>(0, &rest), behind)
+    !by_table::<P>(by_table::<P>(0, left.as_flattened()), rest)
 }
 
-/// What a word sends to the word `DISTANCE` further on.
-#[inline(always)]
-fn sent<P: Polynomial, const DISTANCE: u32>(word: u64) -> u64 {
-    let mut sent = 0;
-    let mut at = 0;
-    while at < P::SHIFTS.len() {
-        let (words, bits) = (P::SHIFTS[at] / 64, P::SHIFTS[at] % 64);
-        if words == DISTANCE {
-            sent ^= word << bits;
-        } else if words + 1 == DISTANCE && bits > 0 {
-            sent ^= word >> (64 - bits);
-        }
-        at += 1;
+/// The words that were moved back last, the newest first.
+struct Folded([Word; REACH]);
+
+impl Folded {
+    #[inline(always)]
+    fn push(&mut self, word: Word) {
+        let [a, b, c, d, e, f, _] = self.0;
+        self.0 = [word, a, b, c, d, e, f];
     }
-    sent
+
+    /// What they send to the next one.
+    #[inline(always)]
+    fn due<P: Polynomial>(&self) -> Word {
+        let [a, b, c, d, e, f, g] = P::DISTANCES;
+        let far = self.back(g) ^ self.back(f) ^ self.back(e) ^ self.back(d);
+        far ^ self.back(c) ^ self.back(b) ^ self.back(a)
+    }
+
+    /// The word that begins so many bytes before the next one.
+    #[inline(always)]
+    fn back(&self, bytes: usize) -> Word {
+        self.0[bytes / 16 - 1].behind(self.0[bytes / 16], bytes % 16)
+    }
 }
 
-/// Eight bytes a round, each looked up in the table of its distance from the round's end.
 fn by_table<P: Polynomial>(start: u32, bytes: &[u8]) -> u32 {
-    let (rounds, rest) = bytes.as_chunks::<8>();
-    let remainder = rounds.iter().fold(start, |remainder, round| {
-        let word = u64::from_le_bytes(*round) ^ u64::from(remainder);
-        word.to_le_bytes()
-            .iter()
-            .zip(P::TABLES.iter().rev())
-            .fold(0, |sum, (byte, table)| sum ^ table[usize::from(*byte)])
-    });
+    let (long, rest) = bytes.as_chunks::<16>();
+    let (short, rest) = rest.as_chunks::<4>();
+    let remainder = long.iter().fold(start, round::<P, 16>);
+    let remainder = short.iter().fold(remainder, round::<P, 4>);
     rest.iter().fold(remainder, |remainder, byte| {
         let [low, ..] = remainder.to_le_bytes();
         (remainder >> 8) ^ P::TABLES[0][usize::from(low ^ byte)]
     })
 }
 
-const fn tables(reversed: u32) -> [[u32; 256]; 8] {
-    let mut tables = [[0; 256]; 8];
+/// Each byte is looked up in the table of its distance from the round's end.
+#[inline(always)]
+fn round<P: Polynomial, const N: usize>(remainder: u32, bytes: &[u8; N]) -> u32 {
+    let of = |at: usize, byte: u8| P::TABLES[N - 1 - at][usize::from(byte)];
+    // Only the first four have to wait for the round before.
+    let others = (4..N).fold(0, |sum, at| sum ^ of(at, bytes[at]));
+    let [a, b, c, d] = (u32::from_le_bytes(bytes.as_chunks().0[0]) ^ remainder).to_le_bytes();
+    others ^ of(0, a) ^ of(1, b) ^ of(2, c) ^ of(3, d)
+}
+
+const fn tables(reversed: u32) -> [[u32; 256]; 16] {
+    let mut tables = [[0; 256]; 16];
     let mut byte = 0;
     while byte < 256 {
         let mut remainder = byte as u32;
@@ -130,7 +136,7 @@ const fn tables(reversed: u32) -> [[u32; 256]; 8] {
         byte += 1;
     }
     let mut further = 1;
-    while further < 8 {
+    while further < 16 {
         let mut byte = 0;
         while byte < 256 {
             let nearer = tables[further - 1][byte];

@@ -1,0 +1,83 @@
+//! Sixteen bytes in one register. Tests run on the host, where that is a number.
+
+#[cfg(not(target_feature = "simd128"))]
+pub use number::Word;
+#[cfg(target_feature = "simd128")]
+pub use vector::Word;
+
+#[cfg(not(target_feature = "simd128"))]
+mod number {
+    #[derive(Clone, Copy)]
+    pub struct Word(u128);
+
+    impl Word {
+        pub const ZERO: Self = Self(0);
+
+        pub fn of(bytes: &[u8; 16]) -> Self {
+            Self(u128::from_le_bytes(*bytes))
+        }
+
+        pub fn bytes(self) -> [u8; 16] {
+            self.0.to_le_bytes()
+        }
+
+        /// The last so many bytes of the word before, and then its own first ones.
+        pub fn behind(self, before: Self, bytes: usize) -> Self {
+            let bits = 8 * bytes as u32;
+            Self(before.0.unbounded_shr(128 - bits) | self.0 << bits)
+        }
+    }
+
+    impl std::ops::BitXor for Word {
+        type Output = Self;
+
+        fn bitxor(self, other: Self) -> Self {
+            Self(self.0 ^ other.0)
+        }
+    }
+}
+
+#[cfg(target_feature = "simd128")]
+mod vector {
+    use std::arch::wasm32::{u8x16_shuffle, u64x2, u64x2_extract_lane, v128, v128_xor};
+
+    #[derive(Clone, Copy)]
+    pub struct Word(v128);
+
+    impl Word {
+        pub const ZERO: Self = Self(u64x2(0, 0));
+
+        pub fn of(bytes: &[u8; 16]) -> Self {
+            let half = |at: usize| u64::from_le_bytes(bytes.as_chunks().0[at]);
+            Self(u64x2(half(0), half(1)))
+        }
+
+        pub fn bytes(self) -> [u8; 16] {
+            let low = u128::from(u64x2_extract_lane::<0>(self.0));
+            (low | u128::from(u64x2_extract_lane::<1>(self.0)) << 64).to_le_bytes()
+        }
+
+        /// One instruction, which has to be spelled out for each number of bytes.
+        #[inline(always)]
+        pub fn behind(self, before: Self, bytes: usize) -> Self {
+            macro_rules! shuffle {
+                ($n:literal: $($own:literal)*) => { Self(u8x16_shuffle::<$({ $own - $n }),*>(before.0, self.0)) };
+                ($($n:literal)*) => {
+                    match bytes {
+                        $($n => shuffle!($n: 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 31),)*
+                        _ => self,
+                    }
+                };
+            }
+            shuffle!(1 2 3 4 5 6 7 8 9 10 11 12 13 14 15)
+        }
+    }
+
+    impl std::ops::BitXor for Word {
+        type Output = Self;
+
+        fn bitxor(self, other: Self) -> Self {
+            Self(v128_xor(self.0, other.0))
+        }
+    }
+}
