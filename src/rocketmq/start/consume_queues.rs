@@ -6,9 +6,10 @@
 
 use super::mapped_file_queue::{MappedFile, MappedFileQueue};
 use super::queue_extension::Extension;
+use super::seen::PlaceSet;
 use super::store_log::lines;
 use super::{MAX_PHY_OFFSET_OF_CONSUME_QUEUE, Run, Starting};
-use crate::decode::num::{java_div, pos_of};
+use crate::decode::num::{java_div, long_of, pos_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
 use crate::recovery::map::{Lane, LaneKind};
@@ -19,6 +20,7 @@ use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::queue_ext;
 use crate::rocketmq::release::QueueEnd;
 use crate::rocketmq::rules;
+use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadAt, ReadError, Store, StorePath, Window};
 use foldhash::fast::FixedState;
 use litemap::LiteMap;
@@ -43,9 +45,37 @@ pub(crate) struct ConsumeQueue {
     pub told_out_of_order: bool,
     pub rebuilt: u64,
     pub cut: u64,
+    /// Of the files that its recovery read.
+    fronts: Vec<Front>,
+}
+
+/// The units at the front of a file, all with an offset and a size, summed up: who comes by later need not read them again.
+#[derive(Clone, Copy)]
+pub(crate) struct Front {
+    file: FileNo,
+    pub units: i32,
+    /// Between which log offsets they point; a blank one before all.
+    nearest: i64,
+    furthest: i64,
+    pub places: PlaceSet,
 }
 
 impl ConsumeQueue {
+    /// A file's front, if it still stands there and points nowhere but before a log offset.
+    pub fn front_before(&self, offset: i64, file: FileNo, disk: &Overlay) -> Option<&Front> {
+        let front = self.fronts.iter().find(|front| front.file == file);
+        front.filter(|front| front.furthest < offset && !disk.is_written(file))
+    }
+
+    /// How many units are known by their fronts to point to a log offset or behind.
+    pub fn known_from(&self, offset: i64, disk: &Overlay) -> i64 {
+        let of_file = |file: &MappedFile| {
+            let front = self.front_before(i64::MAX, file.file, disk)?;
+            (front.nearest >= offset).then_some(i64::from(front.units.min(file.wrote / UNIT)))
+        };
+        self.files.files.iter().map_while(of_file).sum()
+    }
+
     pub fn min_offset_in_queue(&self) -> i64 {
         java_div(self.min_logic_offset, i64::from(UNIT))
     }
@@ -164,7 +194,7 @@ impl ConsumeQueues {
     }
 
     /// By the topic's bytes, as messages hold it.
-    #[inline]
+    #[inline(always)]
     pub fn find(&self, topic: &[u8], id: i32) -> Option<usize> {
         let last = self.topics.get(self.asked_last.get());
         let found = match last.filter(|last| last.name.as_bytes() == topic) {
@@ -270,6 +300,7 @@ struct Reading {
     last: usize,
     /// Files that were not read.
     skipped: usize,
+    fronts: Vec<Front>,
 }
 
 impl Starting<'_> {
@@ -298,6 +329,7 @@ impl Starting<'_> {
             told_out_of_order: false,
             rebuilt: 0,
             cut: 0,
+            fronts: Vec::new(),
         });
         if is_new {
             self.dispatched.changes.push(Change::NewLane {
@@ -393,6 +425,7 @@ impl Starting<'_> {
         if let Some(max) = reading.max_physic_offset {
             queue.max_physic_offset = max;
         }
+        queue.fronts = reading.fronts;
         queue.files.flushed_where = reading.process_offset;
         let moved = if has_cut {
             queue.files.set_back(reading.process_offset)
@@ -468,47 +501,79 @@ impl Starting<'_> {
     fn read_queue(&self, queue: &ConsumeQueue) -> Run<Reading> {
         let files = &queue.files.files;
         let last_three = files.len().saturating_sub(3);
-        let mut at = if self.has(&rules::QUEUE_LAST_THREE) {
+        let skipped = if self.has(&rules::QUEUE_LAST_THREE) {
             last_three
         } else {
             0
         };
-        let skipped = at;
         let mut reading = Reading {
             process_offset: 0,
             max_physic_offset: None,
             last_address: None,
             ended_by: None,
-            last: at,
+            last: skipped,
             skipped,
+            fronts: Vec::new(),
         };
-        while let Some(file) = files.get(at) {
-            let mut units = Units::of(self.disk.reader(file.file));
-            let mut good = 0i64;
+        for (at, file) in files.iter().enumerate().skip(skipped) {
             reading.last = at;
             reading.process_offset = file.from;
-            let file_size = i64::from(queue.files.file_size);
-            while good < file_size {
-                let position = units.at;
-                let Some(unit) = units.next()? else {
-                    // A file shorter than its mapping ends in zeros; this does not come up for loaded files.
-                    return Ok(reading);
-                };
-                if self.holds(&rules::QUEUE_END, unit.offset < 0 || unit.size <= 0) {
-                    reading.ended_by = Some((at, position, unit));
-                    break;
-                }
-                good = good.saturating_add(i64::from(UNIT));
-                reading.max_physic_offset = Some(self.reach(unit));
-                reading.last_address = queue_ext::address(unit.tags_code).or(reading.last_address);
-            }
-            reading.process_offset = file.from.wrapping_add(good);
-            if reading.ended_by.is_some() {
+            if !self.read_queue_file(queue, file, &mut reading)? {
                 break;
             }
-            at = at.saturating_add(1);
         }
         Ok(reading)
+    }
+
+    /// Returns whether it is full.
+    #[inline(never)]
+    fn read_queue_file(
+        &self,
+        queue: &ConsumeQueue,
+        file: &MappedFile,
+        reading: &mut Reading,
+    ) -> Run<bool> {
+        let of_queue = PlaceSet::queue(queue.key.topic.as_bytes(), queue.key.id);
+        let first = java_div(file.from, i64::from(UNIT));
+        let mut front = Front {
+            file: file.file,
+            units: 0,
+            nearest: i64::MAX,
+            furthest: -1,
+            places: PlaceSet::default(),
+        };
+        let mut units = Units::of(self.disk.reader(file.file));
+        let (mut good, mut last) = (0, None);
+        while good < pos_of(queue.files.file_size.into()) {
+            let Some(unit) = units.next()? else {
+                // A file shorter than its mapping ends in zeros; this does not come up for loaded files.
+                return Ok(false);
+            };
+            if self.holds(&rules::QUEUE_END, unit.offset < 0 || unit.size <= 0) {
+                reading.ended_by = Some((reading.last, good, unit));
+                break;
+            }
+            (good, last) = (units.at, Some(unit));
+            reading.last_address = queue_ext::address(unit.tags_code).or(reading.last_address);
+            if unit == Unit::BLANK {
+                front.nearest = i64::MIN;
+            } else {
+                front.nearest = front.nearest.min(unit.offset);
+                let number = first.wrapping_add(front.units.into());
+                front.places.add(of_queue, number, unit.offset);
+            }
+            front.units = front.units.wrapping_add(1);
+            front.furthest = front.furthest.max(unit.offset);
+        }
+        if let Some(last) = last {
+            reading.max_physic_offset = Some(self.reach(last));
+            // Without that row anything may be among them.
+            reading
+                .fronts
+                .extend(self.has(&rules::QUEUE_END).then_some(front));
+        }
+        reading.process_offset = file.from.wrapping_add(long_of(good));
+        Ok(reading.ended_by.is_none())
     }
 
     /// Deletes a file that its queue has let go, as a step.

@@ -1,6 +1,6 @@
 //! What queues lose with the end of the log: `truncateDirtyLogicFiles`, and `destroyLogics` where there is no log.
 
-use super::consume_queues::{Units, wrote};
+use super::consume_queues::{ConsumeQueue, Units, wrote};
 use super::mapped_file_queue::MappedFile;
 use super::store_log::lines;
 use super::{Run, Starting};
@@ -80,7 +80,7 @@ impl Starting<'_> {
             let Some(last) = queue.files.files.last().cloned() else {
                 return Ok(None);
             };
-            let scanned = self.scan_last_file(&last, size, phy_offset)?;
+            let scanned = self.scan_last_file(queue, &last, phy_offset)?;
             let goes_too = deleted && size <= UNIT && self.has(&rules::LOGIC_GOES_TOO);
             if let Some(unit) = scanned.only.filter(|_| goes_too) {
                 // That a file has been deleted is never forgotten, and a file of one unit is read to its end.
@@ -164,10 +164,20 @@ impl Starting<'_> {
         }
     }
 
-    fn scan_last_file(&self, file: &MappedFile, size: i32, phy_offset: i64) -> Run<LastFile> {
+    fn scan_last_file(
+        &self,
+        queue: &ConsumeQueue,
+        file: &MappedFile,
+        phy_offset: i64,
+    ) -> Run<LastFile> {
         let mut units = Units::of(self.disk.reader(file.file));
         let mut scanned = LastFile::default();
-        while scanned.wrote < size {
+        // All of it stays, and only its last unit tells anything.
+        if let Some(front) = queue.front_before(phy_offset, file.file, &self.disk) {
+            scanned.wrote = front.units.saturating_sub(1).saturating_mul(UNIT);
+            units.at = pos_of(scanned.wrote.into());
+        }
+        while scanned.wrote < queue.files.file_size {
             let at = units.at;
             let Some(unit) = units.next()? else {
                 break;

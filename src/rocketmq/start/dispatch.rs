@@ -261,7 +261,7 @@ impl Starting<'_> {
     }
 
     /// Of a queue that is known the topic need not be read as text.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn queue_of(&mut self, record: &Record<'_>) -> usize {
         let id = record.request.queue_id;
         let known = self.queues.find(record.topic_bytes(), id);

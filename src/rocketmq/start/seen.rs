@@ -159,6 +159,11 @@ impl PlaceSet {
         self.sum = self.sum.wrapping_add(hash);
     }
 
+    pub fn join(&mut self, other: Self) {
+        self.count = self.count.wrapping_add(other.count);
+        self.sum = self.sum.wrapping_add(other.sum);
+    }
+
     /// A message, by its own words for where it stands in its queue and in the log.
     #[inline]
     pub fn add_message(&mut self, request: &DispatchRequest, texts: &[u8]) {

@@ -311,10 +311,21 @@ impl<'b, 's> Queues<'b, 's> {
                 continue;
             };
             let of_queue = PlaceSet::queue(queue.key.topic.as_bytes(), queue.key.id);
-            let mut next = self.first_from(no, log.start, begin..end)?;
+            let known = queue.known_from(log.start, &self.broker.disk);
+            let mut next = match begin.saturating_add(known) == end {
+                true => begin,
+                false => self.first_from(no, log.start, begin..end)?,
+            };
             'files: for file in &queue.files.files {
                 next = next.max(first_behind(file.from));
                 let behind = first_behind(file.from.saturating_add(i64::from(file.wrote)));
+                if next.checked_mul(i64::from(UNIT)) == Some(file.from)
+                    && let Some(front) = queue.front_before(log.end, file.file, &self.broker.disk)
+                    && next.saturating_add(front.units.into()) <= end.min(behind)
+                {
+                    found.join(front.places);
+                    next = next.saturating_add(front.units.into());
+                }
                 let mut units = Units::of(self.broker.disk.reader(file.file));
                 let at = next.saturating_mul(i64::from(UNIT));
                 units.at = pos_of(at.saturating_sub(file.from));
