@@ -12,6 +12,7 @@ use crate::decode::num::usize_of;
 use crate::evidence::Evidence;
 use crate::facts;
 use crate::kafka::Kafka;
+use crate::kafka::start::ahead::SoundBatches;
 use crate::lesson::{self, Lesson};
 use crate::recovery::checked::Checked;
 use crate::recovery::clean_up::CleanUp;
@@ -20,13 +21,26 @@ use crate::recovery::losses::{Loss, LossCount};
 use crate::recovery::outcome::{BrokerUsed, End, EndKind, SCHEMA};
 use crate::recovery::{Fact, Finding, Outcome, Progress, Severity};
 use crate::rocketmq::RocketMq;
+use crate::rocketmq::start::log_scanner::Checking;
+use crate::store::find::BeforeZeros;
+use crate::store::stripes::Look;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
+use std::sync::Arc;
 
 /// In the order in which they are asked whether a store is theirs; what none of them knows is taken for the last one's.
 #[derive(Clone, Copy)]
 pub struct Brokers(pub &'static [&'static dyn Broker]);
 
 pub const ALL: Brokers = Brokers(&[&Kafka, &RocketMq]);
+
+/// What was put into words for another worker: [`Look::in_words`].
+pub fn look_from(words: &str) -> Option<Arc<dyn Look>> {
+    let plain: [Arc<dyn Look>; 2] = [Arc::new(SoundBatches), Arc::new(BeforeZeros)];
+    match serde_json::from_str::<Checking>(words) {
+        Ok(checking) => Some(Arc::new(checking)),
+        Err(_) => plain.into_iter().find(|look| look.in_words() == words),
+    }
+}
 
 /// Dropped files, seen from the folder that the broker calls its store.
 pub struct Opened {

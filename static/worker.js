@@ -7,9 +7,10 @@ self.addEventListener("message", keep);
 start().catch(reportError); // which the page hears
 
 async function start() {
-  await readAhead();
+  const crew = bringUpCrew();
   const parts = await self.unfold?.(); // see boot.js
   const { default: init } = await import(parts?.["reader.js"] ?? "./reader.js");
+  self.ahead = await crew;
   await init({ module_or_path: parts?.["reader_bg.wasm"] ?? "./reader_bg.wasm" });
   self.removeEventListener("message", keep);
   for (const { data, ports } of early) {
@@ -17,13 +18,15 @@ async function start() {
   }
 }
 
-// The worker that recovers has one that reads ahead for it (read_ahead.rs), where pages may share memory. It must be up before the
-// first message is answered: while this one computes, nothing that it started can come up.
-function readAhead() {
+// The worker that recovers has others that read ahead for it (crew.rs), where pages may share memory. They must be up before the
+// first message is answered: while this one computes, nothing that it started can come up. Two keep up with what a browser hands out.
+function bringUpCrew() {
   if (self.name !== "recover" || !self.crossOriginIsolated) return null;
-  const ahead = new Worker("./ahead.js", { type: "module" });
-  return new Promise((resolve) => {
-    ahead.onmessage = () => resolve((self.ahead = ahead));
-    ahead.onerror = () => resolve(null);
+  const one = () => new Promise((up, failed) => {
+    const worker = new Worker("./ahead.js", { type: "module", name: "ahead" });
+    worker.onmessage = () => up(worker);
+    // Not for the page to hear: the scan goes on without it.
+    worker.onerror = (event) => failed(event.preventDefault());
   });
+  return Promise.all([one(), one()]).catch(() => null);
 }

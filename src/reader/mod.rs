@@ -52,7 +52,8 @@ pub struct Reader<H: Host> {
 }
 
 const NOTHING_OPEN: &str = "no store is open";
-const TELL_EVERY_MS: i64 = 60;
+/// The page draws it each time, with a core that the scan then lacks.
+const TELL_EVERY_MS: i64 = 200;
 
 impl<H: Host> Reader<H> {
     pub fn new(host: Rc<H>) -> Self {

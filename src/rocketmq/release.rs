@@ -36,7 +36,9 @@ use crate::recovery::release::{self, Row};
 pub type Release = release::Release<Known>;
 
 /// The releases that have rules of their own, oldest first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize,
+)]
 pub enum Known {
     R4_4_0,
     R4_5_2,

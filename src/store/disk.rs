@@ -1,6 +1,6 @@
 //! A folder on disk as a [`Store`]. The only place of the library that opens a path; files are opened read-only, when they are read.
 
-use super::read_at::threads_for;
+use super::stripes::{Crew, Task, Threads};
 use super::{Disk, ReadAt, ReadError, Store, StorePath};
 use crate::decode::num::u64_of;
 use std::collections::{HashMap, HashSet, VecDeque};
@@ -9,7 +9,7 @@ use std::fs::{self, File, Metadata};
 use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use std::time::UNIX_EPOCH;
 use walkdir::WalkDir;
 
@@ -334,14 +334,28 @@ impl DiskFile {
     }
 }
 
+/// How many more threads are worth their start for a file of a size, on this host.
+fn threads_for(size: u64) -> usize {
+    const LEAST: u64 = 8 << 20;
+    /// More would wait for the one that decides.
+    const MOST: usize = 8;
+    /// Asked once: the system reads several files for its answer.
+    static CORES: LazyLock<usize> =
+        LazyLock::new(|| std::thread::available_parallelism().map_or(1, usize::from));
+    match size {
+        LEAST.. => CORES.min(MOST).saturating_sub(1),
+        _ => 0,
+    }
+}
+
 impl ReadAt for DiskFile {
     fn size(&self) -> u64 {
         self.size
     }
 
-    fn for_threads(&self) -> Vec<Box<dyn ReadAt + Send>> {
-        let one = |_| -> Box<dyn ReadAt + Send> { Box::new(self.clone()) };
-        (0..threads_for(self.size)).map(one).collect()
+    fn crew(&self, task: Task) -> Option<Crew> {
+        let threads = threads_for(task.size());
+        Threads::crew(self, task, threads)
     }
 
     #[cfg(target_os = "linux")]

@@ -1,7 +1,9 @@
 //! Bytes looked for in a file, a stretch at a time.
 
+use super::stripes::{Look, Noted, Offer, Sight, Stripes};
 use super::{ReadAt, ReadError, Window};
 use crate::decode::num::{u64_of, usize_of};
+use std::ops::Range;
 
 /// How far a search came.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -52,7 +54,9 @@ const BLOCK: u64 = 1 << 20;
 
 /// Where the zeros begin that go on up to `end`.
 pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64, ReadError> {
-    let mut end = end;
+    /// Fewer zeros are not worth a crew.
+    const MANY: u64 = 12 * BLOCK;
+    let (mut end, mut zeros) = (end, 0);
     loop {
         if end.saturating_sub(from) > BLOCK {
             end = end_before_holes(file, from, end);
@@ -60,13 +64,75 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64,
         if end <= from {
             return Ok(from);
         }
-        let start = end.saturating_sub(BLOCK).max(from);
-        let mut bytes = vec![0; usize_of(end.saturating_sub(start))];
-        file.read_exact_at(start, &mut bytes)?;
-        if let Some(last) = bytes.iter().rposition(|byte| *byte != 0) {
-            return Ok(start.saturating_add(u64_of(last)).saturating_add(1));
+        // A log's last file may have a gigabyte of them, and a browser knows of no holes. A crew reads forwards: as much again each time.
+        let last = |bytes| end.saturating_sub(bytes).max(from)..end;
+        let by_crew = (zeros >= MANY).then(|| end_by_crew(file, last(zeros)));
+        let (start, found) = match by_crew.flatten() {
+            Some(found) => (last(zeros).start, found),
+            None => (last(BLOCK).start, end_by_reading(file, last(BLOCK))?),
+        };
+        if found > start {
+            return Ok(found);
         }
+        zeros = zeros.saturating_add(end.saturating_sub(start));
         end = start;
+    }
+}
+
+fn end_by_reading(file: &dyn ReadAt, part: Range<u64>) -> Result<u64, ReadError> {
+    let mut bytes = vec![0; usize_of(part.end.saturating_sub(part.start))];
+    file.read_exact_at(part.start, &mut bytes)?;
+    Ok(part.start.saturating_add(u64_of(before_zeros(&bytes))))
+}
+
+/// How many bytes stand before the zeros at the end.
+fn before_zeros(bytes: &[u8]) -> usize {
+    let is_zeros = |chunk: &&[u8; 256]| chunk.iter().fold(0, |any, byte| any | byte) == 0;
+    let zeros = bytes
+        .as_rchunks()
+        .1
+        .iter()
+        .rev()
+        .take_while(is_zeros)
+        .count();
+    let rest = bytes.len().saturating_sub(zeros.saturating_mul(256));
+    let last = bytes.iter().take(rest).rposition(|byte| *byte != 0);
+    last.map_or(0, |last| last.saturating_add(1))
+}
+
+/// `None` unless there is one that reads all of it.
+fn end_by_crew(file: &dyn ReadAt, part: Range<u64>) -> Option<u64> {
+    let mut stripes = Stripes::of_part(file, part.clone(), BeforeZeros)?;
+    let (mut at, mut found) = (part.start, part.start);
+    while at < part.end {
+        let Offer::Stretch(stretch) = stripes.offer_at(at) else {
+            return None;
+        };
+        if let data @ 1.. = u64::from_le_bytes(*stretch.notes.first_chunk()?) {
+            found = at.saturating_add(data);
+        }
+        at = stretch.stop;
+    }
+    Some(found)
+}
+
+/// Takes all bytes, and notes [`before_zeros`] of each stretch.
+pub(crate) struct BeforeZeros;
+
+impl Look for BeforeZeros {
+    fn first_in(&self, _: &[u8]) -> Option<usize> {
+        Some(0)
+    }
+
+    fn note(&self, sight: Sight<'_>, notes: &mut Vec<u8>) -> Noted {
+        let bytes = sight.bytes.get(..sight.until).unwrap_or(sight.bytes);
+        notes.extend(u64_of(before_zeros(bytes)).to_le_bytes());
+        let (good, needs) = (bytes.len(), Some(1));
+        Noted { good, needs }
+    }
+
+    fn in_words(&self) -> String {
+        "zeros".to_owned()
     }
 }
 
@@ -136,6 +202,24 @@ pub fn needle(typed: &str) -> Option<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_crew_finds_the_last_byte_before_megabytes_of_zeros() {
+        use crate::store::stripes::tests::ByThree;
+        for (last, end) in [
+            (99, 100),
+            (100, 101),
+            (16_099, 16_100),
+            (16_100, 16_101),
+            (1_999_999, 2_000_000),
+        ] {
+            let (mut bytes, block) = (vec![0; 26 << 20], 1000);
+            (bytes[last / 2], bytes[last]) = (1, 1);
+            let file = ByThree { bytes, block };
+            assert_eq!(end_by_crew(&file, 100..file.size()), Some(end));
+            assert_eq!(end_of_data(&file, 100), Ok(end));
+        }
+    }
 
     #[test]
     fn bytes_are_found_across_blocks_and_after_a_pause() {

@@ -1,11 +1,10 @@
 //! A file as something that gives bytes at an offset: a slice in a test, a handle on disk, a `Blob` in a worker.
 
+use super::stripes::{Crew, Task};
 use crate::decode::num::{u64_of, usize_of};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::rc::Rc;
-use std::sync::LazyLock;
-use std::thread::available_parallelism;
 
 /// Positioned reads of a file whose size is known. Synchronous on every host: in a browser the library runs in a worker.
 pub trait ReadAt {
@@ -16,10 +15,9 @@ pub trait ReadAt {
         256 << 10
     }
 
-    /// The same file for other threads that read it at the same time, one for each that is worth its start: none where the host has no
-    /// threads.
-    fn for_threads(&self) -> Vec<Box<dyn ReadAt + Send>> {
-        Vec::new()
+    /// Others that look through it at the same time, where the host has any that are worth their start.
+    fn crew(&self, _task: Task) -> Option<Crew> {
+        None
     }
 
     /// The next place from `offset` on where anything but zeros may stand: the holes of a sparse file need not be read. `None` where
@@ -45,20 +43,6 @@ pub trait ReadAt {
 
     /// Fills `buf` from `offset` on, or says why the host gave no bytes.
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError>;
-}
-
-/// How many more threads are worth their start for a file of a size, on this host.
-pub(super) fn threads_for(size: u64) -> usize {
-    const LEAST: u64 = 8 << 20;
-    /// More would wait for the one that decides.
-    const MOST: usize = 8;
-    /// Asked once: the system reads several files for its answer.
-    static CORES: LazyLock<usize> =
-        LazyLock::new(|| available_parallelism().map_or(1, usize::from));
-    match size {
-        LEAST.. => CORES.min(MOST).saturating_sub(1),
-        _ => 0,
-    }
 }
 
 /// The host did not give the bytes: the only error of this library. All else that is wrong with a file is data.
@@ -97,46 +81,40 @@ impl fmt::Display for ReadError {
 
 impl std::error::Error for ReadError {}
 
-/// A shared or owned file reads as what it holds.
-macro_rules! reads_as_what_it_holds {
-    ($holder:ty) => {
-        impl ReadAt for $holder {
-            fn size(&self) -> u64 {
-                (**self).size()
-            }
+/// A shared file reads as what it holds.
+impl ReadAt for Rc<dyn ReadAt> {
+    fn size(&self) -> u64 {
+        (**self).size()
+    }
 
-            fn block(&self) -> usize {
-                (**self).block()
-            }
+    fn block(&self) -> usize {
+        (**self).block()
+    }
 
-            fn for_threads(&self) -> Vec<Box<dyn ReadAt + Send>> {
-                (**self).for_threads()
-            }
+    fn crew(&self, task: Task) -> Option<Crew> {
+        (**self).crew(task)
+    }
 
-            fn data_from(&self, offset: u64) -> Option<u64> {
-                (**self).data_from(offset)
-            }
+    fn data_from(&self, offset: u64) -> Option<u64> {
+        (**self).data_from(offset)
+    }
 
-            fn at_hand(&self, offset: u64) -> u64 {
-                (**self).at_hand(offset)
-            }
+    fn at_hand(&self, offset: u64) -> u64 {
+        (**self).at_hand(offset)
+    }
 
-            fn modified(&self) -> Option<i64> {
-                (**self).modified()
-            }
+    fn modified(&self) -> Option<i64> {
+        (**self).modified()
+    }
 
-            fn is_locked(&self) -> bool {
-                (**self).is_locked()
-            }
+    fn is_locked(&self) -> bool {
+        (**self).is_locked()
+    }
 
-            fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
-                (**self).read_exact_at(offset, buf)
-            }
-        }
-    };
+    fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        (**self).read_exact_at(offset, buf)
+    }
 }
-reads_as_what_it_holds!(Rc<dyn ReadAt>);
-reads_as_what_it_holds!(Box<dyn ReadAt + Send>);
 
 impl ReadAt for Vec<u8> {
     fn size(&self) -> u64 {

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 use std::sync::Arc;
+use storescope::store::stripes::{Crew, Task, Threads};
 use storescope::store::{ReadAt, ReadError};
 
 #[derive(Clone)]
@@ -33,9 +34,8 @@ impl ReadAt for OnSomeHost {
         self.block
     }
 
-    fn for_threads(&self) -> Vec<Box<dyn ReadAt + Send>> {
-        let one = |_| -> Box<dyn ReadAt + Send> { Box::new(self.clone()) };
-        (0..self.threads).map(one).collect()
+    fn crew(&self, task: Task) -> Option<Crew> {
+        Threads::crew(self, task, self.threads)
     }
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {

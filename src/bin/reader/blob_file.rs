@@ -3,11 +3,13 @@
 //! A call to the browser takes about a millisecond however little it reads. So the small files of a store, of which there may be ten
 //! thousand, are read in one go for many of them ([`hold_small`]) and kept.
 
+use super::crew;
 use super::lately::Lately;
 use super::read_ahead::{self, ReadAhead};
 use js_sys::{Array, Uint8Array};
 use std::cell::OnceCell;
 use std::rc::Rc;
+use storescope::store::stripes::{Crew, Task};
 use storescope::store::{ReadAt, ReadError};
 use wasm_bindgen::JsCast;
 use web_sys::{Blob, File, FileReaderSync};
@@ -91,9 +93,16 @@ impl ReadAt for BlobFile {
     /// A call costs about a millisecond, whatever its length; what is read ahead costs none.
     fn block(&self) -> usize {
         match &self.ahead {
-            Some(ahead) if ahead.works() && self.size() > read_ahead::WORTH_IT => read_ahead::BLOCK,
+            Some(ahead) if ahead.workers.are_up() && self.size() > crew::WORTH_IT => {
+                read_ahead::BLOCK
+            }
             _ => 16 << 20,
         }
+    }
+
+    fn crew(&self, task: Task) -> Option<Crew> {
+        let workers = &self.ahead.as_ref()?.workers;
+        workers.crew(&self.blob, &task, crew::STRIPE)
     }
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
@@ -107,7 +116,7 @@ impl ReadAt for BlobFile {
         }
         if let Some(ahead) = &self.ahead
             && !Lately::takes(buf.len())
-            && ahead.read(&self.blob, offset, buf)
+            && ahead.read(&self.blob, offset, buf).is_some()
         {
             return Ok(());
         }

@@ -5,13 +5,16 @@
 
 mod blob_file;
 mod blob_parts;
+mod crew;
 mod lately;
+mod pipe;
 mod read_ahead;
 #[path = "../web/wire.rs"]
 mod wire;
 
 use blob_file::BlobFile;
 use blob_parts::BlobParts;
+use crew::Workers;
 use js_sys::Array;
 use lately::Lately;
 use read_ahead::ReadAhead;
@@ -27,8 +30,10 @@ use wire::Beside;
 
 fn main() {
     console_error_panic_hook::set_once();
-    fetched::have_all(); // it writes reports
-    if let Ok(scope) = js_sys::global().dyn_into() {
+    if let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>()
+        && scope.name() != crew::NAME
+    {
+        fetched::have_all(); // it writes reports
         serve(scope);
     }
 }
@@ -104,7 +109,7 @@ impl Worker {
                     files: Vec::new(),
                     reader: Some(Rc::new(reader)),
                     lately: Rc::default(),
-                    ahead: ReadAhead::find().map(Rc::new),
+                    ahead: Workers::find().map(ReadAhead::by).map(Rc::new),
                 };
             }
             Request::Add { files } => {

@@ -1,66 +1,96 @@
-//! Checksums that other threads work out, ahead of who decides about the batches.
+//! Checksums that others work out, ahead of who decides about the batches.
 //!
-//! A thread guesses where the first batch of its stripe begins. What it tells is true all the same: *these bytes are a batch whose checksum
-//! holds*. Whether the broker's walk comes by that place is for the walk to find, and where nothing is told it reads for itself.
+//! They guess where the first batch of a stripe begins. What they tell is true all the same: *these bytes are a batch whose checksum holds*.
+//! Whether the broker's walk comes by that place is for the walk to find, and where nothing is told it reads for itself.
 
 use crate::decode::num::{u64_of, usize_of};
 use crate::kafka::format::batch::{self, Header};
-use crate::store::stripes::{LONGEST, Stripes};
-use crate::store::{ReadAt, Window};
-use std::collections::VecDeque;
+use crate::store::ReadAt;
+use crate::store::stripes::{LONGEST, Look, Noted, Offer, Sight, Stretch, Stripes};
 use std::ops::Range;
 
-/// Sound batches of format v2, by their positions.
-type Sound = VecDeque<(u64, Header)>;
-
-pub(super) struct Ahead<'f> {
-    stripes: Stripes<'f, Sound>,
-    sound: Sound,
+pub(super) struct Ahead {
+    stripes: Stripes,
+    /// It begins with the next batch.
+    sound: Stretch,
+    /// Where in its notes that of the last one stands.
+    note: Range<usize>,
 }
 
-impl<'f> Ahead<'f> {
-    pub fn of(file: &'f dyn ReadAt) -> Option<Self> {
+impl Ahead {
+    pub fn of(file: &dyn ReadAt) -> Option<Self> {
         Some(Self {
-            stripes: Stripes::of(file, sound_in)?,
-            sound: Sound::new(),
+            stripes: Stripes::of(file, SoundBatches)?,
+            sound: Stretch::default(),
+            note: 0..0,
         })
     }
 
     /// Asked from front to back.
     pub fn sound_at(&mut self, position: u64) -> Option<Header> {
-        if let Some(sound) = self.stripes.reach(position) {
-            self.sound = sound;
+        if self.sound.is_empty() || self.sound.start != position {
+            let Offer::Stretch(sound) = self.stripes.offer_at(position) else {
+                return None;
+            };
+            (self.sound, self.note) = (sound, 0..0);
         }
-        let (_, header) = self.sound.pop_front_if(|(at, _)| *at == position)?;
+        let header = Header::new(self.sound.notes.get(self.note.end..)?);
+        let size = likely_size(&header)?;
+        self.sound.start = position.saturating_add(u64_of(size));
+        self.note = self.note.end..self.note.end.saturating_add(noted_of(&header, size));
         Some(header)
+    }
+
+    /// Bytes of the file, if they are the last sound batch and it was noted whole.
+    pub fn whole(&self, bytes: Range<u64>) -> Option<&[u8]> {
+        let note = self.sound.notes.get(self.note.clone())?;
+        let size = likely_size(&Header::new(note)).filter(|size| *size == note.len())?;
+        (bytes == (self.sound.start.saturating_sub(u64_of(size))..self.sound.start)).then_some(note)
     }
 }
 
-fn sound_in(file: &dyn ReadAt, stripe: Range<u64>) -> Sound {
-    let mut window = Window::scan(file);
-    let mut next = first_in(&mut window, &stripe).unwrap_or(stripe.end);
-    let one = || {
-        let at = Some(next).filter(|at| *at < stripe.end)?;
-        let header = Header::new(window.from(at, batch::HEADER).ok()?);
-        let size = likely_size(&header)?;
-        let bytes = window.from(at, size).ok()?.get(..size)?;
-        next = at.saturating_add(u64_of(size));
-        (header.crc() == Ok(batch::computed_crc(bytes))).then_some((at, header))
-    };
-    std::iter::from_fn(one).collect()
+/// The note of a batch is its header. Into the end of a transaction a start looks, so that is noted whole.
+fn noted_of(header: &Header, size: usize) -> usize {
+    match header.attributes().map(|bits| bits & batch::CONTROL) {
+        Ok(0) => batch::HEADER,
+        _ => size,
+    }
 }
 
-fn first_in(window: &mut Window<'_>, stripe: &Range<u64>) -> Option<u64> {
-    const LOOK: usize = 8 << 10;
-    const MAGIC_AT: usize = 16;
-    stripe.clone().step_by(LOOK).find_map(|from| {
-        let bytes = window.from(from, LOOK + batch::HEADER).ok()?;
-        let bytes = bytes.get(..LOOK + batch::HEADER).unwrap_or(bytes);
+/// Batches of format v2 whose checksum holds.
+pub(crate) struct SoundBatches;
+
+impl Look for SoundBatches {
+    fn first_in(&self, bytes: &[u8]) -> Option<usize> {
+        const MAGIC_AT: usize = 16;
         let size_at = |at: usize| likely_size(&Header::new(bytes.get(at..)?));
-        let at =
-            memchr::memchr_iter(2, bytes.get(MAGIC_AT..)?).find(|at| size_at(*at).is_some())?;
-        Some(from.saturating_add(u64_of(at)))
-    })
+        memchr::memchr_iter(2, bytes.get(MAGIC_AT..)?).find(|at| size_at(*at).is_some())
+    }
+
+    fn note(&self, sight: Sight<'_>, notes: &mut Vec<u8>) -> Noted {
+        let mut good = 0;
+        let needs = loop {
+            let rest = sight.bytes.get(good..).unwrap_or_default();
+            let Some(head) = rest.get(..batch::HEADER) else {
+                break Some(batch::HEADER);
+            };
+            let header = Header::new(head);
+            let Some(size) = likely_size(&header).filter(|_| good < sight.until) else {
+                break None;
+            };
+            match rest.get(..size) {
+                None => break Some(size),
+                Some(bytes) if header.crc() != Ok(batch::computed_crc(bytes)) => break None,
+                Some(bytes) => notes.extend(bytes.iter().take(noted_of(&header, size))),
+            }
+            good = good.saturating_add(size);
+        };
+        Noted { good, needs }
+    }
+
+    fn in_words(&self) -> String {
+        "batches".to_owned()
+    }
 }
 
 /// Of what looks like a batch that a broker wrote.
@@ -81,13 +111,29 @@ mod tests {
     use crate::store::stripes::tests::ByThree;
 
     fn batch_around(records: &[u8]) -> Vec<u8> {
+        batch_with(0, records)
+    }
+
+    fn batch_with(attributes: u8, records: &[u8]) -> Vec<u8> {
         let mut bytes = [&[0; batch::HEADER], records].concat();
         let length = bytes.len() as u32 - 12;
         bytes[8..12].copy_from_slice(&length.to_be_bytes());
-        bytes[16] = 2;
+        (bytes[16], bytes[22]) = (2, attributes);
         let crc = batch::computed_crc(&bytes);
         bytes[17..21].copy_from_slice(&crc.to_be_bytes());
         bytes
+    }
+
+    #[test]
+    fn the_end_of_a_transaction_need_not_be_read_again() {
+        let (data, marker) = (batch_around(b"record"), batch_with(0x30, b"commit"));
+        let (bytes, block) = ([&data[..], &marker, &data].concat(), 1000);
+        let mut ahead = Ahead::of(&ByThree { bytes, block }).unwrap();
+        let whole = [0, 67, 134].map(|at| {
+            ahead.sound_at(at).unwrap();
+            ahead.whole(at..at + 67).map(<[u8]>::to_vec)
+        });
+        assert_eq!(whole, [None, Some(marker), None]);
     }
 
     #[test]

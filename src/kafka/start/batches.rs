@@ -41,7 +41,7 @@ pub(crate) struct Batches<'f> {
     reading: Reading,
     /// Bytes that came out of batches so far.
     opened: u64,
-    ahead: Option<Ahead<'f>>,
+    ahead: Option<Ahead>,
 }
 
 impl<'f> Batches<'f> {
@@ -236,6 +236,10 @@ impl<'f> Batches<'f> {
 
     /// All bytes of a batch.
     pub fn bytes(&mut self, batch: &Batch) -> Run<&[u8]> {
+        let ahead = self.ahead.as_ref();
+        if let Some(noted) = ahead.and_then(|ahead| ahead.whole(batch.position..batch.end())) {
+            return Ok(noted);
+        }
         let size = usize_of(batch.size);
         let bytes = self.window.from(batch.position, size);
         let bytes = bytes.map_err(|error| error.in_file(self.path.as_str()))?;

@@ -19,7 +19,7 @@
 //! | [`server_log`] | what the broker itself writes about it all |
 //! | [`seen`] | what is noted on the way |
 
-mod ahead;
+pub(crate) mod ahead;
 pub(crate) mod axis;
 pub(crate) mod batches;
 pub(crate) mod epochs;

@@ -8,8 +8,10 @@ use crate::recovery::outcome::{Amount, Ledger};
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::start::Starting;
-use crate::rocketmq::start::check_message::{Check, Checked, NeedMore, check_message};
+use crate::rocketmq::start::check_message::{Checked, NeedMore, check_message};
+use crate::rocketmq::start::log_scanner::{Block, WHOLE_MESSAGE};
 use crate::store::find::end_of_data;
+use crate::store::stripes::{Offer, Stripes};
 use crate::store::{ReadAt, ReadError, StorePath, Window};
 
 /// The bytes of the log, sorted.
@@ -117,13 +119,13 @@ pub(crate) fn ledger(broker: &Starting<'_>, load_failed: bool) -> Result<Sorted,
 fn whole_before(file: &dyn ReadAt, start: i64, end: u64) -> Result<u64, ReadError> {
     let mut window = Window::scan(file);
     let (mut at, mut messages) = (0u64, 0u64);
-    while let Look::Message(length) = look(
+    while let Found::Whole { len, .. } = look(
         &mut window,
         at,
         file.size(),
         start.wrapping_add(long_of(at)),
     )? {
-        at = at.saturating_add(length.max(1));
+        at = at.saturating_add(len.max(1));
         if at > end {
             break;
         }
@@ -186,17 +188,32 @@ fn sums_of(file: &dyn ReadAt, path: &StorePath, start: i64, from: u64) -> Result
     let mut at = from;
     let mut in_unreadable = false;
     let mut data_end = from;
+    let mut stripes = None;
     while at < written_end {
         let here = start.wrapping_add(long_of(at));
-        match look(&mut window, at, size, here).map_err(|error| error.in_file(path.as_str()))? {
-            Look::Message(len) => {
+        let found = match stripes
+            .as_mut()
+            .and_then(|stripes| offered(stripes, at, here))
+        {
+            Some(messages) => messages,
+            None => {
+                look(&mut window, at, size, here).map_err(|error| error.in_file(path.as_str()))?
+            }
+        };
+        match found {
+            Found::Whole { messages, len } => {
+                // From the first whole one on: damage is the end of a stripe.
+                if sums.messages == 0 {
+                    let rest = at.saturating_add(len)..written_end;
+                    stripes = Stripes::of_part(file, rest, WHOLE_MESSAGE.clone());
+                }
                 sums.readable = sums.readable.saturating_add(len);
-                sums.messages = sums.messages.saturating_add(1);
+                sums.messages = sums.messages.saturating_add(messages);
                 at = at.saturating_add(len);
                 in_unreadable = false;
                 data_end = at;
             }
-            Look::Blank if !in_unreadable => {
+            Found::Blank if !in_unreadable => {
                 sums.blank = sums.blank.saturating_add(size.saturating_sub(at));
                 sums.unwritten = 0;
                 break;
@@ -204,7 +221,7 @@ fn sums_of(file: &dyn ReadAt, path: &StorePath, start: i64, from: u64) -> Result
             other => {
                 if !in_unreadable {
                     match other {
-                        Look::Broken => sums.broken = sums.broken.saturating_add(1),
+                        Found::Broken => sums.broken = sums.broken.saturating_add(1),
                         _ => sums.unknown = sums.unknown.saturating_add(1),
                     }
                 }
@@ -228,19 +245,38 @@ fn sums_of(file: &dyn ReadAt, path: &StorePath, start: i64, from: u64) -> Result
     Ok(sums)
 }
 
-enum Look {
-    Message(u64),
+enum Found {
+    Whole {
+        messages: u64,
+        len: u64,
+    },
     Blank,
     /// Begins like a message.
     Broken,
     Nothing,
 }
 
+/// The whole messages that a crew has found from a place on.
+fn offered(stripes: &mut Stripes, at: u64, log_offset: i64) -> Option<Found> {
+    let Offer::Stretch(good) = stripes.offer_at(at) else {
+        return None;
+    };
+    let (mut messages, mut len) = (0u64, 0u64);
+    for (request, _) in (Block { good, end: None }).messages() {
+        if request.commit_log_offset != log_offset.wrapping_add(long_of(len)) {
+            break;
+        }
+        messages = messages.saturating_add(1);
+        len = len.saturating_add(pos_of(request.msg_size.into()));
+    }
+    (messages > 0).then_some(Found::Whole { messages, len })
+}
+
 /// DLedger's header counts with its message.
-fn look(window: &mut Window<'_>, at: u64, size: u64, log_offset: i64) -> Result<Look, ReadError> {
+fn look(window: &mut Window<'_>, at: u64, size: u64, log_offset: i64) -> Result<Found, ReadError> {
     let bytes = window.from(at, dledger::HEADER)?;
     if dledger::is_filler(bytes, size.saturating_sub(at)) {
-        return Ok(Look::Blank);
+        return Ok(Found::Blank);
     }
     if dledger::header(bytes).is_none() {
         return look_at_record(window, at, size, log_offset);
@@ -248,8 +284,11 @@ fn look(window: &mut Window<'_>, at: u64, size: u64, log_offset: i64) -> Result<
     let body = at.saturating_add(dledger::BODY_AT);
     let offset = log_offset.wrapping_add(long_of(dledger::BODY_AT));
     Ok(match look_at_record(window, body, size, offset)? {
-        Look::Message(length) => Look::Message(length.saturating_add(dledger::BODY_AT)),
-        _ => Look::Broken,
+        Found::Whole { messages, len } => Found::Whole {
+            messages,
+            len: len.saturating_add(dledger::BODY_AT),
+        },
+        _ => Found::Broken,
     })
 }
 
@@ -258,8 +297,8 @@ fn look_at_record(
     at: u64,
     size: u64,
     log_offset: i64,
-) -> Result<Look, ReadError> {
-    let check = Check::whole_message();
+) -> Result<Found, ReadError> {
+    let check = WHOLE_MESSAGE.check();
     let mut want = 4096;
     loop {
         let bytes = window.from(at, want)?;
@@ -270,17 +309,20 @@ fn look_at_record(
                 continue;
             }
             Ok(Checked::Message(request)) if request.commit_log_offset == log_offset => {
-                Look::Message(pos_of(i64::from(request.msg_size)))
+                Found::Whole {
+                    messages: 1,
+                    len: pos_of(i64::from(request.msg_size)),
+                }
             }
-            Ok(Checked::Blank) => Look::Blank,
-            Ok(Checked::Message(_)) => Look::Broken,
+            Ok(Checked::Blank) => Found::Blank,
+            Ok(Checked::Message(_)) => Found::Broken,
             Ok(Checked::Bad(_)) => {
                 let magic =
                     message::frame(&mut Cursor::whole(bytes), &mut ()).map(|frame| frame.magic);
                 if magic.is_ok_and(message::Version::is_message) {
-                    Look::Broken
+                    Found::Broken
                 } else {
-                    Look::Nothing
+                    Found::Nothing
                 }
             }
         });

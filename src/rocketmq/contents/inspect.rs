@@ -12,7 +12,8 @@ use crate::rocketmq::format::message;
 use crate::rocketmq::format::{batch_queue, dledger, queue_ext, timer};
 use crate::rocketmq::format::{checkpoint, consume_queue, index_file};
 use crate::rocketmq::options::{self, Options};
-use crate::rocketmq::start::check_message::{Check, Checked, NeedMore, check_message};
+use crate::rocketmq::start::check_message::{Checked, NeedMore, check_message};
+use crate::rocketmq::start::log_scanner::WHOLE_MESSAGE;
 use crate::store::{ReadAt, ReadError, Store, StorePath, Window};
 
 /// A record longer than this is not shown whole.
@@ -379,7 +380,7 @@ fn record_at(
     at: u64,
     size: u64,
 ) -> Result<(RecordKind, u64, String), ReadError> {
-    let check = Check::whole_message();
+    let check = WHOLE_MESSAGE.check();
     let left = size.saturating_sub(at);
     let mut want = 4096;
     loop {

@@ -21,6 +21,7 @@ use crate::rocketmq::options::Options;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
 use crate::rocketmq::start::check_message::{Check, Checked, check_message};
+use crate::rocketmq::start::log_scanner::WHOLE_MESSAGE;
 use crate::rocketmq::start::reject::Reject;
 use crate::store::{ReadAt, ReadError, Store, StorePath, Window};
 use serde_json::{Map, Value as Json, json};
@@ -370,7 +371,7 @@ fn message_of(decoded: &Decoded<'_>) -> Message {
 fn wrong(decoded: &Decoded<'_>, log_offset: Option<i64>, known: &AfterStart) -> Vec<Why> {
     let check = Check {
         crc: known.sums,
-        ..Check::whole_message()
+        ..WHOLE_MESSAGE.check()
     };
     let mut found = Vec::new();
     if let Ok(Checked::Bad(bad)) = check_message(&mut Cursor::whole(decoded.bytes), check) {

@@ -7,6 +7,7 @@ use crate::decode::num::{long_len, pos_of, usize_of};
 use crate::rocketmq::account::losses::records::{Record, is_checksum, is_port, is_topic};
 use crate::rocketmq::format::message::{self, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
 use crate::rocketmq::start::check_message::{Check, Checked, check_message};
+use crate::rocketmq::start::log_scanner::WHOLE_MESSAGE;
 use crate::rocketmq::start::reject::Reject;
 
 /// Whether a start gives up on a whole record since one of its checksums or a number in its properties is damaged, or a client since a port
@@ -29,7 +30,7 @@ pub(super) fn is_given_up(record: &Record<'_>, with_property_crc: bool) -> bool 
 fn check(record: &[u8], property_crc: bool) -> Option<Checked> {
     let check = Check {
         property_crc,
-        ..Check::whole_message()
+        ..WHOLE_MESSAGE.check()
     };
     check_message(&mut Cursor::whole(record), check).ok()
 }

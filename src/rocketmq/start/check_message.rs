@@ -10,11 +10,11 @@ use super::reject::Reject;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::{Cursor, Stop, java, num};
 use crate::recovery::Rule;
-use crate::recovery::release::{InForce, Known as _};
+use crate::recovery::release::InForce;
 use crate::rocketmq::format::message::{self, Broken, Frame, Version};
-use crate::rocketmq::release::Known;
 use crate::rocketmq::rules;
 use memchr::memmem::Finder;
+use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -38,21 +38,6 @@ pub struct Check<'c> {
 }
 
 impl Check<'_> {
-    /// Whether bytes are a whole message at all, for those who ask as no broker does.
-    pub fn whole_message() -> Self {
-        static NONE: DelayLevels = DelayLevels::NONE;
-        Self {
-            crc: true,
-            body: true,
-            dup_info: false,
-            property_crc: false,
-            buffer: Buffer::OF_EACH_RECORD,
-            delays: &NONE,
-            splits_values: false,
-            rules: InForce::of(Known::NEWEST),
-        }
-    }
-
     #[inline]
     fn has(&self, rule: &'static Rule) -> bool {
         self.rules.has(rule)
@@ -61,7 +46,7 @@ impl Check<'_> {
 
 /// The array that the broker copies a record's parts through: one for each record, or, from 5.5.1 on, one that is kept and as long as the
 /// longest record so far. Only where the reader gives up on a record with a wrong size hangs on it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Buffer(Option<i32>);
 
 impl Buffer {
@@ -416,11 +401,13 @@ pub const SCHEDULE_TOPIC: &str = "SCHEDULE_TOPIC_XXXX";
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
+    use crate::rocketmq::release::Known;
+    use crate::rocketmq::start::log_scanner::WHOLE_MESSAGE;
 
     fn check() -> Check<'static> {
         Check {
             rules: InForce::of(Known::R4_9_8),
-            ..Check::whole_message()
+            ..WHOLE_MESSAGE.check()
         }
     }
 

@@ -1,9 +1,10 @@
 //! `ScheduleMessageService`: how long a delayed message of each level waits.
 
 use crate::decode::{java, num};
+use serde::{Deserialize, Serialize};
 
 /// How long each level waits, in ms. Level 1 is the first.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DelayLevels {
     waits: Vec<i64>,
     /// The highest level that counts. Of one that could not be read the wait is not known, but it counts.

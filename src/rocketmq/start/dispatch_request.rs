@@ -2,6 +2,7 @@
 
 use crate::decode::java;
 use crate::rocketmq::format::message::{self, Transaction, Version, transaction};
+use bytemuck::{Pod, Zeroable};
 use std::borrow::Cow;
 use std::ops::Range;
 
@@ -24,19 +25,73 @@ pub struct DispatchRequest {
     pub read: usize,
 }
 
+/// A request as plain bytes, in which it passes between threads and workers. Its texts follow: from the topic to the end of the properties.
+#[derive(Clone, Copy, Pod, Zeroable)]
+#[repr(C, packed)]
+struct Note {
+    commit_log_offset: i64,
+    store_timestamp: i64,
+    queue_offset: i64,
+    deliver_at: i64,
+    read: usize,
+    queue_id: i32,
+    msg_size: i32,
+    sys_flag: i32,
+    topic_len: u16,
+    properties_len: u16,
+    is_delayed: u8,
+    is_v2: u8,
+}
+
 impl DispatchRequest {
-    /// Puts its texts behind others: from now on they lie there, and no longer in the record.
-    #[inline]
-    pub(crate) fn move_texts(&mut self, record: &[u8], texts: &mut Vec<u8>) {
-        let from = self.topic.start;
-        let moved = |range: &Range<usize>| {
-            let place = |at: usize| at.saturating_sub(from).saturating_add(texts.len());
-            place(range.start)..place(range.end)
+    #[inline(always)]
+    pub(crate) fn note(&self, record: &[u8], notes: &mut Vec<u8>) {
+        // A record has no more than two bytes for either.
+        let len = |text: &Range<usize>| u16::try_from(text.len()).unwrap_or(u16::MAX);
+        notes.extend_from_slice(bytemuck::bytes_of(&Note {
+            commit_log_offset: self.commit_log_offset,
+            store_timestamp: self.store_timestamp,
+            queue_offset: self.queue_offset,
+            deliver_at: self.deliver_at.unwrap_or(0),
+            read: self.read,
+            queue_id: self.queue_id,
+            msg_size: self.msg_size,
+            sys_flag: self.sys_flag,
+            topic_len: len(&self.topic),
+            properties_len: len(&self.properties),
+            is_delayed: self.deliver_at.is_some().into(),
+            is_v2: (self.version == Version::V2).into(),
+        }));
+        let texts = record.get(self.topic.start..self.properties.end);
+        notes.extend_from_slice(texts.unwrap_or(&[]));
+    }
+
+    /// The first of some notes, and what its texts lie in.
+    #[inline(always)]
+    pub(crate) fn take_note<'n>(notes: &mut &'n [u8]) -> Option<(Self, &'n [u8])> {
+        let note: &Note = bytemuck::try_from_bytes(notes.split_off(..size_of::<Note>())?).ok()?;
+        let topic = 0..usize::from(note.topic_len);
+        // Behind `propertiesLength`.
+        let from = topic.end.saturating_add(2);
+        let properties = from..from.saturating_add(note.properties_len.into());
+        let texts = notes.split_off(..properties.end)?;
+        let request = Self {
+            topic,
+            queue_id: note.queue_id,
+            commit_log_offset: note.commit_log_offset,
+            msg_size: note.msg_size,
+            store_timestamp: note.store_timestamp,
+            queue_offset: note.queue_offset,
+            properties,
+            deliver_at: (note.is_delayed != 0).then_some(note.deliver_at),
+            sys_flag: note.sys_flag,
+            version: match note.is_v2 {
+                0 => Version::V1,
+                _ => Version::V2,
+            },
+            read: note.read,
         };
-        let (topic, properties) = (moved(&self.topic), moved(&self.properties));
-        let both = record.get(from..self.properties.end.max(self.topic.end));
-        texts.extend_from_slice(both.unwrap_or(&[]));
-        (self.topic, self.properties) = (topic, properties);
+        Some((request, texts))
     }
 
     /// The topic, out of the bytes of the record.
@@ -54,7 +109,7 @@ impl DispatchRequest {
     }
 
     /// The same as a release reads them that `splits_values`, or not.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn properties_by<'r>(
         &self,
         record: &'r [u8],
@@ -83,7 +138,7 @@ impl<'r> Properties<'r> {
         Self::by(bytes, false)
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn by(bytes: &'r [u8], splits_values: bool) -> Self {
         let mut found = Self::default();
         for (name, value) in message::properties(bytes) {

@@ -5,7 +5,7 @@
 //! again, as the start would have made them.
 
 use super::dispatch_request::{DispatchRequest, Properties};
-use super::log_scanner::{Checking, Reader};
+use super::log_scanner::{Checking, LogScanner};
 use crate::decode::num::{java_div, java_int, u64_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::recovery::release::InForce;
@@ -283,15 +283,14 @@ impl Rebuilt {
             stretch.offsets.start() <= offsets.end() && offsets.start() <= stretch.offsets.end()
         };
         for (log, stretch) in self.stretches.iter().filter(|(_, it)| concerned(it)) {
-            let mut reader = Reader::from(&**log, self.checking.clone(), stretch.from);
+            let mut scanner = LogScanner::alone(&**log, self.checking.clone(), stretch.from);
             let (mut skip, mut left) = (stretch.skip, stretch.entries);
-            let mut used = None;
             while left > 0 {
-                let block = reader.read_block(used.take().unwrap_or_default())?;
+                let block = scanner.next(self.checking.buffer)?;
                 for (request, texts) in block.messages() {
                     let properties = request.properties_by(texts, splits_values);
                     let topic = request.topic_bytes(texts);
-                    let hashes = key_hashes(request, topic, &properties, rules);
+                    let hashes = key_hashes(&request, topic, &properties, rules);
                     for hash in hashes.skip(std::mem::take(&mut skip)) {
                         if left == 0 {
                             break;
@@ -303,7 +302,6 @@ impl Rebuilt {
                 if block.end.is_some() {
                     break;
                 }
-                used = Some(block);
             }
         }
         Ok(())

@@ -209,74 +209,82 @@ impl Starting<'_> {
             dup_info: self.options.duplication_enable,
             ..self.checking(self.options.check_crc_on_recover)
         };
-        let splits_values = checking.release.policy().splits_values;
         let mut scanner = LogScanner::open(&*bytes_of_file, checking);
-        let mut run = MessageRun::default();
-        let (mut told, mut messages) = (0u64, 0u64);
-        // What counts as read up to here; without the row that accepts messages, nothing does.
-        let mut good = 0u64;
-        let mut used = None;
-        let end = 'file: loop {
+        let mut scanned = ScannedFile {
+            path: log_path,
+            from: file.from,
+            good: 0,
+            messages: 0,
+            blank: false,
+        };
+        let (mut run, mut told) = (MessageRun::default(), 0u64);
+        let end = loop {
             let block = scanner
-                .next(used.take())
-                .map_err(|error| error.in_file(log_path.as_str()))?;
-            let mut next = block.start;
-            for (request, texts) in block.messages() {
-                if self.stands_elsewhere(file, request, path) {
-                    let bad = Bad {
-                        reject: Reject::OffsetField {
-                            stored: request.commit_log_offset,
-                        },
-                        stopped_at: request.read,
-                        size: Some(request.msg_size),
-                        claimed: request.msg_size,
-                    };
-                    break 'file FileEnd::Bad { at: next, bad };
-                }
-                self.scan.last_message = Some(file.from.wrapping_add(long_of(next)));
-                messages = messages.saturating_add(1);
-                let record = Record {
-                    request,
-                    texts,
-                    log: file.file,
-                    at: next,
-                    splits_values,
-                    found: OnceCell::new(),
-                };
-                self.accept(&record, path)?;
-                self.note_message(file, &mut run, &record);
-                next = next.saturating_add(len_of(request.msg_size));
-                if self.has(&rules::SCAN_ACCEPTED) {
-                    good = next;
-                }
+                .next(self.buffer)
+                .map_err(|error| error.in_file(scanned.path.as_str()))?;
+            let stop = block.good.stop;
+            if let Some(end) = self.scan_block(file, path, block, &mut scanned, &mut run)? {
+                break end;
             }
-            let stop = block.stop;
             if stop.saturating_sub(told) >= PROGRESS_BYTES {
                 self.progress(stop.saturating_sub(told));
                 told = stop;
             }
-            used = match block {
-                Block { end: None, .. } => Some(block),
-                Block {
-                    end: Some(BlockEnd::Blank),
-                    ..
-                } => break FileEnd::Blank { at: stop },
-                Block {
-                    end: Some(BlockEnd::Bad(bad)),
-                    ..
-                } => break FileEnd::Bad { at: stop, bad },
-            };
         };
+        let good = scanned.good;
         self.tell_run(file, &mut run, good);
-        self.scan.files.push(ScannedFile {
-            path: log_path,
-            from: file.from,
-            good,
-            messages,
-            blank: matches!(end, FileEnd::Blank { .. }),
-        });
+        scanned.blank = matches!(end, FileEnd::Blank { .. });
+        self.scan.files.push(scanned);
         self.progress(size.saturating_sub(told));
         Ok((good, end))
+    }
+
+    /// A call of its own for each block: a browser optimises a function that is busy, but only for its next call.
+    #[inline(never)]
+    fn scan_block(
+        &mut self,
+        file: &MappedFile,
+        path: Path,
+        block: Block,
+        scanned: &mut ScannedFile,
+        run: &mut MessageRun,
+    ) -> Run<Option<FileEnd>> {
+        let splits_values = self.options.release.policy().splits_values;
+        let mut at = block.good.start;
+        for (ref request, texts) in block.messages() {
+            if self.stands_elsewhere(file, request, path) {
+                let bad = Bad {
+                    reject: Reject::OffsetField {
+                        stored: request.commit_log_offset,
+                    },
+                    stopped_at: request.read,
+                    size: Some(request.msg_size),
+                    claimed: request.msg_size,
+                };
+                return Ok(Some(FileEnd::Bad { at, bad }));
+            }
+            self.scan.last_message = Some(file.from.wrapping_add(long_of(at)));
+            scanned.messages = scanned.messages.saturating_add(1);
+            let record = Record {
+                request,
+                texts,
+                log: file.file,
+                at,
+                splits_values,
+                found: OnceCell::new(),
+            };
+            self.accept(&record, path)?;
+            self.note_message(file, run, &record);
+            at = at.saturating_add(len_of(request.msg_size));
+            // Without the row that accepts messages, nothing counts as read.
+            if self.has(&rules::SCAN_ACCEPTED) {
+                scanned.good = at;
+            }
+        }
+        Ok(block.end.map(|end| match end {
+            BlockEnd::Blank => FileEnd::Blank { at },
+            BlockEnd::Bad(bad) => FileEnd::Bad { at, bad },
+        }))
     }
 
     /// A good message: after a crash it is dispatched again.

@@ -2,18 +2,18 @@
 
 use super::out_of_file;
 use crate::decode::num::{u64_of, usize_of};
-use crate::store::read_at::threads_for;
+use crate::store::stripes::{Crew, Task};
 use crate::store::{ReadAt, ReadError, Window};
 use std::rc::Rc;
 
 /// A stretch of another file.
-pub(super) struct Part<F> {
-    pub of: F,
+pub(super) struct Part {
+    pub of: Rc<dyn ReadAt>,
     pub start: u64,
     pub size: u64,
 }
 
-impl<F: ReadAt> Part<F> {
+impl Part {
     pub fn crc(&self) -> Result<u32, ReadError> {
         let mut crc = crc32fast::Hasher::new();
         let mut window = Window::scan(self);
@@ -27,7 +27,7 @@ impl<F: ReadAt> Part<F> {
     }
 }
 
-impl<F: ReadAt> ReadAt for Part<F> {
+impl ReadAt for Part {
     fn size(&self) -> u64 {
         self.size
     }
@@ -36,13 +36,10 @@ impl<F: ReadAt> ReadAt for Part<F> {
         self.of.block()
     }
 
-    fn for_threads(&self) -> Vec<Box<dyn ReadAt + Send>> {
-        let whole = self.of.for_threads().into_iter();
-        let part = |of| -> Box<dyn ReadAt + Send> {
-            let (start, size) = (self.start, self.size);
-            Box::new(Part { of, start, size })
-        };
-        whole.take(threads_for(self.size)).map(part).collect()
+    fn crew(&self, task: Task) -> Option<Crew> {
+        let in_whole = |at| self.start.saturating_add(at);
+        let part = in_whole(task.part.start)..in_whole(task.part.end);
+        self.of.crew(Task { part, ..task })
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {

@@ -297,6 +297,7 @@ struct Parts<'w> {
 }
 
 /// `Err`: so many bytes are needed.
+#[inline(always)]
 fn parts(bytes: &[u8], left: u64, version: Version) -> Result<Parts<'_>, usize> {
     let mut cursor = Cursor::new(bytes, left);
     let more = |stop: Stop| match stop {

@@ -1,10 +1,24 @@
-//! A log that is long enough to be read ahead, by a worker in the browser and by threads on the host.
+//! Logs that are long enough for a crew: of workers in the browser, and of threads on the host.
 
 use e2e::{Browser, OnDisk, Page, Result};
-use std::fs;
+use serde_json::Value;
+use std::{fs, path::Path};
 
-/// Longer than the ring that the workers share, so that each slot serves twice.
-const LOG: usize = 200 << 20;
+/// From nothing to 4 MiB, each magnitude as often as the others.
+fn any_body(number: u64) -> Vec<u8> {
+    let length = number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (42 + number % 22);
+    vec![number as u8; length as usize]
+}
+
+/// Appends a batch of one record, which a start does not look into.
+fn append_batch(log: &mut Vec<u8>, number: u64, record: &[u8]) {
+    let covered = [&[0; 22][..], &[0xff; 14], &1u32.to_be_bytes(), record].concat();
+    log.extend(number.to_be_bytes());
+    log.extend((covered.len() as u32 + 9).to_be_bytes());
+    log.extend([0, 0, 0, 0, 2]);
+    log.extend(crc32c::crc32c(&covered).to_be_bytes());
+    log.extend(covered);
+}
 
 /// Appends a message of topic `T`, queue 0, without properties.
 fn append(log: &mut Vec<u8>, number: u64, body: &[u8]) {
@@ -21,38 +35,90 @@ fn append(log: &mut Vec<u8>, number: u64, body: &[u8]) {
     log.extend(b"\x01T\0\0");
 }
 
-#[test]
-fn messages_of_any_length_lie_across_all_seams_and_the_log_is_cut_at_the_damaged_one() -> Result<()>
-{
-    let (mut log, mut number) = (Vec::with_capacity(LOG), 0u64);
-    while log.len() < LOG - (5 << 20) {
-        // From nothing to 4 MiB, each magnitude as often as the others.
-        let length = number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (42 + number % 22);
-        append(&mut log, number, &vec![number as u8; length as usize]);
+/// Appends records until the log has so many MiB. Returns the next number.
+fn fill(log: &mut Vec<u8>, mut number: u64, mib: usize, one: impl Fn(&mut Vec<u8>, u64)) -> u64 {
+    while log.len() < mib << 20 {
+        one(log, number);
         number += 1;
     }
-    let damaged = log.len();
-    append(&mut log, number, b"as it was sent");
-    log[damaged + 90] ^= 1;
-    log.resize(LOG, 0);
-    let store = OnDisk::new("long-log", |_| ())?;
+    number
+}
+
+fn crashed_with(name: &str, log: &[u8]) -> Result<OnDisk> {
+    let store = OnDisk::new(name, |_| ())?;
     fs::create_dir(store.0.join("commitlog"))?;
     fs::write(store.0.join(format!("commitlog/{:020}", 0)), log)?;
     fs::write(store.0.join("abort"), "")?;
+    Ok(store)
+}
 
+/// What the page says of it, which the host says too.
+fn outcome_of(store: &Path) -> Result<Value> {
     let browser = Browser::start()?;
     browser.goto(Page::shared()?.url())?;
     browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
-    browser.drop_store(&store.0)?;
+    browser.drop_store(store)?;
     let dropped = browser.outcome()?;
-    assert_eq!(dropped["marks"]["processOffset"]["after"], damaged);
 
-    let on_host = Page::open(&store.0, &[])?;
+    let on_host = Page::open(store, &[])?;
     browser.goto(on_host.url())?;
     let opened = browser.outcome()?;
     for part in ["marks", "ledger", "counts", "losses"] {
         assert!(dropped[part].is_object(), "{part}");
         assert_eq!(opened[part], dropped[part]);
     }
+    Ok(dropped)
+}
+
+#[test]
+fn messages_of_any_length_lie_across_all_seams_before_the_cut_and_behind_it() -> Result<()> {
+    let one = |log: &mut Vec<u8>, number| append(log, number, &any_body(number));
+    let mut log = Vec::new();
+    // So far that a lane comes to its second stripe.
+    let kept = fill(&mut log, 0, 270, one);
+    let damaged = log.len();
+    append(&mut log, kept, b"as it was sent");
+    log[damaged + 90] ^= 1;
+    let all = fill(&mut log, kept + 1, 300, one);
+    let unwritten = (330 << 20) - log.len();
+    log.resize(330 << 20, 0);
+
+    let outcome = outcome_of(&crashed_with("long-log", &log)?.0)?;
+    assert_eq!(outcome["marks"]["processOffset"]["after"], damaged);
+    assert_eq!(outcome["ledger"]["cutReadable"]["messages"], all - kept - 1);
+    assert_eq!(outcome["ledger"]["unwritten"]["bytes"], unwritten);
+    Ok(())
+}
+
+/// As a tool sends them that mirrors a cluster: every stripe's guess is wrong.
+#[test]
+fn stored_messages_in_a_body_are_none_of_the_log() -> Result<()> {
+    let (mut log, mut inner) = (Vec::new(), Vec::new());
+    (0..500).for_each(|number| append(&mut inner, number, b"mirrored"));
+    let outer = fill(&mut log, 0, 30, |log, number| append(log, number, &inner));
+    log.resize(32 << 20, 0);
+
+    let outcome = outcome_of(&crashed_with("mirrored-log", &log)?.0)?;
+    assert_eq!(outcome["ledger"]["kept"]["messages"], outer);
+    Ok(())
+}
+
+#[test]
+fn a_long_segment_inside_an_archive_is_cut_at_its_damaged_batch() -> Result<()> {
+    let one = |log: &mut Vec<u8>, number| append_batch(log, number, &any_body(number));
+    let mut log = Vec::new();
+    let kept = fill(&mut log, 0, 60, one);
+    let damaged = log.len();
+    fill(&mut log, kept, 70, one);
+    log[damaged + 30] ^= 1;
+    let folder = OnDisk::new("long-segment", |_| ())?;
+    let path = folder.0.join("logs.tar");
+    let mut archive = tar::Builder::new(fs::File::create(&path)?);
+    let mut header = tar::Header::new_gnu();
+    header.set_size(log.len() as u64);
+    archive.append_data(&mut header, format!("orders-0/{:020}.log", 0), &log[..])?;
+    archive.finish()?;
+
+    assert_eq!(outcome_of(&path)?["ledger"]["kept"]["bytes"], damaged);
     Ok(())
 }
