@@ -11,6 +11,7 @@ use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use axum::serve::ListenerExt;
 use futures_util::{SinkExt, StreamExt};
+use std::env;
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};
@@ -148,14 +149,19 @@ async fn reader(
         })
 }
 
+/// By its name in `/proc` Linux finds the program that runs, also where another one has taken its place on the disk. A bare root has no
+/// `/proc`: there it is called as it was called.
+fn this_program() -> PathBuf {
+    let running = Path::new("/proc/self/exe");
+    if running.exists() {
+        return running.to_owned();
+    }
+    env::current_exe().unwrap_or_else(|_| env::args_os().next().unwrap_or_default().into())
+}
+
 /// Between a worker of the page and its process, until either ends; then so does the other.
 async fn pass_on(socket: WebSocket, path: &Path) -> io::Result<()> {
-    // By that name Linux finds the program that runs, also where another one has taken its place on the disk.
-    let program = match cfg!(target_os = "linux") {
-        true => "/proc/self/exe".into(),
-        false => std::env::current_exe()?,
-    };
-    let mut process = Command::new(program)
+    let mut process = Command::new(this_program())
         .args(["open", "--reader"])
         .arg(path)
         .stdin(Stdio::piped())
