@@ -2,7 +2,7 @@
 //! one for each worker of a page, and ends it with the worker.
 
 use super::super::{dropped, now_ms};
-use super::frame::{Frame, pack};
+use super::frame::{pack, unpack};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -22,8 +22,8 @@ pub fn read(path: &Path) -> ExitCode {
     }));
     let mut reader = Reader::new(host.clone());
     while let Ok(bytes) = next(&mut io::stdin().lock()) {
-        let request = Frame::of(&bytes).ok_or_else(|| "a message without words".to_owned());
-        let answered = request.and_then(|Frame { message, text }| {
+        let request = unpack(&bytes).ok_or_else(|| "a message without words".to_owned());
+        let answered = request.and_then(|(message, text)| {
             let request = serde_json::from_str(message).map_err(|error| error.to_string())?;
             reader.answer(request, text)
         });
@@ -81,8 +81,7 @@ fn post(response: &Response, file: Option<Held>) {
     let file = file.unwrap_or_default().0;
     let message = serde_json::to_string(response).map_err(io::Error::other);
     let posted = message.and_then(|message| {
-        let frame = pack(&message, "", &file);
-        let frame = frame.ok_or(io::ErrorKind::FileTooLarge)?;
+        let frame = pack(&message, &file).ok_or(io::ErrorKind::FileTooLarge)?;
         let length = u32::try_from(frame.len()).map_err(io::Error::other)?;
         let mut out = io::stdout().lock();
         out.write_all(&length.to_le_bytes())?;

@@ -40,19 +40,15 @@ function died(why) {
   self.postMessage({ message: JSON.stringify({ Died: { why } }) });
 }
 
-// frame.rs packs the same way: each text behind its length, and what is left is a file.
+// frame.rs packs the same way: the message behind its length, and then what goes beside it.
 function pack({ message, text = "" }) {
-  const parts = [message, text].map((part) => new TextEncoder().encode(part));
-  return new Blob(parts.flatMap((part) => [new Uint32Array([part.length]), part]));
+  const bytes = new TextEncoder().encode(message);
+  return new Blob([new Uint32Array([bytes.length]), bytes, text]);
 }
 
 function unpack(frame) {
-  let at = 0;
-  const text = () => {
-    const length = new DataView(frame, at).getUint32(0, true);
-    at += 4 + length;
-    return new TextDecoder().decode(new Uint8Array(frame, at - length, length));
-  };
-  const unpacked = { message: text(), text: text() };
-  return at < frame.byteLength ? { ...unpacked, files: [new Blob([frame.slice(at)])] } : unpacked;
+  const length = new DataView(frame).getUint32(0, true);
+  const message = new TextDecoder().decode(new Uint8Array(frame, 4, length));
+  const file = new Uint8Array(frame, 4 + length);
+  return file.length > 0 ? { message, files: [new Blob([file])] } : { message };
 }
