@@ -26,7 +26,7 @@ use crate::recovery::checked::Checked;
 use crate::recovery::edit::Edit;
 use crate::recovery::foreseen::Foreseen;
 use crate::recovery::losses::LossCount;
-use crate::recovery::map::{Lane, LaneKind, MapFile, StoreMap};
+use crate::recovery::map::{Lane, LaneKind, MapFile};
 use crate::recovery::matrix;
 use crate::recovery::moments::{Moments, Stretch};
 use crate::recovery::outcome::FileFate;
@@ -43,6 +43,7 @@ use crate::store::find::Sought;
 use crate::view_model::side_by_side::Beside;
 use crate::what_if::{Gist, WhatIf};
 use serde::{Deserialize, Serialize};
+use std::mem::take;
 
 /// Page and worker must be of one build: a page from a cache and a worker from the net would misunderstand each other.
 pub const BUILD: &str = match option_env!("STORESCOPE_BUILD") {
@@ -430,6 +431,11 @@ pub enum Response {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Part {
     Head(Box<Outcome>),
+    /// How many will come: a list that outgrows its room is moved, all of it at once.
+    Room {
+        steps: usize,
+        files: usize,
+    },
     /// Without what the broker prints: that is most of their bytes, and no view shows it.
     Steps(Vec<Step>),
     Files(Vec<FileFate>),
@@ -443,24 +449,22 @@ pub enum Part {
 impl Part {
     /// Hands on an outcome part by part: its head first, and its map before its steps.
     pub fn split(outcome: &Outcome, send: &mut dyn FnMut(Part)) {
-        let map = &outcome.map;
-        send(Part::Head(Box::new(Outcome {
-            trace: Default::default(),
-            files: Vec::new(),
-            partitions: Vec::new(),
-            findings: Vec::new(),
-            map: StoreMap {
-                dirty: map.dirty.clone(),
-                ..StoreMap::default()
-            },
-            ..outcome.clone()
-        })));
-        in_parts(&outcome.partitions, Part::Partitions, send);
-        in_parts(&outcome.findings, Part::Findings, send);
-        in_parts(&map.files, Part::MapFiles, send);
-        in_parts(&map.lanes, Part::Lanes, send);
-        in_parts(&map.clock, Part::Clock, send);
-        in_parts(&outcome.files, Part::Files, send);
+        let mut head = outcome.clone();
+        let (trace, files) = (take(&mut head.trace), take(&mut head.files));
+        let (partitions, findings) = (take(&mut head.partitions), take(&mut head.findings));
+        let map = take(&mut head.map);
+        head.map.dirty = map.dirty;
+        send(Part::Head(Box::new(head)));
+        send(Part::Room {
+            steps: trace.steps.len(),
+            files: files.len(),
+        });
+        in_parts(partitions, Part::Partitions, send);
+        in_parts(findings, Part::Findings, send);
+        in_parts(map.files, Part::MapFiles, send);
+        in_parts(map.lanes, Part::Lanes, send);
+        in_parts(map.clock, Part::Clock, send);
+        in_parts(files.iter().cloned(), Part::Files, send);
         let silent = |step: &Step| Step {
             rule: step.rule.clone(),
             place: step.place.clone(),
@@ -470,14 +474,14 @@ impl Part {
             log: Vec::new(),
             ..*step
         };
-        for steps in Trace::portions(&outcome.trace.steps, PART) {
+        for steps in Trace::portions(&trace.steps, PART) {
             send(Part::Steps(steps.iter().map(silent).collect()));
         }
     }
 
     pub fn belongs_to(&self) -> Knowledge {
         match self {
-            Self::Steps(_) | Self::Files(_) => Knowledge::All,
+            Self::Room { .. } | Self::Steps(_) | Self::Files(_) => Knowledge::All,
             _ => Knowledge::Outline,
         }
     }
@@ -487,8 +491,12 @@ impl Part {
         match (self, outcome) {
             (Self::Head(head), outcome) => *outcome = Some(*head),
             (_, None) => {}
+            (Self::Room { steps, files }, Some(outcome)) => {
+                outcome.steps_mut().reserve_exact(steps);
+                outcome.files_mut().reserve_exact(files);
+            }
             (Self::Steps(part), Some(outcome)) => outcome.steps_mut().extend(part),
-            (Self::Files(part), Some(outcome)) => outcome.files.extend(part),
+            (Self::Files(part), Some(outcome)) => outcome.files_mut().extend(part),
             (Self::Partitions(part), Some(outcome)) => outcome.partitions.extend(part),
             (Self::Findings(part), Some(outcome)) => outcome.findings.extend(part),
             (Self::MapFiles(part), Some(outcome)) => outcome.map.files.extend(part),
@@ -498,9 +506,14 @@ impl Part {
     }
 }
 
-fn in_parts<T: Clone>(list: &[T], part: fn(Vec<T>) -> Part, send: &mut dyn FnMut(Part)) {
-    for some in list.chunks(PART) {
-        send(part(some.to_vec()));
+fn in_parts<T>(
+    list: impl IntoIterator<Item = T>,
+    part: fn(Vec<T>) -> Part,
+    send: &mut dyn FnMut(Part),
+) {
+    let mut rest = list.into_iter().peekable();
+    while rest.peek().is_some() {
+        send(part(rest.by_ref().take(PART).collect()));
     }
 }
 
@@ -603,7 +616,7 @@ mod tests {
     fn a_long_list_comes_in_several_parts_in_order() {
         let mut parts = Vec::new();
         let list: Vec<(i64, i64)> = (0..2500).map(|at| (at, at)).collect();
-        in_parts(&list, Part::Clock, &mut |part| parts.push(part));
+        in_parts(list, Part::Clock, &mut |part| parts.push(part));
         let lengths: Vec<usize> = parts
             .iter()
             .map(|part| {

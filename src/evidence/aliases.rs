@@ -111,7 +111,7 @@ impl Aliases {
         for file in map_files {
             aliases.path(&mut file.path);
         }
-        for file in files {
+        for file in Arc::make_mut(files) {
             aliases.path(&mut file.path);
         }
         for path in spared.iter_mut().flatten() {

@@ -206,7 +206,7 @@ fn files(left: &Outcome, right: &Outcome) -> Vec<FileDiffers> {
     let paths: BTreeSet<&StorePath> = left
         .files
         .iter()
-        .chain(&right.files)
+        .chain(right.files.iter())
         .map(|file| &file.path)
         .collect();
     paths

@@ -32,7 +32,8 @@ pub struct Outcome {
     pub marks: BTreeMap<Mark, Moved>,
     pub ledger: Ledger,
     pub counts: Counts,
-    pub files: Vec<FileFate>,
+    /// Copies of an outcome share them: a start may make a million.
+    pub files: Arc<Vec<FileFate>>,
     /// Each log of a broker that keeps many, the worst first; empty for one that keeps a single log.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub partitions: Vec<PartitionFate>,
@@ -72,7 +73,7 @@ impl Outcome {
             ledger: Ledger::default(),
             counts: Counts::default(),
             losses: None,
-            files: Vec::new(),
+            files: Arc::default(),
             partitions: Vec::new(),
             findings: Vec::new(),
             map: StoreMap::default(),
@@ -92,7 +93,7 @@ impl Outcome {
     /// What becomes of it soon after a start at that moment.
     pub fn take_clean_up(&mut self, at: i64, clean_up: CleanUp) {
         self.options.at = Some(at);
-        for file in &mut self.files {
+        for file in self.files_mut() {
             file.goes = clean_up.files.get(&file.path).copied();
         }
         self.findings.extend(clean_up.findings);
@@ -101,6 +102,11 @@ impl Outcome {
     /// Its own from here on, if they were shared.
     pub fn steps_mut(&mut self) -> &mut Vec<Step> {
         &mut Arc::make_mut(&mut self.trace).steps
+    }
+
+    /// The same of the files' fates.
+    pub fn files_mut(&mut self) -> &mut Vec<FileFate> {
+        Arc::make_mut(&mut self.files)
     }
 
     /// Whether a start has so many files to open that another one is run only where somebody asks for it.

@@ -192,7 +192,7 @@ mod tests {
             .unwrap();
         let steps = touching(&outcome, &touched.file);
         assert!(!steps.is_empty());
-        for fate in &outcome.files {
+        for fate in outcome.files.iter() {
             let detail = detail(&outcome, &fate.path).unwrap();
             assert!(
                 detail.delete.is_some() || !detail.without.is_empty(),

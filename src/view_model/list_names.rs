@@ -53,7 +53,7 @@ mod tests {
         let last = outcome.map.at(&outcome.trace, u32::MAX);
         let queues = names(&outcome, &last, LaneKind::Queue);
         assert!(!queues.is_empty() && queues.iter().all(|list| list.entries.is_some()));
-        outcome.files.push(FileFate {
+        outcome.files_mut().push(FileFate {
             path: StorePath::new("t-0/0.timeindex"),
             role: "timeIndex".to_owned(),
             before: Some(12),

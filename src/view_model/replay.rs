@@ -34,6 +34,9 @@ impl Replay {
         if self.done == 0 {
             self.last.complete(&outcome.map);
             self.kept.insert(0, self.last.clone());
+            // For the files that the steps will make: a full table is slow to grow.
+            self.numbers
+                .reserve(outcome.files.len().saturating_sub(known));
         }
         let trace = &outcome.trace;
         let portions = Trace::portions(trace.between(self.done, u32::MAX), KEEP_EVERY);

@@ -294,7 +294,7 @@ impl Beside {
         let amounts = verdict::amounts(&other, &last);
         other.trace = Default::default();
         other.rules.clear();
-        other.files.clear();
+        other.files = Default::default();
         other.partitions.clear();
         other.map = StoreMap::default();
         other

@@ -80,7 +80,7 @@ impl Ground {
 fn fates(outcome: &Outcome, last: &MapNow) -> Vec<Option<Fate>> {
     let shown = || last.files.iter().take(MOST_LINES).map(|now| &now.file.path);
     let mut fates: HashMap<_, _> = shown().map(|path| (path, None)).collect();
-    for file in &outcome.files {
+    for file in outcome.files.iter() {
         if let Some(fate) = fates.get_mut(&file.path) {
             *fate = Some(file.fate);
         }

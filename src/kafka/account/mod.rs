@@ -154,7 +154,7 @@ pub fn recover_without(
             marks,
             ledger: sums.ledger,
             counts,
-            files,
+            files: files.into(),
             partitions,
             findings,
             map,

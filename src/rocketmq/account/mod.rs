@@ -134,7 +134,7 @@ pub fn recover_without(
             marks,
             ledger: sorted.ledger,
             counts,
-            files,
+            files: files.into(),
             findings,
             map,
             trace,

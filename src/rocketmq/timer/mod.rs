@@ -84,7 +84,7 @@ pub fn follow(
     }
     let outcome = &mut started.outcome;
     outcome.findings.extend(followed.findings);
-    tell_files(&mut outcome.files, &followed.ends);
+    tell_files(outcome.files_mut(), &followed.ends);
     let after_load = outcome.state.as_mut();
     if let Some(Value::Object(members)) = after_load.and_then(|state| state.get_mut("afterLoad")) {
         members.insert("timer".to_owned(), followed.state);
