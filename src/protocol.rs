@@ -40,6 +40,7 @@ use crate::report::loss_lines::Lines;
 use crate::report::script::Script;
 use crate::store::ReadError;
 use crate::store::find::Sought;
+use crate::view_model::overview::Overview;
 use crate::view_model::side_by_side::Beside;
 use crate::what_if::{Gist, WhatIf};
 use serde::{Deserialize, Serialize};
@@ -392,6 +393,7 @@ pub enum Response {
     Part(Part),
     /// All parts of the outcome have come.
     Recovered {
+        overview: Box<Overview>,
         /// The worker's wasm memory after it, in bytes.
         memory: f64,
     },

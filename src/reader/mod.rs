@@ -20,6 +20,7 @@ use crate::recovery::edit;
 use crate::recovery::outcome::{StageName, UNASKED_BYTES};
 use crate::recovery::{Finding, Outcome, Progress, Severity};
 use crate::store::Store;
+use crate::view_model::overview::Overview;
 use crate::view_model::{plans, text};
 use crate::what_if::{lab, nodes};
 use crate::{brokers, facts};
@@ -227,8 +228,10 @@ impl<H: Host> Reader<H> {
         Part::split(outcome, &mut |part| {
             self.host.post(&Response::Part(part), None)
         });
+        let overview = Box::new(Overview::of(outcome));
         let memory = self.host.memory();
-        self.host.post(&Response::Recovered { memory }, None);
+        self.host
+            .post(&Response::Recovered { overview, memory }, None);
         for stage in &recovered.stages {
             let image = Some(stage.after.to_store());
             match stage.name {

@@ -6,6 +6,7 @@ use super::{Bar, Tone};
 use crate::decode::num::long_of;
 use crate::recovery::log_read::LogRead;
 use crate::recovery::map::{FileNow, LaneKind, MapNow};
+use serde::{Deserialize, Serialize};
 
 /// A stretch of log offsets in one colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -138,7 +139,7 @@ const GAP: f64 = 1.5;
 const LEAST: f64 = 3.0;
 
 /// Where a file of the log lies.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Span {
     pub from: i64,
     pub to: i64,
@@ -147,7 +148,7 @@ pub struct Span {
 }
 
 /// What is the same of the log at all steps, by offset.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Log {
     pub files: Vec<Span>,
     dropped: Vec<(i64, i64)>,

@@ -25,6 +25,7 @@ pub mod magnifier;
 pub mod map_table;
 pub mod message_filter;
 pub mod nodes;
+pub mod overview;
 pub mod palette;
 pub mod partitions;
 pub mod plans;

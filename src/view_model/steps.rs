@@ -4,6 +4,7 @@ use super::Tone;
 use crate::language::{Language, Sentence, sentence};
 use crate::recovery::rule::{Kind, Phase};
 use crate::recovery::{Facts, Outcome, Step, Trace};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -87,7 +88,7 @@ const FOLD: usize = 3;
 const TURNS: usize = 4;
 
 /// A run of steps that reads as one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Run {
     pub first: u32,
     pub last: u32,

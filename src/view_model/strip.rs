@@ -3,9 +3,10 @@
 use super::scale::{float, whole};
 use crate::recovery::Trace;
 use crate::recovery::rule::Phase;
+use serde::{Deserialize, Serialize};
 
 /// A part of the start on the strip.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Section {
     pub phase: Phase,
     pub x: f64,

@@ -2,7 +2,7 @@
 //!
 //! Lines, not one text: a name in them may hold a line's end, and only who prints them can see to it that it makes no new line.
 
-use super::verdict::{can_save, verdict};
+use super::verdict::{amounts, can_save, headline, verdict};
 use super::{Tone, how_long, losses, partitions, side_by_side, steps};
 use crate::facts;
 use crate::language::{Language, Sentence};
@@ -11,8 +11,8 @@ use crate::recovery::{Fact, Finding, Outcome, Severity};
 
 /// Fills the sentences of the end and of the findings, in English: a reader of the JSON needs no word list.
 pub fn fill_sentences(outcome: &mut Outcome) {
-    let last = last_map(outcome);
-    outcome.end.sentence = words(&verdict(outcome, &last, Language::English).headline);
+    let amounts = amounts(outcome, &last_map(outcome));
+    outcome.end.sentence = words(&headline(outcome, &amounts, Language::English));
     fill_finding_sentences(&mut outcome.findings);
 }
 

@@ -15,9 +15,10 @@ use crate::recovery::outcome::Fate;
 use crate::recovery::trace::Mark;
 use crate::recovery::{Change, Fact, Outcome, Place};
 use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
 
-/// What all steps share, worked out once when an outcome arrives.
-#[derive(Clone, Debug, PartialEq)]
+/// What all steps share, worked out once.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Ground {
     /// First and last log offset of the axis.
     pub from: i64,

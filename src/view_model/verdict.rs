@@ -12,6 +12,7 @@ use crate::recovery::outcome::{Counts, EndKind};
 use crate::recovery::partial;
 use crate::recovery::rule::Phase;
 use crate::recovery::{Fact, Facts, Finding, Outcome, Severity};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -53,16 +54,44 @@ pub struct Tile {
     pub tone: Tone,
 }
 
-pub fn verdict(outcome: &Outcome, last: &MapNow, language: Language) -> Verdict {
-    let amounts = amounts(outcome, last);
-    Verdict {
-        tone: tone(outcome, &amounts),
-        headline: headline(outcome, &amounts, language),
-        because: because(outcome, &amounts, language),
-        next: older_files(outcome, language).then(next(outcome, &amounts, language)),
-        chips: chips(outcome, &amounts, language),
-        tiles: tiles(outcome, &amounts, language),
+/// What a verdict takes from the steps and the map: with it at hand, one is worded at once.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Basis {
+    pub amounts: Amounts,
+    /// The step that decided.
+    pub deciding: u32,
+    /// That one and the first of each rule, in order.
+    notable: Vec<u32>,
+}
+
+impl Basis {
+    pub fn of(outcome: &Outcome, last: &MapNow) -> Self {
+        let deciding = selection::deciding(outcome);
+        let mut seen = foldhash::HashSet::default();
+        let steps = outcome.trace.steps.iter();
+        let notable = steps.filter(|step| seen.insert(&*step.rule) || step.number == deciding);
+        Self {
+            amounts: amounts(outcome, last),
+            deciding,
+            notable: notable.map(|step| step.number).collect(),
+        }
     }
+
+    pub fn verdict(&self, outcome: &Outcome, language: Language) -> Verdict {
+        let amounts = &self.amounts;
+        Verdict {
+            tone: tone(outcome, amounts),
+            headline: headline(outcome, amounts, language),
+            because: because(outcome, self, language),
+            next: older_files(outcome, language).then(next(outcome, amounts, language)),
+            chips: chips(outcome, self, language),
+            tiles: tiles(outcome, amounts, language),
+        }
+    }
+}
+
+pub fn verdict(outcome: &Outcome, last: &MapNow, language: Language) -> Verdict {
+    Basis::of(outcome, last).verdict(outcome, language)
 }
 
 /// What the broker's clean-up does soon after a start, and what keeps it from that.
@@ -188,7 +217,8 @@ fn costs(outcome: &Outcome, language: Language) -> Sentence {
         .fold(Sentence::default(), |all, one| all.then(one))
 }
 
-fn because(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<Sentence> {
+fn because(outcome: &Outcome, basis: &Basis, language: Language) -> Vec<Sentence> {
+    let amounts = &basis.amounts;
     let mut found = Vec::new();
     if outcome.end.kind == EndKind::Unreadable {
         let explains = |finding: &&Finding| match outcome.end.rule {
@@ -219,7 +249,7 @@ fn because(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<Sent
         return found;
     }
     if amounts.dropped > 0
-        && let Some(step) = steps::step(&outcome.trace, selection::deciding(outcome))
+        && let Some(step) = steps::step(&outcome.trace, basis.deciding)
     {
         found.push(steps::sentence(step, language).ended(language.text("verdict.full-stop")));
     }
@@ -324,9 +354,7 @@ fn next(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sentence {
 }
 
 /// One for each rule that has a short text, in the order of the steps; and what ended the scan or the start in any case.
-fn chips(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<Chip> {
-    let deciding = selection::deciding(outcome);
-    let mut seen = foldhash::HashSet::default();
+fn chips(outcome: &Outcome, basis: &Basis, language: Language) -> Vec<Chip> {
     let mut found = Vec::new();
     if outcome.broker.found != "asked" {
         let broker = &outcome.broker;
@@ -355,12 +383,9 @@ fn chips(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<Chip> 
             step: hazard.depends_on.as_ref().map(|on| on.step),
         });
     }
-    for step in &outcome.trace.steps {
-        let decides = step.number == deciding;
-        let is_new = seen.insert(&*step.rule);
-        if !is_new && !decides {
-            continue;
-        }
+    let notable = basis.notable.iter();
+    for step in notable.filter_map(|number| steps::step(&outcome.trace, *number)) {
+        let decides = step.number == basis.deciding;
         let key = format!("chip.{}", step.rule);
         let tone = if decides {
             steps::tone(outcome, step)
@@ -369,7 +394,7 @@ fn chips(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<Chip> 
         };
         // The scan of a sound log ends where it ends: that is worth a word, and no damage.
         let is_end = decides && tone == Tone::Plain && step.phase == Phase::Scan;
-        let text = match (language.find(&key), amounts.process_offset) {
+        let text = match (language.find(&key), basis.amounts.process_offset) {
             (_, Some(offset)) if is_end => {
                 language.sentence("chip.end", &facts! { offset = offset })
             }

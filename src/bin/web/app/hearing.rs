@@ -10,6 +10,7 @@ use std::rc::Rc;
 use storescope::protocol::{Knowledge, Opened, Response};
 use storescope::recovery::Severity;
 use storescope::recovery::losses::LossCount;
+use storescope::view_model::overview::Overview;
 use storescope::view_model::route::{Route, Source};
 use yew::Context;
 
@@ -51,8 +52,8 @@ impl App {
             },
             // It is heard with its words.
             Response::Part(_) => false,
-            Response::Recovered { memory } => {
-                if self.recovered(memory) {
+            Response::Recovered { overview, memory } => {
+                if self.recovered(*overview, memory) {
                     // In a task of its own: for thousands of partitions each of the two takes long enough.
                     let link = ctx.link().clone();
                     self.timer = Some(Timeout::new(0, move || link.send_message(Msg::Draw)));
@@ -120,13 +121,13 @@ impl App {
         false
     }
 
-    pub(super) fn recovered(&mut self, memory: f64) -> bool {
+    pub(super) fn recovered(&mut self, overview: Overview, memory: f64) -> bool {
         let coming = std::mem::take(&mut self.coming);
         let (Some(work), Some(opened)) = (self.work.take(), self.opened.take()) else {
             // A worker that took a dead one's place; the page knows the outcome.
             return false;
         };
-        let Some(loaded) = coming.finish(&work, opened) else {
+        let Some(loaded) = coming.finish(&work, opened, overview) else {
             return false;
         };
         let loaded = Shared(Rc::new(loaded));

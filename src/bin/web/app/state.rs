@@ -10,13 +10,15 @@ use storescope::protocol::{Answer, Knowledge, Opened, Part, Question};
 use storescope::recovery::foreseen::Foreseen;
 use storescope::recovery::losses::LossCount;
 use storescope::recovery::{Finding, Outcome};
+use storescope::view_model::overview::Overview;
 use storescope::view_model::replay::Replay;
 use storescope::view_model::route::{Source, View};
 use storescope::view_model::steps::Run;
-use storescope::view_model::strip::{self, Section};
+use storescope::view_model::stories;
+use storescope::view_model::strip::Section;
 use storescope::view_model::terms::Terms;
 use storescope::view_model::timeline::Ground;
-use storescope::view_model::{selection, steps, stories};
+use storescope::view_model::verdict::Basis;
 use wasm_bindgen::JsValue;
 use yew::Callback;
 
@@ -118,21 +120,19 @@ impl Coming {
         }
     }
 
-    pub fn finish(self, work: &Work, opened: Opened) -> Option<Loaded> {
-        let outcome = self.outcome?;
-        let deciding = selection::deciding(&outcome);
+    pub fn finish(self, work: &Work, opened: Opened, overview: Overview) -> Option<Loaded> {
         Some(Loaded {
             token: work.token,
             opened,
             source: work.source.clone(),
             asked: work.asked.clone(),
             told: self.told.into(),
-            ground: Ground::of(&outcome, &self.replay.last).into(),
+            outcome: self.outcome?,
             replay: self.replay.into(),
-            deciding,
-            runs: steps::runs(&outcome.trace, deciding),
-            phases: strip::phases(&outcome.trace),
-            outcome,
+            ground: overview.ground.into(),
+            basis: overview.basis,
+            runs: overview.runs,
+            phases: overview.phases,
             soon: Vec::new(),
             terms: RefCell::default(),
         })
@@ -153,7 +153,7 @@ pub struct Loaded {
     pub soon: Vec<Finding>,
     pub replay: Rc<Replay>,
     pub ground: Rc<Ground>,
-    pub deciding: u32,
+    pub basis: Basis,
     pub runs: Vec<Run>,
     pub phases: Vec<Section>,
     /// In the language that was asked for last.
@@ -177,7 +177,7 @@ impl Loaded {
             }
             _ => None,
         };
-        watched.unwrap_or(self.deciding)
+        watched.unwrap_or(self.basis.deciding)
     }
 
     /// The words of the store's broker that explain themselves.

@@ -282,7 +282,7 @@ impl Lab {
             loaded, language, ..
         } = props;
         let language = *language;
-        let amounts = verdict::amounts(&loaded.outcome, &loaded.replay.last);
+        let amounts = loaded.basis.amounts;
         let headline = verdict::headline(&loaded.outcome, &amounts, language);
         let before = self.before.as_ref().map(|before| {
             let rows = lab::otherwise(before, language);

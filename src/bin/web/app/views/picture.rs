@@ -129,7 +129,7 @@ impl Component for Picture {
         let language = *language;
         let last = loaded.steps();
         let step = self.step.unwrap_or(last);
-        let told = self.step.unwrap_or(loaded.deciding);
+        let told = self.step.unwrap_or(loaded.basis.deciding);
         let said = steps::step(&loaded.outcome.trace, told)
             .map(|step| steps::sentence(step, language))
             .unwrap_or_default();

@@ -34,7 +34,7 @@ pub fn player(shown: &Shown<'_>, playback: &Playback, link: &Link) -> Html {
         let select: HtmlSelectElement = event.target_unchecked_into();
         select.value().parse().ok().map(Msg::Speed)
     });
-    let decided = shown.selected == shown.loaded.deciding;
+    let decided = shown.selected == shown.loaded.basis.deciding;
     let position = language.plain(
         "player.position",
         &facts! { step = shown.selected, of = shown.of() },

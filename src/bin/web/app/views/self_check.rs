@@ -11,7 +11,6 @@ use storescope::recovery::edit::Edit;
 use storescope::recovery::outcome::{EndKind, UNASKED_BYTES};
 use storescope::recovery::{Facts, Severity};
 use storescope::view_model::route::{Go, View};
-use storescope::view_model::verdict;
 use storescope::what_if::{Gist, WhatIf};
 use yew::prelude::*;
 
@@ -169,7 +168,7 @@ fn of_start(props: &ViewProps) -> Sentence {
     } = props;
     let outcome = &loaded.outcome;
     if outcome.end.kind != EndKind::Started {
-        return verdict::verdict(outcome, &loaded.replay.last, *language).headline;
+        return loaded.basis.verdict(outcome, *language).headline;
     }
     let facts = facts! { bytes = outcome.ledger.unread.bytes };
     language.sentence("self-check.start.says", &facts)

@@ -88,7 +88,7 @@ impl LineProps {
         let class = classes!(
             self.class(),
             format!("step-{}", steps::tone(outcome, step).word()),
-            (number == self.loaded.deciding).then_some("deciding")
+            (number == self.loaded.basis.deciding).then_some("deciding")
         );
         Some(html! {
             <li {class}>

@@ -33,7 +33,7 @@ pub fn two_columns(left: &str, other: &Other<'_>, view: &ViewProps) -> Html {
     } else {
         language.plain("beside.differs", &facts! { n = n })
     };
-    let amounts = verdict::amounts(&loaded.outcome, &loaded.replay.last);
+    let amounts = loaded.basis.amounts;
     let headline = verdict::headline(&loaded.outcome, &amounts, language);
     let mut group = "";
     html! {

@@ -26,7 +26,7 @@ impl AsItIs {
         let loaded = props.as_it_is.clone()?;
         Some(Self {
             difference: difference(&loaded.outcome, &props.loaded.outcome),
-            amounts: verdict::amounts(&loaded.outcome, &loaded.replay.last),
+            amounts: loaded.basis.amounts,
             step: 0,
             now: MapNow::default(),
             loaded,

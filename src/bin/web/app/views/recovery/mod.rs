@@ -43,7 +43,7 @@ use storescope::view_model::scale::Scale;
 use storescope::view_model::selection::{self, Move};
 use storescope::view_model::steps::{self, Row, Run};
 use storescope::view_model::stories;
-use storescope::view_model::verdict::{self as judge, Verdict};
+use storescope::view_model::verdict::Verdict;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
@@ -98,7 +98,7 @@ impl Component for Recovery {
         let open = BTreeSet::new();
         let mut view = Self {
             playback: Playback::new(),
-            verdict: judge::verdict(&loaded.outcome, &loaded.replay.last, *language),
+            verdict: loaded.basis.verdict(&loaded.outcome, *language),
             rows: steps::rows(&loaded.outcome.trace, &loaded.runs, &open),
             open,
             window: 0..0,
@@ -139,7 +139,7 @@ impl Component for Recovery {
         } = ctx.props();
         // The lost messages are counted after the verdict was first shown.
         if old.language != *language || old.loaded.outcome.losses != loaded.outcome.losses {
-            self.verdict = judge::verdict(&loaded.outcome, &loaded.replay.last, *language);
+            self.verdict = loaded.basis.verdict(&loaded.outcome, *language);
         }
         if old.positions != ctx.props().positions {
             self.choose_readers(ctx);
@@ -198,7 +198,7 @@ impl Component for Recovery {
                 return self.select(ctx, step);
             }
             Msg::Move(to) => return self.go(ctx, to),
-            Msg::Decide => return self.select(ctx, loaded.deciding),
+            Msg::Decide => return self.select(ctx, loaded.basis.deciding),
             Msg::Scrub(event) => {
                 let step = strip::step_under(&self.shown(ctx), &event);
                 return step.is_some_and(|step| self.select(ctx, step));
@@ -490,7 +490,7 @@ impl Recovery {
             self.look_at_place(ctx);
         }
         let interest = self.playback.inside.or_else(|| {
-            selection::interest(&loaded.outcome, &loaded.replay, step, loaded.deciding)
+            selection::interest(&loaded.outcome, &loaded.replay, step, loaded.basis.deciding)
         });
         if let Some(around) = interest {
             self.find_records(ctx, around);

@@ -31,7 +31,7 @@ impl Recovery {
                 &loaded.outcome,
                 &loaded.replay,
                 self.playback.selected,
-                loaded.deciding,
+                loaded.basis.deciding,
             )
         });
         let middle = window.0.midpoint(window.1);
