@@ -5,7 +5,7 @@ use super::route::View;
 use super::{steps, words};
 use crate::facts;
 use crate::language::{Language, numbers};
-use crate::recovery::Outcome;
+use crate::recovery::{Outcome, Step};
 
 /// What an entry does.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,56 +58,101 @@ const BUTTONS: [(&str, &str); 5] = [
 /// Entries at most.
 const MOST: usize = 40;
 
+/// Steps that are put into words and searched at a time: a million take many seconds.
+const AT_A_TIME: u32 = 500;
+
 /// What a query may mean, the likeliest first; an empty one lists the views and commands.
-pub fn entries(query: &str, outcome: &Outcome, views: &[View], language: Language) -> Vec<Entry> {
-    let query = query.trim();
-    let words: Vec<String> = query.split_whitespace().map(str::to_lowercase).collect();
-    let mut found = Vec::new();
-    if let Some(number) = as_number(query) {
-        found.extend(of_number(number, outcome, language));
+pub struct Search {
+    pub entries: Vec<Entry>,
+    words: Vec<String>,
+    /// The number of the last step that was searched.
+    done: u32,
+}
+
+impl Search {
+    /// With the first steps. What is found in later ones comes last, so that no entry moves under a finger.
+    pub fn begin(query: &str, outcome: &Outcome, views: &[View], language: Language) -> Self {
+        let query = query.trim();
+        let words: Vec<String> = query.split_whitespace().map(str::to_lowercase).collect();
+        let mut entries =
+            as_number(query).map_or_else(Vec::new, |number| of_number(number, outcome, language));
+        entries
+            .extend(offered(outcome, views, language).filter(|entry| fits(&entry.label, &words)));
+        let mut search = Self {
+            entries,
+            words,
+            done: 0,
+        };
+        if !query.is_empty() {
+            search.go_on(outcome, language);
+            if views.contains(&View::Messages) {
+                search
+                    .entries
+                    .push(among_messages(query, outcome, language));
+            }
+        }
+        search.entries.truncate(MOST);
+        search
     }
-    let fits = |label: &str| {
-        let label = label.to_lowercase();
-        words.iter().all(|word| label.contains(word))
-    };
-    let views_of = views.iter().map(|view| Entry {
+
+    pub fn is_over(&self, outcome: &Outcome) -> bool {
+        let rest = outcome.trace.between(self.done, u32::MAX);
+        self.words.is_empty() || self.entries.len() >= MOST || rest.is_empty()
+    }
+
+    /// Through the next steps.
+    pub fn go_on(&mut self, outcome: &Outcome, language: Language) {
+        let to = self.done.saturating_add(AT_A_TIME);
+        let says_it =
+            |step: &&Step| fits(&steps::sentence(step, language).to_string(), &self.words);
+        let found = outcome.trace.between(self.done, to).iter().filter(says_it);
+        let room = MOST.saturating_sub(self.entries.len());
+        self.entries
+            .extend(found.take(room).map(|step| of_step(step, language)));
+        self.done = to;
+    }
+}
+
+fn fits(label: &str, words: &[String]) -> bool {
+    let label = label.to_lowercase();
+    words.iter().all(|word| label.contains(word))
+}
+
+/// Views, commands and buttons.
+fn offered(outcome: &Outcome, views: &[View], language: Language) -> impl Iterator<Item = Entry> {
+    let views_of = views.iter().map(move |view| Entry {
         label: words::own_text(outcome, view.title(), language).to_owned(),
         hint: language.text("palette.view").to_owned(),
         act: Act::View(*view),
     });
-    let commands = COMMANDS.iter().map(|(key, text)| Entry {
+    let commands = COMMANDS.iter().map(move |(key, text)| Entry {
         label: language.text(text).to_owned(),
         hint: (*key).to_owned(),
         act: Act::Key(key),
     });
-    let buttons = BUTTONS.iter().map(|(id, text)| Entry {
+    let buttons = BUTTONS.iter().map(move |(id, text)| Entry {
         label: language.text(text).to_owned(),
         hint: String::new(),
         act: Act::Button(id),
     });
-    let all = views_of.chain(commands).chain(buttons);
-    found.extend(all.filter(|entry| fits(&entry.label)));
-    if !words.is_empty() {
-        let room = MOST.saturating_sub(found.len());
-        let steps = outcome.trace.steps.iter().map(|step| Entry {
-            label: steps::sentence(step, language).to_string(),
-            hint: language.plain("palette.step", &facts! { step = step.number }),
-            act: Act::Step(step.number),
-        });
-        found.extend(steps.filter(|entry| fits(&entry.label)).take(room));
-        if views.contains(&View::Messages) {
-            found.push(Entry {
-                label: language.plain(
-                    &words::own(outcome, "palette.messages", language),
-                    &facts! { text = query.to_owned() },
-                ),
-                hint: words::own_text(outcome, View::Messages.title(), language).to_owned(),
-                act: Act::Filter(View::Messages, query.to_owned()),
-            });
-        }
+    views_of.chain(commands).chain(buttons)
+}
+
+fn among_messages(query: &str, outcome: &Outcome, language: Language) -> Entry {
+    let key = words::own(outcome, "palette.messages", language);
+    Entry {
+        label: language.plain(&key, &facts! { text = query.to_owned() }),
+        hint: words::own_text(outcome, View::Messages.title(), language).to_owned(),
+        act: Act::Filter(View::Messages, query.to_owned()),
     }
-    found.truncate(MOST);
-    found
+}
+
+fn of_step(step: &Step, language: Language) -> Entry {
+    Entry {
+        label: steps::sentence(step, language).to_string(),
+        hint: language.plain("palette.step", &facts! { step = step.number }),
+        act: Act::Step(step.number),
+    }
 }
 
 /// `70822`, `70 822`, `0x114a6`.
@@ -127,13 +172,7 @@ fn of_number(number: i64, outcome: &Outcome, language: Language) -> Vec<Entry> {
     let step = u32::try_from(number)
         .ok()
         .and_then(|number| steps::step(&outcome.trace, number));
-    if let Some(step) = step {
-        found.push(Entry {
-            label: steps::sentence(step, language).to_string(),
-            hint: language.plain("palette.step", &facts! { step = step.number }),
-            act: Act::Step(step.number),
-        });
-    }
+    found.extend(step.map(|step| of_step(step, language)));
     if number >= 0 {
         found.push(Entry {
             label: language.plain("palette.offset", &facts! { offset = number }),
@@ -152,8 +191,34 @@ mod tests {
     fn acts(query: &str) -> Vec<Act> {
         let outcome = fixture::crash();
         let views = [View::Recovery, View::Messages];
-        let entries = entries(query, &outcome, &views, Language::English);
+        let entries = Search::begin(query, &outcome, &views, Language::English).entries;
         entries.into_iter().map(|entry| entry.act).collect()
+    }
+
+    #[test]
+    fn of_a_long_start_the_later_steps_are_found_by_and_by_and_each_once() {
+        let mut outcome = fixture::crash();
+        let step = |number| steps::step(&outcome.trace, number).unwrap().clone();
+        let damaged = [AT_A_TIME, AT_A_TIME + 1, 3 * AT_A_TIME + 1];
+        let long = (1..=damaged[2]).map(|number| {
+            let like = if damaged.contains(&number) {
+                fixture::STEP_STOP
+            } else {
+                1
+            };
+            Step {
+                number,
+                ..step(like)
+            }
+        });
+        *outcome.steps_mut() = long.collect();
+        let mut search = Search::begin("crc differs", &outcome, &[], Language::English);
+        assert_eq!(search.entries.len(), 1);
+        while !search.is_over(&outcome) {
+            search.go_on(&outcome, Language::English);
+        }
+        let found: Vec<Act> = search.entries.into_iter().map(|entry| entry.act).collect();
+        assert_eq!(found, damaged.map(Act::Step));
     }
 
     #[test]

@@ -2,7 +2,8 @@
 
 use super::ViewProps;
 use super::steps::scroll_to;
-use storescope::view_model::palette::{self, Act, Entry};
+use gloo::timers::callback::Timeout;
+use storescope::view_model::palette::{Act, Search};
 use storescope::view_model::route::View;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -17,12 +18,15 @@ pub struct PaletteProps {
 
 pub enum Msg {
     Query(String),
+    SearchOn,
     Key(KeyboardEvent),
     Choose(usize),
 }
 
 pub struct Palette {
-    entries: Vec<Entry>,
+    search: Search,
+    /// Until the search is over.
+    goes_on: Option<Timeout>,
     chosen: usize,
 }
 
@@ -35,7 +39,8 @@ impl Component for Palette {
 
     fn create(ctx: &Context<Self>) -> Self {
         Self {
-            entries: entries(ctx, ""),
+            search: search(ctx, ""),
+            goes_on: None,
             chosen: 0,
         }
     }
@@ -43,11 +48,19 @@ impl Component for Palette {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Query(query) => {
-                self.entries = entries(ctx, &query);
+                self.search = search(ctx, &query);
                 self.chosen = 0;
+                self.search_on_soon(ctx);
+            }
+            Msg::SearchOn => {
+                let view = &ctx.props().view;
+                let known = self.search.entries.len();
+                self.search.go_on(&view.loaded.outcome, view.language);
+                self.search_on_soon(ctx);
+                return self.search.entries.len() > known || self.goes_on.is_none();
             }
             Msg::Key(event) => {
-                let last = self.entries.len().saturating_sub(1);
+                let last = self.search.entries.len().saturating_sub(1);
                 match event.key().as_str() {
                     "ArrowDown" => self.chosen = (self.chosen + 1).min(last),
                     "ArrowUp" => self.chosen = self.chosen.saturating_sub(1),
@@ -58,7 +71,7 @@ impl Component for Palette {
                 event.prevent_default();
             }
             Msg::Choose(at) => {
-                if let Some(entry) = self.entries.get(at) {
+                if let Some(entry) = self.search.entries.get(at) {
                     ctx.props().close.emit(());
                     ctx.props().act.emit(entry.act.clone());
                 }
@@ -92,7 +105,7 @@ impl Component for Palette {
                         spellcheck="false" aria-activedescendant={id_of(self.chosen)} placeholder={label} aria-label={label} {oninput}
                         onkeydown={link.callback(Msg::Key)} />
                     <ul id="palette-list" role="listbox" aria-label={label}>
-                        { for self.entries.iter().enumerate().map(|(at, entry)| {
+                        { for self.search.entries.iter().enumerate().map(|(at, entry)| {
                             let on = at == self.chosen;
                             html! {
                                 <li id={id_of(at)} role="option" aria-selected={on.to_string()} class={classes!(on.then_some("on"))}
@@ -101,7 +114,8 @@ impl Component for Palette {
                                 </li>
                             }
                         }) }
-                        if self.entries.is_empty() { <li class="quiet">{ language.text("palette.none") }</li> }
+                        if self.goes_on.is_some() { <li class="quiet">{ language.text("palette.searching") }</li> }
+                        else if self.search.entries.is_empty() { <li class="quiet">{ language.text("palette.none") }</li> }
                     </ul>
                 </section>
             </div>
@@ -109,7 +123,17 @@ impl Component for Palette {
     }
 }
 
-fn entries(ctx: &Context<Palette>, query: &str) -> Vec<Entry> {
+impl Palette {
+    /// When the page has drawn and answered.
+    fn search_on_soon(&mut self, ctx: &Context<Self>) {
+        let link = ctx.link().clone();
+        let is_over = self.search.is_over(&ctx.props().view.loaded.outcome);
+        self.goes_on =
+            (!is_over).then(|| Timeout::new(0, move || link.send_message(Msg::SearchOn)));
+    }
+}
+
+fn search(ctx: &Context<Palette>, query: &str) -> Search {
     let PaletteProps { view, views, .. } = ctx.props();
-    palette::entries(query, &view.loaded.outcome, views, view.language)
+    Search::begin(query, &view.loaded.outcome, views, view.language)
 }
