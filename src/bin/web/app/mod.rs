@@ -4,6 +4,7 @@
 
 mod hearing;
 mod opening;
+mod outbox;
 mod readers;
 mod route;
 mod state;
@@ -20,6 +21,7 @@ use readers::{Readers, Who};
 use state::{Ask, Coming, Compare, Compared, Loaded, Screen, Shared, Stage, What, Work};
 use std::cell::Cell;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::language::Language;
 use storescope::protocol::{Answer, Opened, Question};
@@ -56,8 +58,7 @@ pub enum Msg {
     CopyLink,
     // What comes of it.
     Walked(u32, usize),
-    Gathered(u32, Result<Files, What>),
-    Hand(u32),
+    Gathered(u32, Result<Rc<Files>, What>),
     StillWorking(u32),
     Draw,
     Samples(Vec<Sample>),
@@ -81,7 +82,7 @@ struct App {
     screen: Screen,
     work: Option<Work>,
     /// What is being read, and what was found in it.
-    files: Files,
+    files: Rc<Files>,
     opened: Option<Opened>,
     /// None until it is known which there are.
     samples: Option<Vec<Sample>>,
@@ -92,7 +93,7 @@ struct App {
     /// Where that is a changed copy: the start of the store as it is.
     as_it_is: Option<Shared<Loaded>>,
     /// What a person dropped before, and what lies on the host of `storescope open`, by name: links and the back button lead there.
-    dropped: BTreeMap<String, Files>,
+    dropped: BTreeMap<String, Rc<Files>>,
     /// Who was asked under this number, and who waits for the answer.
     asked: BTreeMap<u32, (Who, Callback<Answer>)>,
     /// Why something has no answer, until the person has read it.
@@ -109,7 +110,6 @@ struct App {
     address: Option<Timeout>,
     _listeners: Vec<EventListener>,
     timer: Option<Timeout>,
-    next_hand: Option<Timeout>,
     coming: Coming,
     /// How somebody asks who is no view.
     asking: Callback<Ask>,
@@ -144,7 +144,7 @@ impl Component for App {
             theme: Theme::current(),
             screen: Screen::First,
             work: None,
-            files: Files::default(),
+            files: Rc::default(),
             opened: None,
             samples: None,
             picture: None,
@@ -152,7 +152,7 @@ impl Component for App {
             as_it_is: None,
             dropped: dropped
                 .into_iter()
-                .map(|node| (node.names.name.clone(), node))
+                .map(|node| (node.names.name.clone(), node.into()))
                 .collect(),
             asked: BTreeMap::new(),
             trouble: None,
@@ -169,7 +169,6 @@ impl Component for App {
                 .chain(handed::listen(link.callback(Msg::Taken)))
                 .collect(),
             timer: None,
-            next_hand: None,
             coming: Coming::default(),
             asking: link.callback(Msg::Ask),
             copied: None,
@@ -276,8 +275,7 @@ impl Component for App {
             }
             Msg::Copied(false) => self.copied = None,
             Msg::Walked(token, files) => return self.stage(token, Stage::Walking { files }),
-            Msg::Gathered(token, files) => self.gathered(ctx, token, files),
-            Msg::Hand(token) => self.hand(ctx, token),
+            Msg::Gathered(token, files) => self.gathered(token, files),
             Msg::StillWorking(token) => match &mut self.work {
                 Some(work) if work.token == token && !work.hidden => work.visible = true,
                 _ => return false,

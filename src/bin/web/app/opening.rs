@@ -8,7 +8,6 @@ use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::language::Language;
-use storescope::protocol::PART;
 use storescope::view_model::route::{Go, Route, Source};
 use yew::prelude::*;
 
@@ -50,19 +49,19 @@ impl App {
     }
 
     /// Waits for what is opened, and for the texts about stores.
-    pub(super) fn gather(
+    pub(super) fn gather<F: Into<Rc<Files>> + 'static>(
         &self,
         ctx: &Context<Self>,
         token: u32,
-        files: impl Future<Output = Result<Files, What>> + 'static,
+        files: impl Future<Output = Result<F, What>> + 'static,
     ) {
         ctx.link().send_future(async move {
             let files = match files.await {
                 Ok(files) => fetch::texts(Language::English)
                     .await
-                    .map(|()| files)
+                    .map(|()| files.into())
                     .map_err(What::Fetch),
-                failed => failed,
+                Err(what) => Err(what),
             };
             Msg::Gathered(token, files)
         });
@@ -78,7 +77,7 @@ impl App {
         }
     }
 
-    pub(super) fn gathered(&mut self, ctx: &Context<Self>, token: u32, files: Result<Files, What>) {
+    pub(super) fn gathered(&mut self, token: u32, files: Result<Rc<Files>, What>) {
         let Some(work) = self.work.as_mut().filter(|work| work.token == token) else {
             return;
         };
@@ -104,36 +103,11 @@ impl App {
             // What a link asked for, whose files have come now.
             work.asked.clone_from(&self.route.asked);
         }
-        work.stage = Stage::Handing { files: 0 };
+        work.stage = Stage::Starting;
         self.files = files;
         self.opened = None;
-        match self.readers.open(&self.files.names) {
-            Ok(()) => self.hand(ctx, token),
-            Err(why) => self.fail(What::Death(Death::Because(why))),
-        }
-    }
-
-    /// Hands the next files to the workers, and lets the page breathe before those behind; after the last the recovery begins.
-    pub(super) fn hand(&mut self, ctx: &Context<Self>, token: u32) {
-        let Some(work) = self.work.as_mut().filter(|work| work.token == token) else {
-            return;
-        };
-        let Stage::Handing { files: from } = work.stage else {
-            return;
-        };
-        let to = from.saturating_add(PART).min(self.files.handles.len());
-        let names = self.files.names.files.get(from..to).unwrap_or(&[]);
-        let handles = self.files.handles.get(from..to).unwrap_or(&[]);
-        let mut done = self.readers.add(names, handles);
-        if to < self.files.handles.len() {
-            work.stage = Stage::Handing { files: to };
-            let link = ctx.link().clone();
-            self.next_hand = Some(Timeout::new(0, move || link.send_message(Msg::Hand(token))));
-        } else {
-            work.stage = Stage::Starting;
-            done = done.and_then(|()| self.readers.recover(&work.asked));
-        }
-        if let Err(why) = done {
+        let opened = self.readers.open(&self.files);
+        if let Err(why) = opened.and_then(|()| self.readers.recover(&work.asked)) {
             self.fail(What::Death(Death::Because(why)));
         }
     }
@@ -228,7 +202,7 @@ impl App {
         let token = self.begin(ctx, held.source.clone(), asked.clone());
         if is_busy {
             // The worker that had them was ended.
-            return self.gathered(ctx, token, Ok(files));
+            return self.gathered(token, Ok(files));
         }
         if let Some(work) = &mut self.work {
             work.stage = Stage::Starting;

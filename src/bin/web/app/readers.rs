@@ -3,14 +3,13 @@
 //!
 //! The images after a recovery live in the one that recovered, so looks at those go there; all others go to the second.
 
-use super::dropped::{Dropped, Files};
+use super::dropped::Files;
 use super::state::{Loaded, Shared};
 use super::worker_link::{Heard, WorkerLink};
-use crate::wire::Beside;
+use std::rc::Rc;
 use storescope::broker::Asked;
-use storescope::protocol::{BUILD, Knowledge, Question, Request};
+use storescope::protocol::{Knowledge, Question, Request};
 use storescope::recovery::trace::Image;
-use wasm_bindgen::JsValue;
 use yew::Callback;
 
 /// Which of them speaks.
@@ -83,47 +82,21 @@ impl Readers {
     }
 
     /// Begins with a store, in both.
-    pub fn open(&mut self, names: &Dropped) -> Result<(), String> {
+    pub fn open(&mut self, files: &Rc<Files>) -> Result<(), String> {
         self.cancel();
         self.loaded = None;
-        let (name, dirs) = (names.name.clone(), names.dirs.clone());
-        self.send_both(
-            &Request::Open {
-                build: BUILD.to_owned(),
-                name,
-                dirs,
-            },
-            &[],
-        )
-    }
-
-    /// Some more of its files.
-    pub fn add(&mut self, files: &[String], handles: &[JsValue]) -> Result<(), String> {
-        self.send_both(
-            &Request::Add {
-                files: files.to_vec(),
-            },
-            handles,
-        )
-    }
-
-    fn send_both(&mut self, request: &Request, files: &[JsValue]) -> Result<(), String> {
         for who in [Who::Recover, Who::Inspect] {
-            self.link(who)?
-                .send(request, Beside { text: None, files })?;
+            self.link(who)?.open(files);
         }
         Ok(())
     }
 
-    /// After the last file: the first one recovers it.
+    /// The first one recovers it.
     pub fn recover(&mut self, asked: &Asked) -> Result<(), String> {
         self.busy = true;
-        self.link(Who::Recover)?.send(
-            &Request::Recover {
-                asked: asked.clone(),
-            },
-            Beside::default(),
-        )
+        let asked = asked.clone();
+        self.link(Who::Recover)?.send(Request::Recover { asked });
+        Ok(())
     }
 
     /// There is an outcome, or more is known of it.
@@ -169,11 +142,11 @@ impl Readers {
     }
 
     /// Gives a worker that is not there, or no more, the same files.
-    pub fn revive(&mut self, who: Who, files: &Files) -> Result<(), String> {
+    pub fn revive(&mut self, who: Who, files: &Rc<Files>) -> Result<(), String> {
         let Some(loaded) = self.loaded.clone().filter(|_| !self.is_there(who)) else {
             return Ok(());
         };
-        self.link(who)?.open(files)?;
+        self.link(who)?.open(files);
         match who {
             // The images after the start are its own: it makes them again, and then hears what is asked about them.
             Who::Recover => self.recover(&loaded.asked),
@@ -193,12 +166,11 @@ impl Readers {
     pub fn ask(&mut self, who: Who, question: Question) -> Result<u32, String> {
         if let Some(loaded) = self.loaded.clone().filter(|_| who != Who::Recover) {
             self.link(who)?
-                .teach(&loaded, &loaded.asked, question.needs())?;
+                .teach(&loaded, &loaded.asked, question.needs());
         }
         self.last_id = self.last_id.wrapping_add(1);
         let id = self.last_id;
-        let request = Request::Ask { id, question };
-        self.link(who)?.send(&request, Beside::default())?;
+        self.link(who)?.send(Request::Ask { id, question });
         Ok(id)
     }
 }

@@ -88,10 +88,6 @@ pub enum Stage {
     Listing {
         files: usize,
     },
-    /// So many files have been handed over.
-    Handing {
-        files: usize,
-    },
     Starting,
     Reading {
         bytes: u64,

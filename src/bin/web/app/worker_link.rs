@@ -2,10 +2,12 @@
 
 use super::dropped::Files;
 use super::fetch;
+use super::outbox::Outbox;
 use super::state::Loaded;
 use crate::wire::{self, Beside};
 use gloo::timers::callback::Timeout;
 use js_sys::Array;
+use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::protocol::{BUILD, Knowledge, PART, Part, Request, Response};
 use wasm_bindgen::prelude::*;
@@ -47,6 +49,7 @@ const LAST_WORDS_MS: u32 = 100;
 
 pub struct WorkerLink {
     worker: Worker,
+    outbox: Rc<Outbox>,
     knows: Knowledge,
     _on_message: Closure<dyn FnMut(MessageEvent)>,
     _on_error: Closure<dyn FnMut(ErrorEvent)>,
@@ -58,6 +61,7 @@ impl WorkerLink {
         options.set_name(name);
         let worker = Worker::new_with_options(&fetch::address("worker.js"), &options)
             .map_err(|error| wire::describe(&error))?;
+        let failed = hear.reform(|why| Heard::Dead(Death::Because(why)));
         let on_message = {
             let hear = hear.clone();
             Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
@@ -74,6 +78,7 @@ impl WorkerLink {
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
         Ok(Self {
+            outbox: Outbox::to(worker.clone(), failed),
             worker,
             knows: Knowledge::Nothing,
             _on_message: on_message,
@@ -82,44 +87,40 @@ impl WorkerLink {
     }
 
     /// Begins with a store, and hands over all of its files.
-    pub fn open(&self, files: &Files) -> Result<(), String> {
-        let names = &files.names;
-        let open = Request::Open {
+    pub fn open(&self, files: &Rc<Files>) {
+        self.send(Request::Open {
             build: BUILD.to_owned(),
-            name: names.name.clone(),
-            dirs: names.dirs.clone(),
-        };
-        self.send(&open, Beside::default())?;
-        for (files, handles) in names.files.chunks(PART).zip(files.handles.chunks(PART)) {
-            let add = Request::Add {
-                files: files.to_vec(),
-            };
-            let beside = Beside {
-                text: None,
-                files: handles,
-            };
-            self.send(&add, beside)?;
+            name: files.names.name.clone(),
+            dirs: files.names.dirs.clone(),
+        });
+        for from in (0..files.handles.len()).step_by(PART) {
+            let all = files.clone();
+            self.outbox.send(move || {
+                let some = from..all.handles.len().min(from + PART);
+                let add = Request::Add {
+                    files: all.names.files[some.clone()].to_vec(),
+                };
+                let files = &all.handles[some];
+                wire::pack(&add, Beside { text: None, files })
+            });
         }
-        Ok(())
     }
 
     /// Tells it what came of a recovery that another one ran, unless it knows as much as is needed.
-    pub fn teach(
-        &mut self,
-        loaded: &Loaded,
-        asked: &Asked,
-        needed: Knowledge,
-    ) -> Result<(), String> {
+    pub fn teach(&mut self, loaded: &Loaded, asked: &Asked, needed: Knowledge) {
         if self.knows >= needed {
-            return Ok(());
+            return;
         }
         for (_, words) in loaded.told.iter().filter(|(part_of, _)| *part_of <= needed) {
-            let text = Some(words);
-            self.send(&Request::Hear, Beside { text, files: &[] })?;
+            let words = words.clone();
+            self.outbox.send(move || {
+                let text = Some(&words);
+                wire::pack(&Request::Hear, Beside { text, files: &[] })
+            });
         }
         self.knows = needed;
         let (asked, losses) = (asked.clone(), loaded.outcome.losses);
-        self.send(&Request::Learn { asked, losses }, Beside::default())
+        self.send(Request::Learn { asked, losses });
     }
 
     /// Whatever it knows beyond that is no longer so.
@@ -127,11 +128,9 @@ impl WorkerLink {
         self.knows = self.knows.min(still_true);
     }
 
-    pub fn send(&self, request: &Request, beside: Beside<'_>) -> Result<(), String> {
-        let message = wire::pack(request, beside)?;
-        self.worker
-            .post_message(&message)
-            .map_err(|error| wire::describe(&error))
+    pub fn send(&self, request: Request) {
+        self.outbox
+            .send(move || wire::pack(&request, Beside::default()));
     }
 }
 

@@ -7,7 +7,6 @@ use crate::app::state::{Loaded, Shared, What};
 use crate::app::worker_link::{Heard, WorkerLink};
 use crate::first::dropped::{self, Entries, Files};
 use crate::first::handed;
-use crate::wire::Beside;
 use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::facts;
@@ -72,12 +71,12 @@ impl Component for SecondStore {
             Msg::Chosen(node) => {
                 self.chosen = Some(node);
                 let begun = self.nodes.get(node).cloned();
-                let begun = begun.map(|node| self.begin(ctx, &node));
+                let begun = begun.map(|node| self.begin(ctx, node));
                 begun.and_then(Result::err).map(Err)
             }
             Msg::Dropped(files) => {
                 self.chosen = None;
-                let begun = files.and_then(|files| self.begin(ctx, &files));
+                let begun = files.and_then(|files| self.begin(ctx, files));
                 begun.err().map(Err)
             }
             Msg::Heard(Heard::Response(response)) => match *response {
@@ -168,19 +167,21 @@ impl SecondStore {
         }
     }
 
-    fn begin(&mut self, ctx: &Context<Self>, files: &Files) -> Result<(), String> {
+    fn begin(&mut self, ctx: &Context<Self>, files: Files) -> Result<(), String> {
         let worker = WorkerLink::start("second", ctx.link().callback(Msg::Heard))?;
-        worker.open(files)?;
+        worker.open(&files.into());
         let worker = self.worker.insert(worker);
         let Some(ours) = &ctx.props().beside else {
             return self.ask(ctx, None);
         };
-        worker.teach(ours, &Asked::default(), Knowledge::All)
+        worker.teach(ours, &Asked::default(), Knowledge::All);
+        Ok(())
     }
 
     fn ask(&self, ctx: &Context<Self>, opened: Option<Box<Opened>>) -> Result<(), String> {
         let question = ctx.props().question.emit(opened);
         let worker = self.worker.as_ref().ok_or("the worker is gone")?;
-        worker.send(&Request::Ask { id: 0, question }, Beside::default())
+        worker.send(Request::Ask { id: 0, question });
+        Ok(())
     }
 }

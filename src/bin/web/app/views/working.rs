@@ -20,9 +20,7 @@ pub fn working(work: &Work, language: Language, link: &Scope<App>) -> Html {
             None,
             None,
         ),
-        Stage::Handing { .. } | Stage::Starting => {
-            (language.text("work.start").to_owned(), None, None)
-        }
+        Stage::Starting => (language.text("work.start").to_owned(), None, None),
         Stage::Reading { bytes, of } => {
             let line = language.plain("work.of", &facts! { bytes = bytes, of = of });
             (line, Some(of.max(1).to_string()), Some(bytes.to_string()))

@@ -4,7 +4,6 @@ use crate::app::state::What;
 use crate::app::worker_link::{Death, Heard, WorkerLink};
 use crate::first::dropped::Files;
 use crate::first::{fetch, samples};
-use crate::wire::Beside;
 use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::language::Language;
@@ -47,7 +46,7 @@ impl Start {
     pub fn fetched(&mut self, files: Result<Files, String>, hear: Callback<Heard>) {
         match files {
             Ok(files) => {
-                if let Err(why) = self.begin(&files, hear) {
+                if let Err(why) = self.begin(files, hear) {
                     self.fail(What::Death(Death::Because(why)));
                 }
             }
@@ -55,17 +54,17 @@ impl Start {
         }
     }
 
-    fn begin(&mut self, files: &Files, hear: Callback<Heard>) -> Result<(), String> {
+    fn begin(&mut self, files: Files, hear: Callback<Heard>) -> Result<(), String> {
         let worker = WorkerLink::start("recover", hear)?;
-        worker.open(files)?;
+        worker.open(&files.into());
         let asked = self.asked.clone();
-        worker.send(&Request::Recover { asked }, Beside::default())?;
+        worker.send(Request::Recover { asked });
         let question = Question::Losses {
             filter: Box::default(),
             from: 0,
             count: MOST_LOST,
         };
-        worker.send(&Request::Ask { id: 0, question }, Beside::default())?;
+        worker.send(Request::Ask { id: 0, question });
         self.worker = Some(worker);
         Ok(())
     }
