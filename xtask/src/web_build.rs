@@ -207,7 +207,8 @@ fn sizes(dist: &Path) -> io::Result<(Size, Size)> {
     Ok((page, behind))
 }
 
-const BEHIND: [&str; 8] = [
+const BEHIND: [&str; 9] = [
+    "folder.js",
     "web.js",
     "web_bg.wasm",
     "reader.js",

@@ -9,6 +9,7 @@ mod crew;
 mod lately;
 mod pipe;
 mod read_ahead;
+mod small_file;
 #[path = "../web/wire.rs"]
 mod wire;
 
@@ -18,6 +19,7 @@ use crew::Workers;
 use js_sys::Array;
 use lately::Lately;
 use read_ahead::ReadAhead;
+use small_file::SmallFile;
 use std::cell::RefCell;
 use std::rc::Rc;
 use storescope::language::fetched;
@@ -90,6 +92,7 @@ struct Dropped {
     name: String,
     dirs: Vec<String>,
     files: Vec<(String, Rc<BlobFile>)>,
+    small: Vec<(String, Rc<SmallFile>)>,
     /// None before a store came.
     reader: Option<Rc<FileReaderSync>>,
     lately: Rc<Lately>,
@@ -107,6 +110,7 @@ impl Worker {
                     name: name.clone(),
                     dirs: dirs.clone(),
                     files: Vec::new(),
+                    small: Vec::new(),
                     reader: Some(Rc::new(reader)),
                     lately: Rc::default(),
                     ahead: Workers::find().map(ReadAhead::by).map(Rc::new),
@@ -115,6 +119,10 @@ impl Worker {
             Request::Add { files } => {
                 let reader = dropped.reader.clone().ok_or("no store is open")?;
                 for (name, file) in files.iter().zip(handles(data)) {
+                    if let Some(small) = SmallFile::of(&file) {
+                        dropped.small.push((name.clone(), Rc::new(small)));
+                        continue;
+                    }
                     let blob: Blob = file
                         .dyn_into()
                         .map_err(|_| format!("{name} came without its file"))?;
@@ -139,6 +147,9 @@ impl Host for Worker {
             store.insert_dir(StorePath::new(dir));
         }
         for (name, file) in &dropped.files {
+            store.insert(StorePath::new(name), file.clone());
+        }
+        for (name, file) in &dropped.small {
             store.insert(StorePath::new(name), file.clone());
         }
         Ok(store)

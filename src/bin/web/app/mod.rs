@@ -11,7 +11,7 @@ mod state;
 mod views;
 mod worker_link;
 
-use crate::first::dropped::{Drag, Entries, Files};
+use crate::first::dropped::{Drag, Entries, Files, Walked};
 use crate::first::preferences::Theme;
 use crate::first::samples::Sample;
 use crate::first::{self, Start, dropped, fetch, handed, preferences, samples, spoken};
@@ -57,7 +57,7 @@ pub enum Msg {
     CopyJson,
     CopyLink,
     // What comes of it.
-    Walked(u32, usize),
+    Walked(u32, Walked),
     Gathered(u32, Result<Rc<Files>, What>),
     StillWorking(u32),
     Draw,
@@ -274,7 +274,7 @@ impl Component for App {
                 }));
             }
             Msg::Copied(false) => self.copied = None,
-            Msg::Walked(token, files) => return self.stage(token, Stage::Walking { files }),
+            Msg::Walked(token, walked) => return self.stage(token, Stage::Walking(walked)),
             Msg::Gathered(token, files) => self.gathered(token, files),
             Msg::StillWorking(token) => match &mut self.work {
                 Some(work) if work.token == token && !work.hidden => work.visible = true,

@@ -1,6 +1,6 @@
 //! A store on its way in: gathered, handed to the workers, recovered again under other settings; or why that ended.
 
-use super::dropped::{self, Entries, Files};
+use super::dropped::{self, Entries, Files, Walked};
 use super::state::{Compare, Failure, Loaded, Screen, Shared, Stage, What, Work};
 use super::worker_link::Death;
 use super::{App, Msg, SHOW_WORK_AFTER_MS, fetch, samples};
@@ -25,7 +25,7 @@ impl App {
         self.work = Some(Work {
             token,
             name: source.name().to_owned(),
-            stage: Stage::Walking { files: 0 },
+            stage: Stage::Walking(Walked::default()),
             visible: false,
             hidden: false,
             source,
@@ -43,7 +43,7 @@ impl App {
         let token = self.begin(ctx, Source::Own(String::new()), Asked::default());
         let link = ctx.link().clone();
         self.gather(ctx, token, async move {
-            let counted = move |files| link.send_message(Msg::Walked(token, files));
+            let counted = link.callback(move |walked| Msg::Walked(token, walked));
             dropped::walk(entries, counted).await.map_err(What::Drop)
         });
     }

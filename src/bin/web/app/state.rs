@@ -1,6 +1,6 @@
 //! What the page knows: which screen, which work runs, and a recovery with all that is worked out from it once.
 
-use super::dropped::Files;
+use super::dropped::{Files, Walked};
 use super::worker_link::Death;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -81,9 +81,7 @@ pub struct Work {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    Walking {
-        files: usize,
-    },
+    Walking(Walked),
     /// The same on the host of `storescope open`.
     Listing {
         files: usize,

@@ -1,9 +1,11 @@
-//! What a person drops or picks, as names and file handles. Folders are walked to the end; nothing is read.
+//! What a person drops or picks, as names and file handles. Folders are walked to the end.
 //!
 //! A drop of ten thousand files is walked in batches, with a breath between them: the page goes on answering.
 
+use super::shortcut;
+use crate::wire;
 use gloo::events::{EventListener, EventListenerOptions};
-use js_sys::Array;
+use js_sys::{Array, Function, Promise};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
@@ -21,7 +23,7 @@ pub struct Dropped {
     pub dirs: Vec<String>,
 }
 
-/// Names, and the handles in the same order. A handle is anything that is a `Blob`.
+/// Names, and the handles in the same order. A handle is anything that is a `Blob`, or a small file as `static/folder.js` has read it.
 #[derive(Clone, Default)]
 pub struct Files {
     pub names: Dropped,
@@ -34,10 +36,11 @@ impl Files {
         self.names.files.is_empty() && self.names.dirs.is_empty()
     }
 
-    pub fn push(&mut self, path: String, handle: &web_sys::Blob) {
+    pub fn push(&mut self, path: String, handle: &JsValue) {
         self.names.files.push(path);
-        self.sizes.push(handle.size() as u64);
-        self.handles.push(handle.into());
+        let size = wire::get(handle, "size").and_then(|size| size.as_f64());
+        self.sizes.push(size.unwrap_or_default() as u64);
+        self.handles.push(handle.clone());
     }
 
     /// A single folder gives the store its name, and paths go from there.
@@ -77,8 +80,8 @@ impl Files {
     }
 }
 
-/// What was dropped or picked: a list of the browser's entries, and one of plain files, which is all that a picker gives. It must be taken
-/// while the event is handled; walking it comes after.
+/// What was dropped or picked: a list of the browser's entries; one of plain files, which is all that a picker gives; and the
+/// [`shortcut`]. It must be taken while the event is handled; walking it comes after.
 pub struct Entries(pub Array);
 
 impl Entries {
@@ -87,7 +90,10 @@ impl Entries {
         let entry = |at| items.get(at)?.webkit_get_as_entry().ok().flatten();
         let entries: Array = (0..items.length()).filter_map(entry).collect();
         let plain = transfer.files().map(|files| Array::from(&files));
-        Self(Array::of2(&entries, &plain.unwrap_or_default()))
+        let is_folder = |at: &u32| entry(*at).is_some_and(|entry| entry.is_directory());
+        let folders = (0..items.length()).filter(is_folder);
+        let shortcut = shortcut::to(folders.filter_map(|at| items.get(at)));
+        Self(Array::of3(&entries, &plain.unwrap_or_default(), &shortcut))
     }
 
     pub fn picked(files: &FileList) -> Self {
@@ -141,94 +147,120 @@ pub fn listen(root: &Element, hear: &Callback<Drag>) -> Vec<EventListener> {
     ]
 }
 
-/// Walks everything below the entries. `counted` hears how many files there are so far.
-pub async fn walk(dropped: Entries, counted: impl Fn(usize)) -> Result<Files, String> {
+/// Files so far: first all are listed, then the browser hands them out.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Walked {
+    pub listed: usize,
+    pub handed: usize,
+}
+
+/// Walks everything below the entries. `counted` hears how far it is.
+pub async fn walk(dropped: Entries, counted: Callback<Walked>) -> Result<Files, String> {
     let entries = dropped.list(0);
     if entries.is_empty() {
         return Ok(picked(&dropped.list(1)));
     }
+    let mut pace = Pace {
+        counted,
+        rested: js_sys::Date::now(),
+    };
     let mut files = Files::default();
-    let mut folders = Vec::new();
-    let mut rested = js_sys::Date::now();
-    sort(entries, &mut files, &mut folders).await?;
-    let mut open: Vec<FileSystemDirectoryReader> = Vec::new();
-    loop {
-        let room = AT_ONCE.saturating_sub(open.len());
-        for folder in folders.drain(folders.len().saturating_sub(room)..) {
-            files.names.dirs.push(path_of(&folder));
-            open.push(folder.create_reader());
+    let entries = list(entries, &mut files.names.dirs, &mut pace).await?;
+    let listed = entries.len();
+    let counted = pace.counted.reform(move |handed| Walked { listed, handed });
+    let by_path = match listed > FEW {
+        true => shortcut::files(&dropped.0.get(2), counted).await,
+        false => None,
+    };
+    let by_path = by_path.unwrap_or_default();
+    for some in entries.chunks(AT_ONCE) {
+        let file = |entry: &FileSystemEntry| match by_path.get(&entry.full_path().into()) {
+            none if none.is_undefined() => file_of(entry.unchecked_ref()).into(),
+            file => file,
+        };
+        for (entry, handle) in some.iter().zip(all(some.iter().map(file)).await?) {
+            files.push(path_of(entry), &handle);
         }
-        if open.is_empty() {
-            return Ok(files.below_single_folder());
-        }
-        // A browser hands out a hundred entries a call, and an empty list at the end of a folder.
-        let batches = all(open.iter().map(read_entries)).await?;
-        let mut found = Vec::new();
-        let mut batches = batches.iter();
-        open.retain(|_| {
-            let entries = batches
-                .next()
-                .map(|batch| Array::from(&batch))
-                .unwrap_or_default();
-            found.extend(entries.iter().map(JsCast::unchecked_into));
-            entries.length() > 0
-        });
-        sort(found, &mut files, &mut folders).await?;
-        if js_sys::Date::now() - rested > WORK_MS {
-            counted(files.names.files.len());
-            breath().await;
-            rested = js_sys::Date::now();
-        }
+        let handed = files.handles.len().max(by_path.size() as usize);
+        pace.keep(Walked { listed, handed }).await;
     }
+    Ok(files.below_single_folder())
 }
 
-/// Folders read at the same time: each call waits for the browser, and little else.
+/// So many files come soon enough by their entries.
+const FEW: usize = 500;
+/// Asked for at the same time: not many, for the page stands still while the browser looks at the file of an entry.
 const AT_ONCE: usize = 32;
 /// So long at a time, then the page may draw and answer.
 const WORK_MS: f64 = 25.0;
 
-async fn all(promises: impl Iterator<Item = js_sys::Promise>) -> Result<Array, String> {
-    let promises: Array = promises.map(JsValue::from).collect();
-    let done = JsFuture::from(js_sys::Promise::all(&promises)).await;
-    Ok(Array::from(
-        &done.map_err(|error| crate::wire::describe(&error))?,
-    ))
+struct Pace {
+    counted: Callback<Walked>,
+    rested: f64,
 }
 
-/// Folders to walk, and files with their handles.
-async fn sort(
-    entries: Vec<FileSystemEntry>,
-    files: &mut Files,
-    folders: &mut Vec<FileSystemDirectoryEntry>,
-) -> Result<(), String> {
-    let (plain, dirs): (Vec<_>, Vec<_>) = entries.into_iter().partition(FileSystemEntry::is_file);
-    folders.extend(
-        dirs.into_iter()
-            .map(JsCast::unchecked_into::<FileSystemDirectoryEntry>),
-    );
-    let handles = all(plain.iter().map(|entry| file_of(entry.unchecked_ref()))).await?;
-    for (entry, handle) in plain.iter().zip(handles.iter()) {
-        files.push(path_of(entry), handle.unchecked_ref());
+impl Pace {
+    async fn keep(&mut self, walked: Walked) {
+        if js_sys::Date::now() - self.rested > WORK_MS {
+            self.counted.emit(walked);
+            breath().await;
+            self.rested = js_sys::Date::now();
+        }
     }
-    Ok(())
+}
+
+/// The entries of all files. The paths of folders go into `dirs`.
+async fn list(
+    mut found: Vec<FileSystemEntry>,
+    dirs: &mut Vec<String>,
+    pace: &mut Pace,
+) -> Result<Vec<FileSystemEntry>, String> {
+    let (mut files, mut readers) = (Vec::new(), Vec::new());
+    loop {
+        for entry in found.drain(..) {
+            if entry.is_file() {
+                files.push(entry);
+            } else {
+                dirs.push(path_of(&entry));
+                let folder: FileSystemDirectoryEntry = entry.unchecked_into();
+                readers.push(folder.create_reader());
+            }
+        }
+        if readers.is_empty() {
+            return Ok(files);
+        }
+        let some = readers.split_off(readers.len().saturating_sub(AT_ONCE));
+        let batches = all(some.iter().map(read_entries)).await?;
+        // A browser hands out a hundred entries a call, and an empty list at the end of a folder.
+        for (reader, batch) in some.into_iter().zip(batches) {
+            let batch = Array::from(&batch);
+            readers.extend((batch.length() > 0).then_some(reader));
+            found.extend(batch.iter().map(JsCast::unchecked_into));
+        }
+        let listed = files.len();
+        pace.keep(Walked { listed, handed: 0 }).await;
+    }
+}
+
+async fn all(promises: impl Iterator<Item = impl Into<JsValue>>) -> Result<Array, String> {
+    let promises: Array = promises.map(Into::<JsValue>::into).collect();
+    let done = JsFuture::from(Promise::all(&promises)).await;
+    Ok(Array::from(&done.map_err(|error| wire::describe(&error))?))
 }
 
 fn path_of(entry: &FileSystemEntry) -> String {
     entry.full_path().trim_start_matches('/').to_owned()
 }
 
-fn file_of(entry: &FileSystemFileEntry) -> js_sys::Promise {
-    js_sys::Promise::new(&mut |found, failed| {
+fn file_of(entry: &FileSystemFileEntry) -> Promise {
+    Promise::new(&mut |found, failed| {
         entry.file_with_callback_and_callback(found.unchecked_ref(), failed.unchecked_ref());
     })
 }
 
-fn read_entries(reader: &FileSystemDirectoryReader) -> js_sys::Promise {
-    js_sys::Promise::new(&mut |found, failed| {
-        let (found, failed) = (
-            found.unchecked_ref(),
-            failed.unchecked_ref::<js_sys::Function>(),
-        );
+fn read_entries(reader: &FileSystemDirectoryReader) -> Promise {
+    Promise::new(&mut |found, failed| {
+        let (found, failed) = (found.unchecked_ref(), failed.unchecked_ref::<Function>());
         if let Err(error) = reader.read_entries_with_callback_and_callback(found, failed) {
             // Only rejects the promise, and that is heard where it is awaited.
             let _ = failed.call1(&JsValue::NULL, &error);
@@ -238,7 +270,7 @@ fn read_entries(reader: &FileSystemDirectoryReader) -> js_sys::Promise {
 
 /// Lets the page draw and answer.
 async fn breath() {
-    let promise = js_sys::Promise::new(&mut |done, _| {
+    let promise = Promise::new(&mut |done, _| {
         let window = web_sys::window();
         let asked = window.map(|window| window.set_timeout_with_callback(&done));
         if !matches!(asked, Some(Ok(_))) {

@@ -11,6 +11,7 @@ pub mod picker;
 pub mod preferences;
 pub mod samples;
 pub mod sentence;
+mod shortcut;
 
 use dropped::Entries;
 use preferences::Theme;

@@ -95,7 +95,7 @@ pub async fn load(id: &str) -> Result<Files, String> {
     files.names.dirs = header.dirs;
     let mut at = start;
     for file in header.files {
-        files.push(file.path, &slice(&pack, at, at + file.size)?);
+        files.push(file.path, &slice(&pack, at, at + file.size)?.into());
         at += file.size;
     }
     Ok(files)

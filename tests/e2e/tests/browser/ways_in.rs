@@ -117,6 +117,35 @@ fn zip_of(store: &Unpacked) -> Vec<u8> {
     zip
 }
 
+/// Chromium's fast way to the files of a large folder hides some names, and the broker allows one of them for a topic.
+#[test]
+fn of_a_large_folder_no_file_is_missed_whatever_its_name() -> Result<()> {
+    let mut store = store_of("crash-torn-tail-body");
+    let hidden = ["consumequeue/a|b/0/00000000000000000000", "checkpoint~"];
+    let many = (0..600).map(|number| format!("notes/{}/{}", number % 3, number / 3));
+    for (size, path) in many.chain(hidden.map(String::from)).enumerate() {
+        store.files.insert(path, vec![0; size]);
+    }
+    let folder = OnDisk::new("large", |folder| store.write_to(folder))?;
+    let beside = OnDisk::new("large-tar", |_| {})?;
+    let tar = write(&beside, "store.tar", &tar_of(&store)?)?;
+    let browser = open_page()?;
+    let count = "window.byShortcut = 0;
+        window.Worker = class extends Worker {
+            constructor(...how) { super(...how); this.addEventListener('message', ({ data }) => byShortcut += data?.length ?? 0); }
+        };";
+    browser.js(count, &json!([]))?;
+    let of_folder = dropped(&browser, &[&folder.0])?;
+    assert!(browser.js("return byShortcut", &json!([]))?.as_u64() > Some(600));
+    let files = of_folder["files"].to_string();
+    assert!(hidden.iter().all(|path| files.contains(path)), "{files}");
+    assert_eq!(
+        same_part(&of_folder),
+        same_part(&dropped(&browser, &[&tar])?)
+    );
+    Ok(())
+}
+
 #[test]
 fn every_way_in_gives_the_same_outcome() -> Result<()> {
     let case = "crash-torn-tail-body";

@@ -3,6 +3,7 @@
 use super::sentence;
 use crate::app::state::{Stage, Work};
 use crate::app::{App, Msg};
+use crate::first::dropped::Walked;
 use storescope::facts;
 use storescope::language::Language;
 use storescope::view_model::foreseen;
@@ -15,7 +16,12 @@ const SLOW_TO_DROP: usize = 4000;
 pub fn working(work: &Work, language: Language, link: &Scope<App>) -> Html {
     let title = language.plain("work.finding", &facts! { name = &work.name });
     let (line, of, done) = match work.stage {
-        Stage::Walking { files } | Stage::Listing { files } => (
+        Stage::Walking(Walked { listed, handed }) => (
+            language.plain("drop.reading", &facts! { n = listed }),
+            Some(listed.max(1).to_string()),
+            (handed > 0).then(|| handed.to_string()),
+        ),
+        Stage::Listing { files } => (
             language.plain("drop.reading", &facts! { n = files }),
             None,
             None,
@@ -32,7 +38,7 @@ pub fn working(work: &Work, language: Language, link: &Scope<App>) -> Html {
                 <h1>{ title }</h1>
                 <progress max={of} value={done} />
                 <p class="quiet" role="status">{ line }</p>
-                if matches!(work.stage, Stage::Walking { files: SLOW_TO_DROP.. }) {
+                if matches!(work.stage, Stage::Walking(walked) if walked.listed >= SLOW_TO_DROP) {
                     <p id="faster">{ language.text("drop.faster") }</p>
                 }
                 if let Some(foreseen) = &work.foreseen {
