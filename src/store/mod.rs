@@ -21,6 +21,7 @@ pub use window::Window;
 
 use serde::{Deserialize, Serialize};
 use std::any::Any;
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::rc::Rc;
@@ -29,16 +30,17 @@ use std::sync::Arc;
 /// A path inside a store, `/`-separated and relative to the store's root: `commitlog/00000000000000000000`.
 ///
 /// Not a `std::path::Path`: a store may come from an archive or a browser, and must read the same on every host.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct StorePath(Arc<str>);
 
 impl StorePath {
     /// Takes any spelling of a relative path: empty parts and `.` are dropped, so `./a//b` is `a/b`.
     pub fn new(text: &str) -> Self {
-        let parts: Vec<&str> = text
-            .split('/')
-            .filter(|part| !part.is_empty() && *part != ".")
-            .collect();
+        let counts = |part: &str| !part.is_empty() && part != ".";
+        if text.split('/').all(counts) {
+            return Self(text.into());
+        }
+        let parts: Vec<&str> = text.split('/').filter(|part| counts(part)).collect();
         Self(parts.join("/").into())
     }
 
@@ -77,6 +79,28 @@ impl StorePath {
             return Some(&self.0);
         }
         self.0.strip_prefix(folder.as_str())?.strip_prefix('/')
+    }
+}
+
+/// As texts are ordered, but eight bytes at a time: paths are alike up to the last of twenty digits, and wasm compares texts byte by byte.
+impl Ord for StorePath {
+    fn cmp(&self, other: &Self) -> Ordering {
+        let (mut ours, mut theirs) = (self.0.as_bytes(), other.0.as_bytes());
+        while let (Some((our, our_rest)), Some((their, their_rest))) =
+            (ours.split_first_chunk(), theirs.split_first_chunk())
+        {
+            if u64::from_ne_bytes(*our) != u64::from_ne_bytes(*their) {
+                return u64::from_be_bytes(*our).cmp(&u64::from_be_bytes(*their));
+            }
+            (ours, theirs) = (our_rest, their_rest);
+        }
+        ours.cmp(theirs)
+    }
+}
+
+impl PartialOrd for StorePath {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
     }
 }
 
@@ -317,11 +341,10 @@ impl Store {
         }
         let mut store = Store::new(dir.name());
         store.disk = self.disk;
-        for (path, file) in &self.files {
-            if let Some(rest) = path.below(dir) {
-                store.insert(StorePath::new(rest), file.clone());
-            }
-        }
+        let files = self.files();
+        store.extend(
+            files.filter_map(|(path, file)| Some((StorePath::new(path.below(dir)?), file.clone()))),
+        );
         for path in &self.dirs {
             if let Some(rest) = path.below(dir) {
                 store.insert_dir(StorePath::new(rest));
@@ -341,6 +364,18 @@ impl Store {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn paths_are_in_the_order_of_their_texts_wherever_they_differ() {
+        let ends = ["", "/z", "-z", "az", "za", "é", "a0000000z", "z0000000a"];
+        let texts = || (1..18).flat_map(|alike| ends.map(|end| "0".repeat(alike) + end));
+        for one in texts() {
+            for other in texts() {
+                let order = StorePath::new(&one).cmp(&StorePath::new(&other));
+                assert_eq!(order, one.cmp(&other), "{one} {other}");
+            }
+        }
+    }
 
     fn store(paths: &[&str]) -> Store {
         let mut store = Store::new("s");

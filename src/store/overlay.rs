@@ -467,6 +467,11 @@ impl Overlay {
         }
     }
 
+    /// Of the files that exist now, in order.
+    pub fn paths(&self) -> impl Iterator<Item = &StorePath> {
+        self.present.keys()
+    }
+
     /// The names of the files that lie directly in `dir` now, in order.
     pub fn names_in(&self, dir: &StorePath) -> Vec<String> {
         let first = dir.join("");

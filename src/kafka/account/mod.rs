@@ -252,12 +252,11 @@ impl Starting<'_> {
 
     /// What becomes of every file, those that were there and those that are made.
     fn file_fates(&self, end: &End) -> Vec<FileFate> {
-        let after = self.disk.to_store();
         let paths: BTreeSet<&StorePath> = self
             .store
             .files()
             .map(|(path, _)| path)
-            .chain(after.files().map(|(path, _)| path))
+            .chain(self.disk.paths())
             .collect();
         let refused = match (&end.kind, end.facts.get("path")) {
             (EndKind::Refused, Some(path)) => path.as_text(),

@@ -42,10 +42,9 @@ fn flag_signs(store: &Store, signs: &mut Vec<Sign>) {
 /// Files that came with a release, and files that would be there by then.
 fn file_signs(store: &Store, signs: &mut Vec<Sign>) {
     let in_partition = |wanted: &dyn Fn(&str) -> bool| {
-        let found = store.files().find(|(path, _)| {
-            let dir = path.parent();
-            !dir.as_str().is_empty() && wanted(path.name())
-        });
+        let found = store
+            .files()
+            .find(|(path, _)| wanted(path.name()) && !path.parent().as_str().is_empty());
         found.map(|(path, file)| Place::whole(path, file.size()))
     };
     let named = |name: &'static str| in_partition(&move |found| found == name);

@@ -288,7 +288,7 @@ impl Starting<'_> {
     pub(crate) fn print(&mut self, line: &'static Line, facts: Facts) {
         let release = self.policy.release;
         if let Some(row) = line.row(release).filter(|_| !self.is_silent) {
-            self.server_log.add(row, || named(facts, release));
+            self.server_log.add(row, || named(facts, row.text, release));
         }
     }
 
@@ -300,39 +300,36 @@ impl Starting<'_> {
     }
 }
 
-/// With what the path tells.
-fn named(mut facts: Facts, release: Known) -> Facts {
+/// With what the path tells, as far as the wording asks for it: a start prints several lines for each segment.
+fn named(mut facts: Facts, wording: &'static str, release: Known) -> Facts {
     let Some(path) = facts.get("path").and_then(Fact::as_text) else {
         return facts;
     };
     let path = StorePath::new(path);
-    let dir = path
-        .as_str()
-        .split('/')
-        .next()
-        .unwrap_or_default()
-        .to_owned();
-    let name = path.name().to_owned();
-    let stem = name.split('.').next().unwrap_or_default().to_owned();
-    if !facts.contains_key("base")
-        && let Ok(base) = layout::offset_of(&name)
-    {
-        facts.insert("base".into(), base.into());
-    }
+    let dir = path.as_str().split('/').next().unwrap_or_default();
+    let partition = || match layout::dir_name(dir, &DirMark::ALL) {
+        Some(name) => format!("{}-{}", name.topic, name.partition),
+        None => dir.to_owned(),
+    };
     let loader = if release < Known::R3_0_2 {
         "Log"
     } else {
         "LogLoader"
     };
-    let of_dir = layout::dir_name(&dir, &DirMark::ALL);
-    let partition = of_dir.map_or(dir.clone(), |name| {
-        format!("{}-{}", name.topic, name.partition)
-    });
-    let loader = format!("[{loader} partition={partition}, dir=$STORE]");
-    facts.insert("partition".into(), Fact::queue(partition));
-    facts.insert("loader".into(), Fact::text(loader));
-    facts.insert("dir".into(), Fact::path(dir));
-    facts.insert("stem".into(), Fact::path(stem));
-    facts.insert("name".into(), Fact::path(name));
+    for (slot, _) in wording.split('{').filter_map(|rest| rest.split_once('}')) {
+        let value = match slot {
+            "loader" => Fact::text(format!("[{loader} partition={}, dir=$STORE]", partition())),
+            "partition" => Fact::queue(partition()),
+            "dir" => Fact::path(dir),
+            "name" => Fact::path(path.name()),
+            "stem" => Fact::path(path.name().split('.').next().unwrap_or_default()),
+            "base" if !facts.contains_key(slot) => match layout::offset_of(path.name()) {
+                Ok(base) => base.into(),
+                Err(_) => continue,
+            },
+            _ => continue,
+        };
+        facts.insert(slot.into(), value);
+    }
     facts
 }

@@ -118,7 +118,10 @@ pub fn fill(text: &str, values: &Facts) -> (String, Vec<Named>) {
                     name: value.clone(),
                 });
             }
-            filled.push_str(&value.to_string());
+            match value.as_text() {
+                Some(text) => filled.push_str(text),
+                None => filled.push_str(&value.to_string()),
+            }
         }
         rest = after;
     }
