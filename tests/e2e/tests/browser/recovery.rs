@@ -436,3 +436,26 @@ fn a_sample_opens_with_one_click_and_speaks_chinese() -> Result<()> {
     assert_eq!(browser.console()?, [""; 0]);
     Ok(())
 }
+
+/// Two hundred queues, each with steps of its own: of so many rows only those near the selected one are on the page.
+#[test]
+fn a_long_list_of_steps_follows_a_jump() -> Result<()> {
+    let mut store = case_named("crash-crc-last-file").store();
+    let mut files = store.files.clone().into_iter();
+    let (_, units) = files
+        .find(|(path, _)| path.starts_with("consumequeue/"))
+        .unwrap();
+    let queue = |id| (format!("consumequeue/Many/{id}/{:020}", 0), units.clone());
+    store.files.extend((0..200).map(queue));
+    let (browser, store) = (open_page()?, on_disk("long-list", &store)?);
+    let outcome = drop_store(&browser, "#drop", &store)?;
+    let last = outcome["trace"].as_array().unwrap().len();
+    let unfold = "document.querySelectorAll('#steps .fold').forEach(fold => fold.click())";
+    browser.js(unfold, &json!([]))?;
+    browser.wait_for("a long list", |browser| browser.exists("#steps .rest"))?;
+    for (key, step) in [("Home", 1), ("End", last)] {
+        browser.press(key)?;
+        browser.wait_data("#steps [aria-current=step]", "step", &step.to_string())?;
+    }
+    Ok(())
+}

@@ -42,6 +42,7 @@ pub fn map_table(shown: &Shown<'_>, visible: bool) -> Html {
             <tr class="group"><th scope="colgroup" colspan={columns.to_string()}>{ text(key) }</th></tr>
         }
     };
+    // Each list of rows stands by itself: else one row more would make the heads above it anew.
     html! {
         <div class={classes!("table-area", (!visible).then_some("visually-hidden"))} tabindex={visible.then_some("0")}
             data-own-keys={visible.then_some("true")}>
@@ -51,18 +52,18 @@ pub fn map_table(shown: &Shown<'_>, visible: bool) -> Html {
                 <tbody>
                     { group("table.marks", 7) }
                     <tr>{ heads(&["table.mark", "table.value"]) }</tr>
-                    { for table.marks.iter().map(|line| mark(line, language)) }
+                    <>{ for table.marks.iter().map(|line| mark(line, language)) }</>
                 </tbody>
                 <tbody>
                     { group("table.files", 7) }
                     <tr>{ heads(&["table.file", "table.lane", "table.start", "table.size", "table.wrote", "table.fate"]) }</tr>
-                    { for table.files.into_iter().map(|line| html! { <FileRow {line} {language} /> }) }
+                    <>{ for table.files.into_iter().map(|line| html! { <FileRow {line} {language} /> }) }</>
                     { more(table.all_files, 7) }
                 </tbody>
                 <tbody>
                     { group("table.lanes", 7) }
                     <tr>{ heads(&["table.lane", "table.end", "table.log-offset", "table.rebuilt", "table.cut"]) }</tr>
-                    { for table.lanes.into_iter().map(|line| html! { <LaneRow {line} {language} /> }) }
+                    <>{ for table.lanes.into_iter().map(|line| html! { <LaneRow {line} {language} /> }) }</>
                     { more(table.all_lanes, 7) }
                 </tbody>
             </table>

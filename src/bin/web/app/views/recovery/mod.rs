@@ -30,6 +30,7 @@ use super::width::Width;
 use super::{Shown, ViewProps};
 use as_it_is::AsItIs;
 use gloo::events::EventListener;
+use gloo::timers::callback::Timeout;
 use parts::{CloseUp, Link, Look, Msg, Panel, Records};
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -54,6 +55,8 @@ pub struct Recovery {
     open: BTreeSet<u32>,
     rows: Vec<Row>,
     window: Range<usize>,
+    /// While those are not yet the rows around the selected step.
+    behind: Option<Timeout>,
     look: Option<Look>,
     records: Option<Records>,
     near: CloseUp,
@@ -87,6 +90,8 @@ enum Reveal {
     Field,
 }
 
+const FRAME_MS: u32 = 17;
+
 impl Component for Recovery {
     type Message = Msg;
     type Properties = ViewProps;
@@ -102,6 +107,7 @@ impl Component for Recovery {
             rows: steps::rows(&loaded.outcome.trace, &loaded.runs, &open),
             open,
             window: 0..0,
+            behind: None,
             look: None,
             records: None,
             near: CloseUp::default(),
@@ -220,6 +226,7 @@ impl Component for Recovery {
             Msg::ShiftSteps(by) => {
                 self.window = steps::shifted(&self.window, by, self.rows.len());
             }
+            Msg::CatchUp => self.reveal_selected(),
             Msg::Play if self.playback.is_playing() => self.playback.stop(),
             Msg::Play => {
                 if self.playback.next(loaded, &self.rows).is_none() {
@@ -486,7 +493,7 @@ impl Recovery {
             plain.stand(step);
         }
         if moved {
-            self.reveal_selected();
+            self.follow_selected(ctx);
             self.look_at_place(ctx);
         }
         let interest = self.playback.inside.or_else(|| {
@@ -530,7 +537,19 @@ impl Recovery {
         self.reveal_selected();
     }
 
+    /// After a jump all rows of a long list are new. They take as long as all the rest, and get the next frame for it.
+    fn follow_selected(&mut self, ctx: &Context<Self>) {
+        let at = steps::row_of(&self.rows, self.playback.selected).unwrap_or(0);
+        if self.window.is_empty() || self.window.contains(&at) {
+            return self.reveal_selected();
+        }
+        let link = ctx.link().clone();
+        self.behind
+            .get_or_insert_with(|| Timeout::new(FRAME_MS, move || link.send_message(Msg::CatchUp)));
+    }
+
     fn reveal_selected(&mut self) {
+        self.behind = None;
         let at = steps::row_of(&self.rows, self.playback.selected).unwrap_or(0);
         self.window = steps::window_around(&self.window, at, self.rows.len());
         self.reveal = Some(Reveal::Step);

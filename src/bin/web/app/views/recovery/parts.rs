@@ -49,6 +49,8 @@ pub enum Msg {
     /// Opens or closes the group that the selection is in.
     FoldHere,
     ShiftSteps(isize),
+    /// The list of steps comes to where a jump has led.
+    CatchUp,
     Play,
     Tick,
     Speed(usize),
