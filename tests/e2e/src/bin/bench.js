@@ -1,12 +1,13 @@
 // What bench.rs watches on the page, and what it holds the page against. Times are milliseconds.
 (() => {
   const bench = (window.bench = { came: {}, longestTask: 0, keepsDrop: false });
-  let [droppedAt, folder] = [0, null];
+  let [droppedAt, folder, handle] = [0, null, null];
 
   addEventListener("drop", (event) => {
     [droppedAt, bench.longestTask] = [performance.now(), 0];
     if (!bench.keepsDrop) return;
     folder = event.dataTransfer.items[0].webkitGetAsEntry();
+    handle = event.dataTransfer.items[0].getAsFileSystemHandle();
     event.preventDefault();
     event.stopImmediatePropagation();
   }, true);
@@ -21,7 +22,17 @@
   }).observe({ type: "longtask" });
 
   bench.wasmMiB = () => storescope.wasmBytes() / 2 ** 20;
-  bench.handOut = () => time(() => filesBelow(folder));
+  // By the fastest way, though it hides some names. Entries take three times as long, and so does an <input webkitdirectory>.
+  bench.handOut = () => time(async () => {
+    const reads = [];
+    for (const todo = [await handle]; todo.length > 0; ) {
+      const follow = (one) => one.getFile?.() ?? Array.fromAsync(one.values());
+      const found = await Promise.all(todo.splice(-500).map(follow));
+      todo.push(...found.filter(Array.isArray).flat());
+      reads.push(new Blob(found.filter((file) => file.size > 0)).arrayBuffer());
+    }
+    await Promise.all(reads);
+  });
   bench.cancel = () => time(async () => {
     document.getElementById("cancel").click();
     while (document.getElementById("working")) await new Promise((wake) => setTimeout(wake, 1));

@@ -65,7 +65,7 @@ fn many(store: &Path, tar: &Path) -> Result<()> {
     })?;
     let handed = Visit::first_screen()?.plainly(store, "handOut()")? / 1e3;
     println!(
-        "| 2,000 partitions: the browser alone hands out the folder's files | {handed:.1} s | |"
+        "| 2,000 partitions: the browser alone hands out and reads the folder's files | {handed:.1} s | |"
     );
     Ok(())
 }

@@ -6,6 +6,8 @@ use serde_json::json;
 use std::{
     env,
     path::{Path, PathBuf},
+    thread,
+    time::Duration,
 };
 
 /// Does something in each of 300 frames, and gives how long each took.
@@ -64,6 +66,19 @@ const TO_THE_MIDDLE: &str = r##"
     speed.dispatchEvent(new Event("change", { bubbles: true }));
 "##;
 
+/// The browser tells of no task under 50 ms.
+const WATCH_TASKS: &str = r#"
+    window.tasks = [];
+    new PerformanceObserver(long => tasks.push(...long.getEntries().map(task => task.duration))).observe({ type: "longtask" });
+"#;
+
+/// For what no step says, so that all are searched.
+const SEARCH: &str = r#"
+    const field = document.getElementById("palette-query");
+    field.value = "nowhere to be found";
+    field.dispatchEvent(new InputEvent("input", { bubbles: true }));
+"#;
+
 fn main() -> Result<()> {
     let mut stores = env::args().skip(1).map(PathBuf::from);
     let rows = stores
@@ -71,6 +86,8 @@ fn main() -> Result<()> {
         .ok_or("bench_frames STORE-WITH-ROWS STORE-WITH-STEPS…")?;
     let browser = Browser::at_full_speed()?;
     browser.set_viewport(1280, 720)?;
+    let watch = json!({"source": WATCH_TASKS});
+    browser.cdp("Page.addScriptToEvaluateOnNewDocument", &watch)?;
     table(&browser, &rows)?;
     stores.try_for_each(|steps| timeline(&browser, &steps))
 }
@@ -98,11 +115,23 @@ fn table(browser: &Browser, store: &Path) -> Result<()> {
 
 fn timeline(browser: &Browser, store: &Path) -> Result<()> {
     let _page = open(browser, store)?;
+    let steps = grouped(browser, &browser.data("#position", "of")?)? + " steps";
+    longest_task(browser, &steps, "loading")?;
     browser.js(TO_THE_MIDDLE, &json!([]))?;
-    let steps = grouped(browser, &browser.data("#position", "of")?)?;
     for act in ["step", "play", "jump", "zoom", "pan"] {
-        measure(browser, &format!("{steps} steps"), act)?;
+        measure(browser, &steps, act)?;
     }
+    browser.click("#palette-open")?;
+    browser.wait_for("the palette", |browser| browser.exists("#palette-query"))?;
+    browser.js(SEARCH, &json!([]))?;
+    longest_task(browser, &steps, "all that and a search")
+}
+
+/// Since it was last told, and up to a second from now.
+fn longest_task(browser: &Browser, of: &str, act: &str) -> Result<()> {
+    thread::sleep(Duration::from_secs(1));
+    let task = browser.js("return Math.max(0, ...tasks.splice(0))", &json!([]))?;
+    println!("| {of}, {act}: longest task of the main thread | {task} ms | 100 |");
     Ok(())
 }
 
