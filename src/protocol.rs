@@ -29,11 +29,11 @@ use crate::recovery::losses::LossCount;
 use crate::recovery::map::{Lane, LaneKind, MapFile};
 use crate::recovery::matrix;
 use crate::recovery::moments::{Moments, Stretch};
-use crate::recovery::outcome::FileFate;
+use crate::recovery::outcome::{FileFate, Moved};
 use crate::recovery::own_log::HeldLog;
 use crate::recovery::partition::PartitionFate;
 use crate::recovery::plan::{Expected, Plan, Remedy};
-use crate::recovery::trace::Image;
+use crate::recovery::trace::{Image, Mark};
 use crate::recovery::{Facts, Finding, Outcome, Place, Step, Trace};
 use crate::report::Wanted;
 use crate::report::loss_lines::Lines;
@@ -442,6 +442,7 @@ pub enum Part {
     Steps(Vec<Step>),
     Files(Vec<FileFate>),
     Partitions(Vec<PartitionFate>),
+    Marks(Vec<(Mark, Moved)>),
     Findings(Vec<Finding>),
     MapFiles(Vec<MapFile>),
     Lanes(Vec<Lane>),
@@ -454,7 +455,7 @@ impl Part {
         let mut head = outcome.clone();
         let (trace, files) = (take(&mut head.trace), take(&mut head.files));
         let (partitions, findings) = (take(&mut head.partitions), take(&mut head.findings));
-        let map = take(&mut head.map);
+        let (map, marks) = (take(&mut head.map), take(&mut head.marks));
         head.map.dirty = map.dirty;
         send(Part::Head(Box::new(head)));
         send(Part::Room {
@@ -462,6 +463,7 @@ impl Part {
             files: files.len(),
         });
         in_parts(partitions, Part::Partitions, send);
+        in_parts(marks, Part::Marks, send);
         in_parts(findings, Part::Findings, send);
         in_parts(map.files, Part::MapFiles, send);
         in_parts(map.lanes, Part::Lanes, send);
@@ -500,6 +502,7 @@ impl Part {
             (Self::Steps(part), Some(outcome)) => outcome.steps_mut().extend(part),
             (Self::Files(part), Some(outcome)) => outcome.files_mut().extend(part),
             (Self::Partitions(part), Some(outcome)) => outcome.partitions.extend(part),
+            (Self::Marks(part), Some(outcome)) => outcome.marks.extend(part),
             (Self::Findings(part), Some(outcome)) => outcome.findings.extend(part),
             (Self::MapFiles(part), Some(outcome)) => outcome.map.files.extend(part),
             (Self::Lanes(part), Some(outcome)) => outcome.map.lanes.extend(part),

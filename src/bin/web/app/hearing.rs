@@ -1,18 +1,28 @@
 //! What the workers say, and the questions that the views have for them.
 
 use super::readers::Who;
-use super::state::{Ask, Compare, Compared, Loaded, NoStore, Screen, Shared, Stage, What};
+use super::state::{Ask, Coming, Compare, Compared, Loaded, NoStore, Screen, Shared, Stage, What};
 use super::views::failure;
 use super::worker_link::{Death, Heard};
 use super::{App, Msg, route, state, tell_outcome};
 use gloo::timers::callback::Timeout;
+use std::cell::RefCell;
 use std::rc::Rc;
 use storescope::protocol::{Knowledge, Opened, Response};
 use storescope::recovery::Severity;
 use storescope::recovery::losses::LossCount;
 use storescope::view_model::overview::Overview;
 use storescope::view_model::route::{Route, Source};
-use yew::Context;
+use yew::{Callback, Context};
+
+/// A part of an outcome is taken in where it arrives. As messages to the page, Yew would let hundreds wait and then take all in one task.
+pub(super) fn listen(ctx: &Context<App>, coming: Rc<RefCell<Coming>>) -> Callback<(Who, Heard)> {
+    let link = ctx.link().clone();
+    Callback::from(move |said| match said {
+        (Who::Recover, Heard::Part(part, words)) => coming.borrow_mut().add(part, words),
+        (who, heard) => link.send_message(Msg::Heard(who, heard)),
+    })
+}
 
 impl App {
     pub(super) fn heard(&mut self, ctx: &Context<Self>, who: Who, heard: Heard) -> bool {
@@ -21,10 +31,7 @@ impl App {
         }
         let response = match heard {
             Heard::Response(response) => *response,
-            Heard::Part(part, words) => {
-                self.coming.add(part, words);
-                return false;
-            }
+            Heard::Part(..) => return false,
             Heard::Dead(death) => {
                 self.readers.bury(who);
                 self.asked.retain(|_, (asked, _)| *asked != who);
@@ -122,7 +129,7 @@ impl App {
     }
 
     pub(super) fn recovered(&mut self, overview: Overview, memory: f64) -> bool {
-        let coming = std::mem::take(&mut self.coming);
+        let coming = self.coming.take();
         let (Some(work), Some(opened)) = (self.work.take(), self.opened.take()) else {
             // A worker that took a dead one's place; the page knows the outcome.
             return false;

@@ -19,7 +19,7 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use readers::{Readers, Who};
 use state::{Ask, Coming, Compare, Compared, Loaded, Screen, Shared, Stage, What, Work};
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use storescope::broker::Asked;
@@ -110,7 +110,7 @@ struct App {
     address: Option<Timeout>,
     _listeners: Vec<EventListener>,
     timer: Option<Timeout>,
-    coming: Coming,
+    coming: Rc<RefCell<Coming>>,
     /// How somebody asks who is no view.
     asking: Callback<Ask>,
     /// The outcome was just copied, and the button says so.
@@ -129,7 +129,8 @@ impl Component for App {
 
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link();
-        let readers = Readers::new(link.callback(|(who, heard)| Msg::Heard(who, heard)));
+        let coming = Rc::default();
+        let readers = Readers::new(hearing::listen(ctx, Rc::clone(&coming)));
         let route = route::current();
         link.send_future(async { Msg::Samples(samples::index().await.unwrap_or_default()) });
         let dropped: Vec<Files> = handed::nodes().collect();
@@ -169,7 +170,7 @@ impl Component for App {
                 .chain(handed::listen(link.callback(Msg::Taken)))
                 .collect(),
             timer: None,
-            coming: Coming::default(),
+            coming,
             asking: link.callback(Msg::Ask),
             copied: None,
             link_copied: None,
