@@ -49,6 +49,24 @@ pub fn goes(goes: Goes, language: Language) -> String {
     }
 }
 
+/// Those that were dropped, in order.
+pub fn dropped(outcome: &Outcome) -> Vec<&StorePath> {
+    let there = outcome.files.iter().filter(|file| file.before.is_some());
+    there.map(|file| &file.path).collect()
+}
+
+/// As many as a menu takes, around the chosen one: a browser takes a second to lay out thirty thousand.
+pub fn in_menu<'f, 'p>(
+    files: &'f [&'p StorePath],
+    chosen: Option<&StorePath>,
+) -> &'f [&'p StorePath] {
+    const MOST: usize = 400;
+    let at = files.iter().position(|file| Some(*file) == chosen);
+    let first = at.unwrap_or(0).saturating_sub(MOST / 2);
+    let end = first.saturating_add(MOST).min(files.len());
+    files.get(end.saturating_sub(MOST)..end).unwrap_or(files)
+}
+
 /// Steps that name the file, or that changed it.
 pub fn touching<'o>(outcome: &'o Outcome, path: &StorePath) -> Vec<&'o Step> {
     const MOST: usize = 40;
@@ -154,7 +172,8 @@ pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
         if let Some(kind) = lane_of_role(&made.role) {
             return Some(kind);
         }
-        let alike = outcome.files.iter().filter(|file| file.role == made.role);
+        let is_alike = |file: &&FileFate| file.before.is_some() && file.role == made.role;
+        let alike = outcome.files.iter().filter(is_alike);
         let alike: foldhash::HashSet<&StorePath> = alike.map(|file| &file.path).collect();
         let like = outcome
             .map
@@ -180,6 +199,18 @@ pub fn change(fate: &FileFate) -> Option<i64> {
 mod tests {
     use super::*;
     use crate::view_model::fixture;
+
+    #[test]
+    fn a_menu_of_thousands_of_files_has_the_chosen_one_wherever_it_stands() {
+        let paths: Vec<_> = (0..3000)
+            .map(|no| StorePath::new(&no.to_string()))
+            .collect();
+        let files: Vec<&StorePath> = paths.iter().collect();
+        for (chosen, offered) in [(7, 0..400), (1000, 800..1200), (2999, 2600..3000)] {
+            assert_eq!(in_menu(&files, Some(files[chosen])), &files[offered]);
+        }
+        assert_eq!(in_menu(&files[..3], None), &files[..3]);
+    }
 
     #[test]
     fn a_file_knows_the_steps_that_touched_it_and_what_its_loss_would_mean() {

@@ -6,18 +6,18 @@ use crate::recovery::map::{LaneKind, MapNow};
 
 /// A list, and what became of its entries where the map knows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ListName {
-    pub name: String,
+pub struct ListName<'o> {
+    pub name: &'o str,
     pub entries: Option<i64>,
     pub cut: i64,
     pub rebuilt: i64,
 }
 
-pub fn names(outcome: &Outcome, last: &MapNow, kind: LaneKind) -> Vec<ListName> {
+pub fn names<'o>(outcome: &'o Outcome, last: &'o MapNow, kind: LaneKind) -> Vec<ListName<'o>> {
     let lanes = last.lanes.iter().filter(|lane| lane.lane.kind == kind);
-    let of_lanes: Vec<ListName> = lanes
+    let of_lanes: Vec<_> = lanes
         .map(|lane| ListName {
-            name: lane.lane.name.clone(),
+            name: &lane.lane.name,
             entries: Some(lane.end.entries),
             cut: lane.cut,
             rebuilt: lane.rebuilt,
@@ -32,7 +32,7 @@ pub fn names(outcome: &Outcome, last: &MapNow, kind: LaneKind) -> Vec<ListName> 
         .filter(|file| file_rows::lane_of_role(&file.role) == Some(kind));
     files
         .map(|file| ListName {
-            name: file.path.as_str().to_owned(),
+            name: file.path.as_str(),
             entries: None,
             cut: 0,
             rebuilt: 0,
@@ -62,7 +62,8 @@ mod tests {
             fate: Fate::Kept,
             goes: None,
         });
-        let of_files = names(&outcome, &MapNow::default(), LaneKind::Index);
+        let no_lanes = MapNow::default();
+        let of_files = names(&outcome, &no_lanes, LaneKind::Index);
         assert_eq!(of_files[0].name, "t-0/0.timeindex");
     }
 }

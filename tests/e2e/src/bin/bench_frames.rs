@@ -79,6 +79,13 @@ const SEARCH: &str = r#"
     field.dispatchEvent(new InputEvent("input", { bubbles: true }));
 "#;
 
+const EACH_VIEW: &str = r#"
+    return (async () => {
+        const rest = () => new Promise(wake => setTimeout(wake, 500));
+        for (const view of document.querySelectorAll("button[data-view]")) await rest().then(() => view.click());
+    })();
+"#;
+
 fn main() -> Result<()> {
     let mut stores = env::args().skip(1).map(PathBuf::from);
     let rows = stores
@@ -124,7 +131,9 @@ fn timeline(browser: &Browser, store: &Path) -> Result<()> {
     browser.click("#palette-open")?;
     browser.wait_for("the palette", |browser| browser.exists("#palette-query"))?;
     browser.js(SEARCH, &json!([]))?;
-    longest_task(browser, &steps, "all that and a search")
+    longest_task(browser, &steps, "all that and a search")?;
+    browser.js(EACH_VIEW, &json!([]))?;
+    longest_task(browser, &steps, "each view opened")
 }
 
 /// Since it was last told, and up to a second from now.

@@ -17,7 +17,7 @@ use storescope::recovery::trace::Image;
 use storescope::store::find::{self, Sought};
 use storescope::store::{ReadError, StorePath};
 use storescope::view_model::route::{Go, View};
-use storescope::view_model::{Tone, byte_rows, gaps};
+use storescope::view_model::{Tone, byte_rows, file_rows, gaps};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -250,16 +250,14 @@ impl Bytes {
             let select: HtmlSelectElement = event.target_unchecked_into();
             Msg::File(select.value())
         });
-        let files = &ctx.props().loaded.outcome.files;
+        let files = file_rows::dropped(&ctx.props().loaded.outcome);
         html! {
             <div class="byte-view view" id="byte-view">
                 <div class="toolbar">
                     <label for="bytes-file">{ language.text("bytes.which-file") }</label>
                     <select id="bytes-file" {onchange}>
                         <option value="" selected=true disabled=true></option>
-                        { for files.iter().filter(|file| file.before.is_some()).take(5000).map(|file| html! {
-                            <option value={file.path.as_str().to_owned()}>{ file.path.as_str() }</option>
-                        }) }
+                        { super::files::menu(&files, None, ToString::to_string, language) }
                     </select>
                 </div>
                 <p class="quiet say">{ language.text("bytes.choose") }</p>

@@ -3,6 +3,8 @@
 use super::doors::doors;
 use super::{ViewProps, sentence};
 use crate::app::state::Ask;
+use std::collections::HashMap;
+use std::mem::discriminant;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::protocol::{Answer, Question};
@@ -18,7 +20,7 @@ use storescope::what_if::{Gist, WhatIf};
 use yew::prelude::*;
 
 /// Rows on the page at most: a store may have ten thousand files, and a name narrows them.
-const MOST: usize = 600;
+const MOST: usize = 300;
 
 #[function_component]
 pub fn Files(props: &ViewProps) -> Html {
@@ -32,16 +34,19 @@ pub fn Files(props: &ViewProps) -> Html {
     let language = *language;
     let wanted = route.filter(View::Files).to_owned();
     let chosen = route.place.as_ref().map(|place| place.file.clone());
-    let is_wanted = |file: &&FileFate| {
+    let words: Vec<String> = wanted.split_whitespace().map(str::to_lowercase).collect();
+    // Thousands of files are called alike.
+    let mut called = HashMap::new();
+    let all = loaded.outcome.files.iter().filter(|file| {
         let text = |key: &str| language.find(key).unwrap_or("").to_lowercase();
-        wanted.split_whitespace().all(|word| {
-            let word = word.to_lowercase();
-            file.path.as_str().to_lowercase().contains(&word)
-                || text(&format!("file.{}", file.role)).contains(&word)
-                || text(&fate_key(file.fate)).contains(&word)
+        let call = || text(&format!("file.{}", file.role)) + " " + &text(&fate_key(file.fate));
+        words.iter().all(|word| {
+            let kind = (file.role.as_str(), discriminant(&file.fate));
+            called.entry(kind).or_insert_with(call).contains(word)
+                || file.path.as_str().to_lowercase().contains(word)
         })
-    };
-    let all: Vec<&FileFate> = loaded.outcome.files.iter().filter(is_wanted).collect();
+    });
+    let all: Vec<&FileFate> = all.collect();
     let oninput = {
         let go = go.clone();
         Callback::from(move |event: InputEvent| {
@@ -109,6 +114,25 @@ pub fn Files(props: &ViewProps) -> Html {
                 } }
             </aside>
         </div>
+    }
+}
+
+/// The options of a menu of files, in other views. Those that it has no room for are chosen here.
+pub fn menu(
+    files: &[&StorePath],
+    chosen: Option<&StorePath>,
+    name: fn(&StorePath) -> String,
+    language: Language,
+) -> Html {
+    let offered = file_rows::in_menu(files, chosen);
+    let more = files.len() - offered.len();
+    html! {
+        <>
+        { for offered.iter().map(|path| html! {
+            <option key={path.as_str()} value={path.as_str().to_owned()} selected={chosen == Some(*path)}>{ name(path) }</option>
+        }) }
+        if more > 0 { <option disabled=true>{ language.plain("files.not-in-menu", &facts! { n = more }) }</option> }
+        </>
     }
 }
 

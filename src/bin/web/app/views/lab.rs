@@ -23,7 +23,7 @@ use storescope::view_model::log_bars::short_name;
 use storescope::view_model::route::{Go, Route, View};
 use storescope::view_model::scale::Scale;
 use storescope::view_model::side_by_side::{Beside, Row};
-use storescope::view_model::{plans, timeline, verdict, words};
+use storescope::view_model::{file_rows, plans, timeline, verdict, words};
 use storescope::what_if::WhatIf;
 use web_sys::{Element, HtmlElement, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -344,11 +344,7 @@ impl Lab {
     fn place_form(&self, ctx: &Context<Self>) -> Html {
         let (props, link) = (ctx.props(), ctx.link());
         let language = props.language;
-        let files = props.loaded.outcome.files.iter();
-        let files: Vec<&StorePath> = files
-            .filter(|file| file.before.is_some())
-            .map(|file| &file.path)
-            .collect();
+        let files = file_rows::dropped(&props.loaded.outcome);
         let chosen = place(props);
         let file = chosen.map(|place| place.file.clone());
         let to_file = link.callback(|event: Event| {
@@ -366,9 +362,7 @@ impl Lab {
             <div class="toolbar lab-place">
                 <label>{ language.text("lab.file") }
                     <select id="lab-file" onchange={to_file}>
-                        { for files.iter().map(|path| html! {
-                            <option value={path.as_str().to_owned()} selected={file.as_ref() == Some(*path)}>{ short(path) }</option>
-                        }) }
+                        { super::files::menu(&files, file.as_ref(), short, language) }
                     </select></label>
                 <label>{ language.text("lab.bytes") }
                     <input id="lab-byte" class="short" inputmode="numeric" value={chosen.map(|place| place.offset.to_string())} onchange={to_byte} /></label>
@@ -423,7 +417,7 @@ impl Lab {
         let Some(file) = place(props).map(|place| place.file.clone()) else {
             return html! {};
         };
-        let others: Vec<&str> = files
+        let others: Vec<&str> = file_rows::in_menu(files, Some(&file))
             .iter()
             .filter(|other| other.parent() == file.parent() && ***other != file)
             .map(|other| other.as_str())

@@ -242,7 +242,7 @@ fn kind(props: &ViewProps) -> LaneKind {
 }
 
 /// Those that there are of them.
-fn lists(props: &ViewProps) -> Vec<ListName> {
+fn lists(props: &ViewProps) -> Vec<ListName<'_>> {
     let loaded = &props.loaded;
     list_names::names(&loaded.outcome, &loaded.replay.last, kind(props))
 }
@@ -285,7 +285,7 @@ impl Lists {
             if let Some(place) = props.route.place.clone() {
                 self.ask_whose(ctx, place);
             }
-            self.wanted.list = lists(props).first().map(|list| list.name.clone());
+            self.wanted.list = lists(props).first().map(|list| list.name.to_owned());
         }
         let (Some(name), image, turn) = (self.wanted.list.clone(), self.wanted.image(), self.turn)
         else {

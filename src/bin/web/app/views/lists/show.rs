@@ -17,7 +17,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// Lanes on the page at most; a name narrows them.
-const LANES: usize = 400;
+const LANES: usize = 150;
 
 impl Lists {
     /// Queues or index files, with what becomes of their entries.
@@ -27,15 +27,16 @@ impl Lists {
         let kind = kind(ctx.props());
         let lists = lists(ctx.props());
         let named = self.named.to_lowercase();
-        let lanes = lists
-            .iter()
-            .filter(|list| list.name.to_lowercase().contains(&named));
+        let is_named =
+            |list: &&ListName<'_>| named.is_empty() || list.name.to_lowercase().contains(&named);
+        let lanes: Vec<_> = lists.iter().filter(is_named).collect();
+        let hidden = lanes.len().saturating_sub(LANES);
         let oninput = link.callback(|event: InputEvent| {
             let input: HtmlInputElement = event.target_unchecked_into();
             Msg::Named(input.value())
         });
-        let one = |lane: &ListName| {
-            let name = lane.name.clone();
+        let one = |lane: &ListName<'_>| {
+            let name = lane.name.to_owned();
             let on = self.wanted.list.as_ref() == Some(&name);
             let choose = name.clone();
             // Names of one kind begin alike: what is cut off, the end is seen.
@@ -60,7 +61,8 @@ impl Lists {
             <section class="pane lane-list" aria-label={ctx.props().own(if kind == LaneKind::Index { "nav.index" } else { "nav.queues" })}>
                 <div class="toolbar"><input type="search" {oninput} value={self.named.clone()} placeholder={language.text("lists.named")}
                     aria-label={language.text("lists.named")} /></div>
-                <ul tabindex="0" data-own-keys="true">{ for lanes.take(LANES).map(one) }</ul>
+                <ul tabindex="0" data-own-keys="true">{ for lanes.into_iter().take(LANES).map(one) }</ul>
+                if hidden > 0 { <p class="quiet say">{ language.plain("lists.not-shown", &facts! { n = hidden }) }</p> }
             </section>
         }
     }
