@@ -56,6 +56,10 @@ pub fn take_place() {
     let Ok(Some(first)) = document.query_selector("#first:not(:active)") else {
         return;
     };
+    // Nor under files: a browser drops them on what they were last dragged over, and nobody would hear of it.
+    if let Ok(Some(_)) = first.query_selector(".drop-veil") {
+        return;
+    }
     let at = document.active_element();
     let at = at.filter(|at| first.contains(Some(at))).map(|at| at.id());
     first.remove();
