@@ -56,7 +56,7 @@ const BLOCK: u64 = 1 << 20;
 pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64, ReadError> {
     /// Fewer zeros are not worth a crew.
     const MANY: u64 = 12 * BLOCK;
-    let (mut end, mut zeros) = (end, 0);
+    let (mut end, mut zeros, mut has_crew) = (end, 0, true);
     loop {
         if end.saturating_sub(from) > BLOCK {
             end = end_before_holes(file, from, end);
@@ -66,7 +66,9 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64,
         }
         // A log's last file may have a gigabyte of them, and a browser knows of no holes. A crew reads forwards: as much again each time.
         let last = |bytes| end.saturating_sub(bytes).max(from)..end;
-        let by_crew = (zeros >= MANY).then(|| end_by_crew(file, last(zeros)));
+        let by_crew = (has_crew && zeros >= MANY).then(|| end_by_crew(file, last(zeros)));
+        // What hindered one would hinder the next.
+        has_crew &= by_crew != Some(None);
         let (start, found) = match by_crew.flatten() {
             Some(found) => (last(zeros).start, found),
             None => (last(BLOCK).start, end_by_reading(file, last(BLOCK))?),
@@ -219,6 +221,26 @@ mod tests {
             assert_eq!(end_by_crew(&file, 100..file.size()), Some(end));
             assert_eq!(end_of_data(&file, 100), Ok(end));
         }
+    }
+
+    #[test]
+    fn a_crew_that_failed_is_not_asked_again() {
+        use crate::store::stripes::{Crew, Task};
+        struct Failing(std::cell::Cell<u32>);
+        impl ReadAt for Failing {
+            fn size(&self) -> u64 {
+                40 << 20
+            }
+            fn crew(&self, _: Task) -> Option<Crew> {
+                self.0.update(|asked| asked + 1);
+                Some(Box::new(std::iter::empty()))
+            }
+            fn read_exact_at(&self, _: u64, _: &mut [u8]) -> Result<(), ReadError> {
+                Ok(())
+            }
+        }
+        let file = Failing(0.into());
+        assert_eq!((end_of_data(&file, 7), file.0.get()), (Ok(7), 1));
     }
 
     #[test]
