@@ -16,7 +16,7 @@ mod read_at;
 pub mod stripes;
 mod window;
 
-pub use read_at::{ReadAt, ReadError};
+pub use read_at::{Dated, ReadAt, ReadError};
 pub use window::Window;
 
 use serde::{Deserialize, Serialize};

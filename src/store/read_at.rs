@@ -81,6 +81,26 @@ impl fmt::Display for ReadError {
 
 impl std::error::Error for ReadError {}
 
+/// A file in memory that knows when it was last written to.
+pub struct Dated {
+    pub bytes: Vec<u8>,
+    pub modified: i64,
+}
+
+impl ReadAt for Dated {
+    fn size(&self) -> u64 {
+        self.bytes.size()
+    }
+
+    fn modified(&self) -> Option<i64> {
+        Some(self.modified)
+    }
+
+    fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        self.bytes.read_exact_at(offset, buf)
+    }
+}
+
 /// A shared file reads as what it holds.
 impl ReadAt for Rc<dyn ReadAt> {
     fn size(&self) -> u64 {

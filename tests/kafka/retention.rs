@@ -2,13 +2,13 @@
 //! and knows.
 
 use crate::support::kafka_archive::Case;
-use crate::support::{self, Dated, assert_none, on_all};
+use crate::support::{self, assert_none, on_all};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::recovery::Severity;
-use storescope::store::{Store, StorePath};
+use storescope::store::{Dated, Store, StorePath};
 
 fn cases() -> Vec<Case> {
     support::kafka::of_subject("retention")

@@ -2,14 +2,14 @@
 //! broker's deletes.
 
 use crate::support::case::gunzip;
-use crate::support::{Dated, asked, assert_none, case, case_of, on_all, recover, root, store_of};
+use crate::support::{asked, assert_none, case, case_of, on_all, recover, root, store_of};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::recovery::{Finding, Severity};
-use storescope::store::{Disk, Store, StorePath};
+use storescope::store::{Dated, Disk, Store, StorePath};
 
 /// `CLEAN_UP=FOLDER` looks at fresh ones: `FOLDER/4.9.3.jsonl.gz`.
 fn goldens() -> Vec<(&'static str, Value)> {

@@ -20,7 +20,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 use storescope::broker::{Asked, Recovered};
 use storescope::brokers;
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope::store::{Store, StorePath};
 
 pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -62,26 +62,6 @@ pub fn case(name: &str) -> Case {
 
 pub fn case_of(release: &str, name: &str) -> Case {
     Case::open(&case::cases_folder(root()).join(release).join(name))
-}
-
-/// A file that was last written to at some moment.
-pub struct Dated {
-    pub bytes: Vec<u8>,
-    pub modified: i64,
-}
-
-impl ReadAt for Dated {
-    fn size(&self) -> u64 {
-        self.bytes.size()
-    }
-
-    fn modified(&self) -> Option<i64> {
-        Some(self.modified)
-    }
-
-    fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
-        self.bytes.read_exact_at(offset, buf)
-    }
 }
 
 pub fn store_of(unpacked: Unpacked) -> Store {

@@ -9,7 +9,6 @@ mod crew;
 mod lately;
 mod pipe;
 mod read_ahead;
-mod small_file;
 #[path = "../web/wire.rs"]
 mod wire;
 
@@ -19,13 +18,12 @@ use crew::Workers;
 use js_sys::Array;
 use lately::Lately;
 use read_ahead::ReadAhead;
-use small_file::SmallFile;
 use std::cell::RefCell;
 use std::rc::Rc;
 use storescope::language::fetched;
 use storescope::protocol::{BUILD, Request, Response};
 use storescope::reader::{Host, Reader};
-use storescope::store::{Store, StorePath};
+use storescope::store::{Dated, Store, StorePath};
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, DedicatedWorkerGlobalScope, FileReaderSync, MessageEvent};
 use wire::Beside;
@@ -92,7 +90,7 @@ struct Dropped {
     name: String,
     dirs: Vec<String>,
     files: Vec<(String, Rc<BlobFile>)>,
-    small: Vec<(String, Rc<SmallFile>)>,
+    small: Vec<(String, Rc<Dated>)>,
     /// None before a store came.
     reader: Option<Rc<FileReaderSync>>,
     lately: Rc<Lately>,
@@ -119,7 +117,7 @@ impl Worker {
             Request::Add { files } => {
                 let reader = dropped.reader.clone().ok_or("no store is open")?;
                 for (name, file) in files.iter().zip(handles(data)) {
-                    if let Some(small) = SmallFile::of(&file) {
+                    if let Some(small) = with_its_bytes(&file) {
                         dropped.small.push((name.clone(), Rc::new(small)));
                         continue;
                     }
@@ -197,4 +195,13 @@ fn handles(data: &JsValue) -> Vec<JsValue> {
         Some(files) if Array::is_array(&files) => Array::from(&files).iter().collect(),
         _ => Vec::new(),
     }
+}
+
+/// A small file of a large folder, which `static/folder.js` has read. None of a `Blob`.
+fn with_its_bytes(handle: &JsValue) -> Option<Dated> {
+    let bytes: js_sys::Uint8Array = wire::get(handle, "bytes")?.dyn_into().ok()?;
+    Some(Dated {
+        bytes: bytes.to_vec(),
+        modified: wire::get(handle, "lastModified")?.as_f64()? as i64,
+    })
 }

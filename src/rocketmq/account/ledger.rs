@@ -9,7 +9,8 @@ use crate::rocketmq::format::message;
 use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::start::Starting;
 use crate::rocketmq::start::check_message::{Checked, NeedMore, check_message};
-use crate::rocketmq::start::log_scanner::{Block, WHOLE_MESSAGE};
+use crate::rocketmq::start::dispatch_request::DispatchRequest;
+use crate::rocketmq::start::log_scanner::WHOLE_MESSAGE;
 use crate::store::find::end_of_data;
 use crate::store::stripes::{Offer, Stripes};
 use crate::store::{ReadAt, ReadError, StorePath, Window};
@@ -262,7 +263,7 @@ fn offered(stripes: &mut Stripes, at: u64, log_offset: i64) -> Option<Found> {
         return None;
     };
     let (mut messages, mut len) = (0u64, 0u64);
-    for (request, _) in (Block { good, end: None }).messages() {
+    for (request, _) in DispatchRequest::noted(&good.notes) {
         if request.commit_log_offset != log_offset.wrapping_add(long_of(len)) {
             break;
         }

@@ -66,9 +66,13 @@ impl DispatchRequest {
         notes.extend_from_slice(texts.unwrap_or(&[]));
     }
 
-    /// The first of some notes, and what its texts lie in.
+    /// Those that were noted, each with what its texts lie in.
+    pub(crate) fn noted(mut notes: &[u8]) -> impl Iterator<Item = (Self, &[u8])> {
+        std::iter::from_fn(move || Self::take_note(&mut notes))
+    }
+
     #[inline(always)]
-    pub(crate) fn take_note<'n>(notes: &mut &'n [u8]) -> Option<(Self, &'n [u8])> {
+    fn take_note<'n>(notes: &mut &'n [u8]) -> Option<(Self, &'n [u8])> {
         let note: &Note = bytemuck::try_from_bytes(notes.split_off(..size_of::<Note>())?).ok()?;
         let topic = 0..usize::from(note.topic_len);
         // Behind `propertiesLength`.

@@ -25,8 +25,7 @@ pub(crate) struct Block {
 impl Block {
     /// The good records, each with what its texts lie in.
     pub fn messages(&self) -> impl Iterator<Item = (DispatchRequest, &[u8])> {
-        let mut notes = self.good.notes.as_slice();
-        std::iter::from_fn(move || DispatchRequest::take_note(&mut notes))
+        DispatchRequest::noted(&self.good.notes)
     }
 }
 
