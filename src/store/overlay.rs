@@ -6,10 +6,12 @@
 //! stage costs what changed after it.
 
 use super::packed::Packed;
+use super::stripes::{Crew, Stretch, Task};
 use super::{Disk, ReadAt, ReadError, Store, StorePath, Window};
 use crate::decode::num::{u64_of, usize_of};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::rc::Rc;
 
 /// A file of an overlay. Files of the store come first, in path order; those that the broker makes follow.
@@ -68,6 +70,11 @@ impl OverlayFile {
         self.pages.iter().all(Option::is_none)
             && self.base_end == self.size
             && self.base.as_ref().is_some_and(untouched)
+    }
+
+    fn is_written_in(&self, bytes: Range<u64>) -> bool {
+        let mut pages = bytes.start / PAGE_U64..bytes.end.div_ceil(PAGE_U64);
+        pages.any(|no| matches!(self.pages.get(usize_of(no)), Some(Some(_))))
     }
 
     fn set_size(&mut self, size: u64) {
@@ -216,6 +223,20 @@ impl ReadAt for OverlayFile {
         self.base.as_ref().map_or(PAGE, |base| base.block())
     }
 
+    /// That of the file below, whose word counts where nothing was written over it.
+    fn crew(&self, task: Task) -> Option<Crew> {
+        let base = self
+            .base
+            .as_ref()
+            .filter(|_| task.part.end <= self.base_end)?;
+        let (file, from) = (self.clone(), task.part.start);
+        let counts = move |stretch: &Stretch| {
+            let [start, stop] = [stretch.start, stretch.stop].map(|at| at.saturating_add(from));
+            stretch.is_empty() || !file.is_written_in(start..stop)
+        };
+        Some(Box::new(base.crew(task)?.filter(counts)))
+    }
+
     fn data_from(&self, offset: u64) -> Option<u64> {
         let page = usize_of(offset / PAGE_U64);
         let written = self.pages.iter().skip(page).position(Option::is_some);
@@ -237,7 +258,7 @@ impl ReadAt for OverlayFile {
                 u64_of(buf.len()),
             ));
         }
-        if self.pages.is_empty() {
+        if !self.is_written_in(offset..offset.saturating_add(u64_of(buf.len()))) {
             return self.read_base(offset, buf);
         }
         let mut at = offset;
@@ -556,6 +577,20 @@ mod tests {
         assert_eq!(bytes(&overlay, "q"), want);
         assert_eq!(bytes(&Overlay::over(&store), "q"), before);
         assert!(overlay.write(file, 39_999, b"too long").is_err());
+    }
+
+    #[test]
+    fn a_crew_has_no_say_where_something_was_written_over_its_file() {
+        use crate::store::{find::end_of_data, stripes::tests::ByThree};
+        let (bytes, block) = (vec![0; 26 << 20], 4000);
+        let mut file = OverlayFile::new(
+            StorePath::new("log"),
+            Some(Rc::new(ByThree { bytes, block })),
+            26 << 20,
+        );
+        assert_eq!(end_of_data(&file, 0), Ok(0));
+        file.write(5_000_000, b"new").unwrap();
+        assert_eq!(end_of_data(&file, 0), Ok(5_000_003));
     }
 
     #[test]

@@ -19,7 +19,8 @@ use crate::rocketmq::start::dispatch_request::{DispatchRequest, belongs_to_a_que
 use crate::rocketmq::start::recover::Path;
 use crate::rocketmq::start::seen::{Concerned, PlaceSet};
 use crate::store::{ReadError, Window};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use foldhash::HashMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// Why no queue has a message, or not where it says.
@@ -140,7 +141,7 @@ struct Scanned<'r> {
     offset: i64,
     place: Place,
     request: &'r DispatchRequest,
-    queue: String,
+    topic: &'r str,
 }
 
 pub fn find(broker: &Starting<'_>, end: &End) -> Result<Found, ReadError> {
@@ -159,21 +160,16 @@ pub fn find(broker: &Starting<'_>, end: &End) -> Result<Found, ReadError> {
     let mut furthest: BTreeMap<String, (i64, i64, Place)> = BTreeMap::new();
     each_scanned(broker, |message| {
         let request = message.request;
-        match queues.find(&message)? {
+        let why = match queues.find(&message)? {
             Where::AtItsPlace => return Ok(()),
-            Where::Elsewhere => found.add(Why::Misplaced, &message.queue, message.offset, || {
-                message.place.clone()
-            }),
-            Where::Nowhere => {
-                let why = why(broker, end, message.offset);
-                found.add(why, &message.queue, message.offset, || {
-                    message.place.clone()
-                });
-            }
-        }
+            Where::Elsewhere => Why::Misplaced,
+            Where::Nowhere => why(broker, end, message.offset),
+        };
+        let queue = format!("{}/{}", message.topic, request.queue_id);
+        found.add(why, &queue, message.offset, || message.place.clone());
         let last = (request.queue_offset, message.offset, message.place);
         furthest
-            .entry(message.queue)
+            .entry(queue)
             .and_modify(|known| {
                 if known.0 <= last.0 {
                     *known = last.clone();
@@ -261,7 +257,7 @@ fn each_scanned(
                 visit(Scanned {
                     offset: scanned.from.wrapping_add(long_of(at)),
                     place: Place::before(&scanned.path, at, length),
-                    queue: format!("{topic}/{}", request.queue_id),
+                    topic: &topic,
                     request: &request,
                 })?;
             }
@@ -297,8 +293,8 @@ impl<'b, 's> Queues<'b, 's> {
     pub fn of(broker: &'b Starting<'s>) -> Self {
         Self {
             broker,
-            windows: HashMap::new(),
-            shifts: HashMap::new(),
+            windows: HashMap::default(),
+            shifts: HashMap::default(),
         }
     }
 
@@ -363,10 +359,7 @@ impl<'b, 's> Queues<'b, 's> {
     }
 
     fn find(&mut self, message: &Scanned<'_>) -> Result<Where, ReadError> {
-        let request = message.request;
-        let Some((topic, _)) = message.queue.rsplit_once('/') else {
-            return Ok(Where::Nowhere);
-        };
+        let Scanned { request, topic, .. } = message;
         let Some(no) = self.broker.queues.find(topic.as_bytes(), request.queue_id) else {
             return Ok(Where::Nowhere);
         };
