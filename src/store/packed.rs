@@ -1,18 +1,19 @@
 //! A written page in a fraction of its memory.
 //!
-//! What a start writes by the million are rows of 20 bytes: units of consume queues, entries of the index. All in them is in the log
+//! What a start writes by the million are short rows: units of consume queues, entries of indexes. All in them is in the log
 //! too, but reading it there again costs more than to keep the little in which a row differs from the one before. So each of a row's
-//! five words is a column here, and a column keeps no more bits of a word than it needs. Any other page comes out as it was too.
+//! words is a column here, and a column keeps no more bits of a word than it needs. Any other page comes out as it was too.
 
 use crate::decode::num::{u64_of, usize_of};
 
-const WORDS_OF_A_ROW: usize = 5;
+/// Six are three entries of Kafka's offset index, or two of its time index.
+const WORDS_OF_A_ROW: [usize; 2] = [5, 6];
 /// Few are no more than that.
 const MOST_DIFFERENT: usize = 32;
 
 #[derive(Clone)]
 pub(super) struct Packed {
-    columns: [Column; WORDS_OF_A_ROW],
+    columns: Box<[Column]>,
     bits: Box<[u64]>,
     words: usize,
 }
@@ -34,13 +35,19 @@ struct Column {
 impl Packed {
     /// `None` where it would not be much smaller.
     pub fn of(page: &[u8]) -> Option<Self> {
+        WORDS_OF_A_ROW
+            .into_iter()
+            .find_map(|row| Self::in_rows_of(row, page))
+    }
+
+    fn in_rows_of(row: usize, page: &[u8]) -> Option<Self> {
         let (words, []) = page.as_chunks::<4>() else {
             return None;
         };
         let mut bits = Bits::default();
-        let mut columns = [Column::default(); WORDS_OF_A_ROW];
+        let mut columns = vec![Column::default(); row].into_boxed_slice();
         for (no, column) in columns.iter_mut().enumerate() {
-            let words = words.iter().skip(no).step_by(WORDS_OF_A_ROW);
+            let words = words.iter().skip(no).step_by(row);
             let words: Vec<u32> = words.map(|word| u32::from_be_bytes(*word)).collect();
             *column = Column::write(&words, &mut bits);
         }
@@ -63,7 +70,7 @@ impl Packed {
             let different: Vec<u32> = (0..column.different).map(|_| bits.next(32)).collect();
             let mut before = column.before;
             let has_bits = column.width > 0 || column.has_zeros;
-            for word in words.iter_mut().skip(no).step_by(WORDS_OF_A_ROW) {
+            for word in words.iter_mut().skip(no).step_by(self.columns.len()) {
                 let more = if has_bits { bits.number(column) } else { 0 };
                 let value = match different.get(usize_of(u64::from(more))) {
                     Some(value) => *value,
@@ -302,6 +309,19 @@ mod tests {
             let taken = comes_back(&units(sizes, tags)).unwrap();
             let each = taken as f64 / 819.0;
             assert!(each <= most, "{each} bytes a unit with {sizes} sizes");
+        }
+    }
+
+    #[test]
+    fn entries_of_kafkas_indexes_take_a_third_or_less() {
+        let about = |n: u32, step: u32| n * step + n.wrapping_mul(0x9e37_79b9) % (step / 2);
+        let of_offsets = (9000..).flat_map(|n| [about(n, 8), about(n, 5000)]);
+        let of_times = (9000..).flat_map(|n| [395, 3_000_000_000 + about(n, 200), about(n, 8)]);
+        for words in [&mut { of_offsets } as &mut dyn Iterator<Item = u32>, &mut {
+            of_times
+        }] {
+            let page: Vec<u8> = words.take(4096).flat_map(u32::to_be_bytes).collect();
+            assert!(comes_back(&page).unwrap() <= page.len() / 3);
         }
     }
 
