@@ -150,6 +150,7 @@ pub trait Broker: Sync {
         _started: &Recovered,
         _asked: &Asked,
         _visit: &mut dyn FnMut(Loss),
+        _progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
         Ok(0)
     }

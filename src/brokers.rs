@@ -21,6 +21,7 @@ use crate::recovery::losses::{Loss, LossCount};
 use crate::recovery::outcome::{BrokerUsed, End, EndKind, SCHEMA};
 use crate::recovery::{Fact, Finding, Outcome, Progress, Severity};
 use crate::rocketmq::RocketMq;
+use crate::rocketmq::account::losses::records::WholeRecords;
 use crate::rocketmq::start::log_scanner::Checking;
 use crate::store::find::BeforeZeros;
 use crate::store::stripes::Look;
@@ -35,7 +36,11 @@ pub const ALL: Brokers = Brokers(&[&Kafka, &RocketMq]);
 
 /// What was put into words for another worker: [`Look::in_words`].
 pub fn look_from(words: &str) -> Option<Arc<dyn Look>> {
-    let plain: [Arc<dyn Look>; 2] = [Arc::new(SoundBatches), Arc::new(BeforeZeros)];
+    let plain: [Arc<dyn Look>; 3] = [
+        Arc::new(WholeRecords),
+        Arc::new(SoundBatches),
+        Arc::new(BeforeZeros),
+    ];
     match serde_json::from_str::<Checking>(words) {
         Ok(checking) => Some(Arc::new(checking)),
         Err(_) => plain.into_iter().find(|look| look.in_words() == words),
@@ -414,6 +419,7 @@ pub fn losses(
     started: &Recovered,
     asked: &Asked,
     visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
 ) -> Result<Option<LossCount>, ReadError> {
     if !started.outcome.end.is_loaded() {
         return Ok(None);
@@ -425,10 +431,11 @@ pub fn losses(
         return Ok(evidence.outcome.losses);
     }
     let mut count = LossCount::default();
-    count.blocking = of(found, asked).losses(found, started, asked, &mut |loss| {
+    let visit = &mut |loss| {
         count.add(&loss);
         visit(loss);
-    })?;
+    };
+    count.blocking = of(found, asked).losses(found, started, asked, visit, progress)?;
     Ok(Some(count))
 }
 
@@ -468,7 +475,7 @@ pub fn count_losses(
     asked: &Asked,
     visit: &mut dyn FnMut(Loss),
 ) -> Result<(), ReadError> {
-    let counted = losses(found, started, asked, visit);
+    let counted = losses(found, started, asked, visit, &mut |_| {});
     let outcome = &mut started.outcome;
     match counted {
         Ok(losses) => outcome.losses = losses,
@@ -492,7 +499,7 @@ pub fn check(
     let checked = check_started(store, asked, &recovered.outcome, progress)?;
     Ok(Checked {
         // Where a log cannot be read to its end, the check says so.
-        losses: losses(store, &recovered, asked, &mut drop).unwrap_or_default(),
+        losses: losses(store, &recovered, asked, &mut drop, progress).unwrap_or_default(),
         ..checked
     })
 }

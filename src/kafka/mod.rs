@@ -155,16 +155,18 @@ impl broker::Broker for Kafka {
         started: &Recovered,
         asked: &Asked,
         visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
         // One of each place: a damaged batch may claim millions of records.
         let mut damaged: Vec<Loss> = Vec::new();
-        let stopping = account::losses::losses(found, started, &mut |loss| {
+        let visit = &mut |loss: Loss| {
             let is_new = damaged.last().is_none_or(|last| last.place != loss.place);
             if is_new && loss.fate.is_loss() && !loss.readable {
                 damaged.push(loss.clone());
             }
             visit(loss);
-        })?;
+        };
+        let stopping = account::losses::losses(found, started, visit, progress)?;
         // What lies behind the log's end no consumer is given.
         damaged.retain(|loss| {
             let place = loss.place.as_ref();

@@ -73,7 +73,7 @@ impl Open {
         self.is_counted = true;
         let mut lost = Lost::default();
         let keep = &mut |loss| lost.add(loss);
-        let count = brokers::losses(&self.found, &started, &self.asked, keep);
+        let count = brokers::losses(&self.found, &started, &self.asked, keep, &mut |_| {});
         let losses = count.clone().unwrap_or_default();
         self.lost = count.map(|_| lost);
         let mut sentence = String::new();

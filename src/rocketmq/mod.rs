@@ -180,13 +180,14 @@ impl broker::Broker for RocketMq {
         started: &Recovered,
         asked: &Asked,
         visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
         let mut options = options_of(found, asked);
         // Whether queues in RocksDB are followed hangs on it.
         if let Ok(release) = Release::parse(&started.outcome.broker.release) {
             options.release = release.known;
         }
-        account::losses::losses(found, started, &options, visit)
+        account::losses::losses(found, started, &options, visit, progress)
     }
 
     fn clean_up(

@@ -29,7 +29,12 @@ impl<'f> Window<'f> {
 
     /// For a look at a few records.
     pub fn look(file: &'f dyn ReadAt) -> Self {
-        Self::with_block(file, 64 << 10)
+        Self::look_at(file, u64::MAX)
+    }
+
+    /// The same where they have no more than so many bytes.
+    pub fn look_at(file: &'f dyn ReadAt, bytes: u64) -> Self {
+        Self::with_block(file, usize_of(bytes.min(64 << 10)))
     }
 
     /// For one of many files that are read along at the same time: together they hold no more than some megabytes.

@@ -7,6 +7,7 @@ use crate::facts;
 use crate::language::{Language, Sentence, numbers};
 use crate::recovery::losses::{Loss, LossCount, LossFate};
 use crate::recovery::outcome::BrokerUsed;
+use std::collections::BTreeMap;
 
 /// The word for a fate.
 pub fn fate(fate: LossFate, language: Language) -> &'static str {
@@ -80,14 +81,25 @@ pub fn name(loss: &Loss) -> String {
     format!("{}/{} #{}", loss.topic, loss.slot.of(), loss.slot.offset())
 }
 
-/// One message as a line of text.
-pub fn line(loss: &Loss, language: Language) -> String {
-    let stored = loss.store_timestamp.map(numbers::time);
-    let known = [&stored, &loss.tag, &loss.keys, &loss.uniq_key];
-    let known: Vec<&str> = known.into_iter().flatten().map(String::as_str).collect();
-    let fate = fate(loss.fate, language);
-    let line = format!("{:<32} {fate:<12} {}", name(loss), known.join("  "));
-    line.trim_end().to_owned()
+/// Makes a line of text of each message. There may be millions: their words are looked up once.
+pub fn lines(language: Language) -> impl Fn(&Loss) -> String {
+    const NAME: usize = 32;
+    let fates =
+        BTreeMap::from(LossFate::ALL.map(|kind| (kind, format!(" {:<12} ", fate(kind, language)))));
+    move |loss| {
+        let mut line = String::with_capacity(160) + &name(loss);
+        line.extend((line.chars().count()..NAME).map(|_| ' '));
+        line.extend(fates.get(&loss.fate).map(String::as_str));
+        let stored = loss.store_timestamp.map(numbers::time);
+        for known in [&stored, &loss.tag, &loss.keys, &loss.uniq_key]
+            .into_iter()
+            .flatten()
+        {
+            line.extend([known, "  "]);
+        }
+        line.truncate(line.trim_end().len());
+        line
+    }
 }
 
 /// How many are lost, how, and how many of them can be saved. `count` is none where nothing starts.

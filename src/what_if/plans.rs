@@ -122,11 +122,12 @@ fn count(
     damaged: &mut Vec<Loss>,
 ) -> Result<Option<LossCount>, ReadError> {
     damaged.clear();
-    brokers::losses(found, started, asked, &mut |loss| {
+    let keep = &mut |loss: Loss| {
         if loss.fate.is_loss() && !loss.readable {
             damaged.push(loss);
         }
-    })
+    };
+    brokers::losses(found, started, asked, keep, &mut |_| {})
 }
 
 /// What is damaged here may be whole there. What comes of it nobody can work out: the files are to be looked at anew.
@@ -224,7 +225,7 @@ impl Search<'_> {
                 ..with_settings(self.asked, &steps)
             };
             let started = brokers::recover(&edited, &asked, false, self.progress)?;
-            let losses = brokers::losses(self.found, &started, &asked, &mut drop)?;
+            let losses = brokers::losses(self.found, &started, &asked, &mut drop, &mut |_| {})?;
             let lost = losses.map(LossCount::lost);
             if lost.is_none_or(|lost| lost > least) {
                 let broker = &started.outcome.broker;
@@ -291,7 +292,7 @@ impl Search<'_> {
             return Ok(Crash::default());
         };
         let again = brokers::recover(&running.after.to_store(), &asked, false, self.progress)?;
-        let losses = brokers::losses(self.found, &again, &asked, &mut drop)?;
+        let losses = brokers::losses(self.found, &again, &asked, &mut drop, &mut |_| {})?;
         let (cut, lost) = (again.outcome.ledger, losses.map_or(0, LossCount::lost));
         let cut = [cut.cut_readable, cut.cut_unreadable, cut.unwritten];
         Ok(Crash {
@@ -309,7 +310,7 @@ impl Search<'_> {
     ) -> Result<Way, Untried> {
         let losses = match &mut self.damaged {
             Some(damaged) => count(self.found, started, asked, damaged)?,
-            None => brokers::losses(self.found, started, asked, &mut drop)?,
+            None => brokers::losses(self.found, started, asked, &mut drop, &mut |_| {})?,
         };
         let outcome = &started.outcome;
         let broker = brokers::of(self.found, asked);

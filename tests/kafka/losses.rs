@@ -83,7 +83,7 @@ fn nobody_counts_the_records_of_a_batch_that_is_too_large_to_open() {
     let store = store_of(Rc::new(too_large_to_open()));
     let asked = case("3.9.2", "torn-tail").asked();
     let started = support::recover(&store, &asked);
-    let counted = storescope::brokers::losses(&store, &started, &asked, &mut drop);
+    let counted = storescope::brokers::losses(&store, &started, &asked, &mut drop, &mut |_| {});
     assert!(counted.is_err(), "{counted:?}");
 }
 
@@ -108,6 +108,24 @@ fn records_that_a_batch_claims_and_has_no_room_for_are_not_gone_through() {
         let log = Rc::new(ReadAtMost(log, Cell::new(1000)));
         assert_eq!(support::losses::listed(&store_of(log), &asked), []);
     }
+}
+
+#[test]
+fn thousands_of_batches_behind_a_damaged_one_are_each_named() {
+    let one = batch(0, 1, &[12, 0, 0, 0, 1, 0, 0]);
+    let at = |offset: i64| [&offset.to_be_bytes(), &one[8..]].concat();
+    let mut log: Vec<u8> = (0..5000).flat_map(at).collect();
+    log[10 * one.len() + 30] ^= 1;
+    let asked = case("3.9.2", "torn-tail").asked();
+    let lost = support::losses::listed(&store_of(Rc::new(log)), &asked);
+    let named = lost.iter().map(|loss| {
+        (
+            loss.slot.offset() as usize,
+            loss.place.as_ref().unwrap().offset as usize,
+            loss.readable,
+        )
+    });
+    assert!(named.eq((10..5000).map(|offset| (offset, offset * one.len(), offset > 10))));
 }
 
 /// A file, and how often it may still be read.

@@ -132,11 +132,17 @@ fn whole_lost(case: &Case, started_on: &Store) -> Records {
     let started = started.unwrap_or_else(|bad| panic!("{bad:?}"));
     let mut lost = Records::new();
     brokers::of(&found, &asked)
-        .losses(&found, &started, &asked, &mut |loss| {
-            if loss.fate.is_loss() && loss.readable {
-                lost.insert((loss.topic.clone(), loss.slot.of(), loss.slot.offset()));
-            }
-        })
+        .losses(
+            &found,
+            &started,
+            &asked,
+            &mut |loss| {
+                if loss.fate.is_loss() && loss.readable {
+                    lost.insert((loss.topic.clone(), loss.slot.of(), loss.slot.offset()));
+                }
+            },
+            &mut |_| {},
+        )
         .unwrap();
     lost
 }

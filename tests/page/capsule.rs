@@ -55,7 +55,8 @@ fn said(opened: &Opened, asked: &Asked) -> [Value; 4] {
     let mut started = brokers::recover(store, &asked, false, &mut |_| {}).unwrap();
     let plans = plans::plans(store, &started, &asked, &mut |_| {}).unwrap();
     let mut losses = Vec::new();
-    let count = brokers::losses(store, &started, &asked, &mut |loss| losses.push(loss));
+    let keep = &mut |loss| losses.push(loss);
+    let count = brokers::losses(store, &started, &asked, keep, &mut |_| {});
     let positions = brokers::positions(store, &started, &asked).unwrap();
     started.outcome.losses = count.unwrap();
     let mut outcome = started.outcome;

@@ -15,7 +15,7 @@ pub fn listed(store: &Store, asked: &Asked) -> Vec<Loss> {
     let mut started = recover(store, asked);
     let mut listed = Vec::new();
     let keep = &mut |run: Loss| listed.extend(run.each());
-    started.outcome.losses = brokers::losses(store, &started, asked, keep).unwrap();
+    started.outcome.losses = brokers::losses(store, &started, asked, keep, &mut |_| {}).unwrap();
     listed.retain(|loss| loss.fate.is_loss());
     let mut names: Vec<_> = listed.iter().map(|loss| (&loss.topic, loss.slot)).collect();
     names.sort_unstable();

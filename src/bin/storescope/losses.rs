@@ -2,7 +2,8 @@
 
 use super::call::Call;
 use super::terminal::{Answer, FAILED};
-use super::{failed, uncounted, wrong_call};
+use super::{failed, progress, uncounted, wrong_call};
+use std::io::{IsTerminal, stdout};
 use std::process::ExitCode;
 use storescope::broker::Recovered;
 use storescope::brokers::{self, Opened};
@@ -23,15 +24,25 @@ pub fn losses(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
     if let Some(head) = lines.and_then(Lines::head) {
         answer.line(head);
     }
+    let line = losses::lines(Language::English);
     let mut show = |loss: Loss| match lines {
         Some(lines) => answer.line(&lines.row(&loss)),
         // What was cleaned up is in the lists for programs, by its fate.
         None if !loss.fate.is_loss() => {}
-        None => answer.line(&losses::line(&loss, Language::English)),
+        None => answer.line(&line(&loss)),
     };
-    let count = match brokers::losses(&opened.store, started, &call.asked, &mut |run| {
-        run.each().for_each(&mut show);
-    }) {
+    let show = &mut |run: Loss| run.each().for_each(&mut show);
+    let count = progress::telling(|progress| {
+        // Where the lines go to the terminal too, the two would write over each other.
+        let silent = &mut |_| {};
+        let progress = if stdout().is_terminal() {
+            silent
+        } else {
+            progress
+        };
+        brokers::losses(&opened.store, started, &call.asked, show, progress)
+    });
+    let count = match count {
         Ok(count) => count,
         Err(error) => {
             answer.end(FAILED);

@@ -360,11 +360,12 @@ impl Consumer {
             return Ok(());
         };
         let mut batches = fetched.batches(&broker.policy);
-        let mut last = None;
+        let (from, mut last) = (batches.position(), None);
         while let Some(batch) = batches.next()? {
             self.decode(&mut batches, &batch)?;
             last = Some(batch);
         }
+        broker.progress(batches.position().saturating_sub(from));
         if let Some(last) = last {
             self.position = last.last_offset(&fetched.path)?.saturating_add(1);
         }

@@ -209,7 +209,7 @@ impl Part {
         };
         self.unwritten = self.unwritten.saturating_add(size.saturating_sub(end));
         let mut at = from;
-        let mut search = BehindDamage::new(file, path);
+        let mut search = BehindDamage::new(file, path).helped(from..end);
         while at < end {
             match search.at(at)? {
                 Some(batch) => {

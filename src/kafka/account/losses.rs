@@ -6,15 +6,15 @@
 
 use super::consumer::{Loaded, Served, consume};
 use super::offsets::Offsets;
-use super::told::{By, Dropped, Told, listen};
+use super::told::{By, Dropped, Run, Told, listen};
 use crate::broker::Recovered;
 use crate::kafka::format::layout::{self, DirMark};
 use crate::kafka::format::record::{Record, Records};
 use crate::kafka::release::Reading;
 use crate::kafka::start::batches::{Batch, Batches, most_records};
 use crate::kafka::start::{Starting, Thrown};
-use crate::recovery::Place;
 use crate::recovery::losses::{Evidence, Loss, LossFate, Slot};
+use crate::recovery::{Place, Progress};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -25,6 +25,7 @@ pub fn losses(
     found: &Store,
     started: &Recovered,
     visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
 ) -> Result<BTreeSet<StorePath>, ReadError> {
     let mut stopping = BTreeSet::new();
     let loaded = started.memory.downcast_ref::<Loaded>();
@@ -35,31 +36,37 @@ pub fn losses(
     ) else {
         return Ok(stopping);
     };
-    let progress = &mut |_| {};
     let mut broker = loaded.broker(found, &stage.after, progress);
+    // For what the files tell, and for what a consumer is given.
+    broker.read.of = broker.read.of.saturating_mul(2);
     // Copies that nobody reads yet, or no longer, are no consumer's.
     let read = loaded.partitions.iter();
     for served in read.filter(|served| served.name.mark == DirMark::None) {
         let mut served = served.clone();
         let dropped = dropped(found, loaded.policy.reading, &served.dir)?;
-        let told = listen(&dropped, loaded.policy.reading)?;
+        let told = listen(&dropped, loaded.policy.reading, &mut |bytes| {
+            broker.progress(bytes)
+        })?;
         let mut known = Offsets::default();
-        for told in told.iter().filter(|told| matches!(told.by, By::Batch(..))) {
-            known.add(told.first, told.last);
+        for run in told
+            .iter()
+            .filter(|run| matches!(run.first.by, By::Batch(..)))
+        {
+            known.add(run.first.first, run.last);
         }
         let given = consume(&mut broker, &mut served, &known)?;
         if !given.stops.is_empty() {
             stopping.insert(served.dir.clone());
         }
         let mut account = Account {
-            dropped,
+            dropped: &dropped,
             broker: &broker,
             served,
             done: given.offsets,
             stops: given.stops,
             visit,
         };
-        account.tell(told)?;
+        account.tell(&told)?;
     }
     Ok(stopping)
 }
@@ -85,7 +92,7 @@ pub(crate) fn dropped(
         }
     }
     for segment in anew {
-        let told = listen(std::slice::from_ref(&segment), reading)?;
+        let told = listen(std::slice::from_ref(&segment), reading, &mut drop)?;
         let last = last_of(&told).unwrap_or(segment.base);
         segments.retain(|old| !(segment.base..=last).contains(&old.base));
         segments.push(segment);
@@ -94,14 +101,14 @@ pub(crate) fn dropped(
     Ok(segments)
 }
 
-fn last_of(told: &[Told]) -> Option<i64> {
-    told.iter().map(|told| told.last).max()
+fn last_of(told: &[Run]) -> Option<i64> {
+    told.iter().map(|run| run.last).max()
 }
 
 /// One partition.
 struct Account<'a, 's> {
     broker: &'a Starting<'s>,
-    dropped: Vec<Dropped>,
+    dropped: &'a [Dropped],
     served: Served,
     /// What a consumer is given, and what has a row already: a batch may stand in the log twice.
     done: Offsets,
@@ -110,22 +117,32 @@ struct Account<'a, 's> {
 }
 
 impl Account<'_, '_> {
-    fn tell(&mut self, told: Vec<Told>) -> Result<(), ReadError> {
-        let end = last_of(&told).map_or(0, |last| last.saturating_add(1));
+    fn tell(&mut self, told: &[Run]) -> Result<(), ReadError> {
+        let end = last_of(told).map_or(0, |last| last.saturating_add(1));
         // A log start behind all that there is deletes what nobody wanted deleted.
         let start = Some(self.served.start).filter(|start| *start <= end);
-        for Told { first, last, by } in told {
-            let from = start.map_or(first, |start| first.max(start));
-            let missing = self.done.missing(from, last);
-            for (from, last) in missing {
-                match &by {
-                    By::Batch(path, batch) => self.records(from, last, path, batch, None)?,
-                    By::Neighbours(path, batch) => {
-                        self.records(from, last, path, batch, Some(first))?;
-                    }
-                    By::Header(place) => self.unread(from, last, Some(place), true),
-                    By::Gap(place) => self.unread(from, last, place.as_ref(), false),
+        let from = |told: &Told| start.map_or(told.first, |start| told.first.max(start));
+        for run in told {
+            if self.done.missing(from(&run.first), run.last).is_empty() {
+                continue;
+            }
+            for told in run.each(self.dropped, self.broker.policy.reading) {
+                let told = told?;
+                self.missing_of(&told, from(&told))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn missing_of(&mut self, told: &Told, from: i64) -> Result<(), ReadError> {
+        for (from, last) in self.done.missing(from, told.last) {
+            match &told.by {
+                By::Batch(path, batch) => self.records(from, last, path, batch, None)?,
+                By::Neighbours(path, batch) => {
+                    self.records(from, last, path, batch, Some(told.first))?;
                 }
+                By::Header(place) => self.unread(from, last, Some(place), true),
+                By::Gap(place) => self.unread(from, last, place.as_ref(), false),
             }
         }
         Ok(())
@@ -250,7 +267,7 @@ impl Account<'_, '_> {
         let Some(Dropped { file, .. }) = segment else {
             return Ok(Records::default());
         };
-        let mut batches = Batches::look(&**file, path, batch.position, file.size())
+        let mut batches = Batches::look(&**file, path, batch.position, batch.end())
             .read_as(self.broker.policy.reading);
         match batches.records(batch) {
             Ok(read) => Ok(read),

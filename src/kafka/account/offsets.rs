@@ -12,6 +12,13 @@ impl Offsets {
         if last < first {
             return;
         }
+        // Most come one behind the other.
+        if let Some(end) = self.0.values_mut().next_back()
+            && end.checked_add(1) == Some(first)
+        {
+            *end = last;
+            return;
+        }
         let reach = last.saturating_add(1);
         while let Some((&from, &to)) = self.0.range(..=reach).next_back() {
             if to.saturating_add(1) < first {

@@ -14,6 +14,7 @@ use crate::kafka::start::batches::{Batch, Batches, most_records};
 use crate::recovery::Place;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, StorePath};
+use std::ops::Range;
 use std::rc::Rc;
 
 /// A segment's file as it was dropped.
@@ -43,12 +44,69 @@ pub(crate) enum By {
     Gap(Option<Place>),
 }
 
+/// What is told, and the whole batches that go on behind it in its file, offset for offset: a log has millions, and hardly one is asked about.
+pub(crate) struct Run {
+    pub first: Told,
+    /// The last offset of all.
+    pub last: i64,
+    /// Where the batches behind the first one stand.
+    others: Range<u64>,
+}
+
+impl From<Told> for Run {
+    fn from(first: Told) -> Self {
+        let end = match &first.by {
+            By::Batch(_, batch) => batch.end(),
+            _ => 0,
+        };
+        Self {
+            last: first.last,
+            others: end..end,
+            first,
+        }
+    }
+}
+
+impl Run {
+    fn goes_on_with(&self, file: &StorePath, found: &Sound) -> bool {
+        matches!(&self.first.by, By::Batch(path, _) if path == file)
+            && self.others.end == found.batch.position
+            && self.last.checked_add(1) == Some(found.base)
+            && self.first.first <= self.last
+            && found.base <= found.last
+    }
+
+    /// One by one: the others are read once more.
+    pub fn each<'s>(
+        &self,
+        segments: &'s [Dropped],
+        reading: Reading,
+    ) -> impl Iterator<Item = Result<Told, ReadError>> + use<'s> {
+        let Range { start, end } = self.others;
+        let segment = match &self.first.by {
+            By::Batch(path, _) if start < end => segments.iter().find(|one| one.path == *path),
+            _ => None,
+        };
+        let others = segment.map(|Dropped { path, file, .. }| {
+            let mut batches = Batches::new(&**file, path, start, end)
+                .read_as(reading)
+                .helped(&**file, start..end);
+            std::iter::from_fn(move || {
+                let at = batches.position();
+                let found = sound(&mut batches, path, at).transpose()?;
+                Some(found.map(|found| found.told(path)))
+            })
+        });
+        std::iter::once(Ok(self.first.clone())).chain(others.into_iter().flatten())
+    }
+}
+
 /// Where a file is missing: a gap of more says that an offset or a file's name is wrong, and not that so many records were there.
 const MOST_GONE: u64 = 1 << 24;
 
 #[derive(Default)]
 struct Listener {
-    told: Vec<Told>,
+    told: Vec<Run>,
     /// The offset that comes next.
     next: Option<i64>,
     /// Something may be missing since the last whole batch.
@@ -59,17 +117,22 @@ struct Listener {
     behind: Option<i64>,
 }
 
-/// All that the segments of a partition tell, in their order.
-pub(crate) fn listen(segments: &[Dropped], reading: Reading) -> Result<Vec<Told>, ReadError> {
+/// All that the segments of a partition tell, in their order. `read` hears of the bytes of each.
+pub(crate) fn listen(
+    segments: &[Dropped],
+    reading: Reading,
+    read: &mut dyn FnMut(u64),
+) -> Result<Vec<Run>, ReadError> {
     let mut listener = Listener::default();
     for (number, segment) in segments.iter().enumerate() {
         let behind = segments.get(number.saturating_add(1));
         listener.behind = behind.map(|segment| segment.base);
         listener.segment(segment, reading)?;
+        read(segment.file.size());
     }
     let is_compacted = listener.is_compacted;
     let mut told = listener.told;
-    told.retain(|told| !(is_compacted && matches!(told.by, By::Gap(_))));
+    told.retain(|run| !(is_compacted && matches!(run.first.by, By::Gap(_))));
     Ok(told)
 }
 
@@ -78,6 +141,16 @@ pub(crate) struct Sound {
     pub batch: Batch,
     pub base: i64,
     pub last: i64,
+}
+
+impl Sound {
+    fn told(self, path: &StorePath) -> Told {
+        Told {
+            first: self.base,
+            last: self.last,
+            by: By::Batch(path.clone(), self.batch),
+        }
+    }
 }
 
 pub(crate) fn sound(
@@ -122,7 +195,7 @@ impl Listener {
         let in_file = |error: ReadError| error.in_file(path.as_str());
         let end = end_of_data(&**file, 0).map_err(in_file)?;
         let open = || Batches::new(&**file, path, 0, file.size()).read_as(reading);
-        let (mut batches, mut ahead) = (open(), open());
+        let (mut batches, mut ahead) = (open().helped(&**file, 0..end), open());
         let mut search = BehindDamage::new(&**file, path);
         // The file before may end early, and a file between the two may be missing.
         self.has_room = true;
@@ -163,7 +236,7 @@ impl Listener {
             None => gone <= MOST_GONE,
         };
         if self.has_room && is_believed {
-            self.told.push(Told {
+            self.tell(Told {
                 first: next,
                 last: offset.saturating_sub(1),
                 by: By::Gap(self.unreadable.clone()),
@@ -174,16 +247,20 @@ impl Listener {
     }
 
     fn whole(&mut self, path: &StorePath, found: Sound) {
-        let Sound { batch, base, last } = found;
-        self.is_compacted |= batch.lacks_records();
-        self.next = self.next.max(Some(last.saturating_add(1)));
+        self.is_compacted |= found.batch.lacks_records();
+        self.next = self.next.max(Some(found.last.saturating_add(1)));
         self.has_room = false;
         self.unreadable = None;
-        self.told.push(Told {
-            first: base,
-            last,
-            by: By::Batch(path.clone(), batch),
-        });
+        match self.told.last_mut() {
+            Some(run) if run.goes_on_with(path, &found) => {
+                (run.last, run.others.end) = (found.last, found.batch.end());
+            }
+            _ => self.tell(found.told(path)),
+        }
+    }
+
+    fn tell(&mut self, told: Told) {
+        self.told.push(told.into());
     }
 
     /// No checksum covers an offset. One that fits neither what is before nor what follows, where as many offsets are free between the two
@@ -194,7 +271,7 @@ impl Listener {
         let free = following.filter(|after| after.saturating_sub(next).saturating_sub(1) == span);
         match free {
             Some(after) if !is_in_order => {
-                self.told.push(Told {
+                self.tell(Told {
                     first: next,
                     last: after.saturating_sub(1),
                     by: By::Neighbours(path.clone(), found.batch),
@@ -208,11 +285,7 @@ impl Listener {
             // Of a compacted log nobody knows which of the free offsets it had.
             _ if following.is_some_and(|after| after.saturating_sub(next) > span) => {}
             // It says nothing of what stood here.
-            _ => self.told.push(Told {
-                first: found.base,
-                last: found.last,
-                by: By::Batch(path.clone(), found.batch),
-            }),
+            _ => self.tell(found.told(path)),
         }
     }
 
@@ -259,7 +332,7 @@ impl Listener {
         let fits = |last: i64| following.or(self.behind).is_none_or(|after| last < after);
         if let Some((first, last)) = named.filter(|(_, last)| fits(*last)) {
             self.reach(first);
-            self.told.push(Told {
+            self.tell(Told {
                 first,
                 last,
                 by: By::Header(place),

@@ -9,6 +9,7 @@ use crate::kafka::start::Thrown;
 use crate::kafka::start::batches::{Batch, Batches};
 use crate::store::find::search;
 use crate::store::{ReadAt, ReadError, StorePath, Window};
+use std::ops::Range;
 
 pub(crate) struct BehindDamage<'f> {
     file: &'f dyn ReadAt,
@@ -38,6 +39,12 @@ impl<'f> BehindDamage<'f> {
         }
     }
 
+    /// For whoever asks about every batch in a part of the file.
+    pub fn helped(mut self, part: Range<u64>) -> Self {
+        self.heads = self.heads.helped(self.file, part);
+        self
+    }
+
     /// Where the next whole batch begins behind a place that holds none; the file's end if there is none.
     pub fn next(&mut self, from: u64) -> Result<u64, ReadError> {
         let size = self.file.size();
@@ -59,12 +66,12 @@ impl<'f> BehindDamage<'f> {
             Ok(_) => return Ok(None),
             Err(thrown) => return read_error(thrown).map_or(Ok(None), Err),
         };
-        let head = self.window.from(at, batch::HEADER);
-        let head = head.map_err(|error| error.in_file(self.path.as_str()))?;
-        if !adds_up(head, &batch) {
+        if !adds_up(&batch) {
             return Ok(None);
         }
-        let is_whole = if !batch.is_v2() {
+        let is_whole = if batch.is_sound {
+            true
+        } else if !batch.is_v2() {
             let stored = batch.header.legacy_crc().unwrap_or(0);
             stored == self.of_messages.of(at.saturating_add(16), batch.end())?
         } else if batch.size >= batch::HEADER_U64 {
@@ -96,7 +103,8 @@ impl<'f> BehindDamage<'f> {
 }
 
 /// Whether the fields behind a length can be those of a batch. Much that looks like a beginning is told from one without its checksum.
-fn adds_up(head: &[u8], batch: &Batch) -> bool {
+fn adds_up(batch: &Batch) -> bool {
+    let head = batch.header.bytes();
     let int = |at: usize| {
         let bytes = head.get(at..).and_then(<[u8]>::first_chunk::<4>);
         bytes.map_or(-1, |bytes| i64::from(i32::from_be_bytes(*bytes)))

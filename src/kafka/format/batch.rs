@@ -52,6 +52,10 @@ impl Header {
         Self { bytes, len }
     }
 
+    pub fn bytes(&self) -> &[u8] {
+        self.bytes.get(..self.len).unwrap_or_default()
+    }
+
     /// Only the bytes that belong to the batch itself.
     pub fn cut_to(&self, size: u64) -> Self {
         Self {

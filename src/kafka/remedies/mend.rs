@@ -47,14 +47,26 @@ const LAST_OFFSET_DELTA: usize = 23;
 
 pub(super) fn mend(store: &Store, reading: Reading, dir: &StorePath) -> Result<Mended, ReadError> {
     let segments = dropped(store, reading, dir)?;
-    let told = listen(&segments, reading)?;
-    let mut whole = told.iter().filter_map(Whole::of).peekable();
+    let runs = listen(&segments, reading, &mut drop)?;
+    let mut unread = None;
+    let told = runs.iter().flat_map(|run| run.each(&segments, reading));
+    let told = told.map_while(|told| told.map_err(|error| unread = Some(error)).ok());
+    let mended = mend_around(told.filter_map(Whole::of), &segments, reading);
+    unread.map_or(mended, Err)
+}
+
+fn mend_around(
+    whole: impl Iterator<Item = Whole>,
+    segments: &[Dropped],
+    reading: Reading,
+) -> Result<Mended, ReadError> {
+    let mut whole = whole.peekable();
     let mut mender = Mender::new(reading, segments.first().map_or(0, |first| first.base));
     for (number, segment) in segments.iter().enumerate() {
         let later = segments.get(number.saturating_add(1));
         mender.next = mender.next.max(segment.base);
         let mut at = 0;
-        while let Some(found) = whole.next_if(|found| *found.path == segment.path) {
+        while let Some(found) = whole.next_if(|found| found.path == segment.path) {
             let following = whole.peek().map(|found| found.first);
             let following = following.or(later.map(|later| later.base));
             if !found.is_in_place(mender.next, following) {
@@ -83,8 +95,8 @@ pub(super) fn mend(store: &Store, reading: Reading, dir: &StorePath) -> Result<M
 }
 
 /// A batch whose records can be read, and the offsets that are theirs.
-struct Whole<'t> {
-    path: &'t StorePath,
+struct Whole {
+    path: StorePath,
     position: u64,
     end: u64,
     first: i64,
@@ -93,9 +105,9 @@ struct Whole<'t> {
     is_moved: bool,
 }
 
-impl<'t> Whole<'t> {
-    fn of(told: &'t Told) -> Option<Self> {
-        let (path, position, size, is_moved) = match &told.by {
+impl Whole {
+    fn of(told: Told) -> Option<Self> {
+        let (path, position, size, is_moved) = match told.by {
             By::Batch(path, batch) => (path, batch.position, batch.size, false),
             By::Neighbours(path, batch) => (path, batch.position, batch.size, true),
             By::Header(_) | By::Gap(_) => return None,
@@ -149,8 +161,8 @@ impl Mender {
         {
             at = end;
         }
-        let data = end_of_data(&*segment.file, at);
-        self.has_lost |= at < stretch.end && data.is_ok_and(|data| data > at);
+        let data = || end_of_data(&*segment.file, at);
+        self.has_lost |= at < stretch.end && data().is_ok_and(|data| data > at);
         match behind {
             _ if at == stretch.end => {}
             Some(behind) => self.bridge(segment, at..stretch.end, behind)?,
@@ -205,7 +217,7 @@ impl Mender {
     }
 
     /// Gives a batch the offsets that are free between its neighbours.
-    fn move_back(&mut self, segment: &Dropped, found: &Whole<'_>) -> Result<(), ReadError> {
+    fn move_back(&mut self, segment: &Dropped, found: &Whole) -> Result<(), ReadError> {
         let (file, path) = (&*segment.file, &segment.path);
         let mut batches =
             Batches::look(file, path, found.position, found.end).read_as(self.reading);
@@ -222,7 +234,7 @@ impl Mender {
     fn end_before(
         &mut self,
         segment: &Dropped,
-        found: &Whole<'_>,
+        found: &Whole,
         following: i64,
     ) -> Result<bool, ReadError> {
         let (file, path) = (&*segment.file, &segment.path);

@@ -18,9 +18,9 @@ pub(super) struct Ahead {
 }
 
 impl Ahead {
-    pub fn of(file: &dyn ReadAt) -> Option<Self> {
+    pub fn of(file: &dyn ReadAt, part: Range<u64>) -> Option<Self> {
         Some(Self {
-            stripes: Stripes::of(file, SoundBatches)?,
+            stripes: Stripes::of_part(file, part, SoundBatches)?,
             sound: Stretch::default(),
             note: 0..0,
         })
@@ -128,7 +128,7 @@ mod tests {
     fn the_end_of_a_transaction_need_not_be_read_again() {
         let (data, marker) = (batch_around(b"record"), batch_with(0x30, b"commit"));
         let (bytes, block) = ([&data[..], &marker, &data].concat(), 1000);
-        let mut ahead = Ahead::of(&ByThree { bytes, block }).unwrap();
+        let mut ahead = Ahead::of(&ByThree { bytes, block }, 0..201).unwrap();
         let whole = [0, 67, 134].map(|at| {
             ahead.sound_at(at).unwrap();
             ahead.whole(at..at + 67).map(<[u8]>::to_vec)
@@ -144,7 +144,7 @@ mod tests {
         for block in 1..40 {
             let bytes = [good.repeat(20), damaged.clone(), good.clone()].concat();
             let file = ByThree { bytes, block };
-            let mut ahead = Ahead::of(&file).unwrap();
+            let mut ahead = Ahead::of(&file, 0..file.size()).unwrap();
             let first_untold = (0..).find(|no| ahead.sound_at(no * good.size()).is_none());
             assert_eq!(first_untold, Some(20), "blocks of {block}");
         }

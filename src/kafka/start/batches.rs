@@ -13,6 +13,7 @@ use crate::kafka::release::Reading;
 use crate::kafka::rules;
 use crate::recovery::{Fact, Place};
 use crate::store::{ReadAt, ReadError, StorePath, Window};
+use std::ops::Range;
 
 /// A top-level batch or message.
 #[derive(Clone, Debug)]
@@ -26,7 +27,7 @@ pub(crate) struct Batch {
     /// Read by a release that knows no v2: whatever the magic says, it is a message.
     is_message: bool,
     /// Another thread has found that its checksum holds.
-    is_sound: bool,
+    pub is_sound: bool,
 }
 
 /// The largest message that a release reads, where it looks.
@@ -59,18 +60,16 @@ impl<'f> Batches<'f> {
         }
     }
 
-    /// For a check of each batch from the first on: other threads help.
-    pub fn checked(file: &'f dyn ReadAt, path: &'f StorePath, end: u64) -> Self {
-        Self {
-            ahead: Ahead::of(file),
-            ..Self::new(file, path, 0, end)
-        }
+    /// For a check of each batch in a part of its file, from front to back: a crew helps.
+    pub fn helped(mut self, file: &dyn ReadAt, part: Range<u64>) -> Self {
+        self.ahead = Ahead::of(file, part);
+        self
     }
 
     /// For a few batches: reads less at once.
     pub fn look(file: &'f dyn ReadAt, path: &'f StorePath, position: u64, end: u64) -> Self {
         Self {
-            window: Window::look(file),
+            window: Window::look_at(file, end.saturating_sub(position)),
             ..Self::new(file, path, position, end)
         }
     }

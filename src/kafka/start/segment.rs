@@ -207,7 +207,8 @@ impl Segment {
     ) -> Run {
         let path = self.path();
         let file = broker.disk.shared(self.log);
-        let mut batches = Batches::checked(&*file, &path, self.size)
+        let mut batches = Batches::new(&*file, &path, 0, self.size)
+            .helped(&*file, 0..file.size())
             .with_largest(self.config.largest_message)
             .read_as(broker.policy.reading);
         let mut last_index_entry = 0u64;

@@ -5,7 +5,7 @@
 use crate::decode::num::java_int;
 use crate::facts;
 use crate::recovery::{Finding, Place, Severity};
-use crate::rocketmq::account::losses::records::{self, Piece};
+use crate::rocketmq::account::losses::records::{self, Needs, Piece};
 use crate::rocketmq::contents::running::Running;
 use crate::rocketmq::start::check_message::SCHEDULE_TOPIC;
 use crate::rocketmq::start::config::Loaded;
@@ -34,7 +34,7 @@ pub fn find(
     let mut waiting: BTreeSet<Vec<u8>> = BTreeSet::new();
     let mut again = 0u64;
     let (mut first, mut last) = (i64::MAX, 0);
-    records::each_piece(found, &mut |piece| {
+    records::each_piece(found, Needs::Fields, &mut |piece| {
         let Piece::Record(record) = piece else {
             return Ok(());
         };

@@ -15,7 +15,7 @@ use crate::recovery::losses::{Evidence, Loss};
 use crate::recovery::plan::Remedy;
 use crate::rocketmq::account::losses::{
     self,
-    records::{self, Piece},
+    records::{self, Needs, Piece},
 };
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message::{BLANK_MAGIC, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
@@ -146,7 +146,7 @@ fn holes(store: &Store, with_property_crc: bool) -> Result<Vec<Hole>, ReadError>
     // `sure` of them have something whole behind them, or in them.
     let (mut holes, mut sure) = (Vec::<Hole>::new(), 0);
     let mut store_timestamp = 0;
-    records::each_piece(store, &mut |piece| {
+    records::each_piece(store, Needs::Bytes, &mut |piece| {
         let (mut can_be_mended, mut is_readable) = (false, false);
         let damaged = match piece {
             Piece::Record(record)

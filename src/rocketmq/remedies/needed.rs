@@ -6,7 +6,7 @@ use crate::recovery::edit::Edit;
 use crate::recovery::plan::Remedy;
 use crate::recovery::{Outcome, Place};
 use crate::rocketmq::account::losses::names;
-use crate::rocketmq::account::losses::records::{self, Piece};
+use crate::rocketmq::account::losses::records::{self, Needs, Piece};
 use crate::rocketmq::format::beside::Beside;
 use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::layout::{self, Layout, Role};
@@ -155,7 +155,7 @@ fn of_extension(store: &Store, layout: &Layout, options: &Options) -> Remedy {
 /// Messages with a negative queue offset get the one that comes next in their queue.
 fn queue_offsets_right(store: &Store, with_property_crc: bool) -> Result<Vec<Edit>, ReadError> {
     let (mut next, mut edits) = (BTreeMap::new(), Vec::new());
-    records::each_piece(store, &mut |piece| {
+    records::each_piece(store, Needs::Bytes, &mut |piece| {
         let Piece::Record(record) = piece else {
             return Ok(());
         };

@@ -10,7 +10,7 @@ use super::log::each_in;
 use super::messages::{Messages, Told};
 use super::recover::TimerStore;
 use crate::recovery::Place;
-use crate::rocketmq::account::losses::records::{self, Piece};
+use crate::rocketmq::account::losses::records::{self, Needs, Piece};
 use crate::rocketmq::contents::running::Running;
 use crate::rocketmq::format::timer::MAGIC_DELETE;
 use crate::rocketmq::start::TIMER_TOPIC;
@@ -310,7 +310,7 @@ fn delivered(
             from = start;
         }
     }
-    records::each_piece_from(found, from, &mut |piece| {
+    records::each_piece_from(found, from, Needs::Fields, &mut |piece| {
         let Piece::Record(record) = piece else {
             return Ok(());
         };

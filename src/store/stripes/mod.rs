@@ -111,6 +111,9 @@ impl Stripes {
     }
 
     pub fn of_part(file: &dyn ReadAt, part: Range<u64>, look: impl Look + 'static) -> Option<Self> {
+        if part.is_empty() {
+            return None;
+        }
         let (from, look) = (part.start, Arc::new(look));
         let in_file = move |stretch: Stretch| Stretch {
             start: from.saturating_add(stretch.start),

@@ -27,7 +27,7 @@ use crate::broker::Recovered;
 use crate::decode::num::{long_of, pos_of};
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::losses::{Evidence, Loss, LossFate, Slot};
-use crate::recovery::{Outcome, Place};
+use crate::recovery::{Outcome, Place, Progress};
 use crate::rocketmq::contents::running::Memory;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout::{Layout, QueueKey, Role};
@@ -39,11 +39,13 @@ use crate::rocketmq::start::queues_elsewhere::QueuesElsewhere;
 use crate::rocketmq::start::rocksdb_queues;
 use crate::store::{ReadError, Store, StorePath};
 use queues::{Queue, Queues, Told};
-use records::{Piece, Record};
+use records::{Needs, Piece, Record};
 use served::Served;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use trouble::Trouble;
+
+const TOLD_EVERY: u64 = 8 << 20;
 
 /// `found` is the store as it was dropped; `started` is a start on it, or on an edited copy of it. One that does not get through `load()`
 /// loses nothing.
@@ -54,6 +56,7 @@ pub fn losses(
     started: &Recovered,
     options: &Options,
     visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
 ) -> Result<u64, ReadError> {
     let Some(last) = started.stages.last() else {
         return Ok(0);
@@ -83,8 +86,9 @@ pub fn losses(
             place.file = named.unwrap_or(&place.file).clone();
         }
         // A unit in RocksDB has no place in a file.
-        let place = loss.place.take();
-        loss.place = place.filter(|place| dropped.get(&place.file).is_some());
+        let is_unit = loss.evidence == Evidence::Unit;
+        loss.place
+            .take_if(|place| is_unit && dropped.get(&place.file).is_none());
         visit(loss);
     };
     let mut written = written(&started.outcome);
@@ -105,14 +109,24 @@ pub fn losses(
         undelivered: memory.map(|memory| &memory.undelivered),
         visit,
     };
-    let mut files_end = 0;
-    records::each_piece(found, &mut |piece| {
+    let (mut files_end, mut read) = (0, 0u64);
+    let of = started.outcome.ledger.total.bytes;
+    records::each_piece(found, Needs::Fields, &mut |piece| {
         match piece {
             Piece::Trouble(stretch) => {
                 files_end = stretch.start;
                 account.trouble.add(stretch);
             }
-            Piece::Record(record) => account.record(&mut queues, &record)?,
+            Piece::Record(record) => {
+                account.record(&mut queues, &record)?;
+                read = read.saturating_add(record.place.length);
+                if read % TOLD_EVERY < record.place.length {
+                    progress(Progress {
+                        bytes: read.min(of),
+                        of,
+                    });
+                }
+            }
         }
         Ok(())
     })?;
@@ -148,7 +162,7 @@ pub fn misplaced(found: &Store) -> Result<Vec<Misplaced>, ReadError> {
     let log_start = records::files(found).first().map_or(0, |(start, _)| *start);
     let mut trouble = Trouble::default();
     let mut misplaced: Vec<Misplaced> = Vec::new();
-    records::each_piece(found, &mut |piece| {
+    records::each_piece(found, Needs::Fields, &mut |piece| {
         let record = match piece {
             Piece::Trouble(stretch) => {
                 trouble.add(stretch);

@@ -5,6 +5,10 @@
 //! stored: the lengths of its parts sum to it, or no other record begins before its end and something speaks for it (see [`is_size`]).
 //! What is in it may be damaged all the same.
 
+mod whole;
+
+pub(crate) use whole::WholeRecords;
+
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
 use crate::decode::{Cursor, Stop};
@@ -12,6 +16,7 @@ use crate::recovery::Place;
 use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout::{Layout, Role};
 use crate::rocketmq::format::message::{self, Broken, Frame, Head, Tail, Transaction, Version};
+use crate::store::stripes::{Offer, Stripes};
 use crate::store::{ReadError, Store, StorePath, Window};
 use std::ops::Range;
 
@@ -32,7 +37,7 @@ pub struct Record<'r> {
     /// Where it stands in the log.
     pub offset: i64,
     pub size: i64,
-    /// All of it.
+    /// All of it; nothing where a crew has read it.
     pub bytes: &'r [u8],
     pub says: Says,
     pub store_timestamp: Option<i64>,
@@ -73,18 +78,29 @@ pub struct Says {
     pub sys_flag: i32,
 }
 
+/// What a visitor needs of the records.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Needs {
+    /// [`Record::bytes`]
+    Bytes,
+    /// All else: so a crew can read those that are whole.
+    Fields,
+}
+
 /// Reads all files of the log. Told of trouble, a visitor knows that no record stands there; records come in the order of the log.
 pub fn each_piece(
     store: &Store,
+    needs: Needs,
     visit: &mut dyn FnMut(Piece<'_>) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
-    each_piece_from(store, i64::MIN, visit)
+    each_piece_from(store, i64::MIN, needs, visit)
 }
 
 /// The same without the files that begin before an offset.
 pub fn each_piece_from(
     store: &Store,
     from: i64,
+    needs: Needs,
     visit: &mut dyn FnMut(Piece<'_>) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
     let mut end = None;
@@ -95,7 +111,7 @@ pub fn each_piece_from(
         if let Some(end) = end.filter(|end| *end < start) {
             visit(Piece::Trouble(end..start))?;
         }
-        end = Some(each_in_file(store, &path, start, visit)?);
+        end = Some(each_in_file(store, &path, start, needs, visit)?);
     }
     visit(Piece::Trouble(end.unwrap_or(0)..i64::MAX))
 }
@@ -138,6 +154,7 @@ fn each_in_file(
     store: &Store,
     path: &StorePath,
     start: i64,
+    needs: Needs,
     visit: &mut dyn FnMut(Piece<'_>) -> Result<(), ReadError>,
 ) -> Result<i64, ReadError> {
     let Some(file) = store.get(path) else {
@@ -149,7 +166,18 @@ fn each_in_file(
     let mut window = Window::scan(&**file);
     let mut at = 0u64;
     let mut trouble: Option<u64> = None;
+    let stripes = (needs == Needs::Fields).then(|| Stripes::of(&**file, WholeRecords));
+    let mut stripes = stripes.flatten();
     while at.saturating_add(8) <= size {
+        // Behind trouble a record has to say that it stands there, which no crew asks.
+        if let Some(stripes) = stripes.as_mut().filter(|_| trouble.is_none())
+            && let Offer::Stretch(whole) = stripes.offer_at(at)
+        {
+            whole::noted(&whole, path, start)
+                .try_for_each(|record| visit(Piece::Record(record)))?;
+            at = whole.stop;
+            continue;
+        }
         let stretch = Stretch {
             path,
             at,
@@ -358,10 +386,7 @@ fn record<'w>(
         properties: parts.tail.map_or(&[], |tail| tail.properties),
         is_sound,
         has_its_body: body.is_some(),
-        has_ports: parts.head.is_some_and(|head| {
-            let hosts = [head.born_host, head.store_host];
-            hosts.iter().all(|host| is_port(host.port()))
-        }),
+        has_ports: parts.head.as_ref().is_some_and(has_ports),
         body_crc: body.unwrap_or(parts.says.body_crc),
     }
 }
@@ -405,6 +430,10 @@ fn body_at(record: &[u8], (born, store): (i32, i32)) -> Option<(&[u8], &[u8])> {
         .split_first_chunk()?;
     let length = usize::try_from(i32::from_be_bytes(*length)).ok()?;
     rest.split_at_checked(length)
+}
+
+fn has_ports(head: &Head<'_>) -> bool {
+    is_port(head.born_host.port()) && is_port(head.store_host.port())
 }
 
 pub fn is_port(port: i32) -> bool {

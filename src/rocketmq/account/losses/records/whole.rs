@@ -1,0 +1,105 @@
+//! Records of which nothing is damaged, as a crew notes them. Any other is left to whoever walks the log.
+
+use super::{Record, body, has_ports, is_topic, parts, says};
+use crate::decode::Cursor;
+use crate::decode::num::{long_of, u64_of, usize_of};
+use crate::recovery::Place;
+use crate::rocketmq::format::message::{self, Version};
+use crate::store::StorePath;
+use crate::store::stripes::{Look, Noted, Sight, Stretch};
+use bytemuck::{Pod, Zeroable};
+
+pub(crate) struct WholeRecords;
+
+/// Topic and properties follow it.
+#[derive(Clone, Copy, Pod, Zeroable)]
+#[repr(C, packed)]
+struct Note {
+    /// As far as [`says`] reads.
+    front: [u8; 48],
+    store_timestamp: i64,
+    size: u32,
+    topic_len: u16,
+    properties_len: u16,
+}
+
+impl Look for WholeRecords {
+    fn first_in(&self, bytes: &[u8]) -> Option<usize> {
+        message::find_magic(bytes.get(usize_of(message::MAGIC_AT)..)?)
+    }
+
+    fn note(&self, sight: Sight<'_>, notes: &mut Vec<u8>) -> Noted {
+        let mut good = 0;
+        let needs = loop {
+            let rest = sight.bytes.get(good..).unwrap_or_default();
+            let size = rest
+                .first_chunk()
+                .map_or(4, |size| u32::from_be_bytes(*size));
+            let size = usize_of(size.into());
+            match rest.get(..size) {
+                _ if good >= sight.until => break None,
+                None => break Some(size),
+                Some(record) if note(record, notes).is_none() => break None,
+                Some(_) => good = good.saturating_add(size),
+            }
+        };
+        Noted { good, needs }
+    }
+
+    fn in_words(&self) -> String {
+        "records".to_owned()
+    }
+}
+
+/// `None` unless it is whole.
+fn note(record: &[u8], notes: &mut Vec<u8>) -> Option<()> {
+    let size = u64_of(record.len());
+    let frame = message::frame(&mut Cursor::whole(record), &mut ()).ok()?;
+    let parts = parts(record, size, Version::of(frame.magic)?).ok()?;
+    let (head, tail) = parts.head.zip(parts.tail)?;
+    let note = Note {
+        front: *record.first_chunk()?,
+        store_timestamp: head.store_timestamp,
+        size: size.try_into().ok()?,
+        topic_len: tail.topic.len().try_into().ok()?,
+        properties_len: tail.properties.len().try_into().ok()?,
+    };
+    let is_whole = parts.sum == Some(size)
+        && has_ports(&head)
+        && is_topic(tail.topic)
+        && body(record, parts.says, true) == Some(parts.says.body_crc);
+    is_whole.then(|| {
+        notes.extend_from_slice(bytemuck::bytes_of(&note));
+        notes.extend_from_slice(tail.topic);
+        notes.extend_from_slice(tail.properties);
+    })
+}
+
+/// Those of a stretch, in the file that begins at log offset `start`.
+pub(super) fn noted<'n>(
+    stretch: &'n Stretch,
+    path: &StorePath,
+    start: i64,
+) -> impl Iterator<Item = Record<'n>> {
+    let (mut notes, mut at) = (stretch.notes.as_slice(), stretch.start);
+    std::iter::from_fn(move || {
+        let note: &Note = bytemuck::try_from_bytes(notes.split_off(..size_of::<Note>())?).ok()?;
+        let says = says(&mut Cursor::whole(&note.front)).ok()?;
+        let place = Place::before(path, at, note.size.into());
+        at = at.saturating_add(place.length);
+        Some(Record {
+            offset: start.saturating_add(long_of(place.offset)),
+            place,
+            size: note.size.into(),
+            bytes: &[],
+            says,
+            store_timestamp: Some(note.store_timestamp),
+            topic: notes.split_off(..note.topic_len.into()),
+            properties: notes.split_off(..note.properties_len.into())?,
+            is_sound: true,
+            has_its_body: true,
+            has_ports: true,
+            body_crc: says.body_crc,
+        })
+    })
+}
