@@ -38,8 +38,8 @@ use crate::recovery::{Facts, Finding, Outcome, Place, Step, Trace};
 use crate::report::Wanted;
 use crate::report::loss_lines::Lines;
 use crate::report::script::Script;
-use crate::store::ReadError;
 use crate::store::find::Sought;
+use crate::store::{ReadError, StorePath};
 use crate::view_model::overview::Overview;
 use crate::view_model::side_by_side::Beside;
 use crate::what_if::{Gist, WhatIf};
@@ -103,6 +103,8 @@ pub enum Question {
     OwnLog { pasted: Option<String> },
     /// What would come of a start if something were otherwise; tells how far it is too.
     WhatIf(Box<WhatIf>),
+    /// The steps that touched a file, those that decided about it first.
+    StepsOf { file: StorePath },
     /// The outcome as the command line prints it.
     Json,
     /// A document about the recovery.
@@ -216,6 +218,8 @@ impl Question {
             Self::Report(_) => Image::AfterReput,
             // Nobody else is told what the broker prints.
             Self::OwnLog { .. } | Self::Json => Image::AfterReput,
+            // Any other would have to be told all steps first.
+            Self::StepsOf { .. } => Image::AfterReput,
             Self::Courses | Self::Matrix | Self::Beside(_) => Image::Before,
             Self::Plans
             | Self::Remedies
@@ -281,7 +285,9 @@ pub enum Answer {
     Seek(Result<Sought, ReadError>),
     Losses(Result<LostRows, ReadError>),
     LostTopics(Result<Vec<LostTopic>, ReadError>),
-    LossLines(Result<String, ReadError>),
+    /// Where a link can save them from.
+    LossLines(Result<String, String>),
+    StepsOf(Vec<Step>),
 }
 
 /// Fields, properties or headers of one record on the page at most, …
@@ -299,6 +305,7 @@ impl Answer {
     /// worker gives is worth nothing to a page that was opened from disk.
     pub fn save_from(&mut self, file: String) {
         if let Self::Archive(Ok(address))
+        | Self::LossLines(Ok(address))
         | Self::Script(Ok((_, address)))
         | Self::Capsule(Ok((address, _))) = self
         {
@@ -607,7 +614,7 @@ mod tests {
             ..BatchRecord::default()
         };
         let row = MessageRow {
-            place: Place::before(&crate::store::StorePath::new("orders-0/0.log"), 0, 1),
+            place: Place::before(&StorePath::new("orders-0/0.log"), 0, 1),
             log_offset: None,
             fate: crate::contents::rows::RowFate::Unknown,
             what: What::Record(Box::new(record)),

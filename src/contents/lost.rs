@@ -1,10 +1,15 @@
 //! Lost messages as rows of a table: which of them are wanted, and how many there are of each topic and hour.
 
+mod shelf;
+
 use super::filter::Filter;
 use crate::recovery::losses::{Loss, LossFate};
+use crate::store::ReadError;
 use serde::{Deserialize, Serialize};
+use shelf::Shelf;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// Which lost messages are wanted: those that every part lets through.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,6 +24,24 @@ pub struct LossFilter {
 }
 
 impl LossFilter {
+    /// Of a run, those that it lets through.
+    fn of(&self, run: Loss) -> Option<Loss> {
+        let run = match &self.message.queue_offset {
+            Some(offsets) => {
+                let first = i128::from(run.slot.offset());
+                let nth = |offset: i128| {
+                    u64::try_from(offset.saturating_sub(first).max(0)).unwrap_or(u64::MAX)
+                };
+                run.part(
+                    nth((*offsets.start()).into())
+                        ..nth(i128::from(*offsets.end()).saturating_add(1)),
+                )?
+            }
+            None => run,
+        };
+        self.lets_through(&run).then_some(run)
+    }
+
     pub fn lets_through(&self, loss: &Loss) -> bool {
         let fate = self
             .fate
@@ -75,73 +98,147 @@ fn stored(loss: &Loss, clock: &[(i64, i64)]) -> Option<(i64, i64)> {
     (from <= to).then_some((from, to))
 }
 
-/// The lost messages of a store, up to a limit.
+/// Lost messages, summed up by topic as they come by.
 #[derive(Default)]
+pub struct LostTopics(BTreeMap<String, LostTopic>);
+
+impl LostTopics {
+    /// `clock`: [`crate::recovery::map::StoreMap::clock`].
+    pub fn add(&mut self, loss: &Loss, clock: &[(i64, i64)]) {
+        match self.0.get_mut(&loss.topic) {
+            _ if !loss.fate.is_loss() => {}
+            Some(topic) => topic.add(loss, clock),
+            None => self
+                .0
+                .entry(loss.topic.clone())
+                .or_default()
+                .add(loss, clock),
+        }
+    }
+
+    /// Those that lose most, at most so many of them.
+    pub fn worst(&self, most: usize) -> Vec<LostTopic> {
+        let mut topics: Vec<_> = self.0.iter().collect();
+        topics.sort_by_key(|(_, topic)| Reverse(topic.lost));
+        let named = topics.into_iter().map(|(name, counted)| LostTopic {
+            topic: name.clone(),
+            ..counted.clone()
+        });
+        named.take(most).collect()
+    }
+}
+
+impl LostTopic {
+    fn add(&mut self, loss: &Loss, clock: &[(i64, i64)]) {
+        let hour_of = |time: i64| time.saturating_sub(time.rem_euclid(3_600_000));
+        let count = |sum: &mut u64| *sum = sum.saturating_add(loss.messages());
+        count(&mut self.lost);
+        if loss.readable {
+            count(&mut self.readable);
+        }
+        let first = loss.slot.offset();
+        let last = first.saturating_add_unsigned(loss.more);
+        let offsets = self.queues.entry(loss.slot.of());
+        let offsets = offsets.or_insert(LostOffsets {
+            first,
+            last,
+            lost: 0,
+        });
+        offsets.first = offsets.first.min(first);
+        offsets.last = offsets.last.max(last);
+        count(&mut offsets.lost);
+        match stored(loss, clock) {
+            Some((from, to)) if hour_of(from) == hour_of(to) => {
+                count(self.hours.entry(hour_of(from)).or_default());
+            }
+            Some((from, to)) => {
+                let (first, last) = self.between.unwrap_or((from, to));
+                self.between = Some((first.min(from), last.max(to)));
+            }
+            None => count(&mut self.timeless),
+        }
+    }
+}
+
+/// Reads the log for its lost messages once more, and hands them on in the same order.
+pub type Again<'a> = &'a mut dyn FnMut(&mut dyn FnMut(Loss)) -> Result<(), ReadError>;
+
+/// The lost messages of a store, however many, in the same memory: those around the rows that were asked for last are held, and for
+/// others the log is read again.
 pub struct Lost {
-    rows: Vec<Loss>,
+    pub topics: LostTopics,
+    /// Without a filter.
+    all: Shelf,
+    filtered: Option<(LossFilter, Shelf)>,
+    /// Bytes of each shelf.
+    room: usize,
+}
+
+impl Default for Lost {
+    /// With room for a million or two.
+    fn default() -> Self {
+        Self::within(48 << 20)
+    }
 }
 
 impl Lost {
-    /// So many are held one by one; all are counted.
-    pub const MOST: usize = 1_000_000;
-
-    pub fn add(&mut self, loss: Loss) {
-        let room = Self::MOST.saturating_sub(self.rows.len());
-        self.rows.extend(loss.each().take(room));
-    }
-
-    pub fn wanted<'l>(&'l self, filter: &'l LossFilter) -> impl Iterator<Item = &'l Loss> {
-        self.rows.iter().filter(|loss| filter.lets_through(loss))
-    }
-
-    pub fn slice(&self, filter: &LossFilter, from: u64, count: u64) -> LostRows {
-        let (mut total, mut rows) = (0u64, Vec::new());
-        for loss in self.wanted(filter) {
-            if (from..from.saturating_add(count)).contains(&total) {
-                rows.push(loss.clone());
-            }
-            total = total.saturating_add(1);
+    fn within(room: usize) -> Self {
+        Self {
+            topics: LostTopics::default(),
+            all: Shelf::around(0..0, room),
+            filtered: None,
+            room,
         }
-        LostRows { total, rows }
     }
 
-    /// The topics that lose most, at most so many of them. `clock`: [`crate::recovery::map::StoreMap::clock`].
-    pub fn topics(&self, most: usize, clock: &[(i64, i64)]) -> Vec<LostTopic> {
-        let hour_of = |time: i64| time.saturating_sub(time.rem_euclid(3_600_000));
-        let mut topics: BTreeMap<&str, LostTopic> = BTreeMap::new();
-        for loss in self.rows.iter().filter(|loss| loss.fate.is_loss()) {
-            let topic = topics.entry(&loss.topic).or_default();
-            topic.lost = topic.lost.saturating_add(1);
-            topic.readable = topic.readable.saturating_add(u64::from(loss.readable));
-            let offset = loss.slot.offset();
-            let offsets = topic.queues.entry(loss.slot.of()).or_insert(LostOffsets {
-                first: offset,
-                last: offset,
-                lost: 0,
-            });
-            offsets.first = offsets.first.min(offset);
-            offsets.last = offsets.last.max(offset);
-            offsets.lost = offsets.lost.saturating_add(1);
-            match stored(loss, clock) {
-                Some((from, to)) if hour_of(from) == hour_of(to) => {
-                    let lost = topic.hours.entry(hour_of(from)).or_default();
-                    *lost = lost.saturating_add(1);
-                }
-                Some((from, to)) => {
-                    let (first, last) = topic.between.unwrap_or((from, to));
-                    topic.between = Some((first.min(from), last.max(to)));
-                }
-                None => topic.timeless = topic.timeless.saturating_add(1),
-            }
+    pub fn add(&mut self, loss: &Loss, clock: &[(i64, i64)]) {
+        self.topics.add(loss, clock);
+        if loss.fate.is_loss() {
+            self.all.add(loss);
         }
-        let named = topics.into_iter().map(|(name, counted)| LostTopic {
-            topic: name.to_owned(),
-            ..counted
-        });
-        let mut topics: Vec<LostTopic> = named.collect();
-        topics.sort_by_key(|topic| Reverse(topic.lost));
-        topics.truncate(most);
-        topics
+    }
+
+    /// All that a filter lets through.
+    pub fn each(
+        &self,
+        filter: &LossFilter,
+        again: Again<'_>,
+        visit: &mut dyn FnMut(Loss),
+    ) -> Result<(), ReadError> {
+        let mut visit = |run| filter.of(run).into_iter().for_each(&mut *visit);
+        let is_among_all = filter.fate.is_none_or(LossFate::is_loss);
+        match self.all.runs(0..u64::MAX).filter(|_| is_among_all) {
+            Some(runs) => runs.for_each(visit),
+            None => again(&mut visit)?,
+        }
+        Ok(())
+    }
+
+    /// Some of them, by their numbers.
+    pub fn rows(
+        &mut self,
+        filter: &LossFilter,
+        rows: Range<u64>,
+        again: Again<'_>,
+    ) -> Result<LostRows, ReadError> {
+        let is_all = *filter == LossFilter::default();
+        let held = match &self.filtered {
+            Some((last, shelf)) if last == filter => Some(shelf),
+            _ => is_all.then_some(&self.all),
+        };
+        if let Some(rows) = held.and_then(|shelf| shelf.rows(rows.clone())) {
+            return Ok(rows);
+        }
+        // Never more than two at a time.
+        self.filtered = None;
+        let mut shelf = Shelf::around(rows.clone(), self.room);
+        self.each(filter, again, &mut |run| shelf.add(&run))?;
+        let rows = shelf.rows(rows).unwrap_or_default();
+        match is_all {
+            true => self.all = shelf,
+            false => self.filtered = Some((filter.clone(), shelf)),
+        }
+        Ok(rows)
     }
 }
 
@@ -173,15 +270,98 @@ mod tests {
         }
     }
 
+    struct Table {
+        lost: Lost,
+        log: Vec<Loss>,
+        read_again: u32,
+    }
+
+    impl Table {
+        fn of(mut lost: Lost, log: Vec<Loss>) -> Self {
+            log.iter().for_each(|loss| lost.add(loss, &[]));
+            Self {
+                lost,
+                log,
+                read_again: 0,
+            }
+        }
+
+        fn rows(&mut self, filter: &LossFilter, rows: Range<u64>) -> LostRows {
+            let rows = self.lost.rows(filter, rows, &mut |visit| {
+                self.read_again += 1;
+                self.log.iter().cloned().for_each(visit);
+                Ok(())
+            });
+            rows.unwrap()
+        }
+    }
+
+    #[test]
+    fn more_are_lost_than_memory_holds_and_each_can_be_scrolled_to() {
+        let one = |n: i64| Loss {
+            uniq_key: Some(format!("{:x}", n.wrapping_mul(0x1e37_79b9_7f4a_7c15))),
+            place: Some(crate::recovery::Place::before(
+                &crate::store::StorePath::new("log"),
+                n as u64,
+                91,
+            )),
+            ..loss("Orders", n, LossFate::Cut)
+        };
+        let mut table = Table::of(Lost::within(200_000), (0..50_000).map(one).collect());
+        // A jump reads the log; who scrolls on from there, up or down, finds the rows held.
+        for (first, read_again) in [
+            (0, 0),
+            (30_000, 1),
+            (29_000, 1),
+            (31_000, 1),
+            (49_990, 2),
+            (7, 3),
+        ] {
+            let found = table.rows(&LossFilter::default(), first as u64..first as u64 + 30);
+            assert_eq!(found.rows, table.log[first..50_000.min(first + 30)]);
+            assert_eq!((found.total, table.read_again), (50_000, read_again));
+        }
+        assert_eq!(table.lost.topics.worst(1)[0].lost, 50_000);
+    }
+
+    #[test]
+    fn the_billions_of_a_missing_file_are_rows_like_any_others() {
+        let gone = Loss {
+            more: 4_999_999_999,
+            ..loss("Orders", 100, LossFate::Gone)
+        };
+        let mut table = Table::of(
+            Lost::default(),
+            vec![gone, loss("Orders", 7, LossFate::Cut)],
+        );
+        let offsets =
+            |found: LostRows| Vec::from_iter(found.rows.iter().map(|row| row.slot.offset()));
+        let mut filter = LossFilter::default();
+        assert_eq!(
+            offsets(table.rows(&filter, 4_999_999_999..u64::MAX)),
+            [5_000_000_099, 7]
+        );
+        filter.message.queue_offset = Some(i64::MIN..=101);
+        assert_eq!(offsets(table.rows(&filter, 0..9)), [100, 101, 7]);
+        filter.message.queue_offset = Some(5_000_000_099..=i64::MAX);
+        assert_eq!(offsets(table.rows(&filter, 0..9)), [5_000_000_099]);
+        assert_eq!(table.lost.topics.worst(1)[0].lost, 5_000_000_001);
+        assert_eq!(table.read_again, 0);
+    }
+
     #[test]
     fn lost_messages_are_chosen_by_fate_and_by_what_any_message_is_asked_and_counted_by_topic_and_hour()
      {
-        let mut lost = Lost::default();
-        lost.add(loss("Orders", 1, LossFate::Cut));
-        lost.add(loss("Orders", 2, LossFate::Gone));
-        lost.add(loss("Bills", 3, LossFate::Cut));
-        lost.add(loss("Bills", 4, LossFate::Cleaned));
-        let count = |filter: LossFilter| lost.slice(&filter, 0, 10).total;
+        let mut table = Table::of(
+            Lost::default(),
+            vec![
+                loss("Orders", 1, LossFate::Cut),
+                loss("Orders", 2, LossFate::Gone),
+                loss("Bills", 3, LossFate::Cut),
+                loss("Bills", 4, LossFate::Cleaned),
+            ],
+        );
+        let mut count = |filter: LossFilter| table.rows(&filter, 0..10).total;
         assert_eq!(count(LossFilter::default()), 3, "clean-up is no loss");
         let cleaned = Some(LossFate::Cleaned);
         assert_eq!(
@@ -219,11 +399,11 @@ mod tests {
             })),
             0
         );
-        let topics = lost.topics(1, &[]);
+        let topics = table.lost.topics.worst(1);
         let hours = BTreeMap::from([(0, 2)]);
         assert_eq!((topics[0].topic.as_str(), topics[0].lost), ("Orders", 2));
         assert_eq!((topics[0].readable, &topics[0].hours), (1, &hours));
-        let second = lost.slice(&LossFilter::default(), 1, 1).rows;
+        let second = table.rows(&LossFilter::default(), 1..2).rows;
         assert_eq!(second[0].slot.offset(), 2);
     }
 
@@ -232,15 +412,16 @@ mod tests {
     fn a_message_that_is_gone_was_stored_between_those_beside_it() {
         const HOUR: i64 = 3_600_000;
         let clock = [(100, HOUR + 1), (200, HOUR + 2), (300, 3 * HOUR)];
-        let mut lost = Lost::default();
+        let mut lost = LostTopics::default();
         for offset in [150, 250, 900] {
-            lost.add(Loss {
+            let gone = Loss {
                 physical_offset: Some(offset),
                 store_timestamp: None,
                 ..loss("Orders", offset, LossFate::Gone)
-            });
+            };
+            lost.add(&gone, &clock);
         }
-        let topic = lost.topics(1, &clock).remove(0);
+        let topic = lost.worst(1).remove(0);
         assert_eq!(topic.hours, BTreeMap::from([(HOUR, 1)]));
         assert_eq!(topic.between, Some((HOUR + 2, 3 * HOUR)));
         assert_eq!(topic.timeless, 1, "behind it nothing is known");

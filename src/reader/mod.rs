@@ -54,7 +54,7 @@ pub struct Reader<H: Host> {
 
 const NOTHING_OPEN: &str = "no store is open";
 /// The page draws it each time, with a core that the scan then lacks.
-const TELL_EVERY_MS: i64 = 200;
+const TELL_EVERY_MS: i64 = 300;
 
 impl<H: Host> Reader<H> {
     pub fn new(host: Rc<H>) -> Self {
@@ -270,7 +270,11 @@ impl<H: Host> Reader<H> {
 
     /// The verdict is told already; now the whole log is read for what it costs.
     fn count_losses(&mut self) {
-        let counted = self.open.as_mut().and_then(Open::count_losses);
+        let mut tell = tell(self.host.clone(), reading);
+        let counted = self
+            .open
+            .as_mut()
+            .and_then(|open| open.count_losses(&mut tell));
         if let Some((losses, sentence)) = counted {
             self.send(&Response::Counted { losses, sentence });
         }
@@ -289,7 +293,7 @@ fn tell<H: Host>(host: Rc<H>, as_response: impl Fn(Progress) -> Response) -> imp
     }
 }
 
-/// Of opening and recovering.
+/// Of opening, recovering and counting.
 fn reading(Progress { bytes, of }: Progress) -> Response {
     Response::Progress { bytes, of }
 }

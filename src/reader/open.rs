@@ -6,21 +6,22 @@ use crate::broker::{Asked, Broker, BrokerConf, Recovered};
 use crate::brokers;
 use crate::capsule::pack::pack;
 use crate::contents::Seen;
-use crate::contents::lost::Lost;
+use crate::contents::lost::{Again, LossFilter, Lost};
 use crate::contents::positions::Positions;
 use crate::decode::num::usize_of;
 use crate::evidence::inputs;
 use crate::protocol::{Answer, Question};
 use crate::recovery::action::AtRisk;
 use crate::recovery::edit::{self, Edit};
-use crate::recovery::losses::LossCount;
+use crate::recovery::losses::{Loss, LossCount};
 use crate::recovery::own_log::hold;
 use crate::recovery::trace::Image;
 use crate::recovery::{Finding, Outcome, Place, Progress};
+use crate::report::loss_lines::Lines;
 use crate::report::{self, script};
 use crate::store::as_tar::write_tar;
 use crate::store::{ReadError, Store};
-use crate::view_model::text;
+use crate::view_model::{file_rows, text};
 use crate::what_if::evidence::evidence;
 use crate::what_if::{self, Gist};
 use base64::Engine;
@@ -68,12 +69,15 @@ impl Open {
     }
 
     /// Reads the whole log for it, once, and only where the start was run here. With it comes the verdict's sentence, which has the count.
-    pub fn count_losses(&mut self) -> Option<(Option<LossCount>, String)> {
+    pub fn count_losses(
+        &mut self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Option<(Option<LossCount>, String)> {
         let started = self.started.clone().filter(|_| !self.is_counted)?;
         self.is_counted = true;
         let mut lost = Lost::default();
-        let keep = &mut |loss| lost.add(loss);
-        let count = brokers::losses(&self.found, &started, &self.asked, keep, &mut |_| {});
+        let keep = &mut |loss| lost.add(&loss, &started.outcome.map.clock);
+        let count = brokers::losses(&self.found, &started, &self.asked, keep, progress);
         let losses = count.clone().unwrap_or_default();
         self.lost = count.map(|_| lost);
         let mut sentence = String::new();
@@ -212,20 +216,24 @@ impl Open {
                 from,
                 count,
             } => {
-                let lost = self.lost.as_ref();
-                let rows = lost.map(|lost| lost.slice(&filter, from, count));
-                Answer::Losses(rows.map_err(Clone::clone))
+                let rows = from..from.saturating_add(count);
+                Answer::Losses(
+                    self.of_lost(progress, |lost, again| lost.rows(&filter, rows, again)),
+                )
             }
-            Question::LostTopics => {
-                let lost = self.lost.as_ref();
-                let clock = self.outcome.as_ref().map(|outcome| &*outcome.map.clock);
-                let topics = lost.map(|lost| lost.topics(LOST_TOPICS, clock.unwrap_or_default()));
-                Answer::LostTopics(topics.map_err(Clone::clone))
-            }
+            Question::LostTopics => Answer::LostTopics(
+                self.of_lost(progress, |lost, _| Ok(lost.topics.worst(LOST_TOPICS))),
+            ),
             Question::LossLines { filter, lines } => {
-                let lost = self.lost.as_ref();
-                let file = lost.map(|lost| lines.file(lost.wanted(&filter)));
-                Answer::LossLines(file.map_err(Clone::clone))
+                let mut text = F::default();
+                let written = self.loss_lines(&filter, lines, &mut text, progress);
+                *file = written.is_ok().then_some(text);
+                Answer::LossLines(written)
+            }
+            Question::StepsOf { file } => {
+                let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
+                let steps = file_rows::touching(outcome, &file);
+                Answer::StepsOf(steps.into_iter().cloned().collect())
             }
             Question::Plans => {
                 let started = self.start(progress)?;
@@ -283,6 +291,41 @@ impl Open {
                 self.lists.answer(store, of_a_list)?
             }
         })
+    }
+
+    fn of_lost<T>(
+        &mut self,
+        progress: &mut dyn FnMut(Progress),
+        ask: impl FnOnce(&mut Lost, Again<'_>) -> Result<T, ReadError>,
+    ) -> Result<T, ReadError> {
+        let lost = self.lost.as_mut().map_err(|error| error.clone())?;
+        ask(lost, &mut |visit| match &self.started {
+            Some(started) => {
+                brokers::losses(&self.found, started, &self.asked, visit, progress).map(drop)
+            }
+            None => Ok(()),
+        })
+    }
+
+    fn loss_lines(
+        &mut self,
+        filter: &LossFilter,
+        lines: Lines,
+        text: &mut impl Write,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<String, String> {
+        let mut written = lines.head().map_or(Ok(()), |head| writeln!(text, "{head}"));
+        let write = &mut |run: Loss| {
+            if written.is_ok() {
+                written = run
+                    .each()
+                    .try_for_each(|loss| writeln!(text, "{}", lines.row(&loss)));
+            }
+        };
+        let read = self.of_lost(progress, |lost, again| lost.each(filter, again, write));
+        read.map_err(|error| error.to_string())?;
+        written.map_err(|error| error.to_string())?;
+        Ok(String::new())
     }
 
     fn archive(

@@ -5,6 +5,7 @@
 use super::trace::Place;
 use crate::decode::num::usize_of;
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 
 /// A message that consumers will no longer get as it was stored. What nothing tells is left out.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,9 +70,24 @@ impl Loss {
         }
     }
 
+    /// With those behind it.
+    pub fn messages(&self) -> u64 {
+        self.more.saturating_add(1)
+    }
+
+    /// Some of them, counted from 0.
+    pub fn part(self, which: Range<u64>) -> Option<Self> {
+        let last = which.end.checked_sub(1)?.min(self.more);
+        Some(Self {
+            more: last.checked_sub(which.start)?,
+            slot: self.slot.behind(which.start),
+            ..self
+        })
+    }
+
     /// A row for each message.
     pub fn each(self) -> impl Iterator<Item = Self> {
-        let rows = usize_of(self.more).saturating_add(1);
+        let rows = usize_of(self.messages());
         std::iter::repeat_n(self, rows)
             .zip(0..)
             .map(|(first, behind)| Self {
@@ -220,7 +236,7 @@ impl LossCount {
             LossFate::Gone => &mut self.gone,
             LossFate::Cleaned => &mut self.cleaned,
         };
-        let messages = loss.more.saturating_add(1);
+        let messages = loss.messages();
         *fate = fate.saturating_add(messages);
         if loss.fate.is_loss() && loss.readable {
             self.readable = self.readable.saturating_add(messages);

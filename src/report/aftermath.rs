@@ -1,7 +1,7 @@
 //! What people ask once they know the verdict: which messages are gone, what can be done, and where consumers go on.
 
 use super::{ROWS, grouped};
-use crate::contents::lost::Lost;
+use crate::contents::lost::LostTopics;
 use crate::evidence::Evidence;
 use crate::facts;
 use crate::language::{Language, Sentence, numbers};
@@ -69,11 +69,11 @@ pub(super) fn tried(evidence: &Evidence, language: Language) -> Vec<Tried> {
 pub(super) fn lost(evidence: &Evidence, language: Language) -> Vec<[String; 5]> {
     const HOURS: usize = 6;
     const QUEUES: usize = 6;
-    let mut lost = Lost::default();
+    let mut lost = LostTopics::default();
     for loss in evidence.losses.iter().flatten() {
-        lost.add(loss.clone());
+        lost.add(loss, &evidence.outcome.map.clock);
     }
-    let topics = lost.topics(ROWS, &evidence.outcome.map.clock).into_iter();
+    let topics = lost.worst(ROWS).into_iter();
     let rows = topics.map(|topic| {
         let mut hours: Vec<String> = topic
             .hours

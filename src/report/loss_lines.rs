@@ -26,17 +26,6 @@ impl Lines {
         }
     }
 
-    /// A whole file.
-    pub fn file<'l>(self, losses: impl Iterator<Item = &'l Loss>) -> String {
-        let mut file = String::new();
-        let rows = losses.map(|loss| Cow::Owned(self.row(loss)));
-        for line in self.head().map(Cow::Borrowed).into_iter().chain(rows) {
-            file.push_str(&line);
-            file.push('\n');
-        }
-        file
-    }
-
     pub fn row(self, loss: &Loss) -> String {
         match self {
             Self::Json => serde_json::to_string(loss).unwrap_or_default(),

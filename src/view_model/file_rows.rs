@@ -18,8 +18,6 @@ use crate::store::StorePath;
 pub struct FileDetail<'o> {
     pub fate: &'o FileFate,
     pub tone: Tone,
-    /// The steps that touched it, those that decided about it first.
-    pub steps: Vec<&'o Step>,
     /// What would be lost with it, as far as that holds in every store: `file.delete.<…>`.
     pub delete: Option<String>,
     /// What the start would do without it can be worked out: without the file alone, and without all files of its kind.
@@ -67,7 +65,7 @@ pub fn in_menu<'f, 'p>(
     files.get(end.saturating_sub(MOST)..end).unwrap_or(files)
 }
 
-/// Steps that name the file, or that changed it.
+/// Steps that name the file, or that changed it; those that decided about it first.
 pub fn touching<'o>(outcome: &'o Outcome, path: &StorePath) -> Vec<&'o Step> {
     const MOST: usize = 40;
     let number = file_number(outcome, path);
@@ -122,7 +120,6 @@ pub fn detail<'o>(outcome: &'o Outcome, path: &StorePath) -> Option<FileDetail<'
     Some(FileDetail {
         fate,
         tone: tone(fate.fate),
-        steps: touching(outcome, path),
         delete: delete(outcome, fate),
         without: without(outcome, fate),
     })
@@ -151,7 +148,7 @@ fn without(outcome: &Outcome, fate: &FileFate) -> Vec<Vec<StorePath>> {
     }
     let mut sets = vec![vec![fate.path.clone()]];
     if lane_kind(outcome, &fate.path).is_some_and(|kind| kind != LaneKind::Log) {
-        let alike = |file: &&FileFate| file.role == fate.role && file.before.is_some();
+        let alike = |file: &&FileFate| file.before.is_some() && file.role == fate.role;
         let all = outcome.files.iter().filter(alike);
         let all: Vec<StorePath> = all.map(|file| file.path.clone()).collect();
         if all.len() > 1 {

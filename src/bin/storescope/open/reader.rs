@@ -104,7 +104,7 @@ impl Write for Held {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         if self.0.len().saturating_add(bytes.len()) > MOST_HELD {
             return Err(io::Error::other(
-                "larger than 256 MiB: let the script make the copy, on the host",
+                "larger than 256 MiB: make it on the host, with the plan's script or with `storescope losses`",
             ));
         }
         self.0.write(bytes)

@@ -8,10 +8,10 @@ use std::mem::discriminant;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::protocol::{Answer, Question};
-use storescope::recovery::Place;
 use storescope::recovery::edit::Edit;
 use storescope::recovery::outcome::{Fate, FileFate};
 use storescope::recovery::trace::Image;
+use storescope::recovery::{Place, Step};
 use storescope::store::StorePath;
 use storescope::view_model::file_rows::{self, FileDetail};
 use storescope::view_model::route::{Go, View};
@@ -20,7 +20,9 @@ use storescope::what_if::{Gist, WhatIf};
 use yew::prelude::*;
 
 /// Rows on the page at most: a store may have ten thousand files, and a name narrows them.
-const MOST: usize = 300;
+const MOST: usize = 400;
+/// … of which so many more come when the last ones are scrolled to.
+const AT_ONCE: usize = 80;
 
 #[function_component]
 pub fn Files(props: &ViewProps) -> Html {
@@ -34,19 +36,21 @@ pub fn Files(props: &ViewProps) -> Html {
     let language = *language;
     let wanted = route.filter(View::Files).to_owned();
     let chosen = route.place.as_ref().map(|place| place.file.clone());
-    let words: Vec<String> = wanted.split_whitespace().map(str::to_lowercase).collect();
-    // Thousands of files are called alike.
-    let mut called = HashMap::new();
-    let all = loaded.outcome.files.iter().filter(|file| {
-        let text = |key: &str| language.find(key).unwrap_or("").to_lowercase();
-        let call = || text(&format!("file.{}", file.role)) + " " + &text(&fate_key(file.fate));
-        words.iter().all(|word| {
-            let kind = (file.role.as_str(), discriminant(&file.fate));
-            called.entry(kind).or_insert_with(call).contains(word)
-                || file.path.as_str().to_lowercase().contains(word)
-        })
-    });
-    let all: Vec<&FileFate> = all.collect();
+    let matching = use_memo(
+        (loaded.clone(), wanted.clone(), language),
+        |(loaded, wanted, language)| matching(&loaded.outcome.files, wanted, *language),
+    );
+    let (first, count) = &*matching;
+    let shown = use_state_eq(|| AT_ONCE);
+    let onscroll = {
+        let shown = shown.clone();
+        move |event: Event| {
+            let area: web_sys::Element = event.target_unchecked_into();
+            if area.scroll_top() + 2 * area.client_height() >= area.scroll_height() {
+                shown.set(MOST.min(*shown + AT_ONCE));
+            }
+        }
+    };
     let oninput = {
         let go = go.clone();
         Callback::from(move |event: InputEvent| {
@@ -86,23 +90,23 @@ pub fn Files(props: &ViewProps) -> Html {
     let detail = chosen
         .as_ref()
         .and_then(|path| file_rows::detail(&loaded.outcome, path));
-    let hidden = all.len().saturating_sub(MOST);
+    let hidden = count.saturating_sub(*shown);
     html! {
         <div class="view two-panes files-view" id="files-view">
             <section class="pane">
                 <div class="toolbar">
                     <input id="files-filter" type="search" value={wanted} {oninput} placeholder={language.text("files.filter")}
                         aria-label={language.text("files.filter")} />
-                    <span class="quiet" id="files-count">{ language.plain("files.count", &facts! { n = all.len() }) }</span>
+                    <span class="quiet" id="files-count">{ language.plain("files.count", &facts! { n = *count }) }</span>
                 </div>
-                <div class="list-area" tabindex="0" data-own-keys="true">
+                <div class="list-area" tabindex="0" data-own-keys="true" {onscroll}>
                     <table class="list" id="files">
                         <thead><tr>
                             { for ["files.path", "files.role", "files.before", "files.after", "files.written", "files.fate"].map(|key| html! {
                                 <th scope="col">{ language.text(key) }</th>
                             }) }
                         </tr></thead>
-                        <tbody>{ for all.iter().take(MOST).map(|file| row(file)) }</tbody>
+                        <tbody>{ for first.iter().take(*shown).map(row) }</tbody>
                     </table>
                     if hidden > 0 { <p class="quiet say">{ language.plain("files.more", &facts! { n = hidden }) }</p> }
                 </div>
@@ -115,6 +119,29 @@ pub fn Files(props: &ViewProps) -> Html {
             </aside>
         </div>
     }
+}
+
+/// The first files that have all words in their path, role or fate; and how many have.
+fn matching(files: &[FileFate], words: &str, language: Language) -> (Vec<FileFate>, usize) {
+    let words: Vec<String> = words.split_whitespace().map(str::to_lowercase).collect();
+    // Thousands of files are called alike.
+    let mut called = HashMap::new();
+    let mut all = files.iter().filter(|file| {
+        let text = |key: &str| language.find(key).unwrap_or("").to_lowercase();
+        let call = || text(&format!("file.{}", file.role)) + " " + &text(&fate_key(file.fate));
+        words.iter().all(|word| {
+            let kind = (file.role.as_str(), discriminant(&file.fate));
+            called.entry(kind).or_insert_with(call).contains(word)
+                || file.path.as_str().to_lowercase().contains(word)
+        })
+    });
+    let first: Vec<FileFate> = all.by_ref().take(MOST).cloned().collect();
+    let count = if words.is_empty() {
+        files.len()
+    } else {
+        first.len() + all.count()
+    };
+    (first, count)
 }
 
 /// The options of a menu of files, in other views. Those that it has no room for are chosen here.
@@ -210,27 +237,10 @@ fn size(bytes: Option<u64>) -> String {
 
 fn show(detail: &FileDetail<'_>, place: &Place, props: &ViewProps) -> Html {
     let ViewProps {
-        language,
-        route,
-        go,
-        loaded,
-        ..
+        language, loaded, ..
     } = props;
     let about = format!("file.{}.about", detail.fate.role);
     let about = words::own(&loaded.outcome, &about, *language);
-    let step = |step: &storescope::recovery::Step| {
-        let to = route.at_step(step.number);
-        let go = go.clone();
-        let tone = steps::tone(&loaded.outcome, step).word();
-        html! {
-            <li class={format!("step-{tone}")}>
-                <button class="plain" data-step={step.number.to_string()} onclick={move |_| go.emit(Go::To(Box::new(to.clone())))}>
-                    <span class="no">{ step.number }</span>
-                    <span class="says">{ sentence::show(&steps::sentence(step, *language)) }<code class="rule">{ &*step.rule }</code></span>
-                </button>
-            </li>
-        }
-    };
     html! {
         <div class="file-detail" id="file-detail">
             <h2 class="mono">{ place.file.as_str() }</h2>
@@ -244,8 +254,7 @@ fn show(detail: &FileDetail<'_>, place: &Place, props: &ViewProps) -> Html {
             </dl>
             { doors(place, props) }
             <h3>{ language.text("files.why") }</h3>
-            if detail.steps.is_empty() { <p class="quiet">{ language.text("files.no-steps") }</p> }
-            else { <ol class="touching">{ for detail.steps.iter().map(|one| step(one)) }</ol> }
+            <Touching key={place.file.as_str()} file={place.file.clone()} view={props.clone()} />
             <h3>{ language.text("files.delete") }</h3>
             if let Some(delete) = &detail.delete {
                 <p id="file-delete">{ sentence::show(&language.sentence(delete, &facts! {})) }</p>
@@ -257,5 +266,53 @@ fn show(detail: &FileDetail<'_>, place: &Place, props: &ViewProps) -> Html {
                 <p id="file-delete">{ language.text("file.delete.unknown") }</p>
             }
         </div>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct TouchingProps {
+    file: StorePath,
+    view: ViewProps,
+}
+
+/// The steps that touched a file. A worker looks for them: there may be a million others.
+#[component]
+fn Touching(props: &TouchingProps) -> Html {
+    let ViewProps {
+        language,
+        route,
+        go,
+        loaded,
+        ask,
+        ..
+    } = &props.view;
+    let found = use_state(|| None::<Vec<Step>>);
+    let (ask, set) = (ask.clone(), found.setter());
+    use_effect_with(props.file.clone(), move |file| {
+        let reply = Callback::from(move |answer| {
+            if let Answer::StepsOf(steps) = answer {
+                set.set(Some(steps));
+            }
+        });
+        let question = Question::StepsOf { file: file.clone() };
+        ask.emit(Ask { question, reply });
+    });
+    let step = |step: &Step| {
+        let to = route.at_step(step.number);
+        let go = go.clone();
+        let tone = steps::tone(&loaded.outcome, step).word();
+        html! {
+            <li class={format!("step-{tone}")}>
+                <button class="plain" data-step={step.number.to_string()} onclick={move |_| go.emit(Go::To(Box::new(to.clone())))}>
+                    <span class="no">{ step.number }</span>
+                    <span class="says">{ sentence::show(&steps::sentence(step, *language)) }<code class="rule">{ &*step.rule }</code></span>
+                </button>
+            </li>
+        }
+    };
+    match found.as_deref() {
+        None => html! { <p class="quiet">{ "…" }</p> },
+        Some([]) => html! { <p class="quiet">{ language.text("files.no-steps") }</p> },
+        Some(steps) => html! { <ol class="touching">{ for steps.iter().map(step) }</ol> },
     }
 }

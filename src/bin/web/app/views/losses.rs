@@ -7,7 +7,7 @@ use super::terms::explained;
 use super::{ViewProps, saving, sentence};
 use crate::app::state::Ask;
 use storescope::capsule::unread;
-use storescope::contents::lost::{LossFilter, Lost, LostRows, LostTopic};
+use storescope::contents::lost::{LossFilter, LostRows, LostTopic};
 use storescope::facts;
 use storescope::language::numbers;
 use storescope::protocol::{Answer, Question};
@@ -20,7 +20,7 @@ use storescope::view_model::losses;
 use storescope::view_model::message_filter;
 use storescope::view_model::route::{Go, View};
 use storescope::view_model::scroll::Held;
-use web_sys::HtmlInputElement;
+use web_sys::{HtmlInputElement, Url};
 use yew::prelude::*;
 
 pub enum Msg {
@@ -129,9 +129,12 @@ impl Component for Losses {
             Msg::Topics(topics) => self.topics = topics,
             Msg::Rows(_, _, Err(unread)) => self.unread = Some(unread),
             Msg::Rows(_, from, Ok(rows)) => {
+                let is_news =
+                    self.total != rows.total || !self.held.has(self.scroll.slice(self.total));
                 self.total = rows.total;
                 self.held.put(from, rows.rows);
                 self.want_rows(ctx);
+                return is_news;
             }
             Msg::Scrolled(scroll) => {
                 self.scroll = scroll;
@@ -150,12 +153,12 @@ impl Component for Losses {
                 ctx.props().ask.emit(Ask {
                     question: Question::LossLines { filter, lines },
                     reply: ctx.link().batch_callback(move |answer| {
-                        let Answer::LossLines(text) = answer else {
+                        let Answer::LossLines(file) = answer else {
                             return None;
                         };
-                        Some(Msg::Export(match text {
-                            Ok(text) => save(&text, lines),
-                            Err(unread) => Export::Failed(unread.to_string()),
+                        Some(Msg::Export(match file {
+                            Ok(address) => save(&address, lines),
+                            Err(why) => Export::Failed(why),
                         }))
                     }),
                 });
@@ -172,17 +175,12 @@ impl Component for Losses {
         let Some(count) = &loaded.outcome.losses else {
             return html! { <div class="view losses-view" id="losses-view"><p class="say">{ self.uncounted(ctx) }</p></div> };
         };
-        let all = LossFate::ALL.into_iter().map(|fate| count.of(fate));
-        let all = all.fold(0u64, u64::saturating_add);
         html! {
             <div class="view losses-view" id="losses-view" data-lost={count.lost().to_string()}>
                 <p class="say" id="losses-sum">{ sentence::show(&losses::sum(Some(count), &loaded.outcome.broker, *language)) }</p>
                 { besides(ctx.props()) }
                 { self.topics(ctx) }
                 { self.toolbar(ctx) }
-                if all > Lost::MOST as u64 {
-                    <p class="quiet say">{ language.plain("losses.most", &facts! { n = Lost::MOST }) }</p>
-                }
                 { self.table(ctx) }
                 { self.chosen(ctx) }
             </div>
@@ -435,12 +433,12 @@ fn only(words: &[String], label: &str, ctx: &Context<Losses>) -> Html {
     }
 }
 
-fn save(text: &str, lines: Lines) -> Export {
+fn save(address: &str, lines: Lines) -> Export {
     let name = match lines {
         Lines::Json => "lost-messages.jsonl",
         Lines::Csv => "lost-messages.csv",
     };
-    match saving::save(text, name) {
+    match saving::save_from(address, name).and_then(|()| Url::revoke_object_url(address)) {
         Ok(()) => Export::Saved,
         Err(error) => Export::Failed(crate::wire::describe(&error)),
     }

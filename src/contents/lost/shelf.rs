@@ -1,0 +1,141 @@
+//! Lost messages in a tenth of their memory: all are counted, and as many are held as there is room for.
+
+use super::LostRows;
+use crate::recovery::Place;
+use crate::recovery::losses::{Evidence, Loss, LossFate, Slot};
+use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
+use std::io::Cursor;
+use std::ops::Range;
+
+pub struct Shelf {
+    /// These rows are held whatever they take. Of the room, half is for those before them.
+    wanted: Range<u64>,
+    room: usize,
+    /// Compressed.
+    full: VecDeque<Block>,
+    taken: usize,
+    last: Block,
+    total: u64,
+}
+
+#[derive(Default)]
+struct Block {
+    rows: Range<u64>,
+    bytes: Vec<u8>,
+}
+
+/// Some hundred rows: opened well within a frame.
+const BLOCK: usize = 48 << 10;
+
+impl Shelf {
+    pub fn around(wanted: Range<u64>, room: usize) -> Self {
+        Self {
+            wanted,
+            room,
+            full: VecDeque::new(),
+            taken: 0,
+            last: Block::default(),
+            total: 0,
+        }
+    }
+
+    pub fn add(&mut self, run: &Loss) {
+        let has_room = self.taken < self.room || self.total < self.wanted.end;
+        self.total = self.total.saturating_add(run.messages());
+        if has_room {
+            // Memory takes all that is written to it.
+            let _ = HeldLoss::serialize(run, &mut rmp_serde::Serializer::new(&mut self.last.bytes));
+            self.last.rows.end = self.total;
+        }
+        if self.last.bytes.len() >= BLOCK {
+            self.put_away();
+        }
+    }
+
+    fn put_away(&mut self) {
+        let mut bytes = lz4_flex::compress_prepend_size(&self.last.bytes);
+        bytes.shrink_to_fit();
+        self.last.bytes.clear();
+        let rows = std::mem::replace(&mut self.last.rows, self.total..self.total);
+        self.taken = self.taken.saturating_add(bytes.len());
+        self.full.push_back(Block { rows, bytes });
+        while self.total <= self.wanted.start
+            && self.taken > self.room / 2
+            && let Some(first) = self.full.pop_front()
+        {
+            self.taken = self.taken.saturating_sub(first.bytes.len());
+        }
+    }
+
+    /// `None` unless all of them are held that there are.
+    pub fn rows(&self, rows: Range<u64>) -> Option<LostRows> {
+        Some(LostRows {
+            total: self.total,
+            rows: self.runs(rows)?.flat_map(Loss::each).collect(),
+        })
+    }
+
+    /// The same, with those together that came so.
+    pub fn runs(&self, rows: Range<u64>) -> Option<impl Iterator<Item = Loss>> {
+        let (from, to) = (rows.start, rows.end.min(self.total));
+        let first = self.full.front().unwrap_or(&self.last);
+        let is_held = first.rows.start <= from && to <= self.last.rows.end;
+        let full = self
+            .full
+            .iter()
+            .filter(move |block| from < block.rows.end && block.rows.start < to);
+        let full = full.flat_map(|Block { rows, bytes }| {
+            numbered(
+                rows.start,
+                lz4_flex::decompress_size_prepended(bytes).unwrap_or_default(),
+            )
+        });
+        let all = full.chain(numbered(self.last.rows.start, self.last.bytes.clone()));
+        let near = all.take_while(move |(row, _)| *row < to);
+        is_held.then(|| {
+            near.filter_map(move |(row, run)| {
+                run.part(from.saturating_sub(row)..to.saturating_sub(row))
+            })
+        })
+    }
+}
+
+/// The runs of a block, each with the number of its first row.
+fn numbered(mut next: u64, bytes: Vec<u8>) -> impl Iterator<Item = (u64, Loss)> {
+    let mut held = rmp_serde::Deserializer::new(Cursor::new(bytes));
+    std::iter::from_fn(move || {
+        let (row, run) = (next, HeldLoss::deserialize(&mut held).ok()?);
+        next = row.saturating_add(run.messages());
+        Some((row, run))
+    })
+}
+
+/// Field behind field, without the names and the omissions that the JSON of a [`Loss`] has.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Loss")]
+struct HeldLoss {
+    // What is the same from row to row stands together, and is compressed as one.
+    more: u64,
+    fate: LossFate,
+    evidence: Evidence,
+    readable: bool,
+    internal: bool,
+    topic: String,
+    tag: Option<String>,
+    #[serde(with = "HeldSlot")]
+    slot: Slot,
+    store_timestamp: Option<i64>,
+    keys: Option<String>,
+    uniq_key: Option<String>,
+    physical_offset: Option<i64>,
+    size: Option<u64>,
+    place: Option<Place>,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Slot")]
+enum HeldSlot {
+    Queue { queue_id: i32, queue_offset: i64 },
+    Partition { partition: i32, offset: i64 },
+}
