@@ -6,13 +6,15 @@ use super::views::failure;
 use super::worker_link::{Death, Heard};
 use super::{App, Msg, route, state, tell_outcome};
 use gloo::timers::callback::Timeout;
+use js_sys::Date;
 use std::cell::RefCell;
 use std::rc::Rc;
-use storescope::protocol::{Knowledge, Opened, Response};
-use storescope::recovery::Severity;
+use storescope::protocol::{Answer, Knowledge, Opened, Response};
 use storescope::recovery::losses::LossCount;
+use storescope::recovery::outcome::UNASKED_BYTES;
+use storescope::recovery::{Progress, Severity};
 use storescope::view_model::overview::Overview;
-use storescope::view_model::route::{Route, Source};
+use storescope::view_model::route::{Route, Source, View};
 use yew::{Callback, Context};
 
 /// A part of an outcome is taken in where it arrives. As messages to the page, Yew would let hundreds wait and then take all in one task.
@@ -24,6 +26,17 @@ pub(super) fn listen(ctx: &Context<App>, coming: Rc<RefCell<Coming>>) -> Callbac
     })
 }
 
+/// A question that a worker has.
+pub(super) struct Awaited {
+    who: Who,
+    reply: Callback<Answer>,
+    since_ms: f64,
+    /// Once it has taken long.
+    so_far: Option<Progress>,
+}
+
+const LONG_MS: f64 = 500.0;
+
 impl App {
     pub(super) fn heard(&mut self, ctx: &Context<Self>, who: Who, heard: Heard) -> bool {
         if who == Who::Compare {
@@ -34,7 +47,7 @@ impl App {
             Heard::Part(..) => return false,
             Heard::Dead(death) => {
                 self.readers.bury(who);
-                self.asked.retain(|_, (asked, _)| *asked != who);
+                self.asked.retain(|_, asked| asked.who != who);
                 return self.ended(who, What::Death(death));
             }
         };
@@ -46,7 +59,7 @@ impl App {
                 self.stage(token, Stage::Listing { files })
             }
             Response::Opened(_) | Response::Listing { .. } => false,
-            Response::Progress { bytes, of } => {
+            Response::Progress { bytes, of } if self.work.is_some() => {
                 let token = self.work.as_ref().map_or(0, |work| work.token);
                 self.stage(token, Stage::Reading { bytes, of })
             }
@@ -77,16 +90,21 @@ impl App {
                     ..loaded.clone()
                 })
             }),
-            Response::Answering { .. } => false,
-            Response::Answered { id, answer } => {
-                if let Some((_, reply)) = self.asked.remove(&id) {
-                    reply.emit(answer);
+            Response::Progress { bytes, of } | Response::Answering { bytes, of, .. } => {
+                // It answers in order.
+                let next = self.asked.values_mut().find(|asked| asked.who == who);
+                if let Some(long) = next.filter(|asked| Date::now() - asked.since_ms >= LONG_MS) {
+                    long.so_far = Some(Progress { bytes, of });
                 }
-                false
+                self.long_answer().is_some()
             }
+            Response::Answered { id, answer } => self.asked.remove(&id).is_some_and(|asked| {
+                asked.reply.emit(answer);
+                asked.so_far.is_some()
+            }),
             Response::Failed { why } | Response::Died { why } => {
                 // It answers in order.
-                let asked = self.asked.iter().find(|(_, (asked, _))| *asked == who);
+                let asked = self.asked.iter().find(|(_, asked)| asked.who == who);
                 if let Some(id) = asked.map(|(id, _)| *id) {
                     self.asked.remove(&id);
                 }
@@ -194,9 +212,37 @@ impl App {
             .and_then(|()| self.readers.ask(who, ask.question))
         {
             Ok(id) => {
-                self.asked.insert(id, (who, ask.reply));
+                let awaited = Awaited {
+                    who,
+                    reply: ask.reply,
+                    since_ms: Date::now(),
+                    so_far: None,
+                };
+                self.asked.insert(id, awaited);
             }
             Err(why) => self.trouble = Some(What::Death(Death::Because(why))),
+        }
+    }
+
+    /// How far it is, if a person waits for one. What the first view asks of a small store by itself, nobody waits for.
+    pub(super) fn long_answer(&self) -> Option<Progress> {
+        let (Screen::Recovery(loaded), None) = (&self.screen, &self.work) else {
+            return None;
+        };
+        let is_small = loaded.outcome.ledger.total.bytes <= UNASKED_BYTES;
+        let long = self.asked.values().find_map(|asked| asked.so_far);
+        long.filter(|_| !is_small || self.route.view != View::Recovery)
+    }
+
+    /// Ends the workers that take long over an answer: they hear nothing meanwhile.
+    pub(super) fn give_up(&mut self) {
+        while let Some(who) = self
+            .asked
+            .values()
+            .find_map(|asked| asked.so_far.and(Some(asked.who)))
+        {
+            self.readers.bury(who);
+            self.asked.retain(|_, asked| asked.who != who);
         }
     }
 

@@ -25,7 +25,7 @@ use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::language::Language;
 use storescope::protocol::{Answer, Opened, Question};
-use storescope::view_model::route::{Go, Route, Source};
+use storescope::view_model::route::{Go, Route, Source, View};
 use wasm_bindgen::prelude::*;
 use worker_link::Heard;
 use yew::platform::pinned::oneshot;
@@ -67,6 +67,8 @@ pub enum Msg {
     Compare(Compare),
     /// What has no answer is asked again.
     AskAgain,
+    /// What takes long is not waited for.
+    GiveUp,
     CloseTrouble,
     Copied(bool),
     LinkCopied(bool),
@@ -94,8 +96,8 @@ struct App {
     as_it_is: Option<Shared<Loaded>>,
     /// What a person dropped before, and what lies on the host of `storescope open`, by name: links and the back button lead there.
     dropped: BTreeMap<String, Rc<Files>>,
-    /// Who was asked under this number, and who waits for the answer.
-    asked: BTreeMap<u32, (Who, Callback<Answer>)>,
+    /// By the number that the answer will bear.
+    asked: BTreeMap<u32, hearing::Awaited>,
     /// Why something has no answer, until the person has read it.
     trouble: Option<What>,
     /// Each time that a view is to ask anew.
@@ -299,6 +301,19 @@ impl Component for App {
                 self.trouble = None;
                 self.turn = self.turn.wrapping_add(1);
             }
+            Msg::GiveUp => {
+                self.give_up();
+                // The view that waited would ask again.
+                let view = View::Recovery;
+                self.go(
+                    ctx,
+                    Go::To(Box::new(Route {
+                        view,
+                        ..self.route.clone()
+                    })),
+                );
+                self.turn = self.turn.wrapping_add(1);
+            }
             Msg::CloseTrouble => self.trouble = None,
         }
         true
@@ -320,6 +335,7 @@ impl Component for App {
                 { views::header::header(loaded, self.theme, copied, self.language, ctx.link()) }
                 { self.view_screen(ctx) }
                 if let Some(what) = &self.trouble { { views::failure::trouble(what, self.language, ctx.link()) } }
+                else if let Some(so_far) = self.long_answer() { { views::working::answering(so_far, self.language, ctx.link()) } }
                 if self.dragging { { first::veil(self.language) } }
             </div>
         }

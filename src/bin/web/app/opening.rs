@@ -15,6 +15,7 @@ impl App {
     /// New work takes the place of what runs.
     pub(super) fn begin(&mut self, ctx: &Context<Self>, source: Source, asked: Asked) -> u32 {
         self.readers.cancel();
+        self.give_up();
         self.compare(Compare::Stop);
         // What was looked at last may be the start without the changes that the next one is with.
         let is_plain = |held: &Shared<Loaded>| held.asked.is_as_dropped();

@@ -90,3 +90,27 @@ fn a_worker_that_dies_while_it_recovers_is_told_and_the_store_can_be_tried_again
     browser.wait_for("the store", |browser| browser.exists("#verdict"))?;
     Ok(())
 }
+
+#[test]
+fn an_answer_that_takes_long_shows_how_far_it_is_and_can_be_given_up() -> Result<()> {
+    let browser = open("#sample=flipped-byte&view=messages")?;
+    browser.wait_data("#messages-count", "done", "true")?;
+    // As over a store of terabytes: it hears nothing, and tells how far it is.
+    let read_on = "const slow = workers.inspect;
+        slow.postMessage = () => {};
+        const data = { message: JSON.stringify({ Answering: { id: 0, bytes: 2 ** 30, of: 2 ** 41 } }) };
+        setInterval(() => slow.dispatchEvent(new MessageEvent('message', { data })), 100);";
+    browser.js(read_on, &json!([]))?;
+    browser.click(".rail [data-view='check']")?;
+    browser.wait_for("how far it is", |browser| {
+        browser.exists("#answering progress[value='1073741824']")
+    })?;
+
+    browser.click("#give-up")?;
+    browser.wait_for("the verdict", |browser| browser.exists("#verdict"))?;
+    assert!(!browser.exists("#answering")?);
+    browser.click(".rail [data-view='check']")?;
+    browser.wait_for("another worker's answer", |browser| {
+        browser.exists("#check-view[data-findings]")
+    })
+}

@@ -6,6 +6,7 @@ use crate::app::{App, Msg};
 use crate::first::dropped::Walked;
 use storescope::facts;
 use storescope::language::Language;
+use storescope::recovery::Progress;
 use storescope::view_model::foreseen;
 use yew::html::Scope;
 use yew::prelude::*;
@@ -49,5 +50,18 @@ pub fn working(work: &Work, language: Language, link: &Scope<App>) -> Html {
                 <button id="cancel" onclick={link.callback(|_| Msg::Cancel)}>{ language.text("action.cancel") }</button>
             </section>
         </main>
+    }
+}
+
+/// The same beside a store that is open, while it is read for the answer to a question.
+pub fn answering(Progress { bytes, of }: Progress, language: Language, link: &Scope<App>) -> Html {
+    let title = language.text("work.answering");
+    html! {
+        <section id="answering" class="card trouble answering" aria-label={title}>
+            <p>{ title }</p>
+            <progress max={of.max(1).to_string()} value={bytes.to_string()} />
+            <span class="quiet" role="status">{ language.plain("work.of", &facts! { bytes = bytes, of = of }) }</span>
+            <button id="give-up" onclick={link.callback(|_| Msg::GiveUp)}>{ language.text("action.cancel") }</button>
+        </section>
     }
 }
