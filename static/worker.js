@@ -1,5 +1,13 @@
 // Starts a worker of the page: the reader. No module, because a page that was opened from disk may start none.
 
+const CREW = {
+  workers: 2, // keep up with what a browser hands out
+  lanes: 8, // streams at a time
+  least: 4 << 20, // less is read before another worker has heard of it
+  stripe: 64 << 20, // a stream takes as long to begin as to bring four megabytes
+  pipe: 8 << 20, // so far a lane may be ahead
+};
+
 // main() sets the message handler, and the page does not wait for that: what it posts meanwhile is kept and handed over.
 const early = [];
 const keep = (event) => early.push(event);
@@ -19,7 +27,7 @@ async function start() {
 }
 
 // The worker that recovers has others that read ahead for it (crew.rs), where pages may share memory. They must be up before the
-// first message is answered: while this one computes, nothing that it started can come up. Two keep up with what a browser hands out.
+// first message is answered: while this one computes, nothing that it started can come up.
 function bringUpCrew() {
   if (self.name !== "recover" || !self.crossOriginIsolated) return null;
   const one = () => new Promise((up, failed) => {
@@ -28,5 +36,5 @@ function bringUpCrew() {
     // Not for the page to hear: the scan goes on without it.
     worker.onerror = (event) => failed(event.preventDefault());
   });
-  return Promise.all([one(), one()]).catch(() => null);
+  return Promise.all(Array.from({ length: CREW.workers }, one)).then((all) => ({ ...CREW, all }), () => null);
 }

@@ -3,7 +3,6 @@
 //! A call to the browser takes about a millisecond however little it reads. So the small files of a store, of which there may be ten
 //! thousand, are read in one go for many of them ([`hold_small`]) and kept.
 
-use super::crew;
 use super::lately::Lately;
 use super::read_ahead::{self, ReadAhead};
 use js_sys::{Array, Uint8Array};
@@ -93,7 +92,7 @@ impl ReadAt for BlobFile {
     /// A call costs about a millisecond, whatever its length; what is read ahead costs none.
     fn block(&self) -> usize {
         match &self.ahead {
-            Some(ahead) if ahead.workers.are_up() && self.size() > crew::WORTH_IT => {
+            Some(ahead) if ahead.workers.are_up() && self.size() > ahead.workers.shape.least => {
                 read_ahead::BLOCK
             }
             _ => 16 << 20,
@@ -102,7 +101,7 @@ impl ReadAt for BlobFile {
 
     fn crew(&self, task: Task) -> Option<Crew> {
         let workers = &self.ahead.as_ref()?.workers;
-        workers.crew(&self.blob, &task, crew::STRIPE)
+        workers.crew(&self.blob, &task, workers.shape.stripe)
     }
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {

@@ -18,16 +18,19 @@ use web_sys::{Blob, Worker};
 
 /// What `static/worker.js` calls these workers.
 pub const NAME: &str = "ahead";
-/// Less is read before another worker has heard of it.
-pub const WORTH_IT: u64 = 4 << 20;
-/// A stream takes as long to begin as to bring four megabytes.
-pub const STRIPE: u64 = 64 << 20;
-/// So far a lane may be ahead.
-pub const PIPE: u32 = 16 << 20;
-const LANES: u32 = 4;
+
+/// How the work is dealt out: `static/worker.js` says it, and why.
+#[derive(Clone, Copy, serde::Deserialize)]
+pub struct Shape {
+    lanes: u32,
+    pub least: u64,
+    pub stripe: u64,
+    pub pipe: u32,
+}
 
 pub struct Workers {
     all: Vec<Worker>,
+    pub shape: Shape,
     /// The rings of crews that have ended: a browser is slow to give shared memory, and to take it back.
     spare: RefCell<Vec<Uint8Array>>,
     failed: Cell<bool>,
@@ -36,8 +39,10 @@ pub struct Workers {
 impl Workers {
     /// Those that `static/worker.js` brought up, if it did.
     pub fn find() -> Option<Self> {
-        let all: Array = wire::get(&js_sys::global(), NAME)?.dyn_into().ok()?;
+        let crew = wire::get(&js_sys::global(), NAME)?;
+        let all: Array = wire::get(&crew, "all")?.dyn_into().ok()?;
         Some(Self {
+            shape: serde_wasm_bindgen::from_value(crew).ok()?,
             all: all.iter().map(JsCast::unchecked_into).collect(),
             spare: RefCell::default(),
             failed: Cell::new(false),
@@ -50,24 +55,27 @@ impl Workers {
 
     /// With stripes that are no longer than `longest`.
     pub fn crew(self: &Rc<Self>, file: &Blob, task: &Task, longest: u64) -> Option<Crew> {
-        if !self.are_up() || task.size() < WORTH_IT {
+        let shape = self.shape;
+        if !self.are_up() || task.size() < shape.least {
             return None;
         }
-        let stripe = task.size().div_ceil(LANES.into());
-        let stripe = stripe.clamp(2 * WORTH_IT, longest);
+        let stripe = task.size().div_ceil(shape.lanes.into());
+        let stripe = stripe.max(2 * shape.least).min(longest);
         let (start, end) = (task.part.start as f64, task.part.end as f64);
         let blob = file.slice_with_f64_and_f64(start, end).ok()?;
         let rings = self.spare.borrow_mut().pop();
         let mut lanes = Lanes {
             workers: self.clone(),
-            rings: rings.or_else(new_rings)?,
+            rings: rings.or_else(|| new_rings(shape))?,
             pipes: Vec::new(),
             end: Some(task.size()),
         };
         // A ring is always the same worker's: so a lane that has not yet heard of its end cannot write into what the next one has sent.
-        let all = (0..LANES).zip(self.all.iter().cycle());
+        let all = (0..shape.lanes).zip(self.all.iter().cycle());
         for (lane, worker) in all.take(task.size().div_ceil(stripe) as usize) {
-            let ring = lanes.rings.subarray(lane * PIPE, (lane + 1) * PIPE);
+            let ring = lanes
+                .rings
+                .subarray(lane * shape.pipe, (lane + 1) * shape.pipe);
             let filled = Int32Array::new(&SharedArrayBuffer::new(4));
             lanes.pipes.push(Pipe::new(ring.clone(), filled.clone()));
             let order = Object::new();
@@ -77,7 +85,7 @@ impl Workers {
                 ("blob", blob.clone().into()),
                 ("stripe", (stripe as f64).into()),
                 ("first", lane.into()),
-                ("every", LANES.into()),
+                ("every", shape.lanes.into()),
                 ("closed", pipe::CLOSED.into()),
                 ("ring", ring.into()),
                 ("filled", filled.into()),
@@ -91,9 +99,9 @@ impl Workers {
 }
 
 /// `None` where the browser has not so much memory.
-fn new_rings() -> Option<Uint8Array> {
+fn new_rings(shape: Shape) -> Option<Uint8Array> {
     let shared: Function = wire::get(&js_sys::global(), "SharedArrayBuffer")?.into();
-    let memory = Reflect::construct(&shared, &Array::of1(&(LANES * PIPE).into()));
+    let memory = Reflect::construct(&shared, &Array::of1(&(shape.lanes * shape.pipe).into()));
     Some(Uint8Array::new(&memory.ok()?))
 }
 

@@ -2,7 +2,7 @@
 //!
 //! One file at a time is read ahead.
 
-use super::crew::{self, Workers};
+use super::crew::Workers;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -16,7 +16,7 @@ pub const BLOCK: usize = 1 << 20;
 /// Who has read so much of a file, one piece behind the other, will go on.
 const SCANNED: u64 = 500 << 10;
 /// A read that ends further ahead is no part of that.
-const REACH: u64 = crew::PIPE as u64;
+const REACH: u64 = 16 << 20;
 
 pub struct ReadAhead {
     pub workers: Rc<Workers>,
@@ -63,7 +63,9 @@ impl ReadAhead {
 
     /// With this read too.
     fn is_scan(&self, file: &Blob, read: Range<u64>) -> bool {
-        if read.start + crew::WORTH_IT > file.size() as u64 || read.end - read.start > REACH {
+        if read.start + self.workers.shape.least > file.size() as u64
+            || read.end - read.start > REACH
+        {
             return false;
         }
         let start = match self.run.take() {
@@ -82,7 +84,9 @@ impl ReadAhead {
             file: file.clone(),
             start,
             // Stripes as long as a pipe: else only one lane would move at a time.
-            crew: self.workers.crew(file, &Task { part, look }, REACH)?,
+            crew: self
+                .workers
+                .crew(file, &Task { part, look }, self.workers.shape.pipe.into())?,
             held: VecDeque::new(),
         })
     }

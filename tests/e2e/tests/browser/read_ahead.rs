@@ -1,8 +1,9 @@
 //! Logs that are long enough for a crew: of workers in the browser, and of threads on the host.
 
+use crate::{case, kafka_archive};
 use e2e::{Browser, OnDisk, Page, Result};
-use serde_json::Value;
-use std::{fs, path::Path};
+use serde_json::{Value, json};
+use std::{fs, path::Path, process::Command};
 
 /// From nothing to 4 MiB, each magnitude as often as the others.
 fn any_body(number: u64) -> Vec<u8> {
@@ -120,5 +121,82 @@ fn a_long_segment_inside_an_archive_is_cut_at_its_damaged_batch() -> Result<()> 
     archive.finish()?;
 
     assert_eq!(outcome_of(&path)?["ledger"]["kept"]["bytes"], damaged);
+    Ok(())
+}
+
+fn watching_crews() -> Result<Browser> {
+    let browser = Browser::start()?;
+    browser.cdp("Page.setBypassCSP", &json!({"enabled": true}))?;
+    let watch = json!({"source": include_str!("watched_crew.js")});
+    browser.cdp("Page.addScriptToEvaluateOnNewDocument", &watch)?;
+    browser.goto(Page::shared()?.url())?;
+    Ok(browser)
+}
+
+/// On a fresh page. Beside the outcome: how many bytes were read by whom.
+fn read_by(crew: &Value, store: &Path, browser: &Browser) -> Result<(Value, Value)> {
+    browser.js("window.name = arguments[0]", &json!([crew.to_string()]))?;
+    let name = store.file_name().unwrap_or_default().to_string_lossy();
+    browser.goto(&format!("{}?{name}#store={name}", Page::shared()?.url()))?;
+    browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
+    browser.open_until(
+        |browser| browser.drop_paths("body", &[store]),
+        |browser| browser.exists("#verdict"),
+    )?;
+    Ok((browser.outcome()?, browser.js("return read", &json!([]))?))
+}
+
+/// Where a crew fails the outcome is the same, and only slow.
+#[test]
+fn verdict_and_losses_of_a_long_log_come_from_the_crews_notes() -> Result<()> {
+    let mut log = Vec::new();
+    let all = fill(&mut log, 0, 100, |log, number| {
+        append(log, number, &[7; 9000])
+    });
+    log.resize(101 << 20, 0);
+    let store = crashed_with("noted-log", &log)?;
+    let (outcome, read) = read_by(&json!({}), &store.0, &watching_crews()?)?;
+    assert_eq!(outcome["ledger"]["kept"]["messages"], all);
+    assert_eq!(outcome["losses"]["cut"], 0);
+    for by in ["itself", "byCrew"] {
+        assert!(read[by].as_u64().unwrap() < 20 << 20, "{read}");
+    }
+    Ok(())
+}
+
+/// The command line is held to the real brokers on the same stores.
+#[test]
+fn real_stores_come_to_the_same_with_any_crew() -> Result<()> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let rocketmq = case::of_release(&case::cases_folder(&root).join("4.9.3"));
+    let rocketmq = rocketmq
+        .iter()
+        .filter(|case| case.name.starts_with("fuzz-") && case.starts());
+    let kafka = ["own-short-batch", "torn-tail", "crash-undamaged"];
+    let kafka = kafka.map(|name| kafka_archive::named(&root, "3.9.2", name).unpacked);
+    let stores = rocketmq.take(6).map(case::Case::store).chain(kafka);
+    let (browser, storescope) = (watching_crews()?, e2e::command_line()?);
+    for (number, store) in stores.enumerate() {
+        let drawn =
+            |what: &str, below: u32| crc32c::crc32c(format!("{what} {number}").as_bytes()) % below;
+        let crew = json!({
+            "workers": 1 + drawn("workers", 4),
+            "lanes": 1 + drawn("lanes", 9),
+            "least": 0,
+            "stripe": (64 << drawn("stripe", 9)) + drawn("more", 64),
+            "pipe": 8 << drawn("pipe", 15),
+        });
+        let store = OnDisk::new("any-crew", |folder| store.write_to(folder))?;
+        let (outcome, read) = read_by(&crew, &store.0, &browser)?;
+        assert!(read["byCrew"].as_u64() > Some(0), "{crew}");
+        let told = Command::new(&storescope)
+            .args(["recover", "--json"])
+            .arg(&store.0)
+            .output()?;
+        let mut told: Value = serde_json::from_slice(&told.stdout)?;
+        // The page runs them behind its verdict.
+        told.as_object_mut().unwrap().remove("candidates");
+        assert!(outcome == told, "store {number}, {crew}");
+    }
     Ok(())
 }
