@@ -1,9 +1,9 @@
 //! How a message is put into what `postMessage` takes: `{ message, text, files }`. The message is JSON: one encoding for 64-bit numbers
 //! everywhere, and one decoder in the program. A long text and file handles go beside it as they are.
 
-use js_sys::{Array, Object, Reflect};
+use js_sys::{Array, Object, Reflect, Uint8Array};
 use serde::{Serialize, de::DeserializeOwned};
-use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::*;
 
 pub const MESSAGE: &str = "message";
 pub const TEXT: &str = "text";
@@ -43,9 +43,22 @@ pub fn get(data: &JsValue, key: &str) -> Option<JsValue> {
         .filter(|value| !value.is_undefined())
 }
 
+#[wasm_bindgen]
+extern "C" {
+    /// `as_string` copies letter by letter, and an outcome may have millions.
+    type TextEncoder;
+    #[wasm_bindgen(constructor)]
+    fn new() -> TextEncoder;
+    #[wasm_bindgen(method)]
+    fn encode(this: &TextEncoder, text: &JsValue) -> Uint8Array;
+}
+
 pub fn unpack<M: DeserializeOwned>(data: &JsValue) -> Result<M, String> {
-    let message = get(data, MESSAGE).and_then(|message| message.as_string());
-    let message = message.ok_or("a message without words")?;
+    let message = get(data, MESSAGE).filter(JsValue::is_string);
+    let message = TextEncoder::new()
+        .encode(&message.ok_or("a message without words")?)
+        .to_vec();
+    let message = String::from_utf8(message).map_err(|error| error.to_string())?;
     make_room(message.len().saturating_mul(64).min(16 << 20));
     serde_json::from_str(&message).map_err(|error| error.to_string())
 }
