@@ -101,6 +101,7 @@ impl Row {
             Self::Frames => {
                 let stores = [
                     stores::rocketmq(1)?.folder,
+                    stores::cut_early()?.folder,
                     stores::partitions(2000)?,
                     stores::steps(1_000_000)?,
                 ];
@@ -170,13 +171,24 @@ fn native(storescope: &Path, with_broker: bool) -> Result<()> {
             println!("| {name}: times the real {release}, per CPU-second | {ratio:.1} | {times} |");
         }
     }
-    for (name, store, command) in [
-        ("`check`", &whole, "check"),
-        ("`losses`, none", &whole, "losses"),
-        ("`losses`, a million behind a cut", &cut, "losses"),
-        ("`plan` that saves them", &cut, "plan"),
+    let kafka_cut = stores::kafka_cut_early()?;
+    for (broker, real, whole, cut) in [
+        ("RocketMQ", Real::ROCKETMQ, &whole, &cut),
+        ("Kafka", Real::KAFKA, &kafka, &kafka_cut),
     ] {
-        rows(name, store, &Real::ROCKETMQ.call(command), ["", ""])?;
+        for (name, store, command) in [
+            ("`check`", whole, "check"),
+            ("`losses`, none", whole, "losses"),
+            ("`losses`, a million behind a cut", cut, "losses"),
+            ("`plan` that saves them", cut, "plan"),
+        ] {
+            rows(
+                &format!("{broker}, {name}"),
+                store,
+                &real.call(command),
+                ["", ""],
+            )?;
+        }
     }
     Ok(())
 }
@@ -223,15 +235,17 @@ fn browser(storescope: &Path) -> Result<()> {
 
 /// All queues and the index are written again.
 fn large(storescope: &Path) -> Result<()> {
-    let recover = |gib| -> Result<Command> {
-        let mut call = Command::new(storescope);
-        call.arg("recover").arg(stores::sparse(gib)?);
-        call.args(["--broker", "rocketmq-4.9.3"]);
-        call.stdout(Stdio::null());
-        Ok(call)
+    let program = |call: &str, store: &Path| {
+        let mut program = Command::new(storescope);
+        program.args(call.split_whitespace()).arg(store);
+        program.stdout(Stdio::null()).stderr(Stdio::null());
+        program
     };
+    let recover = Real::ROCKETMQ.call("recover");
 
-    let mut call = recover(20)?.stderr(Stdio::piped()).spawn()?;
+    let mut call = program(&recover, &stores::sparse(20)?)
+        .stderr(Stdio::piped())
+        .spawn()?;
     let start = Instant::now();
     let mut told = BufReader::new(call.stderr.take().ok_or("no output")?).lines();
     // Last it says how much is to be read, then it reads.
@@ -245,22 +259,34 @@ fn large(storescope: &Path) -> Result<()> {
     println!("| 20 GiB: what the start will come to | {took} ms | 500 |");
     println!("| 20 GiB: read until then | {read} KiB | 32 MiB |");
 
-    let mut call = recover(64)?.stderr(Stdio::null()).spawn()?;
-    let mut memory = 0;
-    while call.try_wait()?.is_none() {
-        // None as it ends.
-        memory = figure(&call, "status", "VmHWM:").map_or(memory, |now| memory.max(now));
-        thread::sleep(Duration::from_millis(20));
-    }
-    println!(
-        "| 64 GiB, all rebuilt: memory | {} MiB | 300 |",
-        memory >> 10
+    let (small, cut) = (
+        stores::small_messages(4)?,
+        stores::kafka_cut_early()?.folder,
     );
+    for (name, call, store) in [
+        ("64 GiB, all rebuilt", &*recover, &stores::sparse(64)?),
+        ("16 million messages, all rebuilt", &recover, &small),
+        ("Kafka, a million lost batches", "losses", &cut),
+    ] {
+        let memory = most_memory(program(call, store).spawn()?)? >> 10;
+        println!("| {name}: memory | {memory} MiB | 300 |");
+    }
     in_browser(
         storescope,
         "bench",
-        &["large".as_ref(), &stores::sparse(20)?],
+        &["large".as_ref(), &stores::sparse(20)?, &small],
     )
+}
+
+/// In KiB, until it ends.
+fn most_memory(mut program: Child) -> Result<u64> {
+    let mut memory = 0;
+    while program.try_wait()?.is_none() {
+        // None as it ends.
+        memory = figure(&program, "status", "VmHWM:").map_or(memory, |now| memory.max(now));
+        thread::sleep(Duration::from_millis(20));
+    }
+    Ok(memory)
 }
 
 /// What Linux says of a running program.

@@ -180,6 +180,35 @@ pub fn sparse(gib: u64) -> Result<PathBuf> {
     })
 }
 
+/// Four million messages a GiB, of any size in any of 64 queues, and no file of a queue: what is rebuilt follows no pattern.
+pub fn small_messages(gib: u64) -> Result<PathBuf> {
+    made(&format!("small-messages-{gib}"), |folder| {
+        fs::create_dir_all(folder.join("commitlog"))?;
+        let (mut ends, mut number) = ([0; 64], 0);
+        for begin in (0..gib).map(|file| file * LOG_FILE) {
+            let mut log =
+                BufWriter::new(File::create(folder.join(format!("commitlog/{begin:020}")))?);
+            let mut at = 0;
+            while at + MESSAGE as u64 <= LOG_FILE {
+                let drawn = noise(number, 6);
+                let (queue, size) = (drawn[4] % 64, 192 + usize::from(drawn[5] % 128));
+                let end = &mut ends[usize::from(queue)];
+                let place = Place {
+                    number,
+                    queue: queue.into(),
+                    queue_offset: *end,
+                    log_offset: begin + at,
+                };
+                log.write_all(&message(&place, size))?;
+                (*end, number, at) = (*end + 1, number + 1, at + size as u64);
+            }
+            log.write_all(&blank((LOG_FILE - at) as usize))?;
+            log.into_inner()?.set_len(LOG_FILE)?;
+        }
+        Ok(fs::write(folder.join("abort"), "")?)
+    })
+}
+
 /// Three files whose recovery has more than so many steps. The one queue file that is left holds a single unit; so do those that the broker
 /// makes, and each of them is a step.
 pub fn steps(count: u64) -> Result<PathBuf> {
@@ -313,6 +342,23 @@ pub fn kafka(gib: u64) -> Result<Store> {
             log.flush()?;
         }
         Ok(())
+    })?;
+    Store::of(folder, "bench-0")
+}
+
+/// A GiB of batches with one record each, of which the second has a wrong byte.
+pub fn kafka_cut_early() -> Result<Store> {
+    let folder = made("kafka-1-cut", |folder| {
+        fs::create_dir_all(folder.join("bench-0"))?;
+        let mut log = BufWriter::new(File::create(folder.join(format!("bench-0/{:020}.log", 0)))?);
+        let batch = batch(1, MESSAGE - 70);
+        for offset in 0..LOG_FILE / batch.len() as u64 {
+            log.write_all(&offset.to_be_bytes())?;
+            log.write_all(&batch[8..])?;
+        }
+        log.seek(SeekFrom::Start(1500))?;
+        log.write_all(b"damaged")?;
+        Ok(log.flush()?)
     })?;
     Store::of(folder, "bench-0")
 }

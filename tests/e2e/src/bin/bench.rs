@@ -10,9 +10,9 @@ fn main() -> Result<()> {
     let call: Vec<String> = env::args().skip(1).collect();
     match call.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         ["log", name, store] => log(name, Path::new(store)),
-        ["large", store] => large(Path::new(store)),
+        ["large", store, small] => large(Path::new(store), Path::new(small)),
         ["many", store, tar] => many(Path::new(store), Path::new(tar)),
-        _ => Err("bench log NAME STORE | large STORE | many STORE TAR".into()),
+        _ => Err("bench log NAME STORE | large STORE STORE | many STORE TAR".into()),
     }
 }
 
@@ -29,18 +29,20 @@ fn log(name: &str, store: &Path) -> Result<()> {
 }
 
 /// A store that no browser holds in memory.
-fn large(store: &Path) -> Result<()> {
+fn large(store: &Path, small_messages: &Path) -> Result<()> {
     let [foreseen, stopped] = medians(ROUNDS, || {
         let visit = Visit::dropped(store)?;
         Ok([visit.until("foreseen")?, visit.number("cancel()")?])
     })?;
     println!("| 20 GiB, dropped: what the start will come to | {foreseen:.0} ms | 500 |");
     println!("| 20 GiB, dropped: from Cancel to the first screen | {stopped:.0} ms | 200 |");
-    let visit = Visit::dropped(store)?;
-    let (_, task) = visit.verdict()?;
-    let memory = visit.number("wasmMiB()")?;
-    println!("| 20 GiB, dropped, all rebuilt: memory of the wasm | {memory:.0} MiB | 256 |");
-    println!("| 20 GiB, dropped: longest task of the main thread | {task:.0} ms | 100 |");
+    for (name, store) in [("20 GiB", store), ("16 million messages", small_messages)] {
+        let visit = Visit::dropped(store)?;
+        let (_, task) = visit.verdict()?;
+        let memory = visit.number("wasmMiB()")?;
+        println!("| {name}, dropped, all rebuilt: memory of the wasm | {memory:.0} MiB | 256 |");
+        println!("| {name}, dropped: longest task of the main thread | {task:.0} ms | 100 |");
+    }
     Ok(())
 }
 
@@ -98,6 +100,8 @@ impl Visit {
         browser.cdp("Page.setBypassCSP", &json!({"enabled": true}))?;
         let watch = json!({"source": include_str!("bench.js")});
         browser.cdp("Page.addScriptToEvaluateOnNewDocument", &watch)?;
+        // A browser that has just come up keeps both cores busy for a while.
+        thread::sleep(Duration::from_secs(2));
         browser.goto(page.url())?;
         Ok(Self(browser))
     }

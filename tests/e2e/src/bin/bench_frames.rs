@@ -88,14 +88,21 @@ const EACH_VIEW: &str = r#"
 
 fn main() -> Result<()> {
     let mut stores = env::args().skip(1).map(PathBuf::from);
-    let rows = stores
+    let (rows, lost) = stores
         .next()
-        .ok_or("bench_frames STORE-WITH-ROWS STORE-WITH-STEPS…")?;
+        .zip(stores.next())
+        .ok_or("bench_frames STORE-WITH-ROWS STORE-WITH-LOSSES STORE-WITH-STEPS…")?;
     let browser = Browser::at_full_speed()?;
     browser.set_viewport(1280, 720)?;
     let watch = json!({"source": WATCH_TASKS});
     browser.cdp("Page.addScriptToEvaluateOnNewDocument", &watch)?;
-    table(&browser, &rows)?;
+    table(
+        &browser,
+        &rows,
+        "messages",
+        "#messages-count[data-done=true]",
+    )?;
+    table(&browser, &lost, "losses", "#losses [data-loss]")?;
     stores.try_for_each(|steps| timeline(&browser, &steps))
 }
 
@@ -109,13 +116,13 @@ fn open(browser: &Browser, store: &Path) -> Result<Page> {
     Ok(page)
 }
 
-fn table(browser: &Browser, store: &Path) -> Result<()> {
+fn table(browser: &Browser, store: &Path, view: &str, counted: &str) -> Result<()> {
     let _page = open(browser, store)?;
-    browser.click("[data-view='messages']")?;
-    browser.wait_data("#messages-count", "done", "true")?;
-    let rows = grouped(browser, &browser.data("#messages", "rows")?)?;
+    browser.click(&format!(".rail [data-view='{view}']"))?;
+    browser.wait_for("the rows", |browser| browser.exists(counted))?;
+    let rows = grouped(browser, &browser.data(&format!("#{view}"), "rows")?)?;
     for act in ["wheel", "scroll", "jump"] {
-        measure(browser, &format!("{rows} rows"), act)?;
+        measure(browser, &format!("{rows} rows of {view}"), act)?;
     }
     Ok(())
 }
