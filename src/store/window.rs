@@ -29,12 +29,14 @@ impl<'f> Window<'f> {
 
     /// For a look at a few records.
     pub fn look(file: &'f dyn ReadAt) -> Self {
-        Self::look_at(file, u64::MAX)
+        Self::with_block(file, 64 << 10)
     }
 
-    /// The same where they have no more than so many bytes.
-    pub fn look_at(file: &'f dyn ReadAt, bytes: u64) -> Self {
-        Self::with_block(file, usize_of(bytes.min(64 << 10)))
+    /// Where no more than so many bytes will be asked for.
+    pub fn at_most(mut self, bytes: u64) -> Self {
+        self.largest = self.largest.min(usize_of(bytes));
+        self.block = self.block.min(self.largest);
+        self
     }
 
     /// For one of many files that are read along at the same time: together they hold no more than some megabytes.

@@ -135,8 +135,7 @@ fn append_crc32(sum: u32, bytes: &[u8]) -> u32 {
 /// Checksums of a file's stretches, of one polynomial.
 struct Checksums<'f> {
     file: &'f dyn ReadAt,
-    /// Where the first stretch begins that was asked for.
-    from: Option<u64>,
+    from: u64,
     /// Of the bytes from `from` to the end of each block.
     known: Vec<u32>,
     append: fn(u32, &[u8]) -> u32,
@@ -155,7 +154,7 @@ impl<'f> Checksums<'f> {
     ) -> Self {
         Self {
             file,
-            from: None,
+            from: 0,
             known: vec![0],
             append,
             shift,
@@ -165,33 +164,35 @@ impl<'f> Checksums<'f> {
 
     /// The checksum of a stretch: that of all up to its end, less that of all up to its start.
     fn of(&mut self, start: u64, end: u64) -> Result<u32, ReadError> {
-        let from = *self.from.get_or_insert(start);
-        let (before, all) = (self.up_to(from, start)?, self.up_to(from, end)?);
-        let len = usize_of(end.saturating_sub(start));
-        Ok(all
-            ^ if len == 0 {
-                before
-            } else {
-                (self.shift)(before, len)
-            })
+        let known = u64_of(self.known.len().saturating_sub(1)).saturating_mul(Self::BLOCK);
+        // Only stretches that overlap have anything to share.
+        if !(self.from..self.from.saturating_add(known)).contains(&start) {
+            self.from = start;
+            self.known.truncate(1);
+        }
+        let (before, all) = (self.up_to(start)?, self.up_to(end)?);
+        Ok(match usize_of(end.saturating_sub(start)) {
+            len @ 1.. if before != 0 => all ^ (self.shift)(before, len),
+            _ => all ^ before,
+        })
     }
 
-    fn up_to(&mut self, from: u64, end: u64) -> Result<u32, ReadError> {
-        let len = end.saturating_sub(from);
+    fn up_to(&mut self, end: u64) -> Result<u32, ReadError> {
+        let len = end.saturating_sub(self.from);
         let blocks = usize_of(len / Self::BLOCK);
         while self.known.len() <= blocks {
             let done = u64_of(self.known.len().saturating_sub(1));
             let last = self.known.last().copied().unwrap_or(0);
-            let sum = self.add(last, from, done, Self::BLOCK)?;
+            let sum = self.add(last, done, Self::BLOCK)?;
             self.known.push(sum);
         }
         let known = self.known.get(blocks).copied().unwrap_or(0);
-        self.add(known, from, u64_of(blocks), len % Self::BLOCK)
+        self.add(known, u64_of(blocks), len % Self::BLOCK)
     }
 
     /// A checksum with the first bytes of a block behind it.
-    fn add(&mut self, sum: u32, from: u64, block: u64, len: u64) -> Result<u32, ReadError> {
-        let start = from.saturating_add(block.saturating_mul(Self::BLOCK));
+    fn add(&mut self, sum: u32, block: u64, len: u64) -> Result<u32, ReadError> {
+        let start = self.from.saturating_add(block.saturating_mul(Self::BLOCK));
         self.block.resize(usize_of(len), 0);
         self.file.read_exact_at(start, &mut self.block)?;
         Ok((self.append)(sum, &self.block))
@@ -211,6 +212,8 @@ mod tests {
             (100, 100),
             (100, 101),
             (5000, 19_999),
+            (6000, 18_000),
+            (9096, 9096),
             (4196, 8292),
             (700, 701),
         ] {

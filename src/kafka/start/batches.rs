@@ -49,7 +49,7 @@ impl<'f> Batches<'f> {
     /// From a position to an end, which may be before the file's.
     pub fn new(file: &'f dyn ReadAt, path: &'f StorePath, position: u64, end: u64) -> Self {
         Self {
-            window: Window::scan(file),
+            window: Window::scan(file).at_most(end.saturating_sub(position)),
             path,
             position,
             end,
@@ -69,7 +69,7 @@ impl<'f> Batches<'f> {
     /// For a few batches: reads less at once.
     pub fn look(file: &'f dyn ReadAt, path: &'f StorePath, position: u64, end: u64) -> Self {
         Self {
-            window: Window::look_at(file, end.saturating_sub(position)),
+            window: Window::look(file).at_most(end.saturating_sub(position)),
             ..Self::new(file, path, position, end)
         }
     }

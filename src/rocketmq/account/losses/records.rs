@@ -37,7 +37,7 @@ pub struct Record<'r> {
     /// Where it stands in the log.
     pub offset: i64,
     pub size: i64,
-    /// All of it; nothing where a crew has read it.
+    /// All of it; nothing for who [`Needs::Fields`].
     pub bytes: &'r [u8],
     pub says: Says,
     pub store_timestamp: Option<i64>,
@@ -187,7 +187,10 @@ fn each_in_file(
         };
         match look(&mut window, &stretch).map_err(error)? {
             Look::Filler => break,
-            Look::Record(record) => {
+            Look::Record(mut record) => {
+                if needs == Needs::Fields {
+                    record.bytes = &[];
+                }
                 if let Some(from) = trouble.take() {
                     visit(Piece::Trouble(offset(from)..offset(at)))?;
                 }
