@@ -228,12 +228,11 @@ impl Open {
                 let mut text = F::default();
                 let written = self.loss_lines(&filter, lines, &mut text, progress);
                 *file = written.is_ok().then_some(text);
-                Answer::LossLines(written)
+                Answer::LossLines(written.map(|()| String::new()))
             }
             Question::StepsOf { file } => {
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                let steps = file_rows::touching(outcome, &file);
-                Answer::StepsOf(steps.into_iter().cloned().collect())
+                Answer::StepsOf(file_rows::touching(outcome, &file))
             }
             Question::Plans => {
                 let started = self.start(progress)?;
@@ -313,7 +312,7 @@ impl Open {
         lines: Lines,
         text: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<String, String> {
+    ) -> Result<(), String> {
         let mut written = lines.head().map_or(Ok(()), |head| writeln!(text, "{head}"));
         let write = &mut |run: Loss| {
             if written.is_ok() {
@@ -324,8 +323,7 @@ impl Open {
         };
         let read = self.of_lost(progress, |lost, again| lost.each(filter, again, write));
         read.map_err(|error| error.to_string())?;
-        written.map_err(|error| error.to_string())?;
-        Ok(String::new())
+        written.map_err(|error| error.to_string())
     }
 
     fn archive(

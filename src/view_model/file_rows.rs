@@ -66,7 +66,7 @@ pub fn in_menu<'f, 'p>(
 }
 
 /// Steps that name the file, or that changed it; those that decided about it first.
-pub fn touching<'o>(outcome: &'o Outcome, path: &StorePath) -> Vec<&'o Step> {
+pub fn touching(outcome: &Outcome, path: &StorePath) -> Vec<Step> {
     const MOST: usize = 40;
     let number = file_number(outcome, path);
     let names = |step: &Step| {
@@ -97,8 +97,7 @@ pub fn touching<'o>(outcome: &'o Outcome, path: &StorePath) -> Vec<&'o Step> {
         Kind::Accept | Kind::Notice | Kind::Limit => 5,
     };
     found.sort_by_key(weight);
-    found.truncate(MOST);
-    found
+    found.into_iter().take(MOST).cloned().collect()
 }
 
 /// Its number on the map: files that were there come first, those made follow in the order of their steps.

@@ -130,6 +130,7 @@ struct HeldLoss {
     uniq_key: Option<String>,
     physical_offset: Option<i64>,
     size: Option<u64>,
+    /// It omits nothing but its last field.
     place: Option<Place>,
 }
 

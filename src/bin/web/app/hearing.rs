@@ -6,7 +6,6 @@ use super::views::failure;
 use super::worker_link::{Death, Heard};
 use super::{App, Msg, route, state, tell_outcome};
 use gloo::timers::callback::Timeout;
-use js_sys::Date;
 use std::cell::RefCell;
 use std::rc::Rc;
 use storescope::protocol::{Answer, Knowledge, Opened, Response};
@@ -30,12 +29,13 @@ pub(super) fn listen(ctx: &Context<App>, coming: Rc<RefCell<Coming>>) -> Callbac
 pub(super) struct Awaited {
     who: Who,
     reply: Callback<Answer>,
-    since_ms: f64,
-    /// Once it has taken long.
-    so_far: Option<Progress>,
+    /// Runs out when it has taken long.
+    patience: Option<Timeout>,
+    /// Where the worker tells it.
+    pub so_far: Option<Progress>,
 }
 
-const LONG_MS: f64 = 500.0;
+const PATIENCE_MS: u32 = 500;
 
 impl App {
     pub(super) fn heard(&mut self, ctx: &Context<Self>, who: Who, heard: Heard) -> bool {
@@ -47,7 +47,7 @@ impl App {
             Heard::Part(..) => return false,
             Heard::Dead(death) => {
                 self.readers.bury(who);
-                self.asked.retain(|_, asked| asked.who != who);
+                self.forget_the_unanswerable();
                 return self.ended(who, What::Death(death));
             }
         };
@@ -92,15 +92,14 @@ impl App {
             }),
             Response::Progress { bytes, of } | Response::Answering { bytes, of, .. } => {
                 // It answers in order.
-                let next = self.asked.values_mut().find(|asked| asked.who == who);
-                if let Some(long) = next.filter(|asked| Date::now() - asked.since_ms >= LONG_MS) {
-                    long.so_far = Some(Progress { bytes, of });
+                if let Some(next) = self.asked.values_mut().find(|asked| asked.who == who) {
+                    next.so_far = Some(Progress { bytes, of });
                 }
                 self.long_answer().is_some()
             }
             Response::Answered { id, answer } => self.asked.remove(&id).is_some_and(|asked| {
                 asked.reply.emit(answer);
-                asked.so_far.is_some()
+                asked.patience.is_none()
             }),
             Response::Failed { why } | Response::Died { why } => {
                 // It answers in order.
@@ -134,7 +133,7 @@ impl App {
                 .iter()
                 .any(|finding| finding.severity == Severity::Error)
         {
-            self.readers.cancel();
+            self.end_recovery();
             self.work = None;
             self.screen = Screen::NoStore(Rc::new(NoStore {
                 opened,
@@ -205,17 +204,19 @@ impl App {
         true
     }
 
-    pub(super) fn ask(&mut self, ask: Ask) {
+    pub(super) fn ask(&mut self, ctx: &Context<Self>, ask: Ask) {
         let who = Who::knows(&ask.question);
         match self
             .revive(who)
             .and_then(|()| self.readers.ask(who, ask.question))
         {
             Ok(id) => {
+                let link = ctx.link().clone();
+                let takes_long = move || link.send_message(Msg::TakesLong(id));
                 let awaited = Awaited {
                     who,
                     reply: ask.reply,
-                    since_ms: Date::now(),
+                    patience: Some(Timeout::new(PATIENCE_MS, takes_long)),
                     so_far: None,
                 };
                 self.asked.insert(id, awaited);
@@ -224,26 +225,44 @@ impl App {
         }
     }
 
-    /// How far it is, if a person waits for one. What the first view asks of a small store by itself, nobody waits for.
-    pub(super) fn long_answer(&self) -> Option<Progress> {
+    pub(super) fn takes_long(&mut self, id: u32) -> bool {
+        self.asked
+            .entry(id)
+            .and_modify(|asked| asked.patience = None);
+        self.long_answer().is_some()
+    }
+
+    fn overdue(&self) -> Option<&Awaited> {
+        self.asked.values().find(|asked| asked.patience.is_none())
+    }
+
+    /// If a person waits for one. What the first view asks of a small store by itself, nobody waits for.
+    pub(super) fn long_answer(&self) -> Option<&Awaited> {
         let (Screen::Recovery(loaded), None) = (&self.screen, &self.work) else {
             return None;
         };
         let is_small = loaded.outcome.ledger.total.bytes <= UNASKED_BYTES;
-        let long = self.asked.values().find_map(|asked| asked.so_far);
-        long.filter(|_| !is_small || self.route.view != View::Recovery)
+        self.overdue()
+            .filter(|_| !is_small || self.route.view != View::Recovery)
     }
 
     /// Ends the workers that take long over an answer: they hear nothing meanwhile.
     pub(super) fn give_up(&mut self) {
-        while let Some(who) = self
-            .asked
-            .values()
-            .find_map(|asked| asked.so_far.and(Some(asked.who)))
-        {
-            self.readers.bury(who);
-            self.asked.retain(|_, asked| asked.who != who);
+        while let Some(asked) = self.overdue() {
+            self.readers.bury(asked.who);
+            self.forget_the_unanswerable();
         }
+    }
+
+    /// If one runs.
+    pub(super) fn end_recovery(&mut self) {
+        self.readers.cancel();
+        self.forget_the_unanswerable();
+    }
+
+    fn forget_the_unanswerable(&mut self) {
+        self.asked
+            .retain(|_, asked| self.readers.is_there(asked.who));
     }
 
     /// A worker that is gone gets a successor, unless other work has begun.

@@ -64,6 +64,8 @@ pub enum Msg {
     Samples(Vec<Sample>),
     Heard(Who, Heard),
     Ask(Ask),
+    /// The question of that number.
+    TakesLong(u32),
     Compare(Compare),
     /// What has no answer is asked again.
     AskAgain,
@@ -223,11 +225,11 @@ impl Component for App {
             }
             // The store that was shown before cannot be asked about any more once the workers have the new files.
             Msg::Cancel if self.readers.have_outcome() || self.screen == Screen::First => {
-                self.readers.cancel();
+                self.end_recovery();
                 self.work = None;
             }
             Msg::Cancel | Msg::StartOver => {
-                self.readers.cancel();
+                self.end_recovery();
                 self.work = None;
                 self.screen = Screen::First;
                 self.go(ctx, Go::To(Box::default()));
@@ -290,9 +292,10 @@ impl Component for App {
             Msg::Heard(who, heard) => return self.heard(ctx, who, heard),
             Msg::Draw => {}
             Msg::Ask(ask) => {
-                self.ask(ask);
+                self.ask(ctx, ask);
                 return self.trouble.is_some();
             }
+            Msg::TakesLong(id) => return self.takes_long(id),
             Msg::Compare(compare) => {
                 self.compare(compare);
                 return false;
@@ -335,7 +338,7 @@ impl Component for App {
                 { views::header::header(loaded, self.theme, copied, self.language, ctx.link()) }
                 { self.view_screen(ctx) }
                 if let Some(what) = &self.trouble { { views::failure::trouble(what, self.language, ctx.link()) } }
-                else if let Some(so_far) = self.long_answer() { { views::working::answering(so_far, self.language, ctx.link()) } }
+                else if let Some(long) = self.long_answer() { { views::working::answering(long.so_far, self.language, ctx.link()) } }
                 if self.dragging { { first::veil(self.language) } }
             </div>
         }
@@ -432,7 +435,7 @@ impl App {
         match self.route.source.clone() {
             Some(source) => self.open(ctx, source, self.route.asked.clone()),
             None => {
-                self.readers.cancel();
+                self.end_recovery();
                 self.work = None;
                 self.screen = Screen::First;
             }

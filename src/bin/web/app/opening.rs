@@ -1,6 +1,7 @@
 //! A store on its way in: gathered, handed to the workers, recovered again under other settings; or why that ended.
 
 use super::dropped::{self, Entries, Files, Walked};
+use super::readers::Who;
 use super::state::{Compare, Failure, Loaded, Screen, Shared, Stage, What, Work};
 use super::worker_link::Death;
 use super::{App, Msg, SHOW_WORK_AFTER_MS, fetch, samples};
@@ -14,8 +15,8 @@ use yew::prelude::*;
 impl App {
     /// New work takes the place of what runs.
     pub(super) fn begin(&mut self, ctx: &Context<Self>, source: Source, asked: Asked) -> u32 {
-        self.readers.cancel();
         self.give_up();
+        self.end_recovery();
         self.compare(Compare::Stop);
         // What was looked at last may be the start without the changes that the next one is with.
         let is_plain = |held: &Shared<Loaded>| held.asked.is_as_dropped();
@@ -199,10 +200,9 @@ impl App {
     /// The files that the workers have, under another release or other settings, or another store among them.
     pub(super) fn open_again(&mut self, ctx: &Context<Self>, held: Shared<Loaded>, asked: Asked) {
         let files = self.files.clone();
-        let is_busy = self.readers.is_busy();
         let token = self.begin(ctx, held.source.clone(), asked.clone());
-        if is_busy {
-            // The worker that had them was ended.
+        if !self.readers.is_there(Who::Recover) || !self.readers.is_there(Who::Inspect) {
+            // A worker that had them was ended.
             return self.gathered(token, Ok(files));
         }
         if let Some(work) = &mut self.work {

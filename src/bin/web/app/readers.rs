@@ -124,11 +124,6 @@ impl Readers {
         self.loaded.is_some()
     }
 
-    /// A recovery runs.
-    pub fn is_busy(&self) -> bool {
-        self.busy
-    }
-
     /// After a death, or to end it: the next request starts a new one.
     pub fn bury(&mut self, who: Who) {
         match who {
@@ -154,7 +149,7 @@ impl Readers {
         }
     }
 
-    fn is_there(&self, who: Who) -> bool {
+    pub fn is_there(&self, who: Who) -> bool {
         match who {
             Who::Recover => self.recover.is_some(),
             Who::Inspect => self.inspect.is_some(),

@@ -92,6 +92,24 @@ fn a_worker_that_dies_while_it_recovers_is_told_and_the_store_can_be_tried_again
 }
 
 #[test]
+fn the_successor_of_the_worker_that_recovered_has_the_files_for_another_release() -> Result<()> {
+    let browser = open("#sample=flipped-byte")?;
+    browser.wait_for("the count", |browser| browser.exists("[data-tile='lost']"))?;
+    kill(&browser, "recover", NO_MEMORY)?;
+    browser.wait_for("the sentence", |browser| browser.exists("#trouble"))?;
+    browser.js(
+        "location.hash = '#sample=flipped-byte&release=rocketmq-5.1.4'",
+        &json!([]),
+    )?;
+    browser.wait_for("the other start", |browser| {
+        Ok(!browser.exists("#trouble, [aria-busy=true]")?)
+    })?;
+    assert!(browser.exists("#verdict")?);
+    assert_eq!(browser.outcome()?["broker"]["release"], "5.1.4");
+    Ok(())
+}
+
+#[test]
 fn an_answer_that_takes_long_shows_how_far_it_is_and_can_be_given_up() -> Result<()> {
     let browser = open("#sample=flipped-byte&view=messages")?;
     browser.wait_data("#messages-count", "done", "true")?;

@@ -41,7 +41,12 @@ pub fn Files(props: &ViewProps) -> Html {
         |(loaded, wanted, language)| matching(&loaded.outcome.files, wanted, *language),
     );
     let (first, count) = &*matching;
-    let shown = use_state_eq(|| AT_ONCE);
+    let shown = use_state_eq(|| {
+        let at = first
+            .iter()
+            .position(|file| chosen.as_ref() == Some(&file.path));
+        AT_ONCE.max(at.map_or(0, |at| at + 1))
+    });
     let onscroll = {
         let shown = shown.clone();
         move |event: Event| {
@@ -275,7 +280,7 @@ struct TouchingProps {
     view: ViewProps,
 }
 
-/// The steps that touched a file. A worker looks for them: there may be a million others.
+/// The steps that touched a file. Among more than a frame has time for, a worker looks for them.
 #[component]
 fn Touching(props: &TouchingProps) -> Html {
     let ViewProps {
@@ -287,8 +292,11 @@ fn Touching(props: &TouchingProps) -> Html {
         ..
     } = &props.view;
     let found = use_state(|| None::<Vec<Step>>);
-    let (ask, set) = (ask.clone(), found.setter());
+    let (ask, set, all) = (ask.clone(), found.setter(), loaded.clone());
     use_effect_with(props.file.clone(), move |file| {
+        if all.steps() <= 100_000 {
+            return set.set(Some(file_rows::touching(&all.outcome, file)));
+        }
         let reply = Callback::from(move |answer| {
             if let Answer::StepsOf(steps) = answer {
                 set.set(Some(steps));

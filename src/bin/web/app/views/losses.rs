@@ -127,10 +127,15 @@ impl Component for Losses {
                 self.read(ctx);
             }
             Msg::Topics(topics) => self.topics = topics,
-            Msg::Rows(_, _, Err(unread)) => self.unread = Some(unread),
+            Msg::Rows(_, _, Err(unread)) => {
+                self.unread = Some(unread);
+                // Who scrolls on asks again.
+                self.held = Held::default();
+            }
             Msg::Rows(_, from, Ok(rows)) => {
-                let is_news =
-                    self.total != rows.total || !self.held.has(self.scroll.slice(self.total));
+                let is_news = self.unread.take().is_some()
+                    || self.total != rows.total
+                    || !self.held.has(self.scroll.slice(self.total));
                 self.total = rows.total;
                 self.held.put(from, rows.rows);
                 self.want_rows(ctx);
@@ -181,6 +186,7 @@ impl Component for Losses {
                 { besides(ctx.props()) }
                 { self.topics(ctx) }
                 { self.toolbar(ctx) }
+                if let Some(error) = &self.unread { <p class="say problem-inline" role="alert">{ unread(error, *language) }</p> }
                 { self.table(ctx) }
                 { self.chosen(ctx) }
             </div>

@@ -54,13 +54,17 @@ pub fn working(work: &Work, language: Language, link: &Scope<App>) -> Html {
 }
 
 /// The same beside a store that is open, while it is read for the answer to a question.
-pub fn answering(Progress { bytes, of }: Progress, language: Language, link: &Scope<App>) -> Html {
+pub fn answering(so_far: Option<Progress>, language: Language, link: &Scope<App>) -> Html {
     let title = language.text("work.answering");
     html! {
         <section id="answering" class="card trouble answering" aria-label={title}>
             <p>{ title }</p>
-            <progress max={of.max(1).to_string()} value={bytes.to_string()} />
-            <span class="quiet" role="status">{ language.plain("work.of", &facts! { bytes = bytes, of = of }) }</span>
+            if let Some(Progress { bytes, of }) = so_far {
+                <progress max={of.max(1).to_string()} value={bytes.to_string()} />
+                <span class="quiet" role="status">{ language.plain("work.of", &facts! { bytes = bytes, of = of }) }</span>
+            } else {
+                <progress />
+            }
             <button id="give-up" onclick={link.callback(|_| Msg::GiveUp)}>{ language.text("action.cancel") }</button>
         </section>
     }
