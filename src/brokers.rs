@@ -23,9 +23,11 @@ use crate::recovery::{Fact, Finding, Outcome, Progress, Severity};
 use crate::rocketmq::RocketMq;
 use crate::rocketmq::account::losses::records::WholeRecords;
 use crate::rocketmq::start::log_scanner::Checking;
+use crate::rocketmq::start::queue_front::QueueFile;
 use crate::store::find::BeforeZeros;
 use crate::store::stripes::Look;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
+use serde::de::DeserializeOwned;
 use std::sync::Arc;
 
 /// In the order in which they are asked whether a store is theirs; what none of them knows is taken for the last one's.
@@ -41,10 +43,14 @@ pub fn look_from(words: &str) -> Option<Arc<dyn Look>> {
         Arc::new(SoundBatches),
         Arc::new(BeforeZeros),
     ];
-    match serde_json::from_str::<Checking>(words) {
-        Ok(checking) => Some(Arc::new(checking)),
-        Err(_) => plain.into_iter().find(|look| look.in_words() == words),
-    }
+    let plain = plain.into_iter().find(|look| look.in_words() == words);
+    plain
+        .or_else(|| from_json::<Checking>(words))
+        .or_else(|| from_json::<QueueFile>(words))
+}
+
+fn from_json<L: Look + DeserializeOwned + 'static>(words: &str) -> Option<Arc<dyn Look>> {
+    Some(Arc::new(serde_json::from_str::<L>(words).ok()?))
 }
 
 /// Dropped files, seen from the folder that the broker calls its store.

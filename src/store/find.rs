@@ -122,7 +122,7 @@ fn end_by_crew(file: &dyn ReadAt, part: Range<u64>) -> Option<u64> {
 pub(crate) struct BeforeZeros;
 
 impl Look for BeforeZeros {
-    fn first_in(&self, _: &[u8]) -> Option<usize> {
+    fn first_in(&self, _: &[u8], _: u64) -> Option<usize> {
         Some(0)
     }
 

@@ -15,7 +15,7 @@ pub struct Window<'f> {
 }
 
 /// What a scan reads first. Many a queue's file holds a few units and then nothing.
-const FIRST: usize = 256 << 10;
+const FIRST: usize = 128 << 10;
 
 impl<'f> Window<'f> {
     /// For reading a file from front to back: the further it goes, the more is read at once.

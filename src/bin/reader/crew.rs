@@ -29,11 +29,18 @@ pub struct Shape {
 }
 
 pub struct Workers {
-    all: Vec<Worker>,
+    all: Vec<Rc<Member>>,
+    /// Who gets the next lane.
+    turn: Cell<usize>,
     pub shape: Shape,
-    /// The rings of crews that have ended: a browser is slow to give shared memory, and to take it back.
-    spare: RefCell<Vec<Uint8Array>>,
     failed: Cell<bool>,
+}
+
+struct Member {
+    worker: Worker,
+    /// The rings of its lanes that have ended: a browser is slow to give shared memory, and to take it back. No other worker gets them: so
+    /// a lane that has not yet heard of its end cannot write into what the next one has sent.
+    spare: RefCell<Vec<Uint8Array>>,
 }
 
 impl Workers {
@@ -41,10 +48,14 @@ impl Workers {
     pub fn find() -> Option<Self> {
         let crew = wire::get(&js_sys::global(), NAME)?;
         let all: Array = wire::get(&crew, "all")?.dyn_into().ok()?;
+        let member = |worker: JsValue| Member {
+            worker: worker.unchecked_into(),
+            spare: RefCell::default(),
+        };
         Some(Self {
             shape: serde_wasm_bindgen::from_value(crew).ok()?,
-            all: all.iter().map(JsCast::unchecked_into).collect(),
-            spare: RefCell::default(),
+            all: all.into_iter().map(member).map(Rc::new).collect(),
+            turn: Cell::new(0),
             failed: Cell::new(false),
         })
     }
@@ -63,21 +74,19 @@ impl Workers {
         let stripe = stripe.max(2 * shape.least).min(longest);
         let (start, end) = (task.part.start as f64, task.part.end as f64);
         let blob = file.slice_with_f64_and_f64(start, end).ok()?;
-        let rings = self.spare.borrow_mut().pop();
         let mut lanes = Lanes {
             workers: self.clone(),
-            rings: rings.or_else(|| new_rings(shape))?,
             pipes: Vec::new(),
             end: Some(task.size()),
         };
-        // A ring is always the same worker's: so a lane that has not yet heard of its end cannot write into what the next one has sent.
-        let all = (0..shape.lanes).zip(self.all.iter().cycle());
-        for (lane, worker) in all.take(task.size().div_ceil(stripe) as usize) {
-            let ring = lanes
-                .rings
-                .subarray(lane * shape.pipe, (lane + 1) * shape.pipe);
+        for lane in (0..shape.lanes).take(task.size().div_ceil(stripe) as usize) {
+            let member = self.all.get(self.turn.get())?;
+            self.turn.update(|turn| (turn + 1) % self.all.len());
+            let spare = member.spare.borrow_mut().pop();
+            let ring = spare.or_else(|| new_ring(shape.pipe))?;
             let filled = Int32Array::new(&SharedArrayBuffer::new(4));
-            lanes.pipes.push(Pipe::new(ring.clone(), filled.clone()));
+            let pipe = Pipe::new(ring.clone(), filled.clone());
+            lanes.pipes.push((pipe, member.clone()));
             let order = Object::new();
             for (name, value) in [
                 ("module", wasm_bindgen::module()),
@@ -92,25 +101,24 @@ impl Workers {
             ] {
                 Reflect::set(&order, &name.into(), &value).ok()?;
             }
-            worker.post_message(&order).ok()?;
+            member.worker.post_message(&order).ok()?;
         }
         Some(Box::new(lanes))
     }
 }
 
 /// `None` where the browser has not so much memory.
-fn new_rings(shape: Shape) -> Option<Uint8Array> {
+fn new_ring(bytes: u32) -> Option<Uint8Array> {
     let shared: Function = wire::get(&js_sys::global(), "SharedArrayBuffer")?.into();
-    let memory = Reflect::construct(&shared, &Array::of1(&(shape.lanes * shape.pipe).into()));
+    let memory = Reflect::construct(&shared, &Array::of1(&bytes.into()));
     Some(Uint8Array::new(&memory.ok()?))
 }
 
 /// The lanes of one file, seen by the worker that scans.
 struct Lanes {
     workers: Rc<Workers>,
-    rings: Uint8Array,
     /// It is the turn of the first.
-    pipes: Vec<Pipe>,
+    pipes: Vec<(Pipe, Rc<Member>)>,
     /// Of the last stripe, until that has come.
     end: Option<u64>,
 }
@@ -122,7 +130,7 @@ impl Iterator for Lanes {
         if self.end.is_none() || !self.workers.are_up() {
             return None;
         }
-        let stretch = self.pipes.first_mut()?.receive();
+        let stretch = self.pipes.first_mut()?.0.receive();
         match &stretch {
             None => self.workers.failed.set(true),
             Some(end) if end.is_empty() => {
@@ -137,8 +145,9 @@ impl Iterator for Lanes {
 
 impl Drop for Lanes {
     fn drop(&mut self) {
-        self.pipes.iter().for_each(Pipe::close);
-        self.workers.spare.borrow_mut().push(self.rings.clone());
+        for (pipe, member) in self.pipes.drain(..) {
+            member.spare.borrow_mut().push(pipe.close());
+        }
     }
 }
 

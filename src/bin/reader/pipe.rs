@@ -61,10 +61,12 @@ impl Pipe {
         Some(Stretch { start, stop, notes })
     }
 
-    pub fn close(&self) {
+    /// Returns its ring.
+    pub fn close(self) -> Uint8Array {
         // These only fail on an array that is not shared.
         let _ = Atomics::store(&self.filled, 0, CLOSED);
         let _ = Atomics::notify(&self.filled, 0);
+        self.ring
     }
 
     fn read(&mut self, mut buf: &mut [u8]) -> Option<()> {

@@ -118,7 +118,7 @@ impl Stream {
 pub struct Verbatim;
 
 impl Look for Verbatim {
-    fn first_in(&self, _: &[u8]) -> Option<usize> {
+    fn first_in(&self, _: &[u8], _: u64) -> Option<usize> {
         Some(0)
     }
 

@@ -61,7 +61,7 @@ fn noted_of(header: &Header, size: usize) -> usize {
 pub(crate) struct SoundBatches;
 
 impl Look for SoundBatches {
-    fn first_in(&self, bytes: &[u8]) -> Option<usize> {
+    fn first_in(&self, bytes: &[u8], _: u64) -> Option<usize> {
         const MAGIC_AT: usize = 16;
         let size_at = |at: usize| likely_size(&Header::new(bytes.get(at..)?));
         memchr::memchr_iter(2, bytes.get(MAGIC_AT..)?).find(|at| size_at(*at).is_some())

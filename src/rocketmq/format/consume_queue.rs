@@ -10,11 +10,12 @@
 //! Source: `ConsumeQueue` (4.9), `CQ_STORE_UNIT_SIZE`.
 
 use crate::decode::{Cursor, Fields, Stop, Value};
+use serde::{Deserialize, Serialize};
 
 pub const UNIT: i32 = 20;
 pub const UNIT_U64: u64 = 20;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unit {
     pub offset: i64,
     pub size: i32,
@@ -37,6 +38,11 @@ impl Unit {
         size.copy_from_slice(&self.size.to_be_bytes());
         tags_code.copy_from_slice(&self.tags_code.to_be_bytes());
         bytes
+    }
+
+    /// It has an offset and a size: at the first without, a broker stops reading.
+    pub fn is_one(self) -> bool {
+        self.offset >= 0 && self.size > 0
     }
 
     /// Where its message ends in the log.

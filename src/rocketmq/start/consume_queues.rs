@@ -6,6 +6,7 @@
 
 use super::mapped_file_queue::{MappedFile, MappedFileQueue};
 use super::queue_extension::Extension;
+use super::queue_front::{Front, FrontsAhead, QueueFile};
 use super::seen::PlaceSet;
 use super::store_log::lines;
 use super::{MAX_PHY_OFFSET_OF_CONSUME_QUEUE, Run, Starting};
@@ -17,7 +18,6 @@ use crate::recovery::trace::{Change, LaneEnd, LaneMove};
 use crate::recovery::{Fact, Facts, Place};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::format::queue_ext;
 use crate::rocketmq::release::QueueEnd;
 use crate::rocketmq::rules;
 use crate::store::overlay::{FileNo, Overlay};
@@ -46,25 +46,14 @@ pub(crate) struct ConsumeQueue {
     pub rebuilt: u64,
     pub cut: u64,
     /// Of the files that its recovery read.
-    fronts: Vec<Front>,
-}
-
-/// The units at the front of a file, all with an offset and a size, summed up: who comes by later need not read them again.
-#[derive(Clone, Copy)]
-pub(crate) struct Front {
-    file: FileNo,
-    pub units: i32,
-    /// Between which log offsets they point; a blank one before all.
-    nearest: i64,
-    furthest: i64,
-    pub places: PlaceSet,
+    fronts: Vec<(FileNo, Front)>,
 }
 
 impl ConsumeQueue {
     /// A file's front, if it still stands there and points nowhere but before a log offset.
     pub fn front_before(&self, offset: i64, file: FileNo, disk: &Overlay) -> Option<&Front> {
-        let front = self.fronts.iter().find(|front| front.file == file);
-        front.filter(|front| front.furthest < offset && !disk.is_written(file))
+        let (_, front) = self.fronts.iter().find(|(of, _)| *of == file)?;
+        (front.furthest < offset && !disk.is_written(file)).then_some(front)
     }
 
     /// How many units are known by their fronts to point to a log offset or behind.
@@ -74,6 +63,14 @@ impl ConsumeQueue {
             (front.nearest >= offset).then_some(i64::from(front.units.min(file.wrote / UNIT)))
         };
         self.files.files.iter().map_while(of_file).sum()
+    }
+
+    fn units_in(&self, file: &MappedFile) -> QueueFile {
+        QueueFile {
+            queue: PlaceSet::queue(self.key.topic.as_bytes(), self.key.id),
+            first: java_div(file.from, i64::from(UNIT)),
+            size: pos_of(self.files.file_size.into()),
+        }
     }
 
     pub fn min_offset_in_queue(&self) -> i64 {
@@ -300,7 +297,7 @@ struct Reading {
     last: usize,
     /// Files that were not read.
     skipped: usize,
-    fronts: Vec<Front>,
+    fronts: Vec<(FileNo, Front)>,
 }
 
 impl Starting<'_> {
@@ -370,8 +367,10 @@ impl Starting<'_> {
         let max = match &self.rocksdb {
             Some(rocksdb) => rocksdb.max_phy_offset,
             None => {
-                for no in self.queues.numbers() {
-                    self.recover_queue(no)?;
+                let numbers = self.queues.numbers();
+                let mut ahead = self.fronts_ahead(&numbers);
+                for no in numbers {
+                    self.recover_queue(no, &mut ahead)?;
                 }
                 self.queues.max_physic_offset()
             }
@@ -383,8 +382,17 @@ impl Starting<'_> {
         Ok(())
     }
 
+    fn fronts_ahead(&self, numbers: &[usize]) -> FrontsAhead {
+        let queues = numbers.iter().filter_map(|no| self.queues.get(*no));
+        let files = queues.flat_map(|queue| {
+            let read = queue.files.files.iter().skip(self.files_skipped(queue));
+            read.map(|file| (file.file, queue.units_in(file)))
+        });
+        FrontsAhead::of(files.collect())
+    }
+
     /// `ConsumeQueue#recover`
-    fn recover_queue(&mut self, no: usize) -> Run {
+    fn recover_queue(&mut self, no: usize, ahead: &mut FrontsAhead) -> Run {
         let Some(queue) = self.queues.get(no) else {
             return Ok(());
         };
@@ -394,7 +402,7 @@ impl Starting<'_> {
         let label = queue.key.label();
         let lane = queue.lane;
         let files = queue.files.files.len();
-        let reading = self.read_queue(queue)?;
+        let reading = self.read_queue(queue, ahead)?;
         self.print_reading(no, &reading);
         if reading.skipped > 0 {
             self.step(
@@ -497,15 +505,16 @@ impl Starting<'_> {
         );
     }
 
+    fn files_skipped(&self, queue: &ConsumeQueue) -> usize {
+        match self.has(&rules::QUEUE_LAST_THREE) {
+            true => queue.files.files.len().saturating_sub(3),
+            false => 0,
+        }
+    }
+
     /// Reads on from the third-last file while units have an offset and a size.
-    fn read_queue(&self, queue: &ConsumeQueue) -> Run<Reading> {
-        let files = &queue.files.files;
-        let last_three = files.len().saturating_sub(3);
-        let skipped = if self.has(&rules::QUEUE_LAST_THREE) {
-            last_three
-        } else {
-            0
-        };
+    fn read_queue(&self, queue: &ConsumeQueue, ahead: &mut FrontsAhead) -> Run<Reading> {
+        let (files, skipped) = (&queue.files.files, self.files_skipped(queue));
         let mut reading = Reading {
             process_offset: 0,
             max_physic_offset: None,
@@ -518,61 +527,46 @@ impl Starting<'_> {
         for (at, file) in files.iter().enumerate().skip(skipped) {
             reading.last = at;
             reading.process_offset = file.from;
-            if !self.read_queue_file(queue, file, &mut reading)? {
+            let front = ahead.take(file.file, &self.disk);
+            if !self.read_queue_file(queue, file, front, &mut reading)? {
                 break;
             }
         }
         Ok(reading)
     }
 
-    /// Returns whether it is full.
+    /// From behind the units that are summed up already. Returns whether it is full.
     #[inline(never)]
     fn read_queue_file(
         &self,
         queue: &ConsumeQueue,
         file: &MappedFile,
+        mut front: Front,
         reading: &mut Reading,
     ) -> Run<bool> {
-        let of_queue = PlaceSet::queue(queue.key.topic.as_bytes(), queue.key.id);
-        let first = java_div(file.from, i64::from(UNIT));
-        let mut front = Front {
-            file: file.file,
-            units: 0,
-            nearest: i64::MAX,
-            furthest: -1,
-            places: PlaceSet::default(),
-        };
+        let of_file = queue.units_in(file);
         let mut units = Units::of(self.disk.reader(file.file));
-        let (mut good, mut last) = (0, None);
-        while good < pos_of(queue.files.file_size.into()) {
+        units.at = front.bytes();
+        while front.bytes() < of_file.size {
             let Some(unit) = units.next()? else {
                 // A file shorter than its mapping ends in zeros; this does not come up for loaded files.
                 return Ok(false);
             };
-            if self.holds(&rules::QUEUE_END, unit.offset < 0 || unit.size <= 0) {
-                reading.ended_by = Some((reading.last, good, unit));
+            if self.holds(&rules::QUEUE_END, !unit.is_one()) {
+                reading.ended_by = Some((reading.last, front.bytes(), unit));
                 break;
             }
-            (good, last) = (units.at, Some(unit));
-            reading.last_address = queue_ext::address(unit.tags_code).or(reading.last_address);
-            if unit == Unit::BLANK {
-                front.nearest = i64::MIN;
-            } else {
-                front.nearest = front.nearest.min(unit.offset);
-                let number = first.wrapping_add(front.units.into());
-                front.places.add(of_queue, number, unit.offset);
-            }
-            front.units = front.units.wrapping_add(1);
-            front.furthest = front.furthest.max(unit.offset);
+            front.add(unit, of_file.queue, of_file.first);
         }
-        if let Some(last) = last {
+        reading.last_address = front.last_address.or(reading.last_address);
+        if let Some(last) = front.last {
             reading.max_physic_offset = Some(self.reach(last));
             // Without that row anything may be among them.
             reading
                 .fronts
-                .extend(self.has(&rules::QUEUE_END).then_some(front));
+                .extend(self.has(&rules::QUEUE_END).then_some((file.file, front)));
         }
-        reading.process_offset = file.from.wrapping_add(long_of(good));
+        reading.process_offset = file.from.wrapping_add(long_of(front.bytes()));
         Ok(reading.ended_by.is_none())
     }
 

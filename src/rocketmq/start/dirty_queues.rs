@@ -188,7 +188,7 @@ impl Starting<'_> {
                     return Ok(scanned);
                 }
                 // The first unit is taken as it is: no look at its size, nor whether its offset is one.
-                let is_unit = unit.offset >= 0 && unit.size > 0;
+                let is_unit = unit.is_one();
                 if !is_unit {
                     if !self.has(&rules::LOGIC_FIRST_KEPT) {
                         scanned.stopped_by = Some((&rules::LOGIC_UNIT_BAD, at));
@@ -196,7 +196,7 @@ impl Starting<'_> {
                     }
                     scanned.believed_first = true;
                 }
-            } else if self.holds(&rules::LOGIC_UNIT_BAD, unit.offset < 0 || unit.size <= 0) {
+            } else if self.holds(&rules::LOGIC_UNIT_BAD, !unit.is_one()) {
                 scanned.stopped_by = Some((&rules::LOGIC_UNIT_BAD, at));
                 return Ok(scanned);
             } else if self.holds(&rules::LOGIC_UNIT_DIRTY, unit.offset >= phy_offset) {

@@ -105,7 +105,7 @@ enum Halt {
 
 /// The buffer only grows, and what is good with a short one is good with any. Why the good records end is for the scan to find.
 impl Look for Checking {
-    fn first_in(&self, bytes: &[u8]) -> Option<usize> {
+    fn first_in(&self, bytes: &[u8], _: u64) -> Option<usize> {
         message::find_magic(bytes.get(usize_of(message::MAGIC_AT)..)?)
     }
 

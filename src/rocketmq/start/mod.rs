@@ -18,6 +18,7 @@
 //! | [`delay_levels`] | `ScheduleMessageService`: the levels |
 //! | [`dispatch`] | the dispatchers: a message to its queue and to the index |
 //! | [`consume_queues`] | `ConsumeQueue` |
+//! | [`queue_front`] | its units, summed up ahead of the decisions about them |
 //! | [`queue_extension`] | `ConsumeQueueExt` |
 //! | [`dirty_queues`] | what queues lose with the end of the log |
 //! | [`queue_table`] | the end of `load()`: next and minimum offset of each queue |
@@ -49,6 +50,7 @@ pub(crate) mod log_scanner;
 pub(crate) mod mapped_file_queue;
 pub mod membership;
 pub(crate) mod queue_extension;
+pub(crate) mod queue_front;
 pub(crate) mod queue_table;
 pub(crate) mod queues_elsewhere;
 pub(crate) mod recover;

@@ -8,6 +8,7 @@ use crate::recovery::trace::Mark;
 use crate::recovery::{Facts, Finding, Place};
 use crate::rocketmq::format::checkpoint::Checkpoint;
 use foldhash::fast::FixedState;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, Hasher as _};
@@ -137,13 +138,15 @@ impl Concerned {
 }
 
 /// Places as a set that can be compared and not asked: how many, and the sum of a hash of each.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PlaceSet {
     count: u64,
     sum: u64,
 }
 
 impl PlaceSet {
+    pub const EMPTY: Self = Self { count: 0, sum: 0 };
+
     /// A queue, as [`Self::add`] wants it.
     pub fn queue(topic: &[u8], id: i32) -> u64 {
         let mut hasher = FixedState::default().build_hasher();

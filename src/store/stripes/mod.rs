@@ -24,8 +24,8 @@ use std::sync::Arc;
 
 /// How good records are found, and what is noted of each. Notes are bytes, so that they pass between workers as they are.
 pub trait Look: Send + Sync {
-    /// Where the first record seems to begin, by no more than its first [`HEAD`] bytes.
-    fn first_in(&self, bytes: &[u8]) -> Option<usize>;
+    /// Where the first record seems to begin in bytes that stand `at` a place, by no more than its first [`HEAD`] bytes.
+    fn first_in(&self, bytes: &[u8], at: u64) -> Option<usize>;
 
     /// Notes the good records at the front of what is in sight.
     fn note(&self, sight: Sight<'_>, notes: &mut Vec<u8>) -> Noted;

@@ -109,7 +109,7 @@ impl Walk {
 
     fn guess(&mut self) {
         let bytes = self.buffer.get(self.held.clone()).unwrap_or_default();
-        let first = self.task.look.first_in(bytes);
+        let first = self.task.look.first_in(bytes, self.at);
         self.pass(first.unwrap_or(bytes.len().saturating_sub(HEAD)));
         if first.is_some() {
             self.next = Next::Record { needs: 1 };

@@ -24,7 +24,7 @@ struct Note {
 }
 
 impl Look for WholeRecords {
-    fn first_in(&self, bytes: &[u8]) -> Option<usize> {
+    fn first_in(&self, bytes: &[u8], _: u64) -> Option<usize> {
         message::find_magic(bytes.get(usize_of(message::MAGIC_AT)..)?)
     }
 
