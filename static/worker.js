@@ -2,10 +2,10 @@
 
 const CREW = {
   workers: 2, // keep up with what a browser hands out
-  lanes: 8, // streams at a time
+  lanes: 4, // streams of one file at a time
   least: 4 << 20, // less is read before another worker has heard of it
-  stripe: 64 << 20, // a stream takes as long to begin as to bring four megabytes
-  pipe: 8 << 20, // so far a lane may be ahead
+  stripe: 128 << 20, // a stream takes as long to begin as to bring four megabytes
+  pipe: 16 << 20, // so far a lane may be ahead: the notes of a stripe, where messages have a KiB
 };
 
 // main() sets the message handler, and the page does not wait for that: what it posts meanwhile is kept and handed over.

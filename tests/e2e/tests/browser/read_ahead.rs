@@ -75,7 +75,7 @@ fn outcome_of(store: &Path) -> Result<Value> {
 fn messages_of_any_length_lie_across_all_seams_before_the_cut_and_behind_it() -> Result<()> {
     let one = |log: &mut Vec<u8>, number| append(log, number, &any_body(number));
     let mut log = Vec::new();
-    // So far that a lane comes to its second stripe.
+    // Into the last lane's stripe.
     let kept = fill(&mut log, 0, 270, one);
     let damaged = log.len();
     append(&mut log, kept, b"as it was sent");
