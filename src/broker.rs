@@ -109,6 +109,11 @@ pub trait Broker: Sync {
         Ok(Foreseen::default())
     }
 
+    /// As much of that as can be told while only the files beside folders have come, and all others seem to be empty.
+    fn glance(&self, _listed: &Store, _asked: &Asked) -> Result<Foreseen, BadRequest> {
+        Ok(Foreseen::default())
+    }
+
     /// Runs it once more for the moments of one of its runs of messages, about `most` of them.
     fn moments(
         &self,

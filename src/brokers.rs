@@ -415,6 +415,18 @@ pub fn foresee(store: &Store, asked: &Asked) -> Option<Foreseen> {
     foreseen.flatten().filter(|told| !told.steps.is_empty())
 }
 
+/// An answer before the files have come: see [`Broker::glance`]. None where their names show no store, or it is to be changed first.
+pub fn glance(dropped: Store, asked: &Asked) -> Option<Foreseen> {
+    let opened = ALL.open(dropped, asked, &mut |_| {}).ok()?;
+    let (listed, asked) = (&opened.store, asked.with(opened.conf.as_ref()));
+    let broker = of(listed, &asked);
+    let is_its_store = !opened.stores.is_empty()
+        && opened.capsule.is_none()
+        && broker.recognises(listed, &StorePath::new(""));
+    let glanced = (is_its_store && asked.is_as_dropped()).then(|| broker.glance(listed, &asked));
+    glanced?.ok().filter(|told| !told.steps.is_empty())
+}
+
 /// A smaller one has its verdict as soon.
 const LARGE: u64 = 256 << 20;
 

@@ -2,7 +2,7 @@
 //! bytes; 64-bit numbers are exact.
 //!
 //! There are two workers: one recovers, the other looks at bytes, so that the page answers while a recovery runs; and a third one while
-//! the start is run under other releases. All are this same program. A worker that computes hears nothing: to cancel it is to end it.
+//! the start is run under other releases, or a large folder is glanced at. All are this same program. A worker that computes hears nothing: to cancel it is to end it.
 //!
 //! What may be large comes in parts, because the page must not be busy for long with any one message; and of one record no more comes
 //! than a screen shows ([`Answer::shortened`]): it may have a million headers, or a key of megabytes.
@@ -64,10 +64,12 @@ pub enum Request {
         name: String,
         dirs: Vec<String>,
     },
-    /// Some of its files; their handles come beside, in the same order.
+    /// Some of its files; their handles come beside, in the same order. Before a glance most have none yet.
     Add { files: Vec<String> },
     /// After the last file.
     Recover { asked: Asked },
+    /// The same while the browser still hands them out: [`Response::Foreseen`], if their names tell anything.
+    Glance { asked: Asked },
     /// A [`Response::Part`] of the worker that recovered comes beside, word for word.
     Hear,
     /// What it has heard is the outcome of that recovery, so that this one can tell records apart.

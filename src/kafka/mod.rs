@@ -128,6 +128,18 @@ impl broker::Broker for Kafka {
         Ok(account::foresee(store, asked, &release)?)
     }
 
+    /// What is in the partitions says how much it reads, and may show a later release than the names do: then no more is sure than the flag.
+    fn glance(&self, listed: &Store, asked: &Asked) -> Result<Foreseen, BadRequest> {
+        let (release, _) = Release::choose(asked.release.as_deref(), listed, narrow)?;
+        let mut glanced = account::foresee(listed, asked, &release)?;
+        glanced.reads = None;
+        if asked.release.is_none() && release.known != Release::assumed().known {
+            glanced.steps.truncate(1);
+            glanced.is_refused = false;
+        }
+        Ok(glanced)
+    }
+
     fn matrix(&self) -> Vec<matrix::Line> {
         matrix::lines(include_str!("../../docs/releases/kafka.tsv"))
     }

@@ -87,6 +87,11 @@ impl<H: Host> Reader<H> {
                 self.open_asked(&asked, true)?;
                 self.recover(asked)?;
             }
+            Request::Glance { asked } => {
+                if let Some(foreseen) = brokers::glance(self.host.dropped()?, &asked) {
+                    self.send(&Response::Foreseen(Box::new(foreseen)));
+                }
+            }
             Request::Hear => {
                 let said = serde_json::from_str(text).map_err(|error| error.to_string())?;
                 if let Response::Part(part) = said {

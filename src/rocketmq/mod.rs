@@ -139,6 +139,11 @@ impl broker::Broker for RocketMq {
         Ok(account::foresee(store, asked, &release)?)
     }
 
+    fn glance(&self, listed: &Store, asked: &Asked) -> Result<Foreseen, BadRequest> {
+        let (release, _) = Release::choose(asked.release.as_deref(), listed, narrow)?;
+        Ok(account::glance(listed, asked, &release)?)
+    }
+
     fn moments(
         &self,
         store: &Store,

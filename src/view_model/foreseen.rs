@@ -3,6 +3,7 @@
 use super::{how_long, steps};
 use crate::facts;
 use crate::language::{Language, Sentence};
+use crate::recovery::Step;
 use crate::recovery::foreseen::Foreseen;
 
 pub fn sentences(foreseen: &Foreseen, language: Language) -> Vec<Sentence> {
@@ -11,8 +12,10 @@ pub fn sentences(foreseen: &Foreseen, language: Language) -> Vec<Sentence> {
         told.push(language.sentence("foreseen.refused", &facts! {}));
     }
     let stop = language.text("verdict.full-stop");
-    let steps = foreseen.steps.iter();
-    told.extend(steps.map(|step| steps::sentence(step, language).ended(stop)));
+    let (stopped, decided) = foreseen.steps.split_at_checked(1).unwrap_or_default();
+    let steps = stopped.iter().map(|step| how_it_stopped(step, language));
+    let steps = steps.chain(decided.iter().map(|step| steps::sentence(step, language)));
+    told.extend(steps.map(|sentence| sentence.ended(stop)));
     let speed = how_long::USUAL_SPEED;
     told.extend(foreseen.reads.map(|bytes| match bytes {
         0 => language.sentence("foreseen.reads-nothing", &facts! {}),
@@ -23,4 +26,13 @@ pub fn sentences(foreseen: &Foreseen, language: Language) -> Vec<Sentence> {
         }
     }));
     told
+}
+
+/// As the verdict's chip will say it, which promises no recovery: at a glance nobody knows yet whether the start gets so far.
+fn how_it_stopped(step: &Step, language: Language) -> Sentence {
+    let chip = format!("chip.{}", step.rule);
+    match language.find(&chip) {
+        Some(_) => language.sentence(&chip, &step.facts),
+        None => steps::sentence(step, language),
+    }
 }

@@ -173,6 +173,11 @@ impl Route {
         }
     }
 
+    /// The release and settings that it asks for, if it speaks of that store.
+    pub fn asked_of(&self, source: &Source) -> Option<&Asked> {
+        (self.source.as_ref() == Some(source)).then_some(&self.asked)
+    }
+
     /// The same store under another release or other settings, or another one of several stores.
     pub fn under(&self, asked: Asked) -> Self {
         let is_same_store = asked.store == self.asked.store;

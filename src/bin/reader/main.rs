@@ -23,7 +23,7 @@ use std::rc::Rc;
 use storescope::language::fetched;
 use storescope::protocol::{BUILD, Request, Response};
 use storescope::reader::{Host, Reader};
-use storescope::store::{Dated, Store, StorePath};
+use storescope::store::{Dated, ReadAt, Store, StorePath};
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, DedicatedWorkerGlobalScope, FileReaderSync, MessageEvent};
 use wire::Beside;
@@ -90,7 +90,7 @@ struct Dropped {
     name: String,
     dirs: Vec<String>,
     files: Vec<(String, Rc<BlobFile>)>,
-    small: Vec<(String, Rc<Dated>)>,
+    small: Vec<(String, Rc<dyn ReadAt>)>,
     /// None before a store came.
     reader: Option<Rc<FileReaderSync>>,
     lately: Rc<Lately>,
@@ -118,7 +118,7 @@ impl Worker {
                 let reader = dropped.reader.clone().ok_or("no store is open")?;
                 for (name, file) in files.iter().zip(handles(data)) {
                     if let Some(small) = with_its_bytes(&file) {
-                        dropped.small.push((name.clone(), Rc::new(small)));
+                        dropped.small.push((name.clone(), small));
                         continue;
                     }
                     let blob: Blob = file
@@ -197,11 +197,14 @@ fn handles(data: &JsValue) -> Vec<JsValue> {
     }
 }
 
-/// A small file of a large folder, which `static/folder.js` has read. None of a `Blob`.
-fn with_its_bytes(handle: &JsValue) -> Option<Dated> {
+/// A small file of a large folder, which `static/folder.js` has read; or one that is only listed so far. None of a `Blob`.
+fn with_its_bytes(handle: &JsValue) -> Option<Rc<dyn ReadAt>> {
+    if handle.is_null() {
+        return Some(Rc::new(Vec::new()));
+    }
     let bytes: js_sys::Uint8Array = wire::get(handle, "bytes")?.dyn_into().ok()?;
-    Some(Dated {
+    Some(Rc::new(Dated {
         bytes: bytes.to_vec(),
         modified: wire::get(handle, "lastModified")?.as_f64()? as i64,
-    })
+    }))
 }

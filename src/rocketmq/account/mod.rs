@@ -164,6 +164,18 @@ pub fn foresee(store: &Store, asked: &Asked, release: &Release) -> Result<Forese
     Ok(Foreseen::of(&trace, reads, is_refused))
 }
 
+/// How it stopped: all else hangs on the lengths of files.
+pub fn glance(listed: &Store, asked: &Asked, release: &Release) -> Result<Foreseen, BadSetting> {
+    let layout = Layout::of(listed);
+    let mut chosen = options::choose(asked, listed, &layout)?;
+    chosen.options.release = release.known;
+    let progress = &mut |_| {};
+    let mut broker = Starting::new(listed, &chosen.options, &layout, progress);
+    broker.last_exit_ok();
+    let (trace, _) = broker.recorder.finish();
+    Ok(Foreseen::of(&trace, None, false))
+}
+
 /// Runs a start once more, for the moments of one of its runs: about `most` of them.
 pub fn moments(
     store: &Store,

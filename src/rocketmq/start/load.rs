@@ -150,7 +150,7 @@ impl Starting<'_> {
     }
 
     /// `isTempFileExist`: `abort` is made at a start and deleted by a clean stop. Who copies a running broker's files copies it too.
-    fn last_exit_ok(&mut self) -> bool {
+    pub(crate) fn last_exit_ok(&mut self) -> bool {
         let path = layout::abort_file();
         let present = self.store.get(&path).is_some() || self.store.is_dir(&path);
         self.facts.last_exit_ok = Some(!present);

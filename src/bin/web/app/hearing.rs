@@ -256,6 +256,7 @@ impl App {
 
     /// If one runs.
     pub(super) fn end_recovery(&mut self) {
+        self.glancing = None;
         self.readers.cancel();
         self.forget_the_unanswerable();
     }

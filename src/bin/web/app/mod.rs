@@ -25,9 +25,10 @@ use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::language::Language;
 use storescope::protocol::{Answer, Opened, Question};
+use storescope::recovery::foreseen::Foreseen;
 use storescope::view_model::route::{Go, Route, Source, View};
 use wasm_bindgen::prelude::*;
-use worker_link::Heard;
+use worker_link::{Heard, WorkerLink};
 use yew::platform::pinned::oneshot;
 use yew::prelude::*;
 
@@ -58,6 +59,8 @@ pub enum Msg {
     CopyLink,
     // What comes of it.
     Walked(u32, Walked),
+    Listed(u32, Rc<Files>),
+    Glanced(u32, Option<Box<Foreseen>>),
     Gathered(u32, Result<Rc<Files>, What>),
     StillWorking(u32),
     Draw,
@@ -107,6 +110,8 @@ struct App {
     /// Who waits for a start under another release.
     comparing: Option<Callback<Compared>>,
     readers: Readers,
+    /// Tells what the names in a large folder do, while its files are handed out.
+    glancing: Option<WorkerLink>,
     dragging: bool,
     last_token: u32,
     route: Route,
@@ -164,6 +169,7 @@ impl Component for App {
             turn: 0,
             comparing: None,
             readers,
+            glancing: None,
             dragging: false,
             last_token: 0,
             route,
@@ -280,6 +286,8 @@ impl Component for App {
             }
             Msg::Copied(false) => self.copied = None,
             Msg::Walked(token, walked) => return self.stage(token, Stage::Walking(walked)),
+            Msg::Listed(token, files) => self.glance(ctx, token, &files),
+            Msg::Glanced(token, foreseen) => self.glanced(token, foreseen),
             Msg::Gathered(token, files) => self.gathered(token, files),
             Msg::StillWorking(token) => match &mut self.work {
                 Some(work) if work.token == token && !work.hidden => work.visible = true,

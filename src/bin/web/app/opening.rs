@@ -3,12 +3,14 @@
 use super::dropped::{self, Entries, Files, Walked};
 use super::readers::Who;
 use super::state::{Compare, Failure, Loaded, Screen, Shared, Stage, What, Work};
-use super::worker_link::Death;
+use super::worker_link::{Death, Heard, WorkerLink};
 use super::{App, Msg, SHOW_WORK_AFTER_MS, fetch, samples};
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 use storescope::broker::Asked;
 use storescope::language::Language;
+use storescope::protocol::{Request, Response};
+use storescope::recovery::foreseen::Foreseen;
 use storescope::view_model::route::{Go, Route, Source};
 use yew::prelude::*;
 
@@ -46,8 +48,42 @@ impl App {
         let link = ctx.link().clone();
         self.gather(ctx, token, async move {
             let counted = link.callback(move |walked| Msg::Walked(token, walked));
-            dropped::walk(entries, counted).await.map_err(What::Drop)
+            let glance = link.callback(move |files| Msg::Listed(token, Rc::new(files)));
+            let files = dropped::walk(entries, counted, glance).await;
+            files.map_err(What::Drop)
         });
+    }
+
+    /// By a worker of its own: the others keep the store that a person who cancels comes back to.
+    pub(super) fn glance(&mut self, ctx: &Context<Self>, token: u32, listed: &Rc<Files>) {
+        if self.work.as_ref().is_none_or(|work| work.token != token) {
+            return;
+        }
+        let link = ctx.link().clone();
+        // Whatever else it says, those that get the files will say again.
+        let hear = Callback::from(move |heard| {
+            if let Heard::Response(response) = heard
+                && let Response::Foreseen(foreseen) = *response
+            {
+                link.send_future(async move {
+                    let has_texts = fetch::texts(Language::English).await.is_ok();
+                    Msg::Glanced(token, has_texts.then_some(foreseen))
+                });
+            }
+        });
+        let source = Source::Own(listed.names.name.clone());
+        let asked = self.route.asked_of(&source).cloned().unwrap_or_default();
+        self.glancing = WorkerLink::start("glance", hear).ok().inspect(|worker| {
+            worker.open(listed);
+            worker.send(Request::Glance { asked });
+        });
+    }
+
+    pub(super) fn glanced(&mut self, token: u32, foreseen: Option<Box<Foreseen>>) {
+        if let Some(work) = self.work.as_mut().filter(|work| work.token == token) {
+            self.glancing = None;
+            work.foreseen = work.foreseen.take().or(foreseen);
+        }
     }
 
     /// Waits for what is opened, and for the texts about stores.
@@ -101,11 +137,11 @@ impl App {
             name.clone_from(&files.names.name);
             self.dropped.insert(name.clone(), files.clone());
         }
-        if self.route.source.as_ref() == Some(&work.source) {
-            // What a link asked for, whose files have come now.
-            work.asked.clone_from(&self.route.asked);
+        if let Some(asked) = self.route.asked_of(&work.source) {
+            work.asked.clone_from(asked);
         }
         work.stage = Stage::Starting;
+        self.glancing = None;
         self.files = files;
         self.opened = None;
         let opened = self.readers.open(&self.files);
@@ -115,6 +151,7 @@ impl App {
     }
 
     pub(super) fn fail(&mut self, what: What) {
+        self.glancing = None;
         let work = self.work.take();
         let progress = match work.as_ref().map(|work| work.stage) {
             Some(Stage::Reading { bytes, of }) => Some((bytes, of)),
@@ -217,6 +254,6 @@ impl App {
 
     /// The address speaks of this store, under this release and these settings.
     pub(super) fn is_at(&self, source: &Source, asked: &Asked) -> bool {
-        self.route.source.as_ref() == Some(source) && self.route.asked == *asked
+        self.route.asked_of(source) == Some(asked)
     }
 }

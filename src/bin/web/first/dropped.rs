@@ -5,7 +5,8 @@
 use super::shortcut;
 use crate::wire;
 use gloo::events::{EventListener, EventListenerOptions};
-use js_sys::{Array, Function, Promise};
+use js_sys::{Array, Function, Map, Promise};
+use storescope::recovery::foreseen;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
@@ -154,8 +155,13 @@ pub struct Walked {
     pub handed: usize,
 }
 
-/// Walks everything below the entries. `counted` hears how far it is.
-pub async fn walk(dropped: Entries, counted: Callback<Walked>) -> Result<Files, String> {
+/// Walks everything below the entries. `counted` hears how far it is; `glance` gets a large folder as soon as it is listed, with `null` for
+/// the files that a glance does without.
+pub async fn walk(
+    dropped: Entries,
+    counted: Callback<Walked>,
+    glance: Callback<Files>,
+) -> Result<Files, String> {
     let entries = dropped.list(0);
     if entries.is_empty() {
         return Ok(picked(&dropped.list(1)));
@@ -164,27 +170,60 @@ pub async fn walk(dropped: Entries, counted: Callback<Walked>) -> Result<Files, 
         counted,
         rested: js_sys::Date::now(),
     };
-    let mut files = Files::default();
-    let entries = list(entries, &mut files.names.dirs, &mut pace).await?;
+    let mut names = Dropped::default();
+    let entries = list(entries, &mut names, &mut pace).await?;
     let listed = entries.len();
-    let counted = pace.counted.reform(move |handed| Walked { listed, handed });
-    let by_path = match listed > FEW {
-        true => shortcut::files(&dropped.0.get(2), counted).await,
-        false => None,
-    };
-    let by_path = by_path.unwrap_or_default();
+    let mut by_path = Map::new();
+    if listed > FEW {
+        if let Some(files) = for_a_glance(&names, &entries).await {
+            breath().await;
+            glance.emit(files.below_single_folder());
+        }
+        let counted = pace.counted.reform(move |handed| Walked { listed, handed });
+        let found = shortcut::files(&dropped.0.get(2), counted).await;
+        by_path = found.unwrap_or_default();
+    }
+    let (mut files, mut paths) = (Files::default(), names.files.into_iter());
+    files.names.dirs = names.dirs;
     for some in entries.chunks(AT_ONCE) {
         let file = |entry: &FileSystemEntry| match by_path.get(&entry.full_path().into()) {
             none if none.is_undefined() => file_of(entry.unchecked_ref()).into(),
             file => file,
         };
-        for (entry, handle) in some.iter().zip(all(some.iter().map(file)).await?) {
-            files.push(path_of(entry), &handle);
+        for (handle, path) in all(some.iter().map(file))
+            .await?
+            .into_iter()
+            .zip(&mut paths)
+        {
+            files.push(path, &handle);
         }
         let handed = files.handles.len().max(by_path.size() as usize);
         pace.keep(Walked { listed, handed }).await;
     }
     Ok(files.below_single_folder())
+}
+
+/// None where that would take long too, or a file is refused: the walk comes by it again, and says so.
+async fn for_a_glance(names: &Dropped, entries: &[FileSystemEntry]) -> Option<Files> {
+    let is_glanced_at = foreseen::is_glanced_at(names.dirs.iter().map(String::as_str));
+    let wanted = |at: &usize| is_glanced_at(&names.files[*at]);
+    let wanted: Vec<usize> = (0..entries.len()).filter(wanted).collect();
+    if wanted.len() > FEW {
+        return None;
+    }
+    let mut handles = vec![JsValue::NULL; entries.len()];
+    for some in wanted.chunks(AT_ONCE) {
+        let files = some.iter().map(|at| file_of(entries[*at].unchecked_ref()));
+        for (at, file) in some.iter().zip(all(files).await.ok()?) {
+            handles[*at] = file;
+        }
+    }
+    breath().await;
+    Some(Files {
+        names: names.clone(),
+        handles,
+        sizes: Vec::new(),
+    })
 }
 
 /// So many files come soon enough by their entries.
@@ -209,19 +248,20 @@ impl Pace {
     }
 }
 
-/// The entries of all files. The paths of folders go into `dirs`.
+/// The entries of all files, in the order in which their paths go into `names`.
 async fn list(
     mut found: Vec<FileSystemEntry>,
-    dirs: &mut Vec<String>,
+    names: &mut Dropped,
     pace: &mut Pace,
 ) -> Result<Vec<FileSystemEntry>, String> {
     let (mut files, mut readers) = (Vec::new(), Vec::new());
     loop {
         for entry in found.drain(..) {
             if entry.is_file() {
+                names.files.push(path_of(&entry));
                 files.push(entry);
             } else {
-                dirs.push(path_of(&entry));
+                names.dirs.push(path_of(&entry));
                 let folder: FileSystemDirectoryEntry = entry.unchecked_into();
                 readers.push(folder.create_reader());
             }

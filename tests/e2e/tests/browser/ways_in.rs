@@ -146,6 +146,29 @@ fn of_a_large_folder_no_file_is_missed_whatever_its_name() -> Result<()> {
     Ok(())
 }
 
+/// The browser's files never come here: what is said, their names alone have told.
+#[test]
+fn of_a_large_folder_the_page_tells_how_the_broker_stopped_before_it_has_the_files() -> Result<()> {
+    let mut store = store_of("crash-torn-tail-body");
+    let many = (0..600).map(|number| (format!("notes/{number}"), Vec::new()));
+    store.files.extend(many);
+    let folder = OnDisk::new("slow", |folder| store.write_to(folder))?;
+    let browser = open_page()?;
+    let stall = "window.Worker = class extends Worker {
+            postMessage(message) { if (!Array.isArray(message)) super.postMessage(message); }
+        };";
+    browser.js(stall, &json!([]))?;
+    browser.open_until(
+        |browser| browser.drop_paths("body", &[&folder.0]),
+        |browser| browser.exists("#foreseen"),
+    )?;
+    let told = browser.text("#foreseen")?;
+    assert!(told.contains("abort present: the broker died"), "{told}");
+    assert!(!told.contains("reads"), "{told}");
+    browser.click("#cancel")?;
+    browser.wait_for("the first screen", |browser| browser.exists("#drop"))
+}
+
 #[test]
 fn every_way_in_gives_the_same_outcome() -> Result<()> {
     let case = "crash-torn-tail-body";

@@ -109,7 +109,7 @@ impl Component for SecondStore {
             ..
         } = ctx.props();
         let on_files = ctx.link().callback_future(|entries| async {
-            Msg::Dropped(dropped::walk(entries, Callback::noop()).await)
+            Msg::Dropped(dropped::walk(entries, Callback::noop(), Callback::noop()).await)
         });
         let ondrop = {
             let on_files = on_files.clone();
