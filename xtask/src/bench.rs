@@ -219,15 +219,22 @@ fn answer(storescope: &Path, call: &str, store: &Path) -> Result<()> {
 }
 
 fn browser(storescope: &Path) -> Result<()> {
-    for (name, store) in [
-        ("RocketMQ, index rebuilt", stores::rocketmq(4)?),
-        ("Kafka", stores::kafka(4)?),
+    let (rocketmq, kafka) = (stores::rocketmq(4)?, stores::kafka(4)?);
+    for (name, store, real) in [
+        (
+            "RocketMQ, queues there, no index",
+            &rocketmq,
+            Real::WITHOUT_INDEX,
+        ),
+        ("RocketMQ, index rebuilt", &rocketmq, Real::ROCKETMQ),
+        ("Kafka", &kafka, Real::KAFKA),
     ] {
         plain_read(&store.log)?;
+        let (name, settings) = (name.as_ref(), real.settings().as_ref());
         in_browser(
             storescope,
             "bench",
-            &["log".as_ref(), name.as_ref(), &store.folder],
+            &["log".as_ref(), name, &store.folder, settings],
         )?;
     }
     Ok(())

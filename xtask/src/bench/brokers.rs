@@ -35,12 +35,15 @@ impl Real {
 
     /// Of storescope.
     pub fn call(&self, command: &str) -> String {
-        let set = if self.has_index {
-            ""
-        } else {
-            "--set messageIndexEnable=false"
-        };
-        format!("{command} --broker {}-{} {set}", self.broker, self.release)
+        let (broker, release) = (self.broker, self.release);
+        format!("{command} --broker {broker}-{release} {}", self.settings())
+    }
+
+    pub fn settings(&self) -> &'static str {
+        match self.has_index {
+            true => "",
+            false => "--set messageIndexEnable=false",
+        }
     }
 
     /// The real one's seconds a GiB.

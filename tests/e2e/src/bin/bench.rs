@@ -9,18 +9,22 @@ const ROUNDS: usize = 5;
 fn main() -> Result<()> {
     let call: Vec<String> = env::args().skip(1).collect();
     match call.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["log", name, store] => log(name, Path::new(store)),
+        ["log", name, store, settings] => log(name, Path::new(store), settings),
         ["large", store, small] => large(Path::new(store), Path::new(small)),
         ["many", store, tar] => many(Path::new(store), Path::new(tar)),
-        _ => Err("bench log NAME STORE | large STORE STORE | many STORE TAR".into()),
+        _ => Err("bench log NAME STORE SETTINGS | large STORE STORE | many STORE TAR".into()),
     }
 }
 
-fn log(name: &str, store: &Path) -> Result<()> {
+/// `settings` as the command line takes them.
+fn log(name: &str, store: &Path, settings: &str) -> Result<()> {
+    let options: Vec<&str> = settings.split_whitespace().collect();
+    let folder = store.file_name().unwrap_or_default().to_string_lossy();
+    let link = format!("#store={folder}{}", settings.replace("--set ", "&set."));
     let [ratio, task, of_open] = medians(ROUNDS, || {
-        let read = Visit::first_screen()?.plainly(store, "bestRead()")?;
-        let (dropped, task) = Visit::dropped(store)?.verdict()?;
-        Ok([read / dropped, task, dropped / opened(store)?.0])
+        let read = Visit::first_screen("")?.plainly(store, "bestRead()")?;
+        let (dropped, task) = Visit::first_screen(&link)?.with(store)?.verdict()?;
+        Ok([read / dropped, task, dropped / opened(store, &options)?.0])
     })?;
     println!("| {name}, dropped: of the best read and copy into wasm | {ratio:.2} | 0.7 |");
     println!("| {name}, dropped: longest task of the main thread | {task:.0} ms | 100 |");
@@ -58,14 +62,18 @@ fn many(store: &Path, tar: &Path) -> Result<()> {
         );
         Ok(())
     };
-    row("through `open`", ROUNDS, &|| opened(store))?;
+    row("through `open`", ROUNDS, &|| opened(store, &[]))?;
     row("dropped as a .tar", ROUNDS, &|| {
         Visit::dropped(tar)?.verdict()
     })?;
+    let [first] = medians(ROUNDS, || {
+        Ok([Visit::dropped(store)?.until("foreseen")? / 1e3])
+    })?;
+    println!("| 2,000 partitions, dropped as a folder: the first answer | {first:.1} s | 3 |");
     row("dropped as a folder", 1, &|| {
         Visit::dropped(store)?.verdict()
     })?;
-    let handed = Visit::first_screen()?.plainly(store, "handOut()")? / 1e3;
+    let handed = Visit::first_screen("")?.plainly(store, "handOut()")? / 1e3;
     println!(
         "| 2,000 partitions: the browser alone hands out and reads the folder's files | {handed:.1} s | |"
     );
@@ -84,16 +92,16 @@ fn medians<const N: usize>(
 }
 
 /// From the moment at which the browser asks for the page.
-fn opened(store: &Path) -> Result<(f64, f64)> {
-    let page = Page::open(store, &[])?;
-    Visit::of(&page)?.verdict()
+fn opened(store: &Path, options: &[&str]) -> Result<(f64, f64)> {
+    let page = Page::open(store, options)?;
+    Visit::of(page.url())?.verdict()
 }
 
 /// A fresh browser in which `bench.js` watches the page.
 struct Visit(Browser);
 
 impl Visit {
-    fn of(page: &Page) -> Result<Self> {
+    fn of(url: &str) -> Result<Self> {
         let browser = Browser::at_full_speed()?;
         browser.set_viewport(1280, 720)?;
         // For the workers of the plain read.
@@ -102,22 +110,25 @@ impl Visit {
         browser.cdp("Page.addScriptToEvaluateOnNewDocument", &watch)?;
         // A browser that has just come up keeps both cores busy for a while.
         thread::sleep(Duration::from_secs(2));
-        browser.goto(page.url())?;
+        browser.goto(url)?;
         Ok(Self(browser))
     }
 
     /// When a person has fetched the folder.
-    fn first_screen() -> Result<Self> {
-        let visit = Self::of(Page::shared()?)?;
+    fn first_screen(link: &str) -> Result<Self> {
+        let visit = Self::of(&format!("{}{link}", Page::shared()?.url()))?;
         visit.until("drop")?;
         thread::sleep(Duration::from_secs(2));
         Ok(visit)
     }
 
     fn dropped(store: &Path) -> Result<Self> {
-        let visit = Self::first_screen()?;
-        visit.0.drop_paths("#drop", &[store])?;
-        Ok(visit)
+        Self::first_screen("")?.with(store)
+    }
+
+    fn with(self, store: &Path) -> Result<Self> {
+        self.0.drop_paths("#drop", &[store])?;
+        Ok(self)
     }
 
     /// What something takes that the browser does with a dropped store, of which the page hears nothing.
