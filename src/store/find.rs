@@ -1,7 +1,7 @@
 //! Bytes looked for in a file, a stretch at a time.
 
 use super::stripes::{Look, Noted, Offer, Sight, Stripes};
-use super::{ReadAt, ReadError, Window};
+use super::{PAGE, ReadAt, ReadError, Window};
 use crate::decode::num::{u64_of, usize_of};
 use std::ops::Range;
 
@@ -54,8 +54,8 @@ const BLOCK: u64 = 1 << 20;
 
 /// Where the zeros begin that go on up to `end`.
 pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64, ReadError> {
-    /// Fewer zeros are not worth a crew.
-    const MANY: u64 = 12 * BLOCK;
+    /// Less is not worth a crew.
+    const LEAST: u64 = 12 * BLOCK;
     let (mut end, mut zeros, mut has_crew) = (end, 0, true);
     loop {
         if end.saturating_sub(from) > BLOCK {
@@ -66,11 +66,12 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64,
         }
         // A log's last file may have a gigabyte of them, and a browser knows of no holes. A crew reads forwards: as much again each time.
         let last = |bytes| end.saturating_sub(bytes).max(from)..end;
-        let by_crew = (has_crew && zeros >= MANY).then(|| end_by_crew(file, last(zeros)));
+        let of_crew = last(LEAST.max(zeros));
+        let by_crew = (has_crew && zeros > 0).then(|| end_by_crew(file, of_crew.clone()));
         // What hindered one would hinder the next.
         has_crew &= by_crew != Some(None);
         let (start, found) = match by_crew.flatten() {
-            Some(found) => (last(zeros).start, found),
+            Some(found) => (of_crew.start, found),
             None => (last(BLOCK).start, end_by_reading(file, last(BLOCK))?),
         };
         if found > start {
@@ -138,7 +139,7 @@ impl Look for BeforeZeros {
     }
 }
 
-/// A place behind which there are only holes up to `end`, to a block. A host tells where data goes on, not where it went before: the place
+/// A place behind which there are only holes up to `end`, to a page. A host tells where data goes on, not where it went before: the place
 /// is closed in by halves.
 fn end_before_holes(file: &dyn ReadAt, from: u64, end: u64) -> u64 {
     let is_data_behind = |at| file.data_from(at).is_some_and(|data| data < end);
@@ -146,7 +147,7 @@ fn end_before_holes(file: &dyn ReadAt, from: u64, end: u64) -> u64 {
         return from;
     }
     let (mut low, mut high) = (from, end);
-    while high.saturating_sub(low) > BLOCK {
+    while high.saturating_sub(low) > u64_of(PAGE) {
         let middle = low.midpoint(high);
         if is_data_behind(middle) {
             low = middle;

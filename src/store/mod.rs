@@ -17,7 +17,7 @@ pub mod stripes;
 mod window;
 
 pub use read_at::{Dated, ReadAt, ReadError};
-pub use window::Window;
+pub use window::{PAGE, Window};
 
 use serde::{Deserialize, Serialize};
 use std::any::Any;

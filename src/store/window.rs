@@ -14,16 +14,26 @@ pub struct Window<'f> {
     bytes: Vec<u8>,
 }
 
-/// What a scan reads first. Many a queue's file holds a few units and then nothing.
-const FIRST: usize = 128 << 10;
+/// What a scan reads first.
+const FIRST: usize = 256 << 10;
+/// No host reads less.
+pub const PAGE: usize = 4 << 10;
 
 impl<'f> Window<'f> {
     /// For reading a file from front to back: the further it goes, the more is read at once.
     pub fn scan(file: &'f dyn ReadAt) -> Self {
-        let largest = file.block();
+        Self::between(file, FIRST, file.block())
+    }
+
+    /// The same where a few records may be all that is read, of each of thousands of files.
+    pub fn growing(file: &'f dyn ReadAt) -> Self {
+        Self::between(file, PAGE, file.block())
+    }
+
+    fn between(file: &'f dyn ReadAt, first: usize, largest: usize) -> Self {
         Self {
             largest,
-            ..Self::with_block(file, FIRST.min(largest))
+            ..Self::with_block(file, first.min(largest))
         }
     }
 
@@ -42,8 +52,9 @@ impl<'f> Window<'f> {
     /// For one of many files that are read along at the same time: together they hold no more than some megabytes.
     pub fn along(file: &'f dyn ReadAt, files: usize) -> Self {
         const TOGETHER: usize = 16 << 20;
-        let block = TOGETHER.checked_div(files).unwrap_or(TOGETHER);
-        Self::with_block(file, block.clamp(1 << 10, 256 << 10))
+        let share = TOGETHER.checked_div(files).unwrap_or(TOGETHER);
+        let largest = share.clamp(1 << 10, 256 << 10);
+        Self::between(file, PAGE, largest)
     }
 
     pub fn with_block(file: &'f dyn ReadAt, block: usize) -> Self {
@@ -105,9 +116,16 @@ impl<'f> Window<'f> {
             return Ok(());
         }
         let at_hand = usize_of(self.file.at_hand(offset));
-        let len = self.block.min(at_hand).max(want).min(left);
+        // To the end of a page: a host may have that at hand, and not the next.
+        let over = usize_of(
+            offset
+                .wrapping_add(u64_of(self.block))
+                .rem_euclid(u64_of(PAGE)),
+        );
+        let block = self.block.checked_sub(over).unwrap_or(self.block);
+        let len = block.min(at_hand).max(want).min(left);
         self.load(offset, len)?;
-        self.block = self.block.saturating_mul(2).min(self.largest);
+        self.block = self.block.saturating_mul(4).min(self.largest);
         Ok(())
     }
 
@@ -138,6 +156,17 @@ impl<'f> Window<'f> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_look_at_a_few_units_reads_their_page_and_no_other() {
+        let file = vec![7u8; 1 << 20];
+        let mut window = Window::growing(&file);
+        assert_eq!(window.from(1980, 20).unwrap().len(), PAGE - 1980);
+        assert!(
+            window.from(4080, 20).unwrap().len() > 3 * PAGE,
+            "who reads on gets more"
+        );
+    }
 
     #[test]
     fn a_window_gives_every_byte_of_a_file_larger_than_its_block() {

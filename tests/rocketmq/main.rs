@@ -11,6 +11,7 @@ mod field_cases;
 mod fields;
 mod hazards;
 mod losses;
+mod many_queues;
 mod membership;
 mod oracle;
 mod other_logs;

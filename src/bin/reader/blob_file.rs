@@ -20,6 +20,8 @@ pub struct BlobFile {
     size: u64,
     reader: Rc<FileReaderSync>,
     lately: Rc<Lately>,
+    /// Among the files of `lately`.
+    number: u64,
     ahead: Option<Rc<ReadAhead>>,
     /// All of a small file.
     held: OnceCell<Vec<u8>>,
@@ -38,6 +40,7 @@ impl BlobFile {
             size: blob.size() as u64,
             blob,
             reader,
+            number: lately.add_file(),
             lately,
             ahead,
             held: OnceCell::new(),
@@ -47,7 +50,7 @@ impl BlobFile {
     fn read(&self, offset: u64, buf: &mut [u8]) -> Result<(), String> {
         if Lately::takes(buf.len()) {
             let block = |start, len| Ok(self.slice(start, len)?.to_vec());
-            let file = (self.name.as_str(), self.size());
+            let file = (self.number, self.size());
             return self.lately.fill(file, offset, buf, block);
         }
         self.slice(offset, buf.len() as u64)?.copy_to(buf);

@@ -270,7 +270,7 @@ pub(crate) struct Units<'f> {
 impl<'f> Units<'f> {
     pub fn of(file: &'f dyn ReadAt) -> Self {
         Self {
-            window: Window::scan(file),
+            window: Window::growing(file),
             at: 0,
         }
     }

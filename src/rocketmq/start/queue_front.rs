@@ -5,12 +5,12 @@
 
 use super::seen::PlaceSet;
 use crate::decode::Cursor;
-use crate::decode::num::{long_of, usize_of};
+use crate::decode::num::{long_of, u64_of, usize_of};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::queue_ext;
-use crate::store::ReadAt;
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::stripes::{Look, Noted, Offer, Sight, Stripes};
+use crate::store::{PAGE, ReadAt};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 
@@ -113,9 +113,9 @@ fn whole_unit(bytes: &[u8; 20]) -> Option<Unit> {
 
 impl QueueFile {
     fn crew(self, file: &dyn ReadAt) -> Option<Stripes> {
-        /// Most queues have fewer. They lie in the first block of a scan, which is read before a crew has begun.
-        const FEW: u64 = 5000;
-        let (mut unit, number) = ([0; 20], (self.size / UNIT_U64 / 2).min(FEW));
+        // Many queues end in their first page, which is read before a crew has begun.
+        let early = (self.size / 2).min(u64_of(PAGE));
+        let (mut unit, number) = ([0; 20], (early / UNIT_U64).saturating_sub(1));
         file.read_exact_at(number.wrapping_mul(UNIT_U64), &mut unit)
             .ok()?;
         whole_unit(&unit).and_then(|_| Stripes::of_part(file, 0..self.size, self))

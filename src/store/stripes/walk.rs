@@ -2,6 +2,7 @@
 
 use super::{HEAD, LONGEST, Sight, Stretch, Task};
 use crate::decode::num::{u64_of, usize_of};
+use crate::store::PAGE;
 use std::ops::Range;
 
 /// Serves for one stripe after the other, in the same memory.
@@ -23,9 +24,6 @@ enum Next {
     Record { needs: usize },
     Nothing,
 }
-
-/// Bytes come to the begin of a page: a few bytes behind one, some processors copy several times as slowly.
-const PAGE: usize = 4096;
 
 impl Walk {
     pub fn new(task: Task) -> Self {
@@ -59,7 +57,8 @@ impl Walk {
         (self.at < end.min(self.stripe.end) && from < self.task.size()).then_some(from)
     }
 
-    /// Where the next so many bytes are to be put, before [`Self::go_on`].
+    /// Where the next so many bytes are to be put, before [`Self::go_on`]. That is at the begin of a page: a few bytes behind one, some
+    /// processors copy several times as slowly.
     pub fn room_for(&mut self, len: usize) -> &mut [u8] {
         let kept = self.held.len();
         let most = kept.saturating_add(PAGE).saturating_add(len);

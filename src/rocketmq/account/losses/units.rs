@@ -7,6 +7,7 @@ use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of, pos_of, usize_of};
 use crate::recovery::Place;
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
+use crate::store::find::end_of_data_before;
 use crate::store::{ReadAt, ReadError, StorePath, Window};
 use std::ops::Range;
 
@@ -59,24 +60,41 @@ impl<'s> Units<'s> {
     ) -> Result<(), ReadError> {
         let count = long_of(written.min(data.size()) / UNIT_U64);
         let first = java_div(start, i64::from(UNIT));
-        let mut window = Window::scan(data);
-        for at in 0..count {
-            let bytes = window.from(position(at), usize_of(UNIT_U64));
-            let bytes = bytes.map_err(|error| error.in_file(path.as_str()))?;
-            let unit = consume_queue::unit(&mut Cursor::whole(bytes), &mut ());
-            if let Ok(unit) = unit
-                && leads_somewhere(unit)
-                && unit.end() <= log_end
-            {
-                self.rise(first.saturating_add(at), unit);
-            }
-        }
+        let read = self.read(data, first..first.saturating_add(count), log_end);
+        read.map_err(|error| error.in_file(path.as_str()))?;
         self.files.push(File {
             path: path.clone(),
             first,
             count,
             data,
         });
+        Ok(())
+    }
+
+    fn read(
+        &mut self,
+        file: &dyn ReadAt,
+        numbers: Range<i64>,
+        log_end: i64,
+    ) -> Result<(), ReadError> {
+        let (mut window, mut zeros_from) = (Window::growing(file), None);
+        let end = position(numbers.end.saturating_sub(numbers.start));
+        for (number, at) in numbers.zip((0..).map(position)) {
+            if zeros_from.is_some_and(|zeros| zeros <= at) {
+                break;
+            }
+            let bytes = window.from(at, usize_of(UNIT_U64))?;
+            match consume_queue::unit(&mut Cursor::whole(bytes), &mut ()) {
+                Ok(unit) if leads_somewhere(unit) && unit.end() <= log_end => {
+                    self.rise(number, unit)
+                }
+                // Of a queue's last file most was never written.
+                Ok(Unit { size: 0, .. }) if zeros_from.is_none() => {
+                    zeros_from = Some(end_of_data_before(file, at, end)?);
+                }
+                _ => {}
+            }
+        }
         Ok(())
     }
 
