@@ -60,7 +60,7 @@ pub enum Row {
     Native,
     /// 20 and 64 GiB of log: the first answer, and the memory, on the page too.
     Large,
-    /// 2,000 partitions with 38,000 files: the command line, `open`, and the page.
+    /// 2,000 partitions with 38,000 files, and 2,000 queues: the command line, `open`, and the page.
     Many,
     /// The page on the same 4 GiB of log.
     Browser,
@@ -305,19 +305,23 @@ fn figure(program: &Child, file: &str, name: &str) -> Result<u64> {
 }
 
 fn many(storescope: &Path) -> Result<()> {
-    let store = stores::partitions(2000)?;
-    let mut times = Vec::new();
-    for _ in 0..ROUNDS {
-        times.push(time(|| answer(storescope, "recover", &store))?.as_secs_f64());
+    let (partitions, queues) = (stores::partitions(2000)?, stores::queues(2000)?);
+    for (name, store, wanted) in [
+        ("2,000 partitions in 38,000 files", &partitions, "3"),
+        ("2,000 queues", &queues, ""),
+    ] {
+        let mut times = Vec::new();
+        for _ in 0..ROUNDS {
+            times.push(time(|| answer(storescope, "recover", store))?.as_secs_f64());
+        }
+        let took = median(times);
+        println!("| {name}, command line | {took:.1} s | {wanted} |");
     }
-    println!(
-        "| 2,000 partitions in 38,000 files, command line | {:.1} s | 3 |",
-        median(times)
-    );
+    let tar = stores::as_tar(&partitions)?;
     in_browser(
         storescope,
         "bench",
-        &["many".as_ref(), &store, &stores::as_tar(&store)?],
+        &["many".as_ref(), &partitions, &tar, &queues],
     )
 }
 

@@ -82,10 +82,7 @@ pub fn rocketmq(gib: u64) -> Result<Store> {
             while offset + MESSAGE as u64 + 8 <= begin + LOG_FILE {
                 let place = Place::of(number, offset);
                 log.write_all(&message(&place, MESSAGE))?;
-                let units = &mut queues[place.queue as usize];
-                units.extend(offset.to_be_bytes());
-                units.extend((MESSAGE as u32).to_be_bytes());
-                units.extend(java_hash("TagA").to_be_bytes());
+                queues[place.queue as usize].extend(unit(&place, MESSAGE));
                 offset += MESSAGE as u64;
                 number += 1;
             }
@@ -222,18 +219,49 @@ pub fn steps(count: u64) -> Result<PathBuf> {
         fs::create_dir_all(folder.join("commitlog"))?;
         let mut log = BufWriter::new(File::create(folder.join("commitlog").join(first))?);
         for number in 0..count {
-            let place = Place {
-                number,
-                queue: number % QUEUES,
-                queue_offset: number / QUEUES,
-                log_offset: number * MESSAGE as u64,
-            };
+            let place = Place::among(QUEUES, number, number * MESSAGE as u64);
             log.write_all(&message(&place, MESSAGE))?;
         }
         log.into_inner()?.set_len(LOG_FILE)?;
         fs::write(folder.join("abort"), "")?;
         Ok(())
     })
+}
+
+/// Each with a file of the usual size, and a hundred units in it.
+pub fn queues(count: u64) -> Result<PathBuf> {
+    const MESSAGE: usize = 256;
+    made(&format!("queues-{count}"), |folder| {
+        let first = format!("{:020}", 0);
+        let file = |dir: PathBuf, bytes: &[u8], size: u64| -> Result<()> {
+            fs::create_dir_all(&dir)?;
+            let mut file = File::create(dir.join(&first))?;
+            file.write_all(bytes)?;
+            Ok(file.set_len(size)?)
+        };
+        let (mut log, mut queues) = (Vec::new(), vec![Vec::new(); count as usize]);
+        for number in 0..100 * count {
+            let place = Place::among(count, number, log.len() as u64);
+            log.extend(message(&place, MESSAGE));
+            queues[place.queue as usize].extend(unit(&place, MESSAGE));
+        }
+        for (queue, units) in queues.iter().enumerate() {
+            let dir = folder.join(format!("consumequeue/{TOPIC}/{queue}"));
+            file(dir, units, UNITS_A_FILE as u64 * 20)?;
+        }
+        file(folder.join("commitlog"), &log, LOG_FILE)?;
+        Ok(fs::write(folder.join("abort"), "")?)
+    })
+}
+
+fn unit(place: &Place, size: usize) -> Vec<u8> {
+    let (offset, tag) = (place.log_offset, java_hash("TagA"));
+    [
+        &offset.to_be_bytes()[..],
+        &(size as u32).to_be_bytes(),
+        &tag.to_be_bytes(),
+    ]
+    .concat()
 }
 
 /// What fills a file up says so, and how long it is.
@@ -251,10 +279,15 @@ struct Place {
 
 impl Place {
     fn of(number: u64, log_offset: u64) -> Self {
+        Self::among(QUEUES, number, log_offset)
+    }
+
+    /// Messages go round so many queues.
+    fn among(queues: u64, number: u64, log_offset: u64) -> Self {
         Self {
             number,
-            queue: number % QUEUES,
-            queue_offset: number / QUEUES,
+            queue: number % queues,
+            queue_offset: number / queues,
             log_offset,
         }
     }

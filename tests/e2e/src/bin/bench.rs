@@ -11,8 +11,11 @@ fn main() -> Result<()> {
     match call.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         ["log", name, store, settings] => log(name, Path::new(store), settings),
         ["large", store, small] => large(Path::new(store), Path::new(small)),
-        ["many", store, tar] => many(Path::new(store), Path::new(tar)),
-        _ => Err("bench log NAME STORE SETTINGS | large STORE STORE | many STORE TAR".into()),
+        ["many", store, tar, queues] => {
+            many(Path::new(store), Path::new(tar))?;
+            many_queues(Path::new(queues))
+        }
+        _ => Err("bench log NAME STORE SETTINGS | large STORE STORE | many STORE TAR STORE".into()),
     }
 }
 
@@ -77,6 +80,16 @@ fn many(store: &Path, tar: &Path) -> Result<()> {
     println!(
         "| 2,000 partitions: the browser alone hands out and reads the folder's files | {handed:.1} s | |"
     );
+    Ok(())
+}
+
+fn many_queues(store: &Path) -> Result<()> {
+    let [opened, dropped] = medians(ROUNDS, || {
+        let (dropped, _) = Visit::dropped(store)?.verdict()?;
+        Ok([opened(store, &[])?.0 / 1e3, dropped / 1e3])
+    })?;
+    println!("| 2,000 queues, through `open`: the verdict | {opened:.1} s | |");
+    println!("| 2,000 queues, dropped: the verdict | {dropped:.1} s | |");
     Ok(())
 }
 
