@@ -336,7 +336,8 @@ impl DiskFile {
 
 /// How many more threads are worth their start for a file of a size, on this host.
 fn threads_for(size: u64) -> usize {
-    const LEAST: u64 = 8 << 20;
+    /// Less than the file of a queue has: several of those are read at a time.
+    const LEAST: u64 = 4 << 20;
     /// More would wait for the one that decides.
     const MOST: usize = 8;
     /// Asked once: the system reads several files for its answer.
