@@ -9,6 +9,7 @@ mod cases;
 mod checks;
 mod fuzz;
 mod lessons;
+mod live;
 mod matrix;
 mod oracle;
 mod oracle_kafka;
@@ -49,6 +50,9 @@ cargo xtask oracle --release R     fresh damaged stores, recovered by the real b
                    [--broker rocketmq|kafka] [--seeds N] [--seed-base S]
 cargo xtask matrix                 every published release so, and the named scenarios too: the tables in docs/releases/
                    [--broker rocketmq|kafka [--release R]…] [--seeds N]
+cargo xtask live                   follows storescope's advice on whole brokers with real clients (needs Linux, Java and Maven)
+                   [--broker rocketmq|kafka [--release R]…] [--topology single|replicated]
+                   [--seeds N] [--seed-base S] [--jobs N] [--work FOLDER]
 cargo xtask fuzz                   damaged stores of both brokers: no command fails, takes 5 seconds or 512 MiB (needs a Unix shell)
                    [--seeds N] [--seed-base S]";
 
@@ -69,6 +73,7 @@ enum Task {
     Bench(bench::Asked),
     Oracle(oracle::Asked),
     Matrix(matrix::Asked),
+    Live(live::Options),
     Fuzz(fuzz::Asked),
     Help,
 }
@@ -99,6 +104,7 @@ fn parse(arguments: &[String]) -> Result<Task> {
         Some("bench") => Task::Bench(bench::Asked::default()),
         Some("oracle") => Task::Oracle(oracle::Asked::default()),
         Some("matrix") => Task::Matrix(matrix::Asked::default()),
+        Some("live") => Task::Live(live::Options::default()),
         Some("fuzz") => Task::Fuzz(fuzz::Asked::default()),
         None | Some("help" | "--help" | "-h") => return Ok(Task::Help),
         Some(other) => return Err(format!("there is no task `{other}`\n{USAGE}").into()),
@@ -124,6 +130,9 @@ fn parse(arguments: &[String]) -> Result<Task> {
             }
             (Task::Matrix(asked), option) if asked.takes(option) => {
                 asked.set(option, words.next())?
+            }
+            (Task::Live(options), option) if options.takes(option) => {
+                options.set(option, words.next())?
             }
             (Task::Fuzz(asked), option) if asked.takes(option) => {
                 asked.set(option, words.next())?
@@ -179,6 +188,7 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::Bench(asked) => return bench::run(asked),
         Task::Oracle(asked) => return oracle::run(&asked),
         Task::Matrix(asked) => return matrix::run(&asked),
+        Task::Live(options) => return live::run(&options),
         Task::Fuzz(asked) => return fuzz::run(&asked),
         Task::Help => println!("{USAGE}"),
     }

@@ -1,0 +1,164 @@
+//! The command line of `cargo xtask live`, and the trials that it selects.
+
+use crate::{Result, oracle::Broker};
+use std::path::PathBuf;
+
+const ROCKETMQ_RELEASES: &[&str] = &["4.9.7", "5.3.3", "5.5.1"];
+const KAFKA_RELEASES: &[&str] = &["3.9.2", "4.4.0"];
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Topology {
+    Single,
+    /// A RocketMQ master with one slave, or three Kafka nodes.
+    Replicated,
+}
+
+/// A broker release in one topology. Traffic is recorded once for each setup.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Setup {
+    pub broker: Broker,
+    pub release: String,
+    pub topology: Topology,
+}
+
+#[derive(Debug, PartialEq)]
+pub struct Options {
+    broker: Option<Broker>,
+    releases: Vec<String>,
+    topology: Option<Topology>,
+    seeds: u32,
+    pub seed_base: Option<u32>,
+    pub jobs: usize,
+    pub work: Option<PathBuf>,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            broker: None,
+            releases: Vec::new(),
+            topology: None,
+            seeds: 20,
+            seed_base: None,
+            jobs: 3,
+            work: None,
+        }
+    }
+}
+
+impl Options {
+    pub fn takes(&self, option: &str) -> bool {
+        [
+            "--broker",
+            "--release",
+            "--topology",
+            "--seeds",
+            "--seed-base",
+            "--jobs",
+            "--work",
+        ]
+        .contains(&option)
+    }
+
+    pub fn set(&mut self, option: &str, value: Option<&str>) -> Result<()> {
+        let value = value.ok_or_else(|| format!("{option} needs a value"))?;
+        let positive = || match value.parse::<u32>() {
+            Ok(number) if number > 0 => Ok(number),
+            _ => Err(format!("{option} needs a positive number")),
+        };
+        match option {
+            "--broker" => self.broker = Some(Broker::named(Some(value))?),
+            "--release" => self.releases.push(value.to_owned()),
+            "--topology" => {
+                self.topology = Some(match value {
+                    "single" => Topology::Single,
+                    "replicated" => Topology::Replicated,
+                    _ => return Err("--topology needs single or replicated".into()),
+                })
+            }
+            "--seeds" => self.seeds = positive()?,
+            "--seed-base" => self.seed_base = Some(positive()?),
+            "--jobs" => self.jobs = positive()? as usize,
+            "--work" => self.work = Some(value.into()),
+            _ => return Err(format!("{option} is not an option of this task").into()),
+        }
+        Ok(())
+    }
+
+    /// Returns the setup and seed of every trial. The seed alone selects whatever the options
+    /// leave open, so that one trial can be repeated with `--seeds 1`.
+    pub fn trials(&self, first_seed: u32) -> Result<Vec<(Setup, u32)>> {
+        let brokers = match self.broker {
+            Some(broker) => vec![broker],
+            None if self.releases.is_empty() => vec![Broker::RocketMq, Broker::Kafka],
+            None => return Err("--release needs --broker".into()),
+        };
+        let end = first_seed
+            .checked_add(self.seeds)
+            .ok_or("--seed-base is too large")?;
+        let mut trials = Vec::new();
+        for seed in first_seed..end {
+            trials.extend(
+                brokers
+                    .iter()
+                    .map(|&broker| (self.setup(broker, seed), seed)),
+            );
+        }
+        Ok(trials)
+    }
+
+    fn setup(&self, broker: Broker, seed: u32) -> Setup {
+        let (defaults, replicated) = match broker {
+            Broker::RocketMq => (ROCKETMQ_RELEASES, seed % 5 == 4),
+            Broker::Kafka => (KAFKA_RELEASES, matches!(seed % 10, 2 | 5 | 9)),
+        };
+        let release = match self.releases.as_slice() {
+            [] => defaults[seed as usize % defaults.len()],
+            chosen => &chosen[seed as usize % chosen.len()],
+        };
+        let by_seed = if replicated {
+            Topology::Replicated
+        } else {
+            Topology::Single
+        };
+        Setup {
+            broker,
+            release: release.to_owned(),
+            topology: self.topology.unwrap_or(by_seed),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn any_twenty_seeds_include_four_slaves_and_six_kafka_clusters() -> Result<()> {
+        for first_seed in [1, 10_007, 123_456] {
+            let trials = Options::default().trials(first_seed)?;
+            let replicated = |broker| {
+                let setups = trials.iter().map(|(setup, _)| setup);
+                setups
+                    .filter(|setup| setup.broker == broker && setup.topology != Topology::Single)
+                    .count()
+            };
+            assert_eq!(trials.len(), 40);
+            assert_eq!(replicated(Broker::RocketMq), 4);
+            assert_eq!(replicated(Broker::Kafka), 6);
+        }
+        Ok(())
+    }
+
+    #[test]
+    fn invalid_options_are_errors() -> Result<()> {
+        let mut options = Options::default();
+        assert!(options.set("--jobs", Some("0")).is_err());
+        assert!(options.set("--topology", Some("ring")).is_err());
+        assert!(options.set("--seeds", None).is_err());
+        assert!(options.trials(u32::MAX).is_err());
+        options.set("--release", Some("4.9.7"))?;
+        assert!(options.trials(1).is_err());
+        Ok(())
+    }
+}
