@@ -1,0 +1,4 @@
+//! Runs the command line on stores that whole brokers wrote, and on the files of released versions.
+
+mod released;
+mod scratch;

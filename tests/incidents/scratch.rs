@@ -1,0 +1,80 @@
+//! A store unpacked into a temporary folder, and the command line run on it.
+
+use serde_json::Value;
+use std::fs::{self, File};
+use std::io::{BufReader, Read};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+use tempfile::TempDir;
+
+/// The stores were written shortly before this time, so retention does not apply to them.
+pub const STARTUP_TIME: &str = "2026-12-25T23:30Z";
+
+pub fn cases() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases")
+}
+
+/// Runs storescope on a store or a capsule. `call` is the command and its flags, separated by spaces.
+pub fn run(call: &str, path: &Path, options: &[String]) -> Output {
+    let mut words = call.split(' ');
+    let output = Command::new(env!("CARGO_BIN_EXE_storescope"))
+        .args(words.next())
+        .arg(path)
+        .args(["--at", STARTUP_TIME])
+        .args(options)
+        .args(words)
+        .output()
+        .unwrap();
+    assert!(matches!(output.status.code(), Some(0..=3)), "{output:?}");
+    output
+}
+
+pub fn stdout(output: &Output) -> &str {
+    std::str::from_utf8(&output.stdout).unwrap()
+}
+
+pub fn json_lines(output: &Output) -> Vec<Value> {
+    let lines = stdout(output).lines();
+    lines
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect()
+}
+
+pub struct Scratch {
+    /// Holds the store, and whatever a test writes beside it.
+    pub folder: TempDir,
+    pub store: PathBuf,
+    pub options: Vec<String>,
+}
+
+impl Scratch {
+    /// Unpacks `tests/cases/NAME.tar.zst` or `.tar.gz`. Sparse files stay sparse.
+    pub fn unpack(name: &str) -> Self {
+        let open = |ending| File::open(cases().join(format!("{name}.tar.{ending}")));
+        let tar: Box<dyn Read> = match open("zst") {
+            Ok(file) => {
+                Box::new(ruzstd::decoding::StreamingDecoder::new(BufReader::new(file)).unwrap())
+            }
+            Err(_) => Box::new(flate2::read::GzDecoder::new(open("gz").unwrap())),
+        };
+        let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+        let store = folder.path().canonicalize().unwrap().join("store");
+        fs::create_dir(&store).unwrap();
+        tar::Archive::new(tar).unpack(&store).unwrap();
+        Self {
+            folder,
+            store,
+            options: Vec::new(),
+        }
+    }
+
+    /// Adds options to every call.
+    pub fn with(mut self, options: &str) -> Self {
+        self.options.extend(options.split(' ').map(str::to_owned));
+        self
+    }
+
+    pub fn run(&self, call: &str) -> Output {
+        run(call, &self.store, &self.options)
+    }
+}
