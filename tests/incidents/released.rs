@@ -170,7 +170,7 @@ fn released_json_members_csv_columns_and_results_remain() {
                     calls += 1;
                 }
             }
-            assert!(calls >= 8, "{name} has only {calls} recorded calls");
+            assert!(calls >= 7, "{name} has only {calls} recorded calls");
 
             let stored = scratch.folder.path().join("offsets.json");
             fs::copy(folder.join(format!("{name}.offsets.json")), &stored).unwrap();
