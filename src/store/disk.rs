@@ -407,9 +407,34 @@ fn read_exact_at(file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()> {
     std::os::unix::fs::FileExt::read_exact_at(file, buf, offset)
 }
 
-#[cfg(not(unix))]
+/// Each read passes its own offset, because the scanning threads share one handle and its file position.
+#[cfg(windows)]
+fn read_exact_at(file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()> {
+    use std::io::Read;
+    use std::os::windows::fs::FileExt;
+
+    struct PositionedReader<'f> {
+        file: &'f File,
+        offset: u64,
+    }
+
+    impl Read for PositionedReader<'_> {
+        fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
+            let len = self.file.seek_read(buf, self.offset)?;
+            self.offset = self.offset.saturating_add(u64_of(len));
+            Ok(len)
+        }
+    }
+
+    PositionedReader { file, offset }.read_exact(buf)
+}
+
+/// Other systems have no positioned read, so a lock keeps each seek and its read together.
+#[cfg(not(any(unix, windows)))]
 fn read_exact_at(mut file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()> {
     use std::io::{Read, Seek, SeekFrom};
+    static POSITION: Mutex<()> = Mutex::new(());
+    let _guard = POSITION.lock().unwrap_or_else(PoisonError::into_inner);
     file.seek(SeekFrom::Start(offset))?;
     file.read_exact(buf)
 }
