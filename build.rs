@@ -1,14 +1,60 @@
-//! Makes tables of `src/language/texts/`, sorted by key, for `src/language/mod.rs`.
+//! Generates the text tables, records the version, and with the feature `page` builds the web page that the program embeds.
+//!
+//! The modules are in `build/` and not in `xtask/`, because `cargo package` leaves out the other packages of a workspace.
 
-#[path = "xtask/src/texts.rs"]
+#[cfg(feature = "page")]
+#[path = "build/embedded_page.rs"]
+mod embedded_page;
+#[cfg(feature = "page")]
+#[path = "build/site/mod.rs"]
+#[allow(dead_code, reason = "xtask uses the rest")]
+mod site;
+#[path = "build/texts.rs"]
 mod texts;
+#[path = "build/version.rs"]
+mod version;
 
-use std::error::Error;
-use std::path::Path;
+/// The readers of the test cases, which supply the stores of the lessons.
+#[cfg(feature = "page")]
+#[path = "tests/support"]
+#[allow(dead_code, reason = "the tests use the rest")]
+mod cases {
+    pub mod case;
+    pub mod kafka_archive;
+}
+
+use std::path::{Path, PathBuf};
 use std::{env, fs};
 use texts::Sentences;
 
-fn main() -> Result<(), Box<dyn Error>> {
+type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
+
+fn main() {
+    // Cargo prints this as one line. A returned error would be followed by all the output of this script.
+    if let Err(error) = run() {
+        println!("cargo::error={}", error.to_string().replace('\n', " "));
+    }
+}
+
+fn run() -> Result<()> {
+    let root = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?);
+    let out = PathBuf::from(env::var("OUT_DIR")?);
+    write_text_tables(&out)?;
+
+    let version = version::of(&root, &env::var("CARGO_PKG_VERSION")?);
+    println!("cargo::rustc-env=STORESCOPE_VERSION={version}");
+    println!("cargo::rerun-if-env-changed={}", version::COMMIT_VARIABLE);
+    for file in version::git_files(&root) {
+        println!("cargo::rerun-if-changed={}", file.display());
+    }
+
+    #[cfg(feature = "page")]
+    embedded_page::write(&root, &out)?;
+    Ok(())
+}
+
+/// Writes the tables of `src/language/texts/`, sorted by key, for `src/language/mod.rs`.
+fn write_text_tables(out: &Path) -> Result<()> {
     let folder = Path::new("src/language/texts");
     println!("cargo::rerun-if-changed={}", folder.display());
     let texts = texts::read(folder)?;
@@ -18,8 +64,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         ("CHINESE", texts.chinese),
     ];
     let tables = tables.map(|(name, sentences)| table(name, &sentences));
-    let out = env::var("OUT_DIR")?;
-    fs::write(Path::new(&out).join("texts.rs"), tables.concat())?;
+    fs::write(out.join("texts.rs"), tables.concat())?;
     Ok(())
 }
 

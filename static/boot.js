@@ -2,7 +2,7 @@
 // because the page's security policy allows no inline script.
 const app = document.getElementById("app");
 try {
-  // Where the page is one file, its parts are in it (xtask/src/alone.js); else they lie beside it.
+  // Where the page is one file, its parts are in it (build/site/alone.js); else they lie beside it.
   self.parts = await self.unfold?.();
   await start("first");
   await start("web");

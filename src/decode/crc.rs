@@ -9,7 +9,7 @@ pub fn rocketmq_crc32(bytes: &[u8]) -> u32 {
 pub use {crc32c::crc32c, libdeflater::crc32};
 
 #[cfg(target_arch = "wasm32")]
-pub use crc_fold::{crc32, crc32c};
+pub use super::crc_fold::{crc32, crc32c};
 
 /// The polynomials, the lowest power in the highest bit.
 pub const IEEE: u32 = 0xedb8_8320;

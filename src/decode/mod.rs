@@ -1,6 +1,14 @@
 //! Fields out of bytes: the cursor all formats read with, and what a reader may want besides the values. Knows no broker.
 
 pub mod crc;
+#[cfg(target_arch = "wasm32")]
+#[allow(
+    clippy::indexing_slicing,
+    clippy::arithmetic_side_effects,
+    clippy::as_conversions,
+    reason = "the inner loop of the checksum; its tests compare every length with crc32fast"
+)]
+mod crc_fold;
 pub mod fields;
 pub mod java;
 pub mod num;

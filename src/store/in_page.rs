@@ -1,6 +1,6 @@
 //! A .zip inside the page: one .html that opens from disk and shows what is in it.
 //!
-//! Not here: the page (`xtask/src/alone.rs` makes it, with an empty place), and how it finds what is in it (`xtask/src/alone.js`).
+//! Not here: the page (`build/site/standalone.rs` makes it, with an empty place), and how it finds what is in it (`build/site/alone.js`).
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;

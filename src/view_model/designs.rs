@@ -5,7 +5,7 @@
 //! to one. So there is an answer only where the recovery came to that rule, its numbers are the step's own and those of the [`Side`], and
 //! it leads to the step.
 //!
-//! Not here: which case a store is (`xtask/src/lessons.rs` packs them), and how it was made (`Designs` beside each real broker).
+//! Not here: which case a store is (`build/site/lessons.rs` packs them), and how it was made (`Designs` beside each real broker).
 
 use super::Tone;
 use crate::facts;

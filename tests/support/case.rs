@@ -133,11 +133,7 @@ impl Case {
 
     /// The store before the start. Several cases may share one, under different settings.
     pub fn store(&self) -> Unpacked {
-        let mut folder = self.folder.clone();
-        if let Some(other) = self.about().get("storeOf").and_then(Value::as_str) {
-            folder.set_file_name(other);
-        }
-        unpack(&folder.join("store.tar.zst"))
+        store_in(&self.folder)
     }
 
     /// A store in a form that is found and mostly not followed: what the real broker wrote, and what it made of it once more.
@@ -173,6 +169,17 @@ impl Form {
         }
         settings
     }
+}
+
+/// Reads the store of the case in `folder` without its golden, which the Cargo package does not contain.
+pub fn store_in(folder: &Path) -> Unpacked {
+    let about: Value =
+        serde_json::from_slice(&fs::read(folder.join("case.json")).unwrap()).unwrap();
+    let folder = match about["storeOf"].as_str() {
+        Some(other) => folder.with_file_name(other),
+        None => folder.to_owned(),
+    };
+    unpack(&folder.join("store.tar.zst"))
 }
 
 pub fn settings_of(geometry: &Value) -> BTreeMap<String, String> {

@@ -9,7 +9,7 @@
 mod brokers;
 mod stores;
 
-use crate::{Result, fuzz::processor_time, program, workspace};
+use crate::{Result, program, usage, workspace};
 use brokers::Real;
 use std::{
     env,
@@ -200,10 +200,10 @@ fn against_a_read(storescope: &Path, store: &Store, call: &str) -> Result<(f64, 
         // Into the system's cache.
         plain_read(&store.log)?;
         let read = time(|| plain_read(&store.log))?;
-        let before = processor_time()?;
+        let before = usage::of_children()?.cpu_time;
         let done = time(|| answer(storescope, call, &store.folder))?;
         ratios.push(read.div_duration_f64(done));
-        cpu.push((processor_time()? - before).as_secs_f64() / store.gib);
+        cpu.push((usage::of_children()?.cpu_time - before).as_secs_f64() / store.gib);
     }
     Ok((median(ratios), median(cpu)))
 }

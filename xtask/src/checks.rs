@@ -3,7 +3,7 @@
 //! The lints are no suite of their own: see [`linting_cargo`].
 
 use crate::{
-    Result,
+    Result, portability,
     prerequisites::{self, ensure_wasm_target, linting_cargo},
     tally::{CargoTestOutput, Tally},
     web_build::{self, Profile},
@@ -21,10 +21,11 @@ pub enum Suite {
     Fmt,
     Native,
     Browser,
+    Portability,
 }
 
 impl Suite {
-    const ALL: [Self; 3] = [Self::Fmt, Self::Native, Self::Browser];
+    const ALL: [Self; 4] = [Self::Fmt, Self::Native, Self::Portability, Self::Browser];
 
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|suite| suite.name() == name)
@@ -35,6 +36,7 @@ impl Suite {
             Self::Fmt => "fmt",
             Self::Native => "native",
             Self::Browser => "browser",
+            Self::Portability => "portability",
         }
     }
 }
@@ -56,6 +58,7 @@ pub fn run(only: Option<Suite>) -> ExitCode {
                 all += run_tests("tests of the tasks", task_tests);
                 all
             }
+            Suite::Portability => check("type check for Windows and macOS", portability::check),
             Suite::Browser => run_tests("browser tests", || {
                 let prepared = browser_tests.take().ok_or("they are run once")??;
                 let tests = prepared.join().map_err(|_| "their preparation panicked")?;

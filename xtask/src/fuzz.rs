@@ -11,9 +11,8 @@ use crate::{
     },
     oracle::build_storescope,
     tally::Tally,
-    workspace,
+    usage, workspace,
 };
-use nix::sys::resource::{UsageWho, getrusage};
 use std::{
     fs,
     path::Path,
@@ -98,7 +97,7 @@ pub fn run(asked: &Asked) -> Result<ExitCode> {
             fs::remove_dir_all(&here)?;
         }
     }
-    let largest = getrusage(UsageWho::RUSAGE_CHILDREN)?.max_rss() >> 10;
+    let largest = usage::of_children()?.peak_memory_mib;
     println!(
         "slowest: {:.1?}, {}; largest: {largest} MiB",
         slowest.0, slowest.1
@@ -127,7 +126,7 @@ fn stores() -> Vec<Unpacked> {
 
 /// How long a processor worked for it, and what went wrong.
 fn call(storescope: &Path, command: &str, folder: &Path) -> Result<(Duration, Option<String>)> {
-    let before = processor_time()?;
+    let before = usage::of_children()?.cpu_time;
     // The limits are the shell's: twice the time, so that there is a figure, and no more memory than that.
     let limits = format!(
         "ulimit -t {}; ulimit -v {}; exec \"$@\"",
@@ -143,7 +142,7 @@ fn call(storescope: &Path, command: &str, folder: &Path) -> Result<(Duration, Op
         call.arg("-o").arg(folder.join("report.html"));
     }
     let done = call.stdout(Stdio::null()).stderr(Stdio::piped()).output()?;
-    let took = processor_time()?.saturating_sub(before);
+    let took = usage::of_children()?.cpu_time.saturating_sub(before);
     let fault = match done.status.code() {
         None | Some(4..) => {
             let said = String::from_utf8_lossy(&done.stderr);
@@ -157,12 +156,4 @@ fn call(storescope: &Path, command: &str, folder: &Path) -> Result<(Duration, Op
         Some(_) => None,
     };
     Ok((took, fault))
-}
-
-/// Of all programs that were started here and have ended.
-pub fn processor_time() -> Result<Duration> {
-    let used = getrusage(UsageWho::RUSAGE_CHILDREN)?;
-    let [user, system] = [used.user_time(), used.system_time()]
-        .map(|time| Duration::from_micros((time.tv_sec() * 1_000_000 + time.tv_usec()) as u64));
-    Ok(user + system)
 }

@@ -1,32 +1,40 @@
-//! `cargo xtask …`: builds, serves and tests the project with nothing to install by hand but rustup.
+//! `cargo xtask …`: builds, serves and tests the project with rustup and a C compiler as the only prerequisites.
 //!
 //! What is missing (the wasm target, rustfmt, clippy, a browser for the tests) the commands fetch themselves, or they
 //! say in one line what to install. See `prerequisites`.
 
-mod alone;
 mod bench;
 mod cases;
 mod checks;
 mod fuzz;
-mod lessons;
 mod live;
 mod matrix;
 mod oracle;
 mod oracle_kafka;
 mod oracle_rocketmq;
+#[cfg(test)]
+mod package_test;
 mod pictures;
+mod portability;
 mod prerequisites;
 mod program;
+mod release;
 mod samples;
 mod serve;
 mod shrink;
+#[path = "../../build/site/mod.rs"]
+mod site;
 mod tally;
+#[path = "../../build/texts.rs"]
 mod texts;
+mod usage;
+#[path = "../../build/version.rs"]
+#[allow(dead_code, reason = "build.rs uses the rest")]
+mod version;
 mod web_build;
 mod workspace;
 
 use checks::Suite;
-use flate2::Compression;
 use std::{env, path::Path, process::ExitCode};
 use web_build::Profile;
 
@@ -34,13 +42,15 @@ use web_build::Profile;
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
 const USAGE: &str = "\
-cargo xtask build [--debug]        the page, into dist/; --debug: compiled in a third of the time, as the tests do
-cargo xtask program                the command line with the page in it, one file that runs on any Linux host
-cargo xtask serve [--port N]       the page, built and served on this machine (8080, or the next free port; 0: any)
+cargo xtask build [--debug]        the optimised page, into dist/; --debug: as the tests build it
+cargo xtask program                the program with the page in it, as one file for this system and processor (static on Linux)
+cargo xtask release                the program, the static site as an archive, and checksums, into target/release-files/
+cargo xtask serve [--port N]       the page, built quickly and served on this machine (8080, or the next free port; 0: any)
+                  [--release]             fully optimised, as `build` does
                   [--debug]               built as the tests do
                   [--as-built]            what is in dist/ already, and nothing is built
                   [--until-stdin-closes]  ends together with the program that started it
-cargo xtask test  [--only SUITE]   everything that must hold; SUITE: fmt, native, browser
+cargo xtask test  [--only SUITE]   everything that must hold; SUITE: fmt, native, portability, browser
 cargo xtask texts                  the page's texts and lessons, into the folder that trunk builds (Trunk.toml calls it)
 cargo xtask samples                the page's sample stores, from the cases of the tests
 cargo xtask pictures               the README's pictures (needs a browser)
@@ -60,6 +70,7 @@ cargo xtask fuzz                   damaged stores of both brokers: no command fa
 enum Task {
     Build(Profile),
     Program,
+    Release,
     Serve {
         port: u16,
         /// Without one what is in dist/ is served.
@@ -92,9 +103,10 @@ fn parse(arguments: &[String]) -> Result<Task> {
     let mut task = match words.next() {
         Some("build") => Task::Build(Profile::Release),
         Some("program") => Task::Program,
+        Some("release") => Task::Release,
         Some("serve") => Task::Serve {
             port: serve::DEFAULT_PORT,
-            build: Some(Profile::Release),
+            build: Some(Profile::Quick),
             until_stdin_closes: false,
         },
         Some("test") => Task::Test(None),
@@ -114,6 +126,7 @@ fn parse(arguments: &[String]) -> Result<Task> {
             (Task::Build(profile), "--debug") => *profile = Profile::Debug,
             (Task::Serve { port, .. }, "--port") => *port = parse_port(words.next())?,
             (Task::Serve { build, .. }, "--as-built") => *build = None,
+            (Task::Serve { build, .. }, "--release") => *build = Some(Profile::Release),
             (Task::Serve { build, .. }, "--debug") => *build = Some(Profile::Debug),
             (
                 Task::Serve {
@@ -151,7 +164,7 @@ fn parse_port(word: Option<&str>) -> Result<u16> {
 
 fn parse_suite(word: Option<&str>) -> Result<Suite> {
     word.and_then(Suite::named)
-        .ok_or_else(|| "--only wants one of fmt, native, browser".into())
+        .ok_or_else(|| "--only wants one of fmt, native, portability, browser".into())
 }
 
 fn run(task: Task) -> Result<ExitCode> {
@@ -160,6 +173,11 @@ fn run(task: Task) -> Result<ExitCode> {
             web_build::build(profile)?;
         }
         Task::Program => println!("{}", program::build()?.display()),
+        Task::Release => {
+            for file in release::build()? {
+                println!("{}", file.display());
+            }
+        }
         Task::Serve {
             port,
             build,
@@ -174,14 +192,14 @@ fn run(task: Task) -> Result<ExitCode> {
             }
             serve::serve(&dist, port)?;
         }
-        Task::Test(only) => return Ok(checks::run(only)),
+        Task::Test(only) => {
+            prerequisites::ensure_c_compiler()?;
+            return Ok(checks::run(only));
+        }
         Task::Texts => {
             let folder = env::var_os("TRUNK_STAGING_DIR")
                 .ok_or("trunk says where it builds, in TRUNK_STAGING_DIR")?;
-            let folder = Path::new(&folder);
-            web_build::write_texts(folder)?;
-            lessons::write(&folder.join("samples"))?;
-            alone::write(folder, Compression::best())?;
+            site::write_generated(workspace::root(), Path::new(&folder), Profile::Release)?;
         }
         Task::Samples => samples::make()?,
         Task::Pictures => pictures::make()?,
@@ -212,7 +230,7 @@ mod tests {
             parsed("serve --port 0 --until-stdin-closes")?,
             Task::Serve {
                 port: 0,
-                build: Some(Profile::Release),
+                build: Some(Profile::Quick),
                 until_stdin_closes: true
             }
         );
@@ -220,6 +238,14 @@ mod tests {
             parsed("test --only browser")?,
             Task::Test(Some(Suite::Browser))
         );
+        assert!(matches!(
+            parsed("serve --release")?,
+            Task::Serve {
+                build: Some(Profile::Release),
+                ..
+            }
+        ));
+        assert_eq!(parsed("release")?, Task::Release);
         assert_eq!(parsed("samples")?, Task::Samples);
         assert_eq!(parsed("oracle")?, Task::Oracle(oracle::Asked::default()));
         assert!(matches!(

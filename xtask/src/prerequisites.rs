@@ -1,40 +1,51 @@
 //! What a fresh machine may lack: each `ensure_…` looks first, fetches what is missing, and otherwise says in one line
 //! what to install.
 
-use crate::{Result, workspace};
-use std::{
-    env,
-    path::{Path, PathBuf},
-    process::Command,
-};
-
-pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
+use crate::{Result, site::wasm, workspace};
+use std::{env, fs, path::PathBuf, process::Command};
 
 /// rust-toolchain.toml names the target too, but rustup ignores that where its automatic installation is off.
 pub fn ensure_wasm_target() -> Result<()> {
-    ensure_target(WASM_TARGET)
+    ensure_target(wasm::TARGET)
 }
 
 pub fn ensure_target(target: &str) -> Result<()> {
-    if is_there(target) {
+    if wasm::has_target(workspace::root(), target) {
         return Ok(());
     }
     workspace::run(Command::new("rustup").args(["target", "add", target]))
-        .map_err(|error| format!("{error}; please install Rust's target {target}"))?;
+        .map_err(|error| format!("{error}; run `rustup target add {target}` and try again"))?;
     Ok(())
 }
 
-/// Asks the compiler and not rustup: Rust may come from a distribution.
-fn is_there(target: &str) -> bool {
+/// Checks that C code compiles. The program's allocator and its CRC-32 are C libraries.
+pub fn ensure_c_compiler() -> Result<()> {
+    let folder = workspace::target_dir()?.join("c-compiler-check");
+    fs::create_dir_all(&folder)?;
+    let source = folder.join("check.c");
+    fs::write(&source, "#include <stdlib.h>\n")?;
     let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
-    rustc
-        .current_dir(workspace::root())
-        .args(["--print", "target-libdir", "--target", target]);
-    rustc.output().is_ok_and(|output| {
-        let dir = String::from_utf8_lossy(&output.stdout);
-        output.status.success() && Path::new(dir.trim()).is_dir()
-    })
+    let host = String::from_utf8(rustc.args(["--print", "host-tuple"]).output()?.stdout)?;
+    cc::Build::new()
+        .host(host.trim())
+        .target(host.trim())
+        .opt_level(0)
+        .cargo_metadata(false)
+        .cargo_warnings(false)
+        .out_dir(&folder)
+        .file(source)
+        .try_compile_intermediates()
+        .map_err(|_| format!("no working C compiler was found: {C_COMPILER_HINT}"))?;
+    Ok(())
 }
+
+const C_COMPILER_HINT: &str = if cfg!(windows) {
+    "install the Visual Studio C++ Build Tools"
+} else if cfg!(target_os = "macos") {
+    "run `xcode-select --install`"
+} else {
+    "run `apt-get install gcc libc6-dev` or `dnf install gcc`, or name one in $CC"
+};
 
 /// `component` is `rustfmt` or `clippy`; `subcommand` is what cargo calls it.
 pub fn ensure_component(component: &str, subcommand: &str) -> Result<()> {

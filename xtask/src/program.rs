@@ -2,6 +2,7 @@
 
 use crate::{
     Result, prerequisites,
+    site::standalone,
     web_build::{self, Profile},
     workspace,
 };
@@ -27,8 +28,10 @@ pub fn named_or(build: fn() -> Result<PathBuf>) -> Result<PathBuf> {
 
 /// Returns where it is.
 pub fn build() -> Result<PathBuf> {
-    web_build::build(Profile::Release)?;
+    prerequisites::ensure_c_compiler()?;
+    let dist = web_build::build(Profile::Release)?;
     let mut cargo = workspace::cargo()?;
+    cargo.env("STORESCOPE_PAGE", dist.join(standalone::FILE_NAME));
     cargo.args(["build", "--locked", "--release", "--features", "page"]);
     cargo.args(["--package", "storescope", "--bin", "storescope"]);
     if let Some(target) = TARGET {
@@ -39,5 +42,5 @@ pub fn build() -> Result<PathBuf> {
     let folder = workspace::target_dir()?
         .join(TARGET.unwrap_or_default())
         .join("release");
-    Ok(folder.join("storescope"))
+    Ok(folder.join(format!("storescope{}", env::consts::EXE_SUFFIX)))
 }

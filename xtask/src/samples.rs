@@ -1,11 +1,11 @@
 //! `cargo xtask samples`: the sample stores of the page, from cases that the real broker made.
 //!
-//! A sample is one file: the length of a JSON header (four bytes, big-endian), the header with every path and size, then the
-//! files' bytes one after the other. `index.json` lists them.
+//! A sample is one file (see `build/site/sample_file.rs`). `index.json` lists them.
 
 use crate::{
     Result,
     cases::{case, kafka_archive},
+    site::sample_file::{pack, size},
     workspace,
 };
 use case::{Case, Unpacked};
@@ -99,43 +99,9 @@ pub fn make() -> Result<()> {
     Ok(())
 }
 
-/// Of its files, as the page counts them.
-pub fn size(store: &Unpacked) -> usize {
-    store.files.values().map(Vec::len).sum()
-}
-
-pub fn pack(store: &Unpacked) -> Result<Vec<u8>> {
-    let files: Vec<_> = store
-        .files
-        .iter()
-        .map(|(path, bytes)| json!({"path": path, "size": bytes.len()}))
-        .collect();
-    let header = json!({"name": "store", "files": files, "dirs": store.dirs}).to_string();
-    let mut packed = u32::try_from(header.len())?.to_be_bytes().to_vec();
-    packed.extend_from_slice(header.as_bytes());
-    packed.extend(store.files.values().flatten());
-    Ok(packed)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_packed_store_can_be_taken_apart_by_its_header() -> Result<()> {
-        let files = [("a".to_owned(), vec![1, 2]), ("b/c".to_owned(), vec![3])];
-        let packed = pack(&Unpacked {
-            files: files.into(),
-            dirs: vec!["b".to_owned()],
-        })?;
-        let (length, rest) = packed.split_at(4);
-        let length = u32::from_be_bytes(length.try_into()?);
-        let (header, bytes) = rest.split_at(usize::try_from(length)?);
-        let header: serde_json::Value = serde_json::from_slice(header)?;
-        assert_eq!(header["files"][1], json!({"path": "b/c", "size": 1}));
-        assert_eq!(bytes, [1, 2, 3]);
-        Ok(())
-    }
 
     #[test]
     fn the_samples_of_the_page_are_those_of_the_cases() -> Result<()> {

@@ -3,7 +3,7 @@
 //! It answers GET and HEAD on this machine only, reads nothing outside its folder, and knows no caching, ranges or
 //! keep-alive: for anything more, put dist/ on a real server with the same headers.
 
-use crate::Result;
+use crate::{Result, site::content_type};
 use std::{
     fs,
     io::{self, BufRead, BufReader, Read, Write},
@@ -184,20 +184,6 @@ fn percent_decoded(encoded: &str) -> Option<String> {
 fn hex_digit(character: u8) -> Option<u8> {
     let digit = char::from(character).to_digit(16)?;
     u8::try_from(digit).ok()
-}
-
-pub fn content_type(file: &Path) -> &'static str {
-    match file.extension().and_then(|extension| extension.to_str()) {
-        Some("html") => "text/html; charset=utf-8",
-        Some("js") => "text/javascript; charset=utf-8",
-        Some("css") => "text/css; charset=utf-8",
-        Some("wasm") => "application/wasm",
-        Some("svg") => "image/svg+xml",
-        Some("png") => "image/png",
-        Some("json") => "application/json",
-        Some("md") => "text/plain; charset=utf-8",
-        _ => "application/octet-stream",
-    }
 }
 
 #[cfg(test)]

@@ -1,28 +1,19 @@
-//! The page from its sources: cargo compiles three wasm, the first screen and the page for size and the reader of their workers for speed; wasm-bindgen (as a
-//! library, so that its version is the one in Cargo.lock and nobody installs a tool) writes the glue, and the rest is copied.
-//!
-//! No wasm-opt: the newest gains less than one percent of what is sent, and those of the distributions cannot read
-//! what rustc writes today.
+//! Builds the page into `dist/` with [`site`], and reports the download size of an optimised build.
 
 use crate::{
-    Result, alone, lessons,
-    prerequisites::{WASM_TARGET, ensure_wasm_target, linting_cargo},
-    texts, workspace,
+    Result,
+    prerequisites::{ensure_wasm_target, linting_cargo},
+    site::{self, standalone, wasm},
+    workspace,
 };
 use flate2::{Compression, write::GzEncoder};
 use std::{
     fmt, fs,
     io::{self, Write},
     path::{Path, PathBuf},
-    thread,
 };
-use wasm_bindgen_cli_support::Bindgen;
 
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Profile {
-    Release,
-    Debug,
-}
+pub use site::Profile;
 
 /// Where the built page is.
 pub fn folder() -> PathBuf {
@@ -31,139 +22,25 @@ pub fn folder() -> PathBuf {
 
 /// Builds the page and returns the folder with it.
 pub fn build(profile: Profile) -> Result<PathBuf> {
-    let (root, dist) = (workspace::root(), folder());
-    let compiled = compile_all(profile)?;
-    start_afresh(&dist)?;
-    bind_all(&compiled, &dist, profile)?;
-    copy_tree(&root.join("static"), &dist)?;
-    write_texts(&dist)?;
-    lessons::write(&dist.join("samples"))?;
-    let html = fs::read_to_string(root.join("index.html"))?;
-    fs::write(dist.join("index.html"), without_trunk(&html))?;
-
-    if profile == Profile::Debug {
-        alone::write(&dist, Compression::fast())?;
-        println!("built dist/, to be tried");
-        return Ok(dist);
-    }
-    let (page, behind) = sizes(&dist)?;
-    let alone = alone::write(&dist, Compression::best())?.div_ceil(1024);
-    println!(
-        "built dist/: the first page is {page}; all that is fetched behind it, {behind}; in one file, {alone} KiB"
-    );
-    Ok(dist)
-}
-
-/// The texts that the page fetches behind its first screen.
-pub fn write_texts(folder: &Path) -> Result<()> {
-    let texts = texts::read(&workspace::root().join("src/language/texts"))?;
-    for (name, sentences) in [("en", texts.more_english), ("zh", texts.chinese)] {
-        let file = folder.join(name).with_extension("json");
-        fs::write(file, serde_json::to_string(&sentences)?)?;
-    }
-    Ok(())
-}
-
-/// The first screen and the page: for a release compiled for size.
-const PAGE: [&str; 2] = ["first", "web"];
-/// The program of the page's workers: for a release compiled for speed.
-const READER: [&str; 1] = ["reader"];
-
-/// The profile of the root Cargo.toml for a page that is tried.
-const TRIED: &str = "tried";
-
-/// Returns the compiled wasm, still without its JavaScript.
-pub fn compile_all(profile: Profile) -> Result<Vec<PathBuf>> {
     ensure_wasm_target()?;
-    if profile == Profile::Debug {
-        return compile(&[PAGE.as_slice(), &READER].concat(), TRIED);
-    }
-    // At once: each keeps one core busy for minutes, and cargo has a lock for each.
-    thread::scope(|scope| {
-        // Of another thread's error its words are enough.
-        let reader = scope.spawn(|| compile(&READER, "release").map_err(|error| error.to_string()));
-        let mut compiled = compile(&PAGE, "web")?;
-        compiled.extend(reader.join().map_err(|_| "the reader's build panicked")??);
-        Ok(compiled)
-    })
-}
-
-fn compile(names: &[&str], profile: &str) -> Result<Vec<PathBuf>> {
-    let mut cargo = match profile {
-        TRIED => linting_cargo()?,
-        _ => workspace::cargo()?,
+    let cargo = match profile {
+        Profile::Debug => linting_cargo,
+        Profile::Quick | Profile::Release => workspace::cargo,
     };
-    cargo
-        .args(["build", "--locked", "--package", "storescope"])
-        .args(names.iter().flat_map(|name| ["--bin", name]))
-        .args(["--features", "web", "--profile", profile])
-        .args(["--target", WASM_TARGET]);
-    workspace::run(&mut cargo)?;
-    let built = workspace::target_dir()?
-        .join(WASM_TARGET)
-        .join(workspace::folder_of(profile));
-    let wasm = |name| built.join(name).with_extension("wasm");
-    Ok(names.iter().map(wasm).collect())
-}
-
-/// An old build leaves nothing behind, such as a sample that is gone.
-fn start_afresh(dist: &Path) -> io::Result<()> {
-    match fs::remove_dir_all(dist) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-        _ => {}
+    let modules = wasm::compile(&cargo, &workspace::target_dir()?, profile)?;
+    let dist = folder();
+    site::assemble(workspace::root(), &modules, &dist, profile)?;
+    if profile == Profile::Release {
+        let (page, later) = sizes(&dist)?;
+        let single_file = fs::metadata(dist.join(standalone::FILE_NAME))?.len();
+        println!(
+            "built dist/: start page {page}; loaded later {later}; single file {} KiB",
+            single_file.div_ceil(1024)
+        );
+    } else {
+        println!("built dist/ without full optimisation; to host it, run `cargo xtask build`");
     }
-    fs::create_dir_all(dist)
-}
-
-/// At once: each takes some seconds of one core.
-fn bind_all(compiled: &[PathBuf], dist: &Path, profile: Profile) -> Result<()> {
-    thread::scope(|scope| {
-        // Of another thread's error its words are enough.
-        let bind = |wasm| bind(wasm, dist, profile).map_err(|error| error.to_string());
-        let bound: Vec<_> = compiled
-            .iter()
-            .map(|wasm| scope.spawn(move || bind(wasm)))
-            .collect();
-        for one in bound {
-            one.join().map_err(|_| "wasm-bindgen panicked")??;
-        }
-        Ok(())
-    })
-}
-
-/// Writes NAME.js and NAME_bg.wasm. A debug build keeps the names of functions, which a panic's trace then shows.
-fn bind(wasm: &Path, dist: &Path, profile: Profile) -> Result<()> {
-    let release = profile == Profile::Release;
-    Bindgen::new()
-        .input_path(wasm)
-        .web(true)?
-        .typescript(false)
-        .remove_name_section(release)
-        .remove_producers_section(release)
-        .generate(dist)?;
-    Ok(())
-}
-
-fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
-    fs::create_dir_all(to)?;
-    for entry in fs::read_dir(from)? {
-        let entry = entry?;
-        let target = to.join(entry.file_name());
-        if entry.file_type()?.is_dir() {
-            copy_tree(&entry.path(), &target)?;
-        } else {
-            fs::copy(entry.path(), &target)?;
-        }
-    }
-    Ok(())
-}
-
-/// index.html is written for trunk: its directives are the lines that open with `<link data-trunk`.
-fn without_trunk(html: &str) -> String {
-    html.lines()
-        .filter(|line| !line.contains("<link data-trunk"))
-        .flat_map(|line| [line, "\n"])
-        .collect()
+    Ok(dist)
 }
 
 #[derive(Clone, Copy, Default)]
@@ -192,6 +69,9 @@ fn sizes(dist: &Path) -> io::Result<(Size, Size)> {
                 if name != "samples" {
                     folders.push(entry.path());
                 }
+                continue;
+            }
+            if name == standalone::FILE_NAME {
                 continue;
             }
             let bytes = fs::read(entry.path())?;
@@ -228,15 +108,6 @@ fn gzip_size(bytes: &[u8]) -> io::Result<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_page_keeps_all_lines_but_those_for_trunk() {
-        let html = "<head>\n<link data-trunk rel=\"rust\">\n<link rel=\"icon\">\n</head>\n";
-        assert_eq!(
-            without_trunk(html),
-            "<head>\n<link rel=\"icon\">\n</head>\n"
-        );
-    }
 
     #[test]
     fn neither_sample_stores_nor_the_reader_count_as_part_of_the_first_page() -> Result<()> {

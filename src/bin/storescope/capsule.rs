@@ -13,20 +13,21 @@ use storescope::capsule::pack::pack;
 use storescope::recovery::outcome::EndKind;
 use storescope::what_if::evidence::evidence;
 
-/// All of the page in one file, with an empty place for a capsule: `cargo xtask build` makes it.
+/// Returns the single-file page, with an empty slot for a capsule. `build.rs` builds it.
 #[cfg(feature = "page")]
 pub fn page() -> Result<&'static str, String> {
-    Ok(include_str!("../../../dist/alone.html"))
+    Ok(include_str!(concat!(env!("OUT_DIR"), "/alone.html")))
 }
 
-/// A program that never leaves the checkout it was built in takes the page from there.
+/// Reads the single-file page from the checkout in which this program was built.
 #[cfg(not(feature = "page"))]
 pub fn page() -> Result<&'static str, String> {
     let built = concat!(env!("CARGO_MANIFEST_DIR"), "/dist/alone.html");
     match std::fs::read_to_string(built) {
         Ok(page) => Ok(page.leak()),
         Err(_) => Err(
-            "this storescope was built without the page; for one that has it: cargo xtask program"
+            "this storescope was built without the page: install it with \
+                       `--features page`, or run `cargo xtask build` in its checkout"
                 .to_owned(),
         ),
     }

@@ -1,4 +1,4 @@
-//! The page's files, out of the page in one file (`xtask/src/alone.rs`): each part of it is one, in gzip.
+//! The page's files, out of the page in one file (`build/site/standalone.rs`): each part of it is one, in gzip.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;

@@ -4,18 +4,19 @@
 //! A browser lets a page from disk fetch nothing, not even what lies beside it, so every file of the page is in it as text, and `alone.js` gives
 //! each an address again.
 
-use crate::{Result, serve::content_type, workspace};
+use super::content_type;
+use crate::Result;
 use base64::{Engine, prelude::BASE64_STANDARD};
 use flate2::{Compression, write::GzEncoder};
 use sha2::{Digest, Sha256};
 use std::{fs, io::Write, path::Path};
 
-const PAGE: &str = "alone.html";
+pub const FILE_NAME: &str = "alone.html";
 
-/// Writes it beside the files that it is made of; returns its size.
-pub fn write(dist: &Path, packing: Compression) -> Result<usize> {
+/// Writes the single-file page beside the files that it is made of.
+pub fn write(root: &Path, dist: &Path, packing: Compression) -> Result<()> {
     let text = |name: &str| fs::read_to_string(dist.join(name));
-    let html = fs::read_to_string(workspace::root().join("index.html"))?;
+    let html = fs::read_to_string(root.join("index.html"))?;
     let (head, body) = html.split_once("</head>").ok_or("index.html has no head")?;
     let (body, end) = body.split_once("</body>").ok_or("index.html has no body")?;
     let style = text("style.css")?;
@@ -33,8 +34,8 @@ pub fn write(dist: &Path, packing: Compression) -> Result<usize> {
         end,
     ]
     .concat();
-    fs::write(dist.join(PAGE), &page)?;
-    Ok(page.len())
+    fs::write(dist.join(FILE_NAME), page)?;
+    Ok(())
 }
 
 /// The head is written for a server: what is fetched from it stands in lines of its own, and so do the words about that.
@@ -45,7 +46,7 @@ fn without_fetches(head: &str) -> String {
     lines.flat_map(|line| [line, "\n"]).collect()
 }
 
-/// As strict as what a server sends (`serve.rs`): this script and this style, what they make of the parts, and nothing from or to any host.
+/// As strict as what a server sends (`xtask/src/serve.rs`): this script and this style, what they make of the parts, and nothing from or to any host.
 fn policy(script: &str, style: &str) -> String {
     let hash = |text: &str| BASE64_STANDARD.encode(Sha256::digest(text));
     format!(
@@ -68,7 +69,7 @@ fn parts(dist: &Path, folder: &Path, packing: Compression) -> Result<String> {
             continue;
         }
         let name = path.to_string_lossy().replace('\\', "/");
-        if name == PAGE {
+        if name == FILE_NAME {
             continue;
         }
         let mut packed = GzEncoder::new(Vec::new(), packing);

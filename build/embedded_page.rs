@@ -1,0 +1,78 @@
+//! Builds the single-file page for the feature `page`, so that an installed program needs no checkout.
+
+use crate::Result;
+use crate::site::{self, Profile, wasm};
+use std::path::Path;
+use std::process::Command;
+use std::{env, fs};
+
+/// Names a single-file page that is already built. `cargo xtask program` sets it.
+const PREBUILT_VARIABLE: &str = "STORESCOPE_PAGE";
+
+const SOURCES: [&str; 6] = [
+    "Cargo.toml",
+    "index.html",
+    "lessons",
+    "src",
+    "static",
+    "docs/releases",
+];
+
+/// Writes the single-file page into `out`, where `src/bin/storescope/capsule.rs` includes it.
+pub fn write(root: &Path, out: &Path) -> Result<()> {
+    println!("cargo::rerun-if-env-changed={PREBUILT_VARIABLE}");
+    let page = match env::var_os(PREBUILT_VARIABLE) {
+        Some(prebuilt) => {
+            println!("cargo::rerun-if-changed={}", prebuilt.display());
+            prebuilt.into()
+        }
+        None => {
+            for source in SOURCES {
+                println!("cargo::rerun-if-changed={source}");
+            }
+            build(root, out)?;
+            out.join("site").join(site::standalone::FILE_NAME)
+        }
+    };
+    fs::copy(&page, out.join(site::standalone::FILE_NAME))
+        .map_err(|error| format!("cannot read {}: {error}", page.display()))?;
+    Ok(())
+}
+
+fn build(root: &Path, out: &Path) -> Result<()> {
+    if !wasm::has_target(root, wasm::TARGET) {
+        let target = wasm::TARGET;
+        return Err(format!(
+            "the page needs the WebAssembly target: run `rustup target add {target}` and try again"
+        )
+        .into());
+    }
+    let profile = match env::var("PROFILE")?.as_str() {
+        "release" => Profile::Release,
+        _ => Profile::Quick,
+    };
+    // The outer Cargo holds the lock on its own target directory until this script ends.
+    let target_dir = out.join("target");
+    let cargo = || Ok(nested_cargo(root, &target_dir));
+    let modules = wasm::compile(&cargo, &target_dir, profile)?;
+    site::assemble(root, &modules, &out.join("site"), profile)
+}
+
+/// Returns a Cargo command without the settings of the native build that runs this script.
+fn nested_cargo(root: &Path, target_dir: &Path) -> Command {
+    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    for (name, _) in env::vars_os() {
+        let text = name.to_string_lossy();
+        if text.starts_with("CARGO_CFG_") || text.starts_with("CARGO_FEATURE_") {
+            cargo.env_remove(&name);
+        }
+    }
+    cargo
+        .current_dir(root)
+        .env("CARGO_TARGET_DIR", target_dir)
+        .env("CARGO_BUILD_BUILD_DIR", target_dir)
+        // This repeats `.cargo/config.toml`, which is not part of the package.
+        .env("CARGO_ENCODED_RUSTFLAGS", "-Ctarget-feature=+simd128")
+        .env_remove("RUSTC_WORKSPACE_WRAPPER");
+    cargo
+}

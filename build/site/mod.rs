@@ -1,0 +1,107 @@
+//! Builds the static site from its sources. Both `cargo xtask` and `build.rs` (with the feature `page`) use this module.
+
+pub mod lessons;
+pub mod sample_file;
+pub mod standalone;
+pub mod wasm;
+
+use crate::{Result, texts};
+use flate2::Compression;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+/// How the WebAssembly modules are compiled.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Profile {
+    /// Fully optimised: the page for size and its workers for speed.
+    Release,
+    /// Lightly optimised, for a short first build.
+    Quick,
+    /// With function names and overflow checks, for the browser tests.
+    Debug,
+}
+
+/// Replaces the folder `site` with the complete site, given the compiled `modules`.
+pub fn assemble(root: &Path, modules: &[PathBuf], site: &Path, profile: Profile) -> Result<()> {
+    recreate_dir(site)?;
+    wasm::bind(modules, site, profile)?;
+    copy_tree(&root.join("static"), site)?;
+    let html = fs::read_to_string(root.join("index.html"))?;
+    fs::write(site.join("index.html"), without_trunk(&html))?;
+    write_generated(root, site, profile)
+}
+
+/// Adds the texts, the lessons and the single-file page to a site that has all its other files.
+pub fn write_generated(root: &Path, site: &Path, profile: Profile) -> Result<()> {
+    let texts = texts::read(&root.join("src/language/texts"))?;
+    for (language, sentences) in [("en", texts.more_english), ("zh", texts.chinese)] {
+        let file = site.join(language).with_extension("json");
+        fs::write(file, serde_json::to_string(&sentences)?)?;
+    }
+    lessons::write(root, &site.join("samples"))?;
+    let compression = match profile {
+        Profile::Release => Compression::best(),
+        Profile::Quick | Profile::Debug => Compression::fast(),
+    };
+    standalone::write(root, site, compression)
+}
+
+/// Returns the media type for a file of the site.
+pub fn content_type(file: &Path) -> &'static str {
+    match file.extension().and_then(|extension| extension.to_str()) {
+        Some("html") => "text/html; charset=utf-8",
+        Some("js") => "text/javascript; charset=utf-8",
+        Some("css") => "text/css; charset=utf-8",
+        Some("wasm") => "application/wasm",
+        Some("svg") => "image/svg+xml",
+        Some("png") => "image/png",
+        Some("json") => "application/json",
+        Some("md") => "text/plain; charset=utf-8",
+        _ => "application/octet-stream",
+    }
+}
+
+/// Creates an empty folder, so that no file of an earlier build remains.
+pub fn recreate_dir(folder: &Path) -> io::Result<()> {
+    match fs::remove_dir_all(folder) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+        _ => {}
+    }
+    fs::create_dir_all(folder)
+}
+
+fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let target = to.join(entry.file_name());
+        if entry.file_type()?.is_dir() {
+            copy_tree(&entry.path(), &target)?;
+        } else {
+            fs::copy(entry.path(), &target)?;
+        }
+    }
+    Ok(())
+}
+
+/// Removes the lines of `index.html` that are directives for Trunk.
+fn without_trunk(html: &str) -> String {
+    html.lines()
+        .filter(|line| !line.contains("<link data-trunk"))
+        .flat_map(|line| [line, "\n"])
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_page_keeps_all_lines_but_those_for_trunk() {
+        let html = "<head>\n<link data-trunk rel=\"rust\">\n<link rel=\"icon\">\n</head>\n";
+        assert_eq!(
+            without_trunk(html),
+            "<head>\n<link rel=\"icon\">\n</head>\n"
+        );
+    }
+}

@@ -1,0 +1,44 @@
+//! The `.store` file of a sample: the length of a JSON header (four bytes, big-endian), the header with every path and size, and then
+//! the contents of the files in that order.
+
+use crate::{Result, cases::case::Unpacked};
+use serde_json::json;
+
+/// Returns the total size of the files in bytes.
+pub fn size(store: &Unpacked) -> usize {
+    store.files.values().map(Vec::len).sum()
+}
+
+pub fn pack(store: &Unpacked) -> Result<Vec<u8>> {
+    let files: Vec<_> = store
+        .files
+        .iter()
+        .map(|(path, bytes)| json!({"path": path, "size": bytes.len()}))
+        .collect();
+    let header = json!({"name": "store", "files": files, "dirs": store.dirs}).to_string();
+    let mut packed = u32::try_from(header.len())?.to_be_bytes().to_vec();
+    packed.extend_from_slice(header.as_bytes());
+    packed.extend(store.files.values().flatten());
+    Ok(packed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_packed_store_can_be_taken_apart_by_its_header() -> Result<()> {
+        let files = [("a".to_owned(), vec![1, 2]), ("b/c".to_owned(), vec![3])];
+        let packed = pack(&Unpacked {
+            files: files.into(),
+            dirs: vec!["b".to_owned()],
+        })?;
+        let (length, rest) = packed.split_at(4);
+        let length = u32::from_be_bytes(length.try_into()?);
+        let (header, bytes) = rest.split_at(usize::try_from(length)?);
+        let header: serde_json::Value = serde_json::from_slice(header)?;
+        assert_eq!(header["files"][1], json!({"path": "b/c", "size": 1}));
+        assert_eq!(bytes, [1, 2, 3]);
+        Ok(())
+    }
+}

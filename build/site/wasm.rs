@@ -1,0 +1,119 @@
+//! Compiles the site's three WebAssembly modules and generates their JavaScript bindings.
+//!
+//! wasm-bindgen runs as a library, so its version is the one in `Cargo.lock` and there is no tool to install. wasm-opt is not used: the
+//! newest version saves less than 1% of the download, and the versions in Linux distributions cannot read what rustc writes.
+
+use super::Profile;
+use crate::Result;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{env, thread};
+use wasm_bindgen_cli_support::Bindgen;
+
+pub const TARGET: &str = "wasm32-unknown-unknown";
+
+/// The start screen and the application.
+const PAGE: [&str; 2] = ["first", "web"];
+/// The program of the web workers.
+const READER: [&str; 1] = ["reader"];
+
+/// Creates a Cargo command that runs in the package root.
+pub type NewCargo<'a> = &'a (dyn Fn() -> Result<Command> + Sync);
+
+/// Returns true if the standard library for `target` is installed. This asks rustc, because Rust may not come from rustup.
+pub fn has_target(root: &Path, target: &str) -> bool {
+    let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
+    rustc
+        .current_dir(root)
+        .args(["--print", "target-libdir", "--target", target]);
+    rustc.output().is_ok_and(|output| {
+        let dir = String::from_utf8_lossy(&output.stdout);
+        output.status.success() && Path::new(dir.trim()).is_dir()
+    })
+}
+
+/// Compiles all modules and returns their paths. `cargo` must build into `target_dir`.
+pub fn compile(cargo: NewCargo<'_>, target_dir: &Path, profile: Profile) -> Result<Vec<PathBuf>> {
+    let all = [PAGE.as_slice(), &READER].concat();
+    let build = |names: &[&str], profile| build(cargo()?, target_dir, names, profile);
+    match profile {
+        Profile::Debug => build(&all, "tried"),
+        Profile::Quick => all
+            .iter()
+            .map(|name| build_unoptimised(cargo()?, target_dir, name))
+            .collect(),
+        // Each of the two builds keeps one core busy for minutes, and Cargo locks each profile separately.
+        Profile::Release => thread::scope(|scope| {
+            let reader =
+                scope.spawn(|| build(&READER, "release").map_err(|error| error.to_string()));
+            let mut modules = build(&PAGE, "web")?;
+            modules.extend(reader.join().map_err(|_| "the reader's build panicked")??);
+            Ok(modules)
+        }),
+    }
+}
+
+fn build(
+    mut cargo: Command,
+    target_dir: &Path,
+    names: &[&str],
+    profile: &str,
+) -> Result<Vec<PathBuf>> {
+    run(select(cargo.arg("build"), names, profile))?;
+    let module = |name: &&str| module_path(target_dir, name, profile);
+    Ok(names.iter().map(module).collect())
+}
+
+/// Builds one unoptimised program on the optimised library. A Cargo profile cannot tell a package's programs from its library.
+fn build_unoptimised(mut cargo: Command, target_dir: &Path, name: &str) -> Result<PathBuf> {
+    run(select(cargo.arg("rustc"), &[name], "quick").args(["--", "-Copt-level=0"]))?;
+    Ok(module_path(target_dir, name, "quick"))
+}
+
+fn select<'c>(cargo: &'c mut Command, names: &[&str], profile: &str) -> &'c mut Command {
+    cargo
+        .args(["--locked", "--package", "storescope"])
+        .args(names.iter().flat_map(|name| ["--bin", name]))
+        .args(["--features", "web", "--profile", profile])
+        .args(["--target", TARGET])
+}
+
+fn run(cargo: &mut Command) -> Result<()> {
+    match cargo.status() {
+        Ok(status) if status.success() => Ok(()),
+        Ok(status) => Err(format!("cargo could not build the page ({status})").into()),
+        Err(error) => Err(format!("cannot start cargo: {error}").into()),
+    }
+}
+
+fn module_path(target_dir: &Path, name: &str, profile: &str) -> PathBuf {
+    target_dir.join(format!("{TARGET}/{profile}/{name}.wasm"))
+}
+
+/// Writes `NAME.js` and `NAME_bg.wasm` into `site` for each module, in parallel.
+pub fn bind(modules: &[PathBuf], site: &Path, profile: Profile) -> Result<()> {
+    thread::scope(|scope| {
+        let bind = |module| bind_one(module, site, profile).map_err(|error| error.to_string());
+        let threads: Vec<_> = modules
+            .iter()
+            .map(|module| scope.spawn(move || bind(module)))
+            .collect();
+        for thread in threads {
+            thread.join().map_err(|_| "wasm-bindgen panicked")??;
+        }
+        Ok(())
+    })
+}
+
+fn bind_one(module: &Path, site: &Path, profile: Profile) -> Result<()> {
+    // A debug build keeps the function names for the stack trace of a panic.
+    let strip = profile != Profile::Debug;
+    Bindgen::new()
+        .input_path(module)
+        .web(true)?
+        .typescript(false)
+        .remove_name_section(strip)
+        .remove_producers_section(strip)
+        .generate(site)?;
+    Ok(())
+}

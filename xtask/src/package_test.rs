@@ -1,0 +1,32 @@
+//! Tests that the Cargo package has the files that `build.rs` needs to build the page.
+
+use crate::{Result, site, workspace};
+use std::{env, fs, path::Path};
+
+#[test]
+fn the_site_can_be_assembled_from_the_packaged_files_alone() -> Result<()> {
+    let mut cargo = workspace::cargo()?;
+    let output = cargo
+        .args(["package", "--list", "--allow-dirty"])
+        .output()?;
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{errors}");
+
+    let package = env::temp_dir().join(format!("xtask-package-{}", std::process::id()));
+    for name in String::from_utf8(output.stdout)?.lines() {
+        let (from, to) = (workspace::root().join(name), package.join(name));
+        // Cargo generates a few of the listed files.
+        if from.exists() {
+            fs::create_dir_all(to.parent().unwrap_or(Path::new("")))?;
+            fs::copy(from, to)?;
+        }
+    }
+    let site = package.join("site");
+    site::assemble(&package, &[], &site, site::Profile::Quick)?;
+    let page = fs::read_to_string(site.join(site::standalone::FILE_NAME))?;
+    assert!(page.contains(r#"data-part="samples/01-abort.store""#));
+    for source in ["build/site/alone.js", "docs/releases/kafka.tsv"] {
+        assert!(package.join(source).exists(), "{source}");
+    }
+    Ok(fs::remove_dir_all(package)?)
+}
