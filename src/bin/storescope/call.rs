@@ -28,10 +28,12 @@ storescope capsule PATH [STORE OPTIONS] -o FILE.zip|.html [--no-redact]
                                                              the names behind its aliases stand in FILE.names.json, for whoever may read them
 storescope open    PATH... [STORE OPTIONS] [--port N]        the page over this store, which stays here: served on this machine alone, read-only;
                                                              of several nodes each, and what is lost with the one that does not go on
+storescope open    [--port N]                                the start page, with its samples and lessons
 storescope compare PATH [PATH] [STORE OPTIONS] [--with STORE OPTIONS] [--json]
                                                              two stores, or one store under two releases or settings, side by side
 storescope compare PATH --with [--delete FILE]... [--create FILE]...
                                                              what if a file or folder were not there, or an empty one were: tried in memory
+storescope --version                                         the version and the commit of this build
 
 STORE OPTIONS: [--store FOLDER] [--broker RELEASE] [--set KEY=VALUE]... [--settings JSON] [--conf BROKER.CONF] [--at TIME]
 PATH is a RocketMQ store, a Kafka log directory or a .zip, .tar, .tar.gz or .tar.zst of one, or a capsule, opened read-only; --store names one of several stores in it.
@@ -74,6 +76,8 @@ pub struct Call {
 pub struct ForOpen {
     /// Other nodes of the same broker.
     pub others: Vec<PathBuf>,
+    /// True if no PATH was given, so the page starts with its samples.
+    pub is_without_store: bool,
     /// 0 for any.
     pub port: u16,
     /// Whether this is the reader behind a worker of the page: `open` itself starts those.
@@ -99,6 +103,7 @@ pub enum Command {
     Capsule,
     Open,
     Compare,
+    Version,
 }
 
 pub fn parse() -> Result<Option<Call>, String> {
@@ -175,6 +180,7 @@ pub fn parse() -> Result<Option<Call>, String> {
                 let text = text.map_err(|error| format!("{path}: {error}"))?;
                 words = toml::from_str(&text).map_err(|error| format!("{path}: {error}"))?;
             }
+            Short('V') | Long("version") => command = Some(Command::Version),
             Short('h') | Long("help") => return Ok(None),
             Value(word) if command.is_none() => {
                 command = Some(match word.to_str() {
@@ -209,6 +215,10 @@ pub fn parse() -> Result<Option<Call>, String> {
     }
     if !asked.edits.is_empty() {
         return Err("--delete and --create are for compare, behind --with".to_owned());
+    }
+    if path.is_none() && matches!(command, Some(Command::Open | Command::Version)) {
+        open.is_without_store = true;
+        path = Some(PathBuf::new());
     }
     match (command, path) {
         (Some(command), Some(path)) => Ok(Some(Call {

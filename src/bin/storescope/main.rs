@@ -38,6 +38,8 @@ use written::NewFile;
 #[global_allocator]
 static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
+const VERSION: &str = concat!("storescope ", env!("STORESCOPE_VERSION"));
+
 fn main() -> ExitCode {
     let mut call = match call::parse() {
         Ok(Some(call)) => call,
@@ -61,6 +63,7 @@ fn main() -> ExitCode {
         Command::Compare => compare::compare,
         // It reads the store when a page asks.
         Command::Open => return open_page(&call),
+        Command::Version => return terminal::answer([VERSION], 0),
     };
     match open(&call.path, &mut call.asked) {
         Ok(opened) => answer(&call, opened),

@@ -45,13 +45,24 @@ impl Page {
 
     /// The page over a store on this machine, as `storescope open` serves it.
     pub fn open(store: &Path, options: &[&str]) -> Result<Self> {
+        let mut program = Self::open_command()?;
+        program.arg(store).args(options);
+        Self::served_by(program)
+    }
+
+    /// The start page, as `storescope open` serves it without a path.
+    pub fn open_without_store() -> Result<Self> {
+        Self::served_by(Self::open_command()?)
+    }
+
+    fn open_command() -> Result<Command> {
         if env::var_os("STORESCOPE").is_none() {
             // It takes the built page.
             Self::shared()?;
         }
         let mut program = Command::new(command_line()?);
-        program.arg("open").arg(store).args(options);
-        Self::served_by(program)
+        program.arg("open");
+        Ok(program)
     }
 
     fn served_by(mut program: Command) -> Result<Self> {

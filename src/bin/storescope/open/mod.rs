@@ -26,11 +26,15 @@ use storescope::view_model::route::{Route, Source, View};
 pub use reader::read;
 
 pub fn open(call: &Call) -> ExitCode {
+    if call.open.is_without_store && call.asked != Asked::default() {
+        return wrong_call("store options need a PATH");
+    }
     let page = match capsule::page() {
         Ok(page) => page,
         Err(error) => return failed(&error),
     };
-    let nodes: Vec<PathBuf> = [&call.path]
+    let nodes: Vec<PathBuf> = (!call.open.is_without_store)
+        .then_some(&call.path)
         .into_iter()
         .chain(&call.open.others)
         .map(|path| path.canonicalize().unwrap_or_else(|_| path.clone()))

@@ -177,3 +177,16 @@ fn no_request_is_answered_without_the_token_nor_from_a_page_of_somebody_else() -
     }
     Ok(())
 }
+
+#[test]
+fn without_a_path_the_start_page_is_served_and_a_sample_opens() -> Result<()> {
+    let page = Page::open_without_store()?;
+    let browser = Browser::start()?;
+    browser.goto(page.url())?;
+    browser.wait_for("the samples", |browser| browser.exists("#app .sample"))?;
+    browser.click("#app .sample")?;
+    browser.wait_for("the store", |browser| browser.exists(".rail"))?;
+    assert_eq!(browser.outcome()?["end"]["kind"], "started");
+    assert_eq!(browser.severe()?, Vec::<String>::new());
+    Ok(())
+}
