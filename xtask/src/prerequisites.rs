@@ -72,6 +72,19 @@ pub fn linting_cargo() -> Result<Command> {
     Ok(cargo)
 }
 
+/// Installs a JDK and Maven if they are missing and the system allows it.
+pub fn ensure_java() -> Result<()> {
+    let present = || find_on_path(&["javac"]).is_some() && find_on_path(&["mvn"]).is_some();
+    if !present() && is_root() && find_on_path(&["apt-get"]).is_some() {
+        apt_get(&["update"])?;
+        install(&["default-jdk-headless", "maven"])?;
+    }
+    if present() {
+        return Ok(());
+    }
+    Err("please install a JDK (17 or later) and Maven".into())
+}
+
 /// A Chromium or Chrome, and the chromedriver that steers it.
 pub struct Browser {
     pub chrome: PathBuf,

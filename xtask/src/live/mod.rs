@@ -1,18 +1,127 @@
 //! `cargo xtask live`: tests storescope's advice against whole brokers with real clients.
+//!
+//! docs/live-trials.md describes the trials. Start reading at [`trial`], and at [`judge`] for what
+//! makes one fail.
 
+mod cluster;
+mod damage;
+mod events;
+mod evidence;
+mod files;
+mod java;
+mod judge;
 mod options;
+mod outcome;
+mod prediction;
+mod recording;
+mod records;
+mod replicas;
+mod report;
+mod restart;
+mod sandbox;
+mod settings;
+mod trial;
 
 pub use options::Options;
 
-use crate::{Result, oracle};
-use std::process::ExitCode;
+use crate::{Result, oracle, prerequisites, program, workspace};
+use java::Installation;
+use options::Setup;
+use recording::Recording;
+use std::{
+    collections::BTreeMap,
+    path,
+    process::ExitCode,
+    sync::{
+        OnceLock,
+        atomic::{AtomicUsize, Ordering},
+    },
+    thread,
+};
 
 pub fn run(options: &Options) -> Result<ExitCode> {
     let first_seed = options.seed_base.map_or_else(oracle::fresh_seed, Ok)?;
     let trials = options.trials(first_seed)?;
-    Err(format!(
-        "{} trials selected, but running them is not implemented yet",
+    println!(
+        "Trials: {} (repeat with --seed-base {first_seed})",
         trials.len()
-    )
-    .into())
+    );
+    // A host that cannot isolate the brokers should fail before anything is downloaded.
+    sandbox::Sandbox::new()?;
+    prerequisites::ensure_java()?;
+    let storescope = program::named_or(|| oracle::build_storescope("dev"))?;
+    let work = match &options.work {
+        Some(folder) => path::absolute(folder)?,
+        None => workspace::target_dir()?.join("live"),
+    };
+
+    let setups: BTreeMap<String, &Setup> = trials
+        .iter()
+        .map(|(setup, _)| (setup.name(), setup))
+        .collect();
+    let setups: Vec<&Setup> = setups.into_values().collect();
+    let mut installations = BTreeMap::new();
+    for setup in &setups {
+        installations.insert(setup.release_name(), Installation::prepare(&work, setup)?);
+    }
+    let mut recordings = BTreeMap::new();
+    for recording in in_parallel(&setups, options.jobs, |setup| {
+        Recording::load_or_record(&work, setup, &installations[&setup.release_name()])
+            .map_err(|error| format!("cannot record {}: {error}", setup.name()))
+    }) {
+        let recording = recording?;
+        recording
+            .installation
+            .archive_classes(&recording.folder())?;
+        recordings.insert(recording.setup.name(), recording);
+    }
+
+    let verdicts = in_parallel(&trials, options.jobs, |(setup, seed)| {
+        let verdict = trial::run(&storescope, &recordings[&setup.name()], *seed);
+        eprintln!("{}", verdict.describe());
+        verdict
+    });
+    Ok(if report::print(&verdicts) {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    })
+}
+
+/// Runs Checkstyle on the clients, and compiles them with every warning as an error.
+#[expect(dead_code, reason = "the checks do not call it yet")]
+pub fn lint() -> Result<()> {
+    prerequisites::ensure_java()?;
+    let work = workspace::target_dir()?.join("live");
+    let output = format!("-Dlint.output={}", work.join("checkstyle").display());
+    workspace::run(java::maven().args([&output, "checkstyle:check"]))?;
+    for setup in options::oldest_setups() {
+        Installation::prepare(&work, &setup)?;
+    }
+    Ok(())
+}
+
+/// Applies `task` to every item on `jobs` threads and returns the results in order.
+fn in_parallel<'a, T: Sync, R: Send + Sync>(
+    items: &'a [T],
+    jobs: usize,
+    task: impl Fn(&'a T) -> R + Sync,
+) -> Vec<R> {
+    let next = AtomicUsize::new(0);
+    let results: Vec<OnceLock<R>> = items.iter().map(|_| OnceLock::new()).collect();
+    thread::scope(|scope| {
+        for _ in 0..jobs.min(items.len()) {
+            scope.spawn(|| {
+                loop {
+                    let index = next.fetch_add(1, Ordering::Relaxed);
+                    let Some(item) = items.get(index) else { break };
+                    results[index].get_or_init(|| task(item));
+                }
+            });
+        }
+    });
+    results
+        .into_iter()
+        .filter_map(OnceLock::into_inner)
+        .collect()
 }

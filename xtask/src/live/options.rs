@@ -3,7 +3,7 @@
 use crate::{Result, oracle::Broker};
 use std::path::PathBuf;
 
-const ROCKETMQ_RELEASES: &[&str] = &["4.9.7", "5.3.3", "5.5.1"];
+const ROCKETMQ_RELEASES: &[&str] = &["4.9.7", "5.3.3", "5.5.0"];
 const KAFKA_RELEASES: &[&str] = &["3.9.2", "4.4.0"];
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -19,6 +19,47 @@ pub struct Setup {
     pub broker: Broker,
     pub release: String,
     pub topology: Topology,
+}
+
+impl Setup {
+    /// Returns the release as storescope's `--broker` option takes it.
+    pub fn release_name(&self) -> String {
+        format!("{}-{}", self.broker.name(), self.release)
+    }
+
+    pub fn name(&self) -> String {
+        format!("{}-{}", self.release_name(), self.topology.name())
+    }
+
+    pub fn nodes(&self) -> usize {
+        match (self.topology, self.broker) {
+            (Topology::Single, _) => 1,
+            (Topology::Replicated, Broker::RocketMq) => 2,
+            (Topology::Replicated, Broker::Kafka) => 3,
+        }
+    }
+}
+
+impl Topology {
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Single => "single",
+            Self::Replicated => "replicated",
+        }
+    }
+}
+
+/// Returns a single node of each broker's oldest default release, which has the fewest APIs.
+pub fn oldest_setups() -> [Setup; 2] {
+    [
+        (Broker::RocketMq, ROCKETMQ_RELEASES),
+        (Broker::Kafka, KAFKA_RELEASES),
+    ]
+    .map(|(broker, releases)| Setup {
+        broker,
+        release: releases[0].to_owned(),
+        topology: Topology::Single,
+    })
 }
 
 #[derive(Debug, PartialEq)]
@@ -40,7 +81,7 @@ impl Default for Options {
             topology: None,
             seeds: 20,
             seed_base: None,
-            jobs: 3,
+            jobs: 4,
             work: None,
         }
     }

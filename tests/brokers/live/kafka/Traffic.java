@@ -1,0 +1,153 @@
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaException;
+
+/** Sends mixed traffic to a new Kafka cluster until xtask ends this process. */
+final class Traffic {
+    private static final int ROUNDS = 100;
+    private static final int ROUNDS_BEFORE_KILL = 10;
+    private static final int ROUNDS_AFTER_FAILOVER = 5;
+
+    private final Events events;
+    private final KafkaProducer<String, byte[]> plain = Clients.producer(Map.of());
+    private final List<KafkaProducer<String, byte[]>> compressing = new ArrayList<>();
+    private final KafkaProducer<String, byte[]> transactional =
+        Clients.producer(Map.of("transactional.id", "pay"));
+    private int sequence;
+
+    private Traffic(Events events) {
+        this.events = events;
+        for (String codec : List.of("gzip", "snappy", "lz4", "zstd")) {
+            compressing.add(Clients.producer(Map.of("compression.type", codec)));
+        }
+    }
+
+    public static void main(String[] arguments) {
+        Harness.runAndHalt(() -> {
+            Events events = new Events(arguments[0]);
+            Harness.pause("ready");
+            Admin admin = Clients.admin();
+            short replicas = (short) Clients.NODES;
+            admin.createTopics(List.of(
+                new NewTopic("orders", 2, replicas),
+                new NewTopic("clicks", 1, replicas),
+                new NewTopic(Clients.TRANSACTIONAL_TOPIC, 2, replicas),
+                // This topic rolls, so that damage can also hit a segment that recovery skips.
+                new NewTopic("events", 1, replicas).configs(Map.of("segment.bytes", "1048576"))
+            )).all().get();
+            for (Clients.Group group : Clients.GROUPS) {
+                group.topics().forEach(topic -> events.write("subscribed", group.name(), topic));
+                Harness.inBackground(() -> consume(events, group));
+            }
+            new Traffic(events).run(admin);
+        });
+    }
+
+    private static void consume(Events events, Clients.Group group) throws InterruptedException {
+        var consumer = Clients.consumer(
+            Map.of("group.id", group.name(), "auto.offset.reset", "earliest"));
+        consumer.subscribe(group.topics());
+        while (true) {
+            try {
+                var records = consumer.poll(Duration.ofMillis(500));
+                records.forEach(record -> Clients.received(events, group, record));
+                if (!records.isEmpty()) {
+                    consumer.commitSync();
+                }
+            } catch (KafkaException error) {
+                System.out.println(group.name() + " will retry after " + error);
+            }
+            Thread.sleep(400);
+        }
+    }
+
+    private void run(Admin admin) throws Exception {
+        transactional.initTransactions();
+        for (int round = 0; round < ROUNDS; round++) {
+            sendRound(round);
+            sendTransaction(round);
+        }
+        for (Clients.Group group : Clients.GROUPS) {
+            Harness.require("a commit by " + group.name(), () -> !admin
+                .listConsumerGroupOffsets(group.name()).partitionsToOffsetAndMetadata().get()
+                .isEmpty());
+        }
+        // The timeout has passed when a trial starts, so the coordinator aborts this transaction.
+        var abandoned = Clients.producer(
+            Map.of("transactional.id", "abandoned", "transaction.timeout.ms", 10_000));
+        abandoned.initTransactions();
+        sendInTransaction(abandoned);
+        sendTransaction(0);
+        // No transaction ends near the kill. A restarted coordinator can drop the markers that it
+        // still owes, which would leave a hanging transaction in every trial of this recording.
+        int round = 0;
+        while (round < ROUNDS_BEFORE_KILL) {
+            sendRound(round++);
+        }
+        Harness.announce("loaded");
+        int roundsWithoutNode = 0;
+        while (roundsWithoutNode < ROUNDS_AFTER_FAILOVER) {
+            sendRound(round++);
+            if (Clients.NODES > 1 && admin.describeCluster().nodes().get().size() < Clients.NODES) {
+                roundsWithoutNode++;
+            }
+        }
+        plain.flush();
+        compressing.forEach(KafkaProducer::flush);
+        Harness.pause("failed-over");
+    }
+
+    private void sendRound(int round) throws InterruptedException {
+        send(plain, "orders", 16, 200, "plain");
+        send(plain, "events", 12, 2000, "plain");
+        send(compressing.get(round % compressing.size()), "clicks", 10, 150, "plain");
+        Thread.sleep(50);
+    }
+
+    private void sendTransaction(int round) {
+        List<String> ids = sendInTransaction(transactional);
+        if (round % 4 == 3) {
+            setState(ids, "aborted");
+            transactional.abortTransaction();
+        } else {
+            setState(ids, "in-doubt");
+            transactional.commitTransaction();
+            setState(ids, "committed");
+        }
+    }
+
+    private List<String> sendInTransaction(KafkaProducer<String, byte[]> producer) {
+        producer.beginTransaction();
+        List<String> ids = new ArrayList<>();
+        for (int batch = 0; batch < 2; batch++) {
+            ids.addAll(send(producer, Clients.TRANSACTIONAL_TOPIC, 6, 150, "open"));
+            producer.flush();
+        }
+        return ids;
+    }
+
+    private void setState(List<String> ids, String state) {
+        ids.forEach(id -> events.write("state", id, state));
+    }
+
+    private List<String> send(
+        KafkaProducer<String, byte[]> producer, String topic, int count, int size, String state) {
+        List<String> ids = new ArrayList<>();
+        for (int index = 0; index < count; index++) {
+            String id = topic + sequence++;
+            ids.add(id);
+            events.write("send", id, topic, state, 0);
+            producer.send(Clients.record(topic, id, size), (result, error) -> {
+                if (error == null) {
+                    events.write("ack", id, topic + "-" + result.partition(), result.offset());
+                }
+            });
+        }
+        return ids;
+    }
+}

@@ -1,0 +1,129 @@
+//! Starts the brokers and the client of one run inside a sandbox.
+
+use super::{
+    files,
+    java::{self, Installation},
+    options::Setup,
+    sandbox::{Process, Sandbox},
+    settings::{self, Settings},
+};
+use crate::{Result, oracle::Broker};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+    time::Duration,
+};
+
+pub const EVENTS_FILE: &str = "events.tsv";
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(150);
+const KAFKA_CLUSTER_ID: &str = "q1Sh-9_ISia_zwGINzRvyQ";
+
+/// Returns where a node keeps its store in the folder of a run.
+pub fn store_of(folder: &Path, node: usize) -> PathBuf {
+    folder.join(format!("store{node}"))
+}
+
+pub struct Cluster<'a> {
+    setup: &'a Setup,
+    installation: &'a Installation,
+    folder: &'a Path,
+    sandbox: Sandbox,
+}
+
+impl<'a> Cluster<'a> {
+    pub fn new(setup: &'a Setup, installation: &'a Installation, folder: &'a Path) -> Result<Self> {
+        // Java looks up the host's own name, and the sandbox has no name service.
+        let host = files::output_of(Command::new("uname").arg("-n"))?;
+        fs::write(folder.join("hosts"), format!("127.0.0.1 localhost {host}"))?;
+        let conf = folder.join("home/conf");
+        fs::create_dir_all(&conf)?;
+        if setup.broker == Broker::RocketMq {
+            fs::write(folder.join("namesrv.conf"), "listenPort=9876\n")?;
+            for name in ["logback_broker.xml", "logback_namesrv.xml"] {
+                fs::copy(
+                    java::sources().join("rocketmq/logback.xml"),
+                    conf.join(name),
+                )?;
+            }
+        }
+        Ok(Self {
+            setup,
+            installation,
+            folder,
+            sandbox: Sandbox::new()?,
+        })
+    }
+
+    /// Starts the client `Traffic` or `Drain`, which first pauses at the stage `ready`.
+    pub fn start_client(&self, class: &str) -> Result<Process> {
+        let release = format!("-Dlive.release={}", self.setup.release);
+        let nodes = format!("-Dlive.nodes={}", self.setup.nodes());
+        self.java("client", &[&release, &nodes, class, EVENTS_FILE])
+    }
+
+    /// Prepares the empty log directory of a new Kafka node.
+    pub fn format(&self, node: usize, settings: &Settings) -> Result<()> {
+        let conf = self.write_conf(node, settings)?;
+        let tool = "kafka.tools.StorageTool";
+        self.java(
+            "format",
+            &[tool, "format", "-t", KAFKA_CLUSTER_ID, "-c", &conf],
+        )?
+        .finish()
+    }
+
+    pub fn start_node(&self, node: usize, settings: &Settings) -> Result<Process> {
+        let conf = self.write_conf(node, settings)?;
+        let main: &[&str] = match self.setup.broker {
+            Broker::RocketMq => &["org.apache.rocketmq.broker.BrokerStartup", "-c", &conf],
+            Broker::Kafka => &["kafka.Kafka", &conf],
+        };
+        self.java(&format!("node{node}"), main)
+    }
+
+    /// Waits for a node and returns false if it exits or hangs during startup.
+    pub fn has_started(&self, node: &mut Process) -> Result<bool> {
+        let message = match self.setup.broker {
+            Broker::RocketMq => "boot success",
+            Broker::Kafka => "Kafka Server started",
+        };
+        node.prints(message, STARTUP_TIMEOUT)
+    }
+
+    /// Waits for a node whose store is undamaged.
+    pub fn require_started(&self, node: &mut Process) -> Result<()> {
+        if self.has_started(node)? {
+            return Ok(());
+        }
+        Err(node.failure("did not start on an undamaged store"))
+    }
+
+    fn write_conf(&self, node: usize, settings: &Settings) -> Result<String> {
+        let name = format!("node{node}.conf");
+        fs::write(self.folder.join(&name), settings::to_text(settings))?;
+        Ok(name)
+    }
+
+    fn java(&self, name: &str, main: &[&str]) -> Result<Process> {
+        let mut arguments = self.installation.arguments(self.folder, name);
+        if self.setup.broker == Broker::RocketMq {
+            let home = self.folder.join("home");
+            let home = home.display();
+            arguments.extend([
+                format!("-Drocketmq.home.dir={home}"),
+                format!("-Drmq.logback.configurationFile={home}/conf/logback_broker.xml"),
+                "-Drocketmq.client.logLevel=WARN".into(),
+                "-Drocketmq.client.rebalance.waitInterval=2000".into(),
+            ]);
+        } else {
+            arguments.extend([
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn".into(),
+                "-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info".into(),
+            ]);
+        }
+        arguments.extend(main.iter().map(|&argument| argument.to_owned()));
+        self.sandbox
+            .java(&arguments, &self.folder.join(format!("{name}.log")))
+    }
+}

@@ -1,0 +1,165 @@
+//! Works out what the damage left of each message, by comparing the store with the undamaged one.
+
+use super::{
+    events::{Observation, Place, Traffic},
+    files,
+    prediction::LossRow,
+    records::{FIRST_FILE, LogFile, Record, Role},
+};
+use crate::{Result, oracle::Broker};
+use std::{collections::HashMap, path::Path};
+
+const QUEUE_ENTRY_BYTES: usize = 20;
+
+/// One stored copy of a message, or one internal record.
+#[derive(Clone, Debug)]
+pub struct StoredCopy {
+    /// The id is absent for internal records and for unacknowledged Kafka records.
+    pub id: Option<String>,
+    pub place: Place,
+    pub physical_offset: Option<u64>,
+    pub uniq_key: Option<String>,
+    pub role: Role,
+    pub intact: bool,
+    /// Its header, its consume queue entry or a later record of its queue survives.
+    pub traced: bool,
+}
+
+#[derive(Default)]
+pub struct Evidence {
+    copies: Vec<StoredCopy>,
+    by_id: HashMap<String, Vec<usize>>,
+    by_place: HashMap<Place, usize>,
+    by_physical_offset: HashMap<u64, usize>,
+    by_uniq_key: HashMap<String, usize>,
+}
+
+impl Evidence {
+    pub fn collect(
+        broker: Broker,
+        logs: &[LogFile],
+        damaged: &Path,
+        traffic: &Traffic,
+    ) -> Result<Self> {
+        let ids: HashMap<&Place, &String> = (traffic.messages.iter())
+            .filter_map(|(id, message)| Some((message.acknowledged_at.as_ref()?, id)))
+            .collect();
+        let mut copies = Vec::new();
+        for log in logs {
+            let now = files::read_written(&damaged.join(&log.path))?;
+            let same = |start, end| now.get(start..end) == log.bytes.get(start..end);
+            for record in &log.records {
+                let intact = same(record.bytes.start, record.bytes.end);
+                let traced = same(record.bytes.start, record.payload.start)
+                    || broker == Broker::RocketMq && has_queue_entry(damaged, record)?;
+                for offset in record.offsets.clone() {
+                    let place = (record.queue.clone(), offset);
+                    let (id, physical_offset) = match broker {
+                        Broker::RocketMq => (record.keys.clone(), Some(record.bytes.start as u64)),
+                        Broker::Kafka => (ids.get(&place).map(|&id| id.clone()), None),
+                    };
+                    copies.push(StoredCopy {
+                        id,
+                        place,
+                        physical_offset,
+                        uniq_key: record.uniq_key.clone(),
+                        role: record.role,
+                        intact,
+                        traced,
+                    });
+                }
+            }
+        }
+        Ok(Self::new(copies))
+    }
+
+    /// The copies of each queue must be in the order of their offsets.
+    pub fn new(mut copies: Vec<StoredCopy>) -> Self {
+        let mut later_survivor = HashMap::new();
+        for copy in copies.iter_mut().rev() {
+            let survives = later_survivor.entry(copy.place.0.clone()).or_insert(false);
+            *survives |= copy.intact;
+            copy.traced |= *survives;
+        }
+        let mut evidence = Self::default();
+        for (index, copy) in copies.iter().enumerate() {
+            if let Some(id) = &copy.id {
+                evidence.by_id.entry(id.clone()).or_default().push(index);
+            }
+            evidence.by_place.insert(copy.place.clone(), index);
+            evidence
+                .by_physical_offset
+                .extend(copy.physical_offset.map(|at| (at, index)));
+            evidence
+                .by_uniq_key
+                .extend(copy.uniq_key.clone().map(|key| (key, index)));
+        }
+        evidence.copies = copies;
+        evidence
+    }
+
+    pub fn copies_of(&self, id: &str) -> impl Iterator<Item = &StoredCopy> {
+        self.by_id
+            .get(id)
+            .into_iter()
+            .flatten()
+            .map(|&index| &self.copies[index])
+    }
+
+    /// Returns true if the copy that consumers would read is intact. For a message that has no
+    /// such copy yet, its held form counts.
+    pub fn is_intact(&self, id: &str) -> bool {
+        let delivered = self
+            .copies_of(id)
+            .any(|copy| copy.role == Role::Deliverable);
+        let role = if delivered {
+            Role::Deliverable
+        } else {
+            Role::Held
+        };
+        self.copies_of(id)
+            .any(|copy| copy.role == role && copy.intact)
+    }
+
+    pub fn left_a_trace(&self, id: &str, seen: &Observation) -> bool {
+        self.copies_of(id).any(|copy| {
+            let (queue, offset) = &copy.place;
+            copy.traced
+                || seen
+                    .committed
+                    .get(queue)
+                    .is_some_and(|committed| committed > offset)
+        })
+    }
+
+    /// Returns the copy that a row of `losses` names. A row whose record was destroyed has no
+    /// message id, so its position in the undamaged store identifies it.
+    pub fn find(&self, row: &LossRow) -> Option<&StoredCopy> {
+        let index = (row
+            .physical_offset
+            .and_then(|at| self.by_physical_offset.get(&at)))
+        .or_else(|| self.by_uniq_key.get(row.uniq_key.as_ref()?))
+        .or_else(|| self.by_place.get(&row.place()?))?;
+        Some(&self.copies[*index])
+    }
+}
+
+fn has_queue_entry(store: &Path, record: &Record) -> Result<bool> {
+    let (topic, number) = record
+        .queue
+        .rsplit_once('-')
+        .ok_or("a queue has no number")?;
+    let file = store
+        .join("consumequeue")
+        .join(topic)
+        .join(number)
+        .join(FIRST_FILE);
+    if !file.exists() {
+        return Ok(false);
+    }
+    let entries = files::read_written(&file)?;
+    let entry = entries
+        .chunks(QUEUE_ENTRY_BYTES)
+        .nth(usize::try_from(record.offsets.start)?);
+    Ok(entry.is_some_and(|entry| entry.iter().any(|&byte| byte != 0)))
+}

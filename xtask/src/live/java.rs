@@ -1,0 +1,189 @@
+//! Fetches a broker release, compiles the clients against it, and builds Java command lines.
+
+use super::{files, options::Setup};
+use crate::{Result, oracle::Broker, workspace};
+use std::{
+    collections::HashSet,
+    env, fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+/// Runs are short, so startup time matters more than peak speed.
+const FAST_STARTUP: [&str; 3] = [
+    "-XX:+UseSerialGC",
+    "-XX:TieredStopAtLevel=1",
+    "-XX:-UsePerfData",
+];
+
+/// RocketMQ unmaps its files through these packages.
+const OPENED_PACKAGES: [&str; 5] = [
+    "java.nio",
+    "sun.nio.ch",
+    "java.lang",
+    "java.util",
+    "jdk.internal.ref",
+];
+
+pub fn sources() -> PathBuf {
+    workspace::root().join("tests/brokers/live")
+}
+
+pub fn maven() -> Command {
+    let mut maven = Command::new("mvn");
+    let inherited = env::var("MAVEN_OPTS").unwrap_or_default();
+    maven
+        .env(
+            "MAVEN_OPTS",
+            format!("{} {inherited}", FAST_STARTUP.join(" ")),
+        )
+        .args(["--quiet", "--batch-mode", "--file"])
+        .arg(sources().join("pom.xml"));
+    maven
+}
+
+/// The jars of one broker release, with the clients compiled against them.
+pub struct Installation {
+    folder: PathBuf,
+    broker: Broker,
+    libraries: String,
+}
+
+impl Installation {
+    pub fn prepare(work: &Path, setup: &Setup) -> Result<Self> {
+        let folder = work.join("brokers").join(setup.release_name());
+        let lib = folder.join("lib");
+        if !lib.exists() {
+            // An interrupted download must not look like a complete one.
+            let partial = folder.join("lib.partial");
+            workspace::run(
+                maven()
+                    .arg(format!("-P{}", setup.broker.name()))
+                    .arg(format!("-Dbroker.version={}", setup.release))
+                    .arg(format!("-DoutputDirectory={}", partial.display()))
+                    .args(["-DincludeScope=runtime", "dependency:copy-dependencies"]),
+            )?;
+            fs::rename(partial, &lib)?;
+        }
+        let libraries = env::join_paths(files::below(&lib)?)?;
+        let installation = Self {
+            folder,
+            broker: setup.broker,
+            libraries: libraries.to_string_lossy().into_owned(),
+        };
+        installation.compile()?;
+        Ok(installation)
+    }
+
+    /// Returns a checksum of the client sources other than `excluded`, for use in cache keys.
+    pub fn checksum_without(&self, excluded: &str) -> Result<u32> {
+        let mut hasher = crc32fast::Hasher::new();
+        for source in self.client_sources()? {
+            if !source.ends_with(excluded) {
+                hasher.update(&fs::read(source)?);
+            }
+        }
+        Ok(hasher.finalize())
+    }
+
+    fn client_sources(&self) -> Result<Vec<PathBuf>> {
+        let mut all = files::below(&sources().join("common"))?;
+        all.extend(files::below(&sources().join(self.broker.name()))?);
+        all.retain(|file| files::has_extension(file, "java"));
+        Ok(all)
+    }
+
+    fn compile(&self) -> Result<()> {
+        let client_sources = self.client_sources()?;
+        let mut text = Vec::new();
+        for source in &client_sources {
+            text.extend(fs::read(source)?);
+        }
+        let stamp = self.folder.join("compiled-sources");
+        if fs::read(&stamp).is_ok_and(|compiled| compiled == text) {
+            return Ok(());
+        }
+        let classes = self.folder.join("classes");
+        files::recreate(&classes)?;
+        // The two disabled checks report defects in the brokers' jars, not in the clients.
+        workspace::run(
+            Command::new("javac")
+                .args(FAST_STARTUP.map(|flag| format!("-J{flag}")))
+                .args(["-Xlint:all,-path,-classfile", "-Werror", "-proc:none"])
+                .args(["-encoding", "UTF-8", "-cp", &self.libraries, "-d"])
+                .arg(classes)
+                .args(client_sources),
+        )?;
+        Ok(fs::write(stamp, text)?)
+    }
+
+    fn archive(&self) -> PathBuf {
+        self.folder.join("classes.jsa")
+    }
+
+    /// Builds a class-data archive from the class lists in `folder`, to shorten every later start.
+    pub fn archive_classes(&self, folder: &Path) -> Result<()> {
+        if self.archive().exists() {
+            return Ok(());
+        }
+        let (mut seen, mut merged) = (HashSet::new(), String::new());
+        for file in files::below(folder)? {
+            if !files::has_extension(&file, "classlist") {
+                continue;
+            }
+            let text = fs::read_to_string(file)?;
+            // The last line of a killed process may be incomplete.
+            for line in text
+                .split_inclusive('\n')
+                .filter_map(|line| line.strip_suffix('\n'))
+            {
+                // Newer JDKs number the classes, and the numbers of two lists would collide.
+                let entry = line.split(" id: ").next().unwrap_or(line);
+                if seen.insert(entry.to_owned()) {
+                    merged.extend([entry, "\n"]);
+                }
+            }
+        }
+        let list = self.folder.join("merged.classlist");
+        fs::write(&list, merged)?;
+        files::output_of(
+            Command::new("java")
+                .args(["-Xshare:dump", "-cp", &self.libraries])
+                .arg(format!("-XX:SharedClassListFile={}", list.display()))
+                .arg(format!(
+                    "-XX:SharedArchiveFile={}",
+                    self.archive().display()
+                )),
+        )?;
+        Ok(())
+    }
+
+    /// Returns the JVM arguments for the process `name`, which writes only inside `folder`.
+    pub fn arguments(&self, folder: &Path, name: &str) -> Vec<String> {
+        let home = folder.display();
+        let mut arguments = FAST_STARTUP.map(String::from).to_vec();
+        arguments
+            .extend(OPENED_PACKAGES.map(|it| format!("--add-opens=java.base/{it}=ALL-UNNAMED")));
+        arguments.extend([
+            "-Xms192m".into(),
+            "-Xmx768m".into(),
+            "-Dfile.encoding=UTF-8".into(),
+            "-Djava.net.preferIPv4Stack=true".into(),
+            format!("-Djdk.net.hosts.file={home}/hosts"),
+            format!("-Djava.io.tmpdir={home}/home"),
+            format!("-Duser.home={home}/home"),
+            "-cp".into(),
+            format!(
+                "{}:{}",
+                self.libraries,
+                self.folder.join("classes").display()
+            ),
+        ]);
+        arguments.push(if self.archive().exists() {
+            format!("-XX:SharedArchiveFile={}", self.archive().display())
+        } else {
+            format!("-XX:DumpLoadedClassList={home}/{name}.classlist")
+        });
+        arguments
+    }
+}

@@ -1,0 +1,162 @@
+//! Asks storescope about a damaged store, and runs the scripts that it prints.
+
+use super::{
+    events::Place,
+    files,
+    settings::{self, Settings},
+};
+use crate::Result;
+use serde::Deserialize;
+use serde_json::Value;
+use std::{
+    ffi::OsString,
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct LossRow {
+    pub topic: Option<String>,
+    #[serde(alias = "partition")]
+    pub queue_id: Option<i64>,
+    #[serde(alias = "offset")]
+    pub queue_offset: Option<i64>,
+    pub physical_offset: Option<u64>,
+    pub uniq_key: Option<String>,
+    pub fate: String,
+    pub kind: Option<String>,
+}
+
+impl LossRow {
+    pub fn place(&self) -> Option<Place> {
+        Some((
+            format!("{}-{}", self.topic.as_ref()?, self.queue_id?),
+            self.queue_offset?,
+        ))
+    }
+
+    /// A row without a kind claims to be a user message, as the headline then counts it.
+    pub fn is_user_loss(&self) -> bool {
+        self.fate != "cleaned" && self.kind.as_deref().is_none_or(|kind| kind == "user")
+    }
+}
+
+#[derive(Debug, Deserialize)]
+pub struct Plan {
+    pub title: String,
+    pub steps: Vec<Value>,
+    pub expect: Value,
+}
+
+impl Plan {
+    pub fn is_local(&self) -> bool {
+        self.steps.iter().all(|step| step["do"] != "restore")
+    }
+
+    pub fn is_as_it_is(&self) -> bool {
+        self.steps.is_empty()
+    }
+
+    /// Returns true if the plan announces the side effect with a positive count.
+    pub fn names(&self, effect: &str) -> bool {
+        self.expect[effect].as_u64().is_some_and(|count| count > 0)
+    }
+}
+
+pub struct Prediction {
+    /// The action is absent if the program gives no advice.
+    pub action: Option<String>,
+    /// This is true if `recover` and `plan` give the same advice.
+    pub consistent: bool,
+    pub plans: Vec<Plan>,
+    pub losses: Vec<LossRow>,
+}
+
+impl Prediction {
+    pub fn first_local_plan(&self) -> Option<usize> {
+        self.plans.iter().position(Plan::is_local)
+    }
+
+    /// Returns the plan that an operator would follow, unless the advice cannot be followed here.
+    pub fn advised_plan(&self) -> Option<usize> {
+        match self.action.as_deref() {
+            Some("start") => self.plans.iter().position(Plan::is_as_it_is),
+            Some("restore" | "unknown") => None,
+            _ => self.first_local_plan(),
+        }
+    }
+}
+
+/// The program, with the store and options that every call in a trial shares.
+pub struct Storescope<'a> {
+    pub program: &'a Path,
+    pub store: &'a Path,
+    pub options: Vec<OsString>,
+}
+
+impl Storescope<'_> {
+    /// Saves the answers in `folder`, so that a failure can be investigated.
+    pub fn predict(&self, folder: &Path) -> Result<Prediction> {
+        let ask = |command: &str| -> Result<String> {
+            let answer = self.call(command, &["--json"])?;
+            fs::write(folder.join(format!("{command}.json")), &answer)?;
+            Ok(answer)
+        };
+        let recovery: Value = serde_json::from_str(&ask("recover")?)?;
+        let mut plan: Value = serde_json::from_str(&ask("plan")?)?;
+        let losses = ask("losses")?;
+        let action = &recovery["advice"]["action"];
+        Ok(Prediction {
+            action: action.as_str().map(String::from),
+            consistent: *action == plan["advice"]["action"],
+            plans: serde_json::from_value(plan["plans"].take())?,
+            losses: losses
+                .lines()
+                .map(serde_json::from_str)
+                .collect::<serde_json::Result<_>>()?,
+        })
+    }
+
+    /// Runs the script of the plan with this one-based number, or else the default script, and
+    /// returns the settings that it printed.
+    pub fn run_script(
+        &self,
+        number: Option<usize>,
+        folder: &Path,
+        copy: &Path,
+    ) -> Result<Settings> {
+        let text = match number {
+            Some(number) => self.call("plan", &["--sh", "--plan", &number.to_string()])?,
+            None => self.call("plan", &["--sh"])?,
+        };
+        if text.trim().is_empty() {
+            return Err("storescope printed no script".into());
+        }
+        let script: PathBuf = folder.join("plan.sh");
+        fs::write(&script, text)?;
+        let printed = files::output_of(Command::new("sh").args([&script, self.store, copy]))?;
+        fs::write(folder.join("plan.log"), &printed)?;
+        Ok(settings::parse(&printed))
+    }
+
+    fn call(&self, command: &str, flags: &[&str]) -> Result<String> {
+        let output = Command::new(self.program)
+            .arg(command)
+            .arg(self.store)
+            .args(&self.options)
+            .args(flags)
+            .output()
+            .map_err(|error| format!("cannot start {}: {error}", self.program.display()))?;
+        // The statuses 1 and 2 describe the store, not a failure of the program.
+        if !matches!(output.status.code(), Some(0..=2)) {
+            let errors = String::from_utf8_lossy(&output.stderr);
+            let reason = errors.lines().next().unwrap_or_default();
+            return Err(
+                format!("storescope {command} failed ({}): {reason}", output.status).into(),
+            );
+        }
+        Ok(String::from_utf8(output.stdout)?)
+    }
+}

@@ -1,0 +1,199 @@
+//! Collects the judgements of each trial and prints them as one table.
+
+use super::{damage::Damage, judge::Rescue, options::Setup};
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+/// The violations that a judgement found, or `None` if it could not be made.
+type Findings = Option<Vec<String>>;
+
+const HEADER: [&str; 14] = [
+    "release",
+    "node",
+    "seed",
+    "damage",
+    "advice",
+    "plans",
+    "lost as is",
+    "lost as advised",
+    "(a) harm",
+    "(b) original",
+    "(c) saved",
+    "(d) list",
+    "(e) effects",
+    "time",
+];
+
+pub struct Verdict {
+    setup: Setup,
+    seed: u32,
+    role: &'static str,
+    folder: PathBuf,
+    pub damage_detail: String,
+    pub action: Option<String>,
+    pub plans: Vec<String>,
+    pub lost_as_it_is: Option<usize>,
+    pub lost_as_advised: Option<usize>,
+    pub harm: Findings,
+    pub original_changed: Findings,
+    pub rescue: Option<Rescue>,
+    /// These are examples of intact messages that the first plan does not save.
+    pub unsaved: String,
+    pub loss_list: Findings,
+    pub unnamed_effects: Findings,
+    pub error: Option<String>,
+    pub duration: Duration,
+}
+
+impl Verdict {
+    pub fn new(setup: &Setup, seed: u32, role: &'static str, folder: &Path) -> Self {
+        Self {
+            setup: setup.clone(),
+            seed,
+            role,
+            folder: folder.to_owned(),
+            damage_detail: String::new(),
+            action: None,
+            plans: Vec::new(),
+            lost_as_it_is: None,
+            lost_as_advised: None,
+            harm: None,
+            original_changed: None,
+            rescue: None,
+            unsaved: String::new(),
+            loss_list: None,
+            unnamed_effects: None,
+            error: None,
+            duration: Duration::ZERO,
+        }
+    }
+
+    fn failures(&self) -> Vec<String> {
+        let judgements = [
+            ('a', &self.harm),
+            ('b', &self.original_changed),
+            ('d', &self.loss_list),
+            ('e', &self.unnamed_effects),
+        ];
+        let mut failures: Vec<_> = self
+            .error
+            .iter()
+            .map(|error| format!("error: {error}"))
+            .collect();
+        for (letter, findings) in judgements {
+            failures.extend(
+                findings
+                    .iter()
+                    .flatten()
+                    .map(|finding| format!("({letter}) {finding}")),
+            );
+        }
+        failures
+    }
+
+    /// A low share of saved messages fails only the total, but is worth a look in any trial.
+    pub fn needs_attention(&self) -> bool {
+        !self.failures().is_empty() || self.rescue.is_some_and(|rescue| !rescue.is_enough())
+    }
+
+    /// Describes the trial in one line, and in enough detail to debug it if it needs attention.
+    pub fn describe(&self) -> String {
+        let title = format!("{} seed {}", self.setup.name(), self.seed);
+        if !self.needs_attention() {
+            return format!("{title}: passed");
+        }
+        let mut lines = vec![format!("{title} ({}): {}", self.role, self.damage_detail)];
+        lines.extend(self.failures());
+        if let Some(rescue) = self.rescue.filter(|rescue| !rescue.is_enough()) {
+            lines.push(format!(
+                "(c) saved {}, but not {}",
+                share(rescue),
+                self.unsaved
+            ));
+        }
+        lines.extend(self.plans.iter().cloned());
+        lines.push(format!(
+            "store, answers and logs: {}",
+            self.folder.display()
+        ));
+        lines.push(format!(
+            "repeat with: --broker {} --release {} --topology {} --seed-base {} --seeds 1",
+            self.setup.broker.name(),
+            self.setup.release,
+            self.setup.topology.name(),
+            self.seed
+        ));
+        lines.join("\n    ")
+    }
+
+    fn row(&self) -> [String; 14] {
+        let or_dash = |cell: Option<String>| cell.unwrap_or_else(|| "-".into());
+        let count = |count: Option<usize>| or_dash(count.map(|count| count.to_string()));
+        let mark = |findings: &Findings| match findings {
+            Some(found) if !found.is_empty() => "FAIL".into(),
+            _ if self.error.is_some() => "ERROR".into(),
+            Some(_) => "ok".into(),
+            None => "-".to_owned(),
+        };
+        [
+            self.setup.release_name(),
+            self.role.into(),
+            self.seed.to_string(),
+            Damage::of(self.setup.broker, self.seed).name(),
+            or_dash(self.action.clone()),
+            self.plans.len().to_string(),
+            count(self.lost_as_it_is),
+            count(self.lost_as_advised),
+            mark(&self.harm),
+            mark(&self.original_changed),
+            or_dash(self.rescue.map(share)),
+            mark(&self.loss_list),
+            mark(&self.unnamed_effects),
+            format!("{} s", self.duration.as_secs()),
+        ]
+    }
+}
+
+fn share(rescue: Rescue) -> String {
+    format!("{} of {}", rescue.saved, rescue.at_risk)
+}
+
+/// Prints the details, the table and the totals, and returns true if the run has passed.
+pub fn print(verdicts: &[Verdict]) -> bool {
+    for verdict in verdicts.iter().filter(|verdict| verdict.needs_attention()) {
+        println!("{}\n", verdict.describe());
+    }
+    let mut rows: Vec<_> = verdicts.iter().map(Verdict::row).collect();
+    rows.sort();
+    rows.insert(0, HEADER.map(String::from));
+    let widths: [usize; 14] =
+        std::array::from_fn(|column| rows.iter().map(|row| row[column].len()).max().unwrap_or(0));
+    rows.insert(1, widths.map(|width| "-".repeat(width)));
+    for row in rows {
+        let cells = row
+            .iter()
+            .zip(widths)
+            .map(|(cell, width)| format!("{cell:width$}"));
+        println!("| {} |", cells.collect::<Vec<_>>().join(" | "));
+    }
+    let mut total = Rescue::default();
+    for rescue in verdicts.iter().filter_map(|verdict| verdict.rescue) {
+        total.at_risk += rescue.at_risk;
+        total.saved += rescue.saved;
+    }
+    let failed = verdicts
+        .iter()
+        .filter(|verdict| !verdict.failures().is_empty())
+        .count();
+    println!(
+        "\nTrials: {} passed, {failed} failed.",
+        verdicts.len() - failed
+    );
+    println!(
+        "Intact messages saved on single nodes: {} (95% are required).",
+        share(total)
+    );
+    failed == 0 && total.is_enough()
+}
