@@ -15,7 +15,7 @@ use std::{fs, io};
 pub enum Profile {
     /// Fully optimised: the page for size and its workers for speed.
     Release,
-    /// Lightly optimised, for a short first build.
+    /// Mostly unoptimised, for a short first build.
     Quick,
     /// With function names and overflow checks, for the browser tests.
     Debug,

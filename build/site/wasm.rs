@@ -38,10 +38,7 @@ pub fn compile(cargo: NewCargo<'_>, target_dir: &Path, profile: Profile) -> Resu
     let build = |names: &[&str], profile| build(cargo()?, target_dir, names, profile);
     match profile {
         Profile::Debug => build(&all, "tried"),
-        Profile::Quick => all
-            .iter()
-            .map(|name| build_unoptimised(cargo()?, target_dir, name))
-            .collect(),
+        Profile::Quick => build(&all, "quick"),
         // Each of the two builds keeps one core busy for minutes, and Cargo locks each profile separately.
         Profile::Release => thread::scope(|scope| {
             let reader =
@@ -59,35 +56,19 @@ fn build(
     names: &[&str],
     profile: &str,
 ) -> Result<Vec<PathBuf>> {
-    run(select(cargo.arg("build"), names, profile))?;
-    let module = |name: &&str| module_path(target_dir, name, profile);
-    Ok(names.iter().map(module).collect())
-}
-
-/// Builds one unoptimised program on the optimised library. A Cargo profile cannot tell a package's programs from its library.
-fn build_unoptimised(mut cargo: Command, target_dir: &Path, name: &str) -> Result<PathBuf> {
-    run(select(cargo.arg("rustc"), &[name], "quick").args(["--", "-Copt-level=0"]))?;
-    Ok(module_path(target_dir, name, "quick"))
-}
-
-fn select<'c>(cargo: &'c mut Command, names: &[&str], profile: &str) -> &'c mut Command {
-    cargo
-        .args(["--locked", "--package", "storescope"])
+    let status = cargo
+        .args(["build", "--locked", "--package", "storescope"])
         .args(names.iter().flat_map(|name| ["--bin", name]))
         .args(["--features", "web", "--profile", profile])
         .args(["--target", TARGET])
-}
-
-fn run(cargo: &mut Command) -> Result<()> {
-    match cargo.status() {
-        Ok(status) if status.success() => Ok(()),
-        Ok(status) => Err(format!("cargo could not build the page ({status})").into()),
-        Err(error) => Err(format!("cannot start cargo: {error}").into()),
+        .status()
+        .map_err(|error| format!("cannot start cargo: {error}"))?;
+    if !status.success() {
+        return Err(format!("cargo could not build the page ({status})").into());
     }
-}
-
-fn module_path(target_dir: &Path, name: &str, profile: &str) -> PathBuf {
-    target_dir.join(format!("{TARGET}/{profile}/{name}.wasm"))
+    let folder = target_dir.join(TARGET).join(profile);
+    let module = |name| folder.join(name).with_extension("wasm");
+    Ok(names.iter().map(module).collect())
 }
 
 /// Writes `NAME.js` and `NAME_bg.wasm` into `site` for each module, in parallel.

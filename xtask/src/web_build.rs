@@ -38,7 +38,10 @@ pub fn build(profile: Profile) -> Result<PathBuf> {
             single_file.div_ceil(1024)
         );
     } else {
-        println!("built dist/ without full optimisation; to host it, run `cargo xtask build`");
+        println!("built dist/ without full optimisation");
+        println!(
+            "for large stores use `cargo xtask serve --release`; for hosting, `cargo xtask build`"
+        );
     }
     Ok(dist)
 }
