@@ -68,9 +68,10 @@ impl Judge<'_> {
             ("diverged logs", &seen.diverged, &seen_before.diverged),
         ];
         // Duplicates are an acceptable price for any gain, but not for none.
-        if measures
-            .iter()
-            .all(|(_, now, before)| now.len() >= before.len())
+        if !self.refetches
+            && measures
+                .iter()
+                .all(|(_, now, before)| now.len() >= before.len())
         {
             measures.push(("duplicates", &advised.duplicated, &baseline.duplicated));
         }
@@ -166,7 +167,12 @@ impl Judge<'_> {
         if seen.blocked.is_empty() {
             lost.extend(outcome.skipped.iter().cloned());
         }
-        let mut redelivered = outcome.duplicated.clone();
+        // A slave writes nothing itself, so duplicates come from the restart of its master.
+        let mut redelivered = if self.refetches {
+            Items::new()
+        } else {
+            outcome.duplicated.clone()
+        };
         if plan.names("transactionsAffected") {
             redelivered.retain(|id| self.traffic.messages[id].state == State::Plain);
         }

@@ -89,7 +89,11 @@ fn remaining_life(broker: Broker, stamp: &Path) -> Result<Duration> {
 
 fn record(setup: &Setup, installation: &Installation, folder: &Path) -> Result<()> {
     let cluster = Cluster::new(setup, installation, folder)?;
-    let settings_of = |node| settings::of_node(setup, node, &cluster::store_of(folder, node));
+    let settings_of = |node| {
+        let mut all = settings::of_node(setup, node, &cluster::store_of(folder, node));
+        all.extend(settings::for_recording(setup.broker));
+        all
+    };
     let mut client = cluster.start_client("Traffic")?;
     if setup.broker == Broker::Kafka {
         for node in 0..setup.nodes() {

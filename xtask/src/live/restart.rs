@@ -103,7 +103,7 @@ impl Restart<'_> {
 
     fn settings_of(&self, node: usize) -> Settings {
         let setup = self.recording.setup;
-        let mut all = settings::shortened_intervals(setup.broker);
+        let mut all = settings::for_restart(setup.broker);
         all.extend(if node == self.damaged_node {
             self.settings.clone()
         } else {

@@ -52,14 +52,30 @@ pub fn of_node(setup: &Setup, node: usize, store: &Path) -> Settings {
     })
 }
 
+/// Returns the settings that make a store look after seconds as it would after minutes.
+pub fn for_recording(broker: Broker) -> Settings {
+    parse(match broker {
+        Broker::RocketMq => "",
+        // Without a recovery point, recovery would read the closed segments too.
+        Broker::Kafka => {
+            "log.initial.task.delay.ms=1000
+             log.flush.offset.checkpoint.interval.ms=1000"
+        }
+    })
+}
+
 /// Returns the settings that make a restarted broker do in seconds what would take minutes.
-pub fn shortened_intervals(broker: Broker) -> Settings {
+pub fn for_restart(broker: Broker) -> Settings {
     parse(match broker {
         // The limit on checks grows with their frequency, so that no transaction is discarded.
+        // The last two settings only save CPU time: 5.x busy-waits for one metrics interval, and
+        // each timer flush scans the whole wheel.
         Broker::RocketMq => {
             "transactionCheckInterval=3000
              transactionTimeOut=1000
-             transactionCheckMax=300"
+             transactionCheckMax=300
+             transactionMetricFlushInterval=500
+             timerFlushIntervalMs=60000"
         }
         // The transaction timeout check keeps its interval. If it ran before the node has
         // registered again, the coordinator would drop the markers of the aborted transactions.

@@ -75,8 +75,12 @@ final class Drain {
             for (TopicPartition partition : online) {
                 long start = committed.beginningOffsets(Set.of(partition), TIMEOUT).get(partition);
                 events.write("start", partition, start);
-                readAll(committed, partition, start, stableEnds.get(partition),
+                long firstFailure = readAll(committed, partition, start, stableEnds.get(partition),
                     id -> events.write("stored", id, false));
+                if (firstFailure < stableEnds.get(partition)) {
+                    events.write("blocked", "a consumer that replays " + partition,
+                        "stays at offset " + firstFailure);
+                }
                 if (partition.topic().equals(Clients.TRANSACTIONAL_TOPIC)) {
                     readAll(uncommitted, partition, start, ends.get(partition),
                         id -> events.write("held", id));
@@ -162,25 +166,34 @@ final class Drain {
         }
     }
 
-    /** Seeks past every offset that fails, to find all that the broker can still serve. */
-    private static void readAll(KafkaConsumer<String, byte[]> consumer, TopicPartition partition,
+    /**
+     * Seeks past every offset that fails, to find all that the broker can still serve. Returns the
+     * position at which a consumer that does not seek would stop.
+     */
+    private static long readAll(KafkaConsumer<String, byte[]> consumer, TopicPartition partition,
         long start, long end, Consumer<String> found) {
         consumer.assign(List.of(partition));
         long step = 1;
+        long firstFailure = end;
         for (long offset = start; offset < end;) {
             consumer.seek(partition, offset);
             try {
-                // A stall takes seconds, so the steps grow while the partition stays silent.
-                offset = step + readTo(consumer, partition, end, record -> {
+                long reached = readTo(consumer, partition, end, record -> {
                     if (Payload.isIntact(record.key(), record.value())) {
                         found.accept(record.key());
                     }
                 });
+                firstFailure = Math.min(firstFailure, reached);
+                // A stall takes seconds, so the steps grow while the partition stays silent.
+                offset = reached + step;
                 step *= 8;
             } catch (KafkaException error) {
-                offset = Math.max(offset, consumer.position(partition, TIMEOUT)) + 1;
+                long reached = Math.max(offset, consumer.position(partition, TIMEOUT));
+                firstFailure = Math.min(firstFailure, reached);
+                offset = reached + 1;
             }
         }
+        return firstFailure;
     }
 
     /** Returns the position, which is less than the end if the consumer has stalled. */
