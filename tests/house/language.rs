@@ -114,7 +114,9 @@ fn no_stray_space_stands_between_chinese_letters() {
 fn both_readmes_show_the_same_commands_and_files() {
     let [english, chinese] = ["README.md", "README.zh.md"].map(|name| {
         let text = read_to_string(root().join(name)).unwrap();
-        let commands = text.lines().filter(|line| line.starts_with("cargo "));
+        let commands = text.lines().filter(|line| {
+            line.starts_with("cargo ") || line.starts_with("storescope ") && line.contains(" # ")
+        });
         let commands = commands.filter_map(|line| Some(line.split('#').next()?.trim().to_owned()));
         let links = text.split("](").skip(1);
         let links = links.filter_map(|rest| Some(rest.split(')').next()?.to_owned()));

@@ -4,6 +4,7 @@
 mod support;
 
 mod direction;
+mod docs;
 mod doors;
 mod language;
 mod releases;

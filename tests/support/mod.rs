@@ -7,6 +7,7 @@ pub mod case;
 pub mod checks;
 pub mod compare;
 pub mod damage;
+pub mod docs;
 pub mod host;
 pub mod kafka;
 pub mod kafka_archive;

@@ -8,5 +8,8 @@ pub mod case;
 pub mod compare;
 #[path = "../../tests/support/damage.rs"]
 pub mod damage;
+#[cfg(test)]
+#[path = "../../tests/support/docs.rs"]
+pub mod docs;
 #[path = "../../tests/support/kafka_archive.rs"]
 pub mod kafka_archive;

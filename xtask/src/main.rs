@@ -262,6 +262,19 @@ mod tests {
     }
 
     #[test]
+    fn the_documented_tasks_and_options_exist() {
+        let pages = cases::docs::pages(workspace::root());
+        let commands = pages.iter().flat_map(|page| cases::docs::commands(page));
+        let tasks: Vec<_> = commands
+            .filter_map(|command| Some(command.strip_prefix("cargo xtask ")?.to_owned()))
+            .collect();
+        assert!(!tasks.is_empty());
+        for task in tasks {
+            assert!(parsed(&task).is_ok(), "{task}");
+        }
+    }
+
+    #[test]
     fn a_wrong_word_is_an_error_and_not_ignored() {
         for line in [
             "paint",

@@ -65,7 +65,8 @@ impl Page {
         Ok(program)
     }
 
-    fn served_by(mut program: Command) -> Result<Self> {
+    /// Starts a program that serves the page and prints its address.
+    pub fn served_by(mut program: Command) -> Result<Self> {
         let program = program.stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut server = program.spawn()?;
         let stdout = server.stdout.take().ok_or("the server has no output")?;

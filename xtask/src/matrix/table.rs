@@ -1,4 +1,4 @@
-//! What came of a broker's releases: a line each in `docs/releases/BROKER.tsv`, which the page shows, and the same in both READMEs.
+//! What came of a broker's releases: a line each in `docs/releases/BROKER.tsv`, which the page shows, and the same in `docs/versions.md`.
 
 use crate::{Result, oracle::Broker, workspace};
 use std::{fs, path::PathBuf};
@@ -14,25 +14,8 @@ const HEAD: [&str; 6] = [
 ];
 pub type Line = [String; HEAD.len()];
 
-/// A README, and its words.
-struct Readme {
-    file: &'static str,
-    head: &'static str,
-    lacks: &'static str,
-}
-
-const READMES: [Readme; 2] = [
-    Readme {
-        file: "README.md",
-        head: "| release | rules of | cases | differences | date |",
-        lacks: "not run; Maven Central lacks its",
-    },
-    Readme {
-        file: "README.zh.md",
-        head: "| 版本 | 所用规则 | 案例 | 差异 | 日期 |",
-        lacks: "未运行；Maven Central 上没有它的",
-    },
-];
+/// The page of the manual that shows the tables.
+const PAGE: &str = "docs/versions.md";
 
 /// The oldest release first.
 pub struct Table {
@@ -68,25 +51,23 @@ impl Table {
         let lines = std::iter::once(&head).chain(&self.lines);
         let lines = lines.map(|line| line.join("\t").trim_end().to_owned() + "\n");
         fs::write(path(self.broker), lines.collect::<String>())?;
-        for readme in &READMES {
-            let path = workspace::root().join(readme.file);
-            fs::write(&path, self.put_into(&fs::read_to_string(&path)?, readme)?)?;
-        }
+        let page = workspace::root().join(PAGE);
+        fs::write(&page, self.put_into(&fs::read_to_string(&page)?)?)?;
         Ok(())
     }
 
     /// In the place of what stands between its two marks.
-    fn put_into(&self, text: &str, readme: &Readme) -> Result<String> {
+    fn put_into(&self, text: &str) -> Result<String> {
         let mark = format!("<!-- cargo xtask matrix: {} -->", self.broker.name());
         let [before, _, behind] = text.split(&mark).collect::<Vec<_>>()[..] else {
-            return Err(format!("{} must hold {mark} twice", readme.file).into());
+            return Err(format!("{PAGE} must hold {mark} twice").into());
         };
         let row = |[release, rules, cases, differences, date, lacks]: &Line| match lacks.as_str() {
             "" => format!("| {release} | {rules} | {cases} | {differences} | {date} |\n"),
-            _ => format!("| {release} | {rules} | {} `{lacks}` | | |\n", readme.lacks),
+            _ => format!("| {release} | {rules} | Not run: Maven Central lacks `{lacks}` | | |\n"),
         };
         let rows: String = self.lines.iter().rev().map(row).collect();
-        let head = readme.head;
+        let head = "| Version | Rules of | Cases | Differences | Date |";
         Ok(format!(
             "{before}{mark}\n\n{head}\n|---|---|---|---|---|\n{rows}\n{mark}{behind}"
         ))
@@ -123,13 +104,10 @@ mod tests {
     }
 
     #[test]
-    fn both_readmes_show_the_tables_as_they_are() -> Result<()> {
-        for readme in &READMES {
-            let text = fs::read_to_string(workspace::root().join(readme.file))?;
-            for broker in [Broker::RocketMq, Broker::Kafka] {
-                let anew = Table::read(broker)?.put_into(&text, readme)?;
-                assert!(anew == text, "{}, {broker:?}", readme.file);
-            }
+    fn the_manual_shows_the_current_tables() -> Result<()> {
+        let text = fs::read_to_string(workspace::root().join(PAGE))?;
+        for broker in [Broker::RocketMq, Broker::Kafka] {
+            assert!(Table::read(broker)?.put_into(&text)? == text, "{broker:?}");
         }
         Ok(())
     }

@@ -3,6 +3,8 @@
 #[expect(dead_code, reason = "shared with the native tests, which use the rest")]
 #[path = "../../../support/case.rs"]
 mod case;
+#[path = "../../../support/docs.rs"]
+mod docs;
 #[path = "../../../support/kafka_archive.rs"]
 #[expect(dead_code, reason = "the library's tests read more of a case")]
 mod kafka_archive;
@@ -19,6 +21,7 @@ mod kafka_views;
 mod lab;
 mod links;
 mod losses;
+mod manual;
 mod open;
 mod plans;
 mod positions;
