@@ -3,6 +3,8 @@
 //! Nobody asks which broker it is: what views, reports and programs must know of it beside its answers is in the outcome
 //! ([`crate::recovery::outcome::BrokerUsed`], the rules that its steps cite).
 
+pub mod advisor;
+
 use crate::contents::filter::Filter;
 use crate::contents::positions::Positions;
 use crate::contents::rows::{
@@ -199,6 +201,11 @@ pub trait Broker: Sync {
     }
 
     // What a person may do before a start.
+
+    /// Returns `None` if the effects of a startup on applications are not worked out for this broker.
+    fn advisor(&self) -> Option<&dyn advisor::Advisor> {
+        None
+    }
 
     /// What has to be done before the broker serves at all, one thing after the other: against the file that stopped a start, most often.
     /// None where nothing has to, and where nothing is known to help.

@@ -26,7 +26,7 @@ use crate::rocketmq::start::log_scanner::Checking;
 use crate::rocketmq::start::queue_front::QueueFile;
 use crate::store::find::BeforeZeros;
 use crate::store::stripes::Look;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::store::{ReadAt, ReadError, Store, StorePath, zero_tail};
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
 
@@ -168,6 +168,7 @@ impl Brokers {
             None => self.open_first(dropped, &folders, &asked, findings),
         };
         Ok(Opened {
+            store: zero_tail::remembered(opened.store),
             conf,
             own_log,
             lesson,
@@ -448,7 +449,7 @@ pub fn losses(
         losses.iter().cloned().for_each(visit);
         return Ok(evidence.outcome.losses);
     }
-    let mut count = LossCount::default();
+    let mut count = LossCount::of_startup(&started.outcome);
     let visit = &mut |loss| {
         count.add(&loss);
         visit(loss);

@@ -121,6 +121,8 @@ pub enum Question {
     Beside(Box<WhatIf>),
     /// Ways to start that lose fewer messages; tells how far it is as well.
     Plans,
+    /// The same for a store that is about to be started, so that retention is simulated for the current time.
+    PlansNow,
     /// What a person may do to a copy before the start, each alone.
     Remedies,
     /// A plan as a shell script: all files are read for their checksums.
@@ -224,6 +226,7 @@ impl Question {
             Self::StepsOf { .. } => Image::AfterReput,
             Self::Courses | Self::Matrix | Self::Beside(_) => Image::Before,
             Self::Plans
+            | Self::PlansNow
             | Self::Remedies
             | Self::Script { .. }
             | Self::Archive { .. }

@@ -5,6 +5,7 @@ use crate::broker::BrokerConf;
 use crate::decode::num::usize_of;
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{Aliases, Table};
+use crate::recovery::plan::Remedy;
 use crate::store::pieces::{Piece, Pieces};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;
@@ -69,6 +70,12 @@ fn read(
     let (path, file) = part(EVIDENCE)?;
     let mut evidence: Evidence = rmp_serde::from_slice(&whole(&file, &path)?)
         .map_err(|error| bad(&path, format!("the capsule is damaged: {error}")))?;
+    // These repairs forge a clean shutdown of Kafka, after which retention deletes live data. Older versions offered them.
+    let is_withdrawn =
+        |remedy: &Remedy| ["flag-there", "stopped-there"].contains(&remedy.id.as_str());
+    if let Some(plans) = &mut evidence.plans {
+        plans.retain(|plan| !plan.remedies.iter().any(is_withdrawn));
+    }
     if let Some(table) = table(dropped)? {
         let mut names = Aliases::back(&table);
         evidence.rename(&mut names);

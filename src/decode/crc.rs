@@ -31,8 +31,45 @@ pub fn flipped_bit(polynomial: u32, difference: u32, len: usize) -> Option<(usiz
     None
 }
 
+/// Finds the one byte whose change explains `difference`, the XOR of the stored and the computed checksum of `len` bytes. Returns its
+/// position and the bits that changed, or `None` unless exactly one byte fits.
+///
+/// Other damage is mistaken for this with a chance of `len` in 2²⁴, so callers should limit `len`.
+pub(crate) fn changed_byte(polynomial: u32, difference: u32, len: usize) -> Option<(usize, u8)> {
+    let mut remainder = difference;
+    let mut candidates = (0..len).rev().filter_map(|position| {
+        // Runs the checksum's shift register backwards over one byte.
+        for _ in 0..8 {
+            remainder = match remainder.leading_zeros() {
+                0 => (remainder ^ polynomial).wrapping_shl(1) | 1,
+                _ => remainder.wrapping_shl(1),
+            };
+        }
+        Some((position, u8::try_from(remainder).ok()?))
+    });
+    candidates.next().filter(|_| candidates.next().is_none())
+}
+
 #[cfg(test)]
 mod tests {
+    #[test]
+    fn a_changed_byte_is_found_by_what_it_does_to_the_checksum() {
+        let written: Vec<u8> = (0..=255).collect();
+        for (position, bits) in [(0, 0xff), (100, 0x5a), (255, 0x81)] {
+            let mut damaged = written.clone();
+            damaged[position] ^= bits;
+            let difference = crc32c::crc32c(&written) ^ crc32c::crc32c(&damaged);
+            assert_eq!(
+                super::changed_byte(super::CASTAGNOLI, difference, 256),
+                Some((position, bits))
+            );
+        }
+        assert_eq!(
+            super::changed_byte(super::CASTAGNOLI, 0x1234_5678, 256),
+            None
+        );
+    }
+
     #[test]
     fn the_only_wrong_bit_is_found_by_what_it_does_to_the_checksum() {
         let written = b"a record of some bytes".to_vec();

@@ -98,8 +98,11 @@ impl Aliases {
             spared,
             candidates,
             state,
+            advice,
         } = outcome;
         *state = None;
+        // Its sentence names files and topics. It is worded again from the plans.
+        *advice = None;
         let aliases = self;
         for partition in partitions.iter() {
             aliases.partition(&partition.name);

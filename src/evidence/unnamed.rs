@@ -51,10 +51,12 @@ impl Evidence {
             broker: _,
             seen: _,
             losses: _,
+            advice,
             findings,
             unread,
         }) = checked
         {
+            *advice = None;
             for finding in findings {
                 aliases.finding(finding);
             }
@@ -76,6 +78,9 @@ fn change_loss(loss: &mut Loss, aliases: &mut Aliases) {
         evidence: _,
         readable: _,
         internal: _,
+        kind: _,
+        consumed: _,
+        refetched: _,
         physical_offset: _,
         size: _,
         store_timestamp: _,
@@ -101,7 +106,18 @@ fn change_plan(plan: &mut Plan, aliases: &mut Aliases) {
         lacks: _,
         elsewhere: _,
         log,
+        notes,
+        prerequisite,
+        retention: _,
+        paths,
     } = plan;
+    let prerequisite = prerequisite.as_mut().map(|first| &mut first.finding);
+    for finding in notes.iter_mut().chain(prerequisite) {
+        aliases.finding(finding);
+    }
+    for (_, path) in paths {
+        aliases.path(path);
+    }
     for line in log {
         aliases.line(line);
     }

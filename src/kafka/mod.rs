@@ -14,12 +14,14 @@
 //! | [`account`] | what a start comes to |
 //! | [`positions`] | where consumers go on |
 //! | [`check`] | what is wrong with a store, whether a start looks there or not |
-//! | [`remedies`] | what a person may do before a start, so that fewer records are lost |
 //! | [`writing`] | what it does between two starts |
+//! | [`remedies`] | what a person may do before a start, so that fewer records are lost |
+//! | [`advisor`] | what applications receive after a startup |
 //!
 //! Not here: what KRaft's nodes agree on once they talk to each other, tiered storage.
 
 pub mod account;
+mod advisor;
 pub mod check;
 pub mod contents;
 pub mod format;
@@ -32,6 +34,7 @@ pub mod rules;
 pub mod start;
 pub mod writing;
 
+use crate::broker::advisor::Advisor;
 use crate::broker::{self, Asked, BadRequest, BrokerConf, Contents, Record, Recovered};
 use crate::contents::filter::Filter;
 use crate::contents::positions::Positions;
@@ -169,29 +172,7 @@ impl broker::Broker for Kafka {
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
-        // One of each place: a damaged batch may claim millions of records.
-        let mut damaged: Vec<Loss> = Vec::new();
-        let visit = &mut |loss: Loss| {
-            let is_new = damaged.last().is_none_or(|last| last.place != loss.place);
-            if is_new && loss.fate.is_loss() && !loss.readable {
-                damaged.push(loss.clone());
-            }
-            visit(loss);
-        };
-        let stopping = account::losses::losses(found, started, visit, progress)?;
-        // What lies behind the log's end no consumer is given.
-        damaged.retain(|loss| {
-            let place = loss.place.as_ref();
-            place.is_some_and(|place| stopping.contains(&place.file.parent()))
-        });
-        if damaged.is_empty() {
-            return Ok(0);
-        }
-        let ready = started.stages.last().map(|last| last.after.to_store());
-        let ready = ready.and_then(|ready| Some((policy(&ready, asked)?, ready)));
-        ready.map_or(Ok(0), |(policy, ready)| {
-            remedies::blocking(&ready, &policy, &damaged)
-        })
+        Ok(advisor::scan(found, started, asked, visit, progress)?.blocking)
     }
 
     fn clean_up(
@@ -233,11 +214,8 @@ impl broker::Broker for Kafka {
         }
     }
 
-    fn shortcuts(&self, store: &Store, asked: &Asked) -> Result<Vec<Remedy>, ReadError> {
-        match policy(store, asked) {
-            Some(policy) => remedies::shortcuts(store, &policy),
-            None => Ok(Vec::new()),
-        }
+    fn advisor(&self) -> Option<&dyn Advisor> {
+        Some(&advisor::KafkaAdvisor)
     }
 
     fn remedies(
@@ -248,7 +226,7 @@ impl broker::Broker for Kafka {
     ) -> Result<Vec<Remedy>, ReadError> {
         let policy = policy(store, asked);
         policy.map_or(Ok(Vec::new()), |policy| {
-            remedies::remedies(store, &policy, damaged)
+            remedies::remedies(store, asked, &policy, damaged)
         })
     }
 

@@ -112,6 +112,7 @@ impl<H: Host> Reader<H> {
         match question {
             Question::Beside(_)
             | Question::Plans
+            | Question::PlansNow
             | Question::Remedies
             | Question::Script { .. }
             | Question::Archive { .. } => self.host.expect_reading(),
@@ -254,10 +255,8 @@ impl<H: Host> Reader<H> {
         if is_small {
             self.count_losses();
         } else {
-            self.send(&Response::Counted {
-                losses: None,
-                sentence: String::new(),
-            });
+            let (losses, sentence) = open.count_affected_losses(&mut tell);
+            self.send(&Response::Counted { losses, sentence });
         }
         self.tell_first_hour();
         Ok(())

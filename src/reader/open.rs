@@ -14,15 +14,18 @@ use crate::protocol::{Answer, Question};
 use crate::recovery::action::AtRisk;
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::losses::{Loss, LossCount};
+use crate::recovery::outcome::EndKind;
 use crate::recovery::own_log::hold;
+use crate::recovery::plan::Plan;
 use crate::recovery::trace::Image;
 use crate::recovery::{Finding, Outcome, Place, Progress};
 use crate::report::loss_lines::Lines;
 use crate::report::{self, script};
 use crate::store::as_tar::write_tar;
 use crate::store::{ReadError, Store};
-use crate::view_model::{file_rows, text};
-use crate::what_if::evidence::evidence;
+use crate::view_model::{advice, file_rows, text};
+use crate::what_if::assessment::{Scope, assess, count_losses};
+use crate::what_if::evidence::evidence_within;
 use crate::what_if::{self, Gist};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -80,13 +83,46 @@ impl Open {
         let count = brokers::losses(&self.found, &started, &self.asked, keep, progress);
         let losses = count.clone().unwrap_or_default();
         self.lost = count.map(|_| lost);
+        Some(self.record_losses(losses))
+    }
+
+    /// Counts the losses in the files that startup affects. The rest of a large log is read when the user opens the list.
+    pub fn count_affected_losses(
+        &mut self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> (Option<LossCount>, String) {
+        let count = |started: &Rc<Recovered>| {
+            count_losses(&self.found, started, &self.asked, progress).ok()?
+        };
+        let losses = self.started.as_ref().and_then(count);
+        self.record_losses(losses)
+    }
+
+    fn record_losses(&mut self, losses: Option<LossCount>) -> (Option<LossCount>, String) {
         let mut sentence = String::new();
         if let Some(outcome) = &mut self.outcome {
             outcome.losses = losses;
             text::fill_sentences(outcome);
             sentence.clone_from(&outcome.end.sentence);
         }
-        Some((losses, sentence))
+        (losses, sentence)
+    }
+
+    fn plans(
+        &mut self,
+        scope: Scope,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Vec<Plan>, String> {
+        let started = self.start(progress)?;
+        let plans = assess(
+            &self.store,
+            &started,
+            &self.asked,
+            scope,
+            &mut drop,
+            progress,
+        );
+        plans.map_err(|untried| untried.to_string())
     }
 
     /// What clean-up deletes behind a start at that moment, where a person should hear of it before.
@@ -183,9 +219,23 @@ impl Open {
                     recovered.map(|recovered| Box::new(Gist::beside(outcome, &recovered.outcome)));
                 Answer::WhatIf(gist.map_err(|bad| bad.to_string()))
             }
-            Question::Json => Answer::Json(self.outcome.as_ref().ok_or(NOTHING_OPEN)?.to_json()),
+            Question::Json => {
+                let mut outcome = self.outcome.clone().ok_or(NOTHING_OPEN)?;
+                let has_result = outcome.end.kind != EndKind::Unreadable;
+                let plans = has_result
+                    .then(|| self.plans(Scope::at(now), progress).ok())
+                    .flatten();
+                outcome.advice = Some(advice::advice(&outcome, plans.as_deref()));
+                Answer::Json(outcome.to_json())
+            }
             Question::Report(wanted) => {
-                let evidence = evidence(&self.store, &self.findings, &self.asked, progress);
+                let evidence = evidence_within(
+                    &self.store,
+                    &self.findings,
+                    &self.asked,
+                    Scope::at(now),
+                    progress,
+                );
                 let evidence = evidence.map_err(|untried| untried.to_string())?;
                 Answer::Report(report::report(evidence, &wanted))
             }
@@ -234,10 +284,16 @@ impl Open {
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
                 Answer::StepsOf(file_rows::touching(outcome, &file))
             }
-            Question::Plans => {
-                let started = self.start(progress)?;
-                let plans = what_if::plans::plans(&self.store, &started, &self.asked, progress);
-                Answer::Plans(plans.map_err(|untried| untried.to_string()))
+            Question::Plans | Question::PlansNow => {
+                let now_ms = matches!(question, Question::PlansNow).then_some(now);
+                Answer::Plans(self.plans(
+                    Scope {
+                        faster_plans: true,
+                        now_ms,
+                        whole_log: false,
+                    },
+                    progress,
+                ))
             }
             Question::Remedies => {
                 let started = self.start(progress)?;
@@ -350,7 +406,13 @@ impl Open {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(String, Option<String>), String> {
         let asked = self.asked_at(now);
-        let answers = evidence(&self.store, &self.findings, &asked, progress);
+        let answers = evidence_within(
+            &self.store,
+            &self.findings,
+            &asked,
+            Scope::at(now),
+            progress,
+        );
         let answers = answers.map_err(|untried| untried.to_string())?;
         let packed = pack(&self.store, answers, now, with_names);
         let packed = packed.map_err(|error| error.to_string())?;

@@ -1,5 +1,6 @@
 //! What a check of a store found: the contract's JSON object of `check`.
 
+use super::advice::Advice;
 use super::finding::{Finding, Severity};
 use super::losses::LossCount;
 use super::outcome::{BrokerUsed, SCHEMA};
@@ -17,6 +18,9 @@ pub struct Checked {
     /// How many messages the start costs, where that was counted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub losses: Option<LossCount>,
+    /// What to do. `None` until the store has been assessed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub advice: Option<Advice>,
     /// The gravest first.
     pub findings: Vec<Finding>,
     /// The host gave no bytes, and the check ended there.
@@ -51,6 +55,7 @@ impl Checked {
             broker: broker.clone(),
             seen,
             losses: None,
+            advice: None,
             findings,
             unread,
         }

@@ -35,6 +35,17 @@ pub struct CleanUp {
 }
 
 impl CleanUp {
+    /// Counts the log files that are deleted while consumers could still read them.
+    pub(crate) fn log_files_deleted(&self) -> u64 {
+        // Kafka's segments end in `.log`, and RocketMQ's commit log files have no extension.
+        let is_log = |path: &StorePath| path.name().ends_with(".log") || !path.name().contains('.');
+        let deleted = self
+            .files
+            .iter()
+            .filter(|(path, goes)| goes.because != Because::Useless && is_log(path));
+        crate::decode::num::u64_of(deleted.count())
+    }
+
     /// Of those that it deletes, whatever else: whether a person should hear of it before the start. A broker that was away for longer than
     /// it keeps its files comes back to nothing but old ones; else they would have gone as well had it run on.
     pub fn tell(&mut self, mut finding: Finding, is_unexpected: bool) {

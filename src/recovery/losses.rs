@@ -2,8 +2,9 @@
 //!
 //! Not here: how they are found. A broker compares the store as it was dropped, which gives the evidence, with what a start makes of it.
 
+use super::outcome::Outcome;
 use super::trace::Place;
-use crate::decode::num::usize_of;
+use crate::decode::num::{pos_of, usize_of};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
@@ -19,9 +20,18 @@ pub struct Loss {
     pub evidence: Evidence,
     /// Its bytes are whole in the dropped store, so it can be saved.
     pub readable: bool,
-    /// In a topic of the broker's own, which no application reads.
+    /// The row is the broker's own bookkeeping. Released readers know this member and not `kind`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub internal: bool,
+    /// `None` only in rows from a capsule that was made before rows had a kind.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kind: Option<LossKind>,
+    /// Whether every group with a committed offset on this queue has passed the message. `None` if no group is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub consumed: Option<bool>,
+    /// This node loses the message, and fetches it again from another replica after startup.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refetched: bool,
     /// Where in the log it was written.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub physical_offset: Option<i64>,
@@ -59,6 +69,9 @@ impl Loss {
             evidence: Evidence::Gap,
             readable: false,
             internal: false,
+            kind: None,
+            consumed: None,
+            refetched: false,
             physical_offset: None,
             size: None,
             store_timestamp: None,
@@ -67,6 +80,44 @@ impl Loss {
             uniq_key: None,
             place: None,
             more: 0,
+        }
+    }
+
+    pub fn with_kind(self, kind: LossKind) -> Self {
+        Self {
+            kind: Some(kind),
+            internal: kind == LossKind::Internal,
+            ..self
+        }
+    }
+
+    /// Returns true if an application sent this message and expects it to be delivered.
+    pub fn is_user(&self) -> bool {
+        self.kind
+            .map_or(!self.internal, |kind| kind == LossKind::User)
+    }
+
+    /// Sets `consumed` from the lowest committed offset on the queue. A run of rows that this offset divides becomes two.
+    pub(crate) fn split_at_committed(self, committed: Option<i64>, visit: &mut dyn FnMut(Self)) {
+        let Some(committed) = committed else {
+            return visit(self);
+        };
+        let passed = pos_of(committed.saturating_sub(self.slot.offset()));
+        let mut emit = |run: Option<Self>, consumed| {
+            if let Some(run) = run {
+                visit(Self {
+                    consumed: Some(consumed),
+                    ..run
+                });
+            }
+        };
+        match passed {
+            0 => emit(Some(self), false),
+            _ if passed > self.more => emit(Some(self), true),
+            _ => {
+                emit(self.clone().part(0..passed), true);
+                emit(self.part(passed..u64::MAX), false);
+            }
         }
     }
 
@@ -139,6 +190,29 @@ impl Slot {
     }
 }
 
+/// What a lost record means to applications.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum LossKind {
+    /// An application sent it and expects delivery. Pending delayed messages and undecided transactions are included.
+    User,
+    /// The broker's own bookkeeping, or a second stored form of a message that survives or has a row of its own.
+    Internal,
+    /// Its transaction was aborted, so no application expects it.
+    Aborted,
+}
+
+impl LossKind {
+    /// The word in JSON and CSV.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::User => "user",
+            Self::Internal => "internal",
+            Self::Aborted => "aborted",
+        }
+    }
+}
+
 /// Why consumers do not get it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -194,6 +268,8 @@ pub enum Evidence {
     Unit,
     /// Others of its queue stand before and behind its offset.
     Gap,
+    /// A consumer group has committed a higher offset.
+    Offset,
 }
 
 impl Evidence {
@@ -202,6 +278,7 @@ impl Evidence {
             Self::Record => "record",
             Self::Unit => "unit",
             Self::Gap => "gap",
+            Self::Offset => "offset",
         }
     }
 }
@@ -224,9 +301,35 @@ pub struct LossCount {
     pub internal: u64,
     /// Places at which a consumer's decoder gives up, and with them the rest of what it pulled.
     pub blocking: u64,
+    /// Lost records of aborted transactions.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub aborted: u64,
+    /// The part of `readable` that is not a user message.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub readable_other: u64,
+    /// Lost user messages that every known group has already consumed.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub consumed: u64,
+    /// Lost rows that this node fetches again from another replica.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub refetched: u64,
+    /// The part of `refetched` that is not a user message.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub refetched_other: u64,
+    /// Truncated bytes that hold no intact message. They are a loss even where no row can name what they were.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub torn_bytes: u64,
 }
 
 impl LossCount {
+    /// Returns the count for a startup before any row is added.
+    pub(crate) fn of_startup(outcome: &Outcome) -> Self {
+        Self {
+            torn_bytes: outcome.ledger.cut_unreadable.bytes,
+            ..Self::default()
+        }
+    }
+
     pub fn add(&mut self, loss: &Loss) {
         let fate = match loss.fate {
             LossFate::Cut => &mut self.cut,
@@ -238,12 +341,40 @@ impl LossCount {
         };
         let messages = loss.messages();
         *fate = fate.saturating_add(messages);
-        if loss.fate.is_loss() && loss.readable {
-            self.readable = self.readable.saturating_add(messages);
+        if !loss.fate.is_loss() {
+            return;
         }
-        if loss.fate.is_loss() && loss.internal {
-            self.internal = self.internal.saturating_add(messages);
+        let is_user = loss.is_user();
+        for (count, applies) in [
+            (&mut self.readable, loss.readable),
+            (&mut self.readable_other, loss.readable && !is_user),
+            (&mut self.internal, loss.internal),
+            (&mut self.aborted, loss.kind == Some(LossKind::Aborted)),
+            (&mut self.consumed, is_user && loss.consumed == Some(true)),
+            (&mut self.refetched, loss.refetched),
+            (&mut self.refetched_other, loss.refetched && !is_user),
+        ] {
+            if applies {
+                *count = count.saturating_add(messages);
+            }
         }
+    }
+
+    /// User messages that this node loses.
+    pub fn user(self) -> u64 {
+        self.lost()
+            .saturating_sub(self.internal)
+            .saturating_sub(self.aborted)
+    }
+
+    /// The part of [`Self::user`] that is intact on disk.
+    pub fn user_readable(self) -> u64 {
+        self.readable.saturating_sub(self.readable_other)
+    }
+
+    /// The part of [`Self::user`] that another replica sends again.
+    pub fn user_refetched(self) -> u64 {
+        self.refetched.saturating_sub(self.refetched_other)
     }
 
     pub fn of(self, fate: LossFate) -> u64 {
@@ -310,6 +441,29 @@ mod tests {
         assert_eq!(count.lost(), 3);
         let slots: Vec<Slot> = run.each().map(|loss| loss.slot).collect();
         assert_eq!(slots, [slot(7), slot(8), slot(9)]);
+    }
+
+    #[test]
+    fn a_committed_offset_divides_a_run_into_consumed_and_unconsumed() {
+        let slot = Slot::Partition {
+            partition: 0,
+            offset: 7,
+        };
+        let run = Loss {
+            more: 2,
+            ..loss(slot, LossFate::Gone)
+        };
+        let split = |committed| {
+            let mut parts = Vec::new();
+            run.clone().split_at_committed(committed, &mut |part| {
+                parts.push((part.slot.offset(), part.messages(), part.consumed));
+            });
+            parts
+        };
+        assert_eq!(split(None), [(7, 3, None)]);
+        assert_eq!(split(Some(7)), [(7, 3, Some(false))]);
+        assert_eq!(split(Some(9)), [(7, 2, Some(true)), (9, 1, Some(false))]);
+        assert_eq!(split(Some(10)), [(7, 3, Some(true))]);
     }
 
     #[test]

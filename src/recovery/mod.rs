@@ -2,11 +2,13 @@
 //! Names no broker.
 
 pub mod action;
+pub mod advice;
 pub mod amount;
 pub mod checked;
 pub mod clean_up;
 pub mod difference;
 pub mod edit;
+pub mod effects;
 pub mod fact;
 pub mod finding;
 pub mod foreseen;

@@ -1,5 +1,6 @@
 //! All that a view, a report or the command line may read of a recovery. Serialised, it is the contract's JSON object.
 
+use super::advice::Advice;
 pub use super::amount::{Amount, Moved};
 use super::clean_up::{CleanUp, Goes};
 use super::fact::{Fact, Facts};
@@ -54,6 +55,9 @@ pub struct Outcome {
     /// With `--state`: the broker's state after each stage, under the names of the real brokers' dumps.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<StateTree>,
+    /// What to do. `None` until the store has been assessed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub advice: Option<Advice>,
     /// How many messages are lost; none where nobody has counted, or where nothing started. Last, since a page counts them when it
     /// has the rest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -82,6 +86,7 @@ impl Outcome {
             spared: Vec::new(),
             candidates: Vec::new(),
             state: None,
+            advice: None,
         }
     }
 
@@ -355,7 +360,7 @@ impl End {
     }
 }
 
-/// A larger log is not read to its end before somebody asks for it.
+/// Of a larger log, only the files that startup affects are searched for losses, unless the user asks for all.
 pub const UNASKED_BYTES: u64 = 2 << 30;
 const UNASKED_FILES: usize = 4096;
 

@@ -1,8 +1,12 @@
 //! A way to start a broker on a copy of its store, and what comes of it. Not here: how it is found.
 
+use super::advice::Action;
 use super::edit::Edit;
+use super::effects::Effects;
+use super::finding::Finding;
 use super::losses::LossCount;
 use super::trace::LogLine;
+use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 
 /// One thing that may be done to a copy of a store before a start, alone or together with others.
@@ -25,7 +29,7 @@ impl Remedy {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Plan {
     /// In this order; none for a start as it is.
@@ -39,6 +43,43 @@ pub struct Plan {
     pub elsewhere: Vec<(String, Option<u64>)>,
     /// What the broker then writes into its log, the loudest.
     pub log: Vec<LogLine>,
+    /// Conditions and side effects that a count cannot express, such as what must be true of the other replicas.
+    #[serde(default)]
+    pub notes: Vec<Finding>,
+    #[serde(default)]
+    pub prerequisite: Option<Prerequisite>,
+    /// Settings that keep retention from deleting files soon after startup.
+    #[serde(default)]
+    pub retention: Vec<(String, String)>,
+    /// Every setting that must point into the copy, with its path below the copy.
+    #[serde(default)]
+    pub paths: Vec<(String, StorePath)>,
+}
+
+/// Something that the operator should do and that no edit of a copy can do.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Prerequisite {
+    /// [`Action::Start`] if it does not have to delay the startup.
+    pub action: Action,
+    pub finding: Finding,
+}
+
+impl Prerequisite {
+    /// Returns the first row of `table` for which one of `findings` is a warning or an error.
+    pub(crate) fn first<'f>(
+        table: &[(&str, Action)],
+        findings: impl Iterator<Item = &'f Finding> + Clone,
+    ) -> Option<Self> {
+        table.iter().find_map(|(id, action)| {
+            let mut findings = findings.clone();
+            let finding = findings
+                .find(|finding| finding.id == *id && finding.severity < super::Severity::Info)?;
+            Some(Self {
+                action: *action,
+                finding: finding.clone(),
+            })
+        })
+    }
 }
 
 /// Its start waits for ever behind a `load()` that came back.
@@ -66,7 +107,7 @@ impl Plan {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Expected {
     pub starts: bool,
@@ -85,9 +126,29 @@ pub struct Expected {
     pub lost_by_crash: u64,
     /// Lost ones of which too little is left in the files: no way to start saves them.
     pub destroyed: u64,
+    /// `None` if they were not worked out: the plan needs a backup, or it comes from an older capsule.
+    #[serde(default)]
+    pub effects: Option<Effects>,
+    /// Bytes of older log files that were not searched for damage, because startup leaves them as they are.
+    #[serde(default)]
+    pub unexamined_bytes: u64,
 }
 
 impl Expected {
+    /// User messages that applications will not receive, once other replicas have sent what they can.
+    pub fn user_lost(&self) -> Option<u64> {
+        let hidden = self.effects.map_or(0, |effects| effects.committed_hidden);
+        let lost = |losses: LossCount| losses.user().saturating_sub(losses.user_refetched());
+        self.losses
+            .map(|losses| lost(losses).saturating_add(hidden))
+    }
+
+    /// Rows of any kind that no other replica sends again.
+    pub(crate) fn permanently_lost(&self) -> Option<u64> {
+        self.losses
+            .map(|losses| losses.lost().saturating_sub(losses.refetched))
+    }
+
     /// Messages that consumers will not get as they were stored.
     pub fn lost(&self) -> Option<u64> {
         self.losses.map(LossCount::lost)

@@ -2,7 +2,7 @@
 //!
 //! Not here: the report's own section on losses, which bears no names.
 
-use crate::recovery::losses::Loss;
+use crate::recovery::losses::{Loss, LossKind};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
@@ -21,7 +21,7 @@ impl Lines {
         match self {
             Self::Json => None,
             Self::Csv => Some(
-                "topic,queue,offset,fate,evidence,readable,physicalOffset,size,storeTimestamp,keys,tag,uniqKey",
+                "topic,queue,offset,fate,evidence,readable,physicalOffset,size,storeTimestamp,keys,tag,uniqKey,kind,consumed",
             ),
         }
     }
@@ -37,7 +37,7 @@ impl Lines {
 fn csv(loss: &Loss) -> String {
     let number = |number: Option<String>| Cow::Owned(number.unwrap_or_default());
     let text = |text: &Option<String>| Cow::Owned(cell(text.as_deref().unwrap_or("")).into_owned());
-    let cells: [Cow<'_, str>; 12] = [
+    let cells: [Cow<'_, str>; 14] = [
         cell(&loss.topic),
         number(Some(loss.slot.of().to_string())),
         number(Some(loss.slot.offset().to_string())),
@@ -50,6 +50,8 @@ fn csv(loss: &Loss) -> String {
         text(&loss.keys),
         text(&loss.tag),
         text(&loss.uniq_key),
+        loss.kind.map_or("", LossKind::word).into(),
+        number(loss.consumed.map(|consumed| consumed.to_string())),
     ];
     cells.join(",")
 }

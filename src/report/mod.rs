@@ -28,6 +28,7 @@ use crate::evidence::inputs::{self, Input};
 use crate::facts;
 use crate::language::obeyed::spelled_lines;
 use crate::language::{Language, Sentence, numbers};
+use crate::recovery::advice::Action;
 use crate::recovery::losses::LossFate;
 use crate::recovery::map::MapNow;
 use crate::recovery::outcome::{Amount, Fate, Source};
@@ -35,6 +36,7 @@ use crate::recovery::rule::Phase;
 use crate::recovery::trace::Mark;
 use crate::recovery::{Outcome, Step};
 use crate::store::StorePath;
+use crate::view_model::advice;
 use crate::view_model::losses;
 use crate::view_model::map_table::fate_word;
 use crate::view_model::verdict::{self, Verdict};
@@ -98,6 +100,7 @@ pub fn report(mut evidence: Evidence, wanted: &Wanted) -> String {
     if !wanted.with_names {
         evidence.take_names_out(&mut Aliases::default());
     }
+    evidence.outcome.advice = Some(advice::advice(&evidence.outcome, evidence.plans.as_deref()));
     match wanted.format {
         Format::Html => html::write(&Report::of(&evidence, wanted)),
         Format::Markdown => markdown::write(&Report::of(&evidence, wanted)),
@@ -200,8 +203,19 @@ impl<'r> Report<'r> {
         let words = wanted.words.said();
         let last = outcome.map.at(&outcome.trace, u32::MAX);
         let verdict = verdict::verdict(outcome, &last, language);
-        let better = evidence.plans.as_deref();
-        let better = better.and_then(|plans| plans::in_full(plans, language));
+        let all_plans = evidence.plans.as_deref();
+        let action = Action::of(outcome, all_plans);
+        let better = all_plans
+            .and_then(plans::better)
+            .filter(|_| action == Action::Repair);
+        // The reader has no page that lists the plans, so the steps follow the advice.
+        let steps = better
+            .into_iter()
+            .flat_map(|plan| plans::to_do(plan, language));
+        let next = steps.fold(
+            advice::sentence(outcome, all_plans, language),
+            Sentence::then,
+        );
         let can_save = evidence.plans.as_deref().and_then(plans::saved);
         let can_save =
             can_save.map(|saved| language.sentence("report.can-save", &facts! { n = saved }));
@@ -216,8 +230,6 @@ impl<'r> Report<'r> {
             .into_iter()
             .collect();
         let may_start = verdict.may_start();
-        let consumers = consumers.filter(|_| may_start);
-        let better = better.or_else(|| positions::next(consumers?, language));
         let line = |step: &Step| StepLine {
             number: step.number,
             tone: steps::tone(outcome, step),
@@ -257,12 +269,13 @@ impl<'r> Report<'r> {
             more_inputs: inputs.len().saturating_sub(ROWS),
             digest: inputs::digest(inputs),
             verdict: Verdict {
-                tone: match (may_start, concerned.is_empty()) {
-                    (true, false) => Tone::Warn,
+                tone: match advice::tone(action) {
+                    Some(tone) if verdict.tone != Tone::Lost => tone,
+                    None if may_start && !concerned.is_empty() => Tone::Warn,
                     _ => verdict.tone,
                 },
                 headline: can_save.into_iter().fold(verdict.headline, Sentence::then),
-                next: better.unwrap_or(verdict.next),
+                next,
                 because: concerned.into_iter().chain(verdict.because).collect(),
                 ..verdict
             },

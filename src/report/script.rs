@@ -1,7 +1,7 @@
 //! A plan as a shell script: it makes a copy of the store, sees that it is the one that was looked at, does the steps on it, and stops before
 //! the broker is started.
 //!
-//! It keeps to what POSIX says of `sh` and the usual tools, with `sha256sum` and `truncate`, so that it runs under dash, bash and busybox.
+//! It keeps to what POSIX says of `sh` and the usual tools, with `sha256sum`, `stat` and `truncate`, so that it runs under dash, bash and busybox.
 //! Every name stands in quotes, and what a terminal would obey is spelled out: the shell gets the true bytes, and a reader harmless text.
 //! Links are followed while copying: what is written later is the copy's own.
 //!
@@ -9,8 +9,8 @@
 
 use super::inputs::Input;
 use crate::facts;
-use crate::language::Language;
 use crate::language::obeyed::{is_obeyed, spelled};
+use crate::language::{Language, Sentence};
 use crate::recovery::edit::Edit;
 use crate::recovery::own_words;
 use crate::recovery::plan::{Expected, Plan};
@@ -72,25 +72,57 @@ pub fn script(
     for step in plan.steps() {
         write_step(&mut text, step);
     }
-    text.push_str("\ntrap - EXIT\nsay \"The copy is ready: $copy\"\n");
-    let then = language.sentence("plan.then", &facts! {});
-    let log = plan.log.iter().map(|line| {
-        let facts = facts! { line = &line.text };
-        language.sentence("plan.expect-log", &facts)
-    });
-    for sentence in plans::settings(plan, language)
-        .into_iter()
-        .chain([then])
-        .chain(log)
-    {
-        let _ = writeln!(text, "say {}", quoted(&spelled(&sentence.to_string())));
-    }
+    text.push_str("\ntrap - EXIT\nready\n");
+    write_instructions(&mut text, plan, language);
     let is_named = |input: &Input| !own_words::all_in(input.path.as_str());
     // A record that bridges damage bears its topic.
     let writes = |step: &Edit| matches!(step, Edit::Write { .. });
     Script {
         text,
         has_names: store.is_some() || inputs.iter().any(is_named) || plan.steps().any(writes),
+    }
+}
+
+/// Prints how to start the broker on the copy. Each setting has a line of its own, to be pasted into the broker's configuration.
+fn write_instructions(text: &mut String, plan: &Plan, language: Language) {
+    let say = |text: &mut String, sentence: Sentence| {
+        let _ = writeln!(text, "say {}", quoted(&spelled(&sentence.to_string())));
+    };
+    say(text, language.sentence("script.settings", &facts! {}));
+    for (name, path) in &plan.paths {
+        let below = if path.as_str().is_empty() {
+            String::new()
+        } else {
+            format!("/{path}")
+        };
+        let _ = writeln!(
+            text,
+            "say {}\"$copy\"{}",
+            quoted(&spelled(&format!("{name}="))),
+            quoted(&spelled(&below))
+        );
+    }
+    let of_steps = plan.steps().filter_map(|step| match step {
+        Edit::Set { setting, value } => Some((setting, value)),
+        _ => None,
+    });
+    for (name, value) in of_steps.chain(plan.retention.iter().map(|(name, value)| (name, value))) {
+        say(text, Sentence::plain(&format!("{name}={value}")));
+    }
+    if plan.paths.iter().any(|(name, _)| name == "log.dirs") {
+        say(text, language.sentence("script.log-dirs", &facts! {}));
+    }
+    let log = plan
+        .log
+        .iter()
+        .map(|line| language.sentence("plan.expect-log", &facts! { line = &line.text }));
+    let keep = language.sentence("script.keep-original", &facts! {});
+    for sentence in plans::price(plan, language)
+        .into_iter()
+        .chain([keep])
+        .chain(log)
+    {
+        say(text, sentence);
     }
 }
 
@@ -115,7 +147,7 @@ stop() {
 }
 [ -n "$store" ] || stop "Which store? sh $0 STORE [COPY]"
 [ -d "$store" ] || stop "There is no folder $store"
-for tool in sha256sum truncate dd cp find grep; do
+for tool in sha256sum truncate dd cp find grep stat du chown chmod; do
     command -v "$tool" >/dev/null || stop "$tool is missing here"
 done
 # Names are taken from $PWD: $(pwd) would drop a line end that a name ends in.
@@ -138,9 +170,15 @@ mkdir "$copy" 2>/dev/null || stop "Nothing was done: $copy is there already, or 
 
 what='Copying failed. Is the disk full?'
 trap 'code=$?; [ -z "$what" ] || say "$what $copy is not finished: remove it." >&2; exit "$code"' EXIT
-reflink=
-if cp --help 2>&1 | grep -q -e --reflink; then reflink=--reflink=auto; fi
-cp -RLp $reflink "$store/." "$copy/"
+mebibytes() {
+    used=$(cd -- "$1" && du -skL . 2>/dev/null) || :
+    used=${used%%[!0-9]*}
+    echo "$(((${used:-0} + 1023) / 1024))"
+}
+options=
+if cp --help 2>&1 | grep -q -e --reflink; then options='--reflink=auto --sparse=always'; fi
+say "Copying the store, which takes $(mebibytes "$store") MiB on disk."
+cp -RLp $options "$store/." "$copy/"
 cd "$copy"
 
 # Is it the store that was looked at? Each file by its checksum.
@@ -154,6 +192,29 @@ no_more_than() {
     # No name holds two slashes: a line that begins so is a file, whatever line ends are in its name.
     [ "$(find .//. -type f | grep -c '^\.//')" -le "$1" ] || stop "Not the store that was looked at: it has more files now. Look at it anew; remove $copy"
 }
+# inherit NAME MASK: gives a new file or folder the owner and mode of the original's, or else those of its folder
+inherit() {
+    like=$store/$1
+    mask=07777
+    [ -e "$like" ] || { like=./$1 && like=${like%/*} && mask=$2; }
+    chown "$(stat -L -c %u:%g "$like")" "./$1" 2>/dev/null || :
+    chmod "$(printf %o "$((0$(stat -L -c %a "$like") & mask))")" "./$1"
+}
+# folder NAME: creates a folder unless it exists
+folder() {
+    [ -d "./$1" ] || { mkdir "./$1" && inherit "$1" 07777; }
+}
+# create FILE: creates an empty file, or empties one
+create() {
+    [ -e "./$1" ] || { : >"./$1" && inherit "$1" 0666; }
+    : >"./$1"
+}
+ready() {
+    say "The copy is ready, and takes $(mebibytes "$copy") MiB on disk: $copy"
+    # Only root can give files to another user.
+    owner=$(stat -L -c %u:%g "$store")
+    [ "$(stat -c %u:%g "$copy")" = "$owner" ] || say "The copy has another owner than the store. As root, run: chown -R $owner $copy"
+}
 # put FILE OFFSET: writes what comes in over a file's bytes
 put() {
     dd of="./$1" bs=1 seek="$2" conv=notrunc 2>/dev/null
@@ -165,8 +226,14 @@ fn write_step(text: &mut String, step: &Edit) {
     let _ = match step {
         Edit::Delete { path: gone } => writeln!(text, "rm -rf {}", path(gone)),
         Edit::Create { path: new, bytes } => {
-            let folder = path(&new.parent());
-            let _ = writeln!(text, "mkdir -p {folder}\n: >{}", path(new));
+            let name = new.as_str();
+            for folder in name
+                .match_indices('/')
+                .filter_map(|(end, _)| name.get(..end))
+            {
+                let _ = writeln!(text, "folder {}", quoted(folder));
+            }
+            let _ = writeln!(text, "create {}", quoted(name));
             write_bytes(text, new, 0, &bytes.0);
             Ok(())
         }

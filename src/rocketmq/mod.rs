@@ -14,19 +14,23 @@
 //! | [`account`] | what a start comes to |
 //! | [`timer`] | the timer wheel behind a start, and the messages that wait in it |
 //! | [`positions`] | where consumers go on |
+//! | [`redelivery`] | delayed and transactional messages that are delivered twice after a crash |
 //! | [`check`] | what is wrong with a store, whether a start looks there or not |
 //! | [`remedies`] | what a person may do before a start, so that fewer messages are lost |
+//! | [`advisor`] | what applications receive after a startup |
 //! | [`writing`] | what it does between two starts |
 //!
 //! Not here: batch queues, the messages of compacted topics, queues in RocksDB beside those in files: [`open::beside`] finds them and says how they limit a verdict.
 
 pub mod account;
+mod advisor;
 pub mod check;
 pub mod contents;
 pub mod format;
 pub mod open;
 pub mod options;
 pub mod positions;
+mod redelivery;
 pub mod release;
 pub mod remedies;
 pub mod rules;
@@ -34,6 +38,7 @@ pub mod start;
 pub mod timer;
 pub mod writing;
 
+use crate::broker::advisor::Advisor;
 use crate::broker::{self, Asked, BadRequest, BrokerConf, Contents, Record, Recovered};
 use crate::contents::filter::Filter;
 use crate::contents::positions::Positions;
@@ -57,9 +62,7 @@ use crate::recovery::trace::Image;
 use crate::recovery::{Finding, Place, Progress};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use contents::inspect::options_of;
-use contents::running::Running;
 use open::narrow::narrow;
-use options::Options;
 use release::{FAMILY, Release};
 use std::collections::BTreeSet;
 
@@ -126,6 +129,7 @@ impl broker::Broker for RocketMq {
             account::recover_without(store, asked, release.clone(), with_state, None, progress)?;
         // Where its files cannot be read there is a verdict all the same.
         let _ = timer::follow(store, &mut recovered, asked, &release);
+        let _ = redelivery::add_findings(store, &mut recovered, &release);
         let findings = &mut recovered.outcome.findings;
         if open::parts::missing(store).contains(&format::layout::consume_queue_dir()) {
             findings.retain(open::parts::holds_without_queues);
@@ -187,12 +191,7 @@ impl broker::Broker for RocketMq {
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
-        let mut options = options_of(found, asked);
-        // Whether queues in RocksDB are followed hangs on it.
-        if let Ok(release) = Release::parse(&started.outcome.broker.release) {
-            options.release = release.known;
-        }
-        account::losses::losses(found, started, &options, visit, progress)
+        Ok(advisor::annotated_losses(found, started, asked, visit, progress)?.blocking)
     }
 
     fn clean_up(
@@ -203,18 +202,7 @@ impl broker::Broker for RocketMq {
         at: i64,
     ) -> Result<CleanUp, ReadError> {
         let release = Release::chosen(asked.release.as_deref(), found, narrow);
-        let options = Options {
-            release: release.known,
-            ..options_of(found, asked)
-        };
-        // One that waits for ever never comes to clean up.
-        let running = Running::of(started, &release).filter(|running| running.serves);
-        // DLedger has a clean-up of its own, which is not followed.
-        let running = running.filter(|_| !options.dledger_commit_log);
-        running.map_or_else(
-            || Ok(CleanUp::default()),
-            |running| account::clean_up::clean_up(found, started, running, &options, at),
-        )
+        account::clean_up::after_startup(found, started, asked, &release, at)
     }
 
     fn positions(
@@ -240,6 +228,10 @@ impl broker::Broker for RocketMq {
     ) -> Result<Option<u64>, ReadError> {
         let release = Release::chosen(asked.release.as_deref(), found, narrow);
         positions::delivered_twice(found, edited, started, asked, &release).map(Some)
+    }
+
+    fn advisor(&self) -> Option<&dyn Advisor> {
+        Some(&advisor::RocketMqAdvisor)
     }
 
     fn needed(&self, store: &Store, asked: &Asked, outcome: &Outcome) -> Option<Remedy> {

@@ -244,6 +244,9 @@ pub const CLEAN_UP: [&str; 5] = [
 /// Where a broker listens: its store knows nothing of them.
 pub const PORTS: [&str; 2] = ["listenPort", "haListenPort"];
 
+/// Settings that say whether a node has other replicas. They affect the advice and not the startup.
+pub(crate) const ROLE: [&str; 3] = ["brokerRole", "brokerId", "dLegerPeers"];
+
 /// Settings of compacted topics, which are loaded behind the queues.
 pub const COMPACTION: [&str; 3] = [
     "enableCompaction",
@@ -416,7 +419,7 @@ impl Options {
             "timerPrecisionMs" => self.timer.precision_ms = precision(size()?),
             "timerRollWindowSlot" => self.timer.roll_window_slot = i64::from(size()?),
             "mappedFileSizeTimerLog" => self.timer.mapped_file_size_timer_log = size()?,
-            _ => return Ok(PORTS.contains(&key)),
+            _ => return Ok(PORTS.contains(&key) || ROLE.contains(&key)),
         }
         Ok(true)
     }

@@ -15,6 +15,7 @@ pub mod pieces;
 mod read_at;
 pub mod stripes;
 mod window;
+pub(crate) mod zero_tail;
 
 pub use read_at::{Dated, ReadAt, ReadError};
 pub use window::{PAGE, Window};

@@ -106,20 +106,28 @@ pub fn lines(language: Language) -> impl Fn(&Loss) -> String {
 pub fn sum(count: Option<&LossCount>, broker: &BrokerUsed, language: Language) -> Sentence {
     let none = match count {
         None => "losses.not-started",
+        Some(count) if count.lost() == 0 && count.torn_bytes > 0 => {
+            return torn_tail(count, language);
+        }
         Some(count) if count.lost() == 0 => "losses.none",
         Some(count) => return how_many(count, broker, language),
     };
     language.sentence(&words::of_broker(broker, none, language), &facts! {})
 }
 
-/// The same in the verdict. Bytes that are cut hold none where none is lost.
+/// Describes truncated bytes that no row accounts for.
+pub(super) fn torn_tail(count: &LossCount, language: Language) -> Sentence {
+    language.sentence("losses.torn", &facts! { bytes = count.torn_bytes })
+}
+
+/// The same in the verdict, which also mentions truncated records that no consumer would have received.
 pub fn headline(
     count: &LossCount,
     amounts: &Amounts,
     broker: &BrokerUsed,
     language: Language,
 ) -> Sentence {
-    if count.lost() > 0 || amounts.dropped == 0 {
+    if count.lost() > 0 || count.torn_bytes > 0 || amounts.dropped == 0 {
         return sum(Some(count), broker, language);
     }
     let cut = facts! { bytes = amounts.dropped, at = amounts.process_offset.unwrap_or(-1) };
@@ -140,20 +148,41 @@ pub fn kinds(count: &LossCount, language: Language) -> String {
     each.collect::<Vec<_>>().join(language.text("losses.and"))
 }
 
+/// Counts user messages. Internal and aborted records are mentioned apart.
 fn how_many(count: &LossCount, broker: &BrokerUsed, language: Language) -> Sentence {
-    let how = kinds(count, language);
-    let key = words::of_broker(broker, "losses.lost", language);
-    let facts = facts! { lost = count.lost(), how = how, readable = count.readable };
-    let lost = language.sentence(&key, &facts);
-    let whole = match count.readable {
+    let (user, readable) = (count.user(), count.user_readable());
+    let others = count.lost().saturating_sub(user);
+    let facts = facts! {
+        lost = user,
+        how = kinds(count, language),
+        readable = readable,
+        others = others,
+        consumed = count.consumed,
+        refetched = count.user_refetched(),
+    };
+    let intact = match readable {
         0 => "losses.readable-none",
-        all if all == count.lost() => "losses.readable-all",
+        all if all == user => "losses.readable-all",
         _ => "losses.readable",
     };
-    let notes = (count.internal > 0).then(|| {
-        let key = words::of_broker(broker, "losses.internal", language);
-        language.sentence(&key, &facts! { n = count.internal })
-    });
-    let lost = notes.into_iter().fold(lost, Sentence::then);
-    lost.then(language.sentence(whole, &facts))
+    let is_refetched = user > 0 && count.user_refetched() == user;
+    let parts = [
+        ("losses.all-refetched", is_refetched),
+        ("losses.lost", !is_refetched && others == 0),
+        ("losses.user", !is_refetched && others > 0 && user > 0),
+        ("losses.no-user", user == 0),
+        (intact, !is_refetched && user > 0),
+        (
+            "losses.some-refetched",
+            !is_refetched && count.user_refetched() > 0,
+        ),
+        ("losses.consumed", !is_refetched && count.consumed > 0),
+        ("losses.others", !is_refetched && others > 0),
+    ];
+    let keys = parts
+        .into_iter()
+        .filter(|(_, applies)| *applies)
+        .map(|(key, _)| words::of_broker(broker, key, language));
+    keys.map(|key| language.sentence(&key, &facts))
+        .fold(Sentence::default(), Sentence::then)
 }

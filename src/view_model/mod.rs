@@ -3,6 +3,7 @@
 //! Nothing here knows a broker (rules come as data) or the DOM (boxes are numbers, colours are words such as [`Tone::Lost`]).
 //! A view only lays out what it finds here.
 
+pub mod advice;
 pub mod amounts;
 pub mod byte_rows;
 pub mod carried;

@@ -83,26 +83,34 @@ pub fn settings(plan: &Plan, language: Language) -> Vec<Sentence> {
 /// What comes of it, beside the start of the store as it is.
 pub fn why(plan: &Plan, as_it_is: &Expected, language: Language) -> Vec<Sentence> {
     let expect = &plan.expect;
-    let how = expect.losses.map(|losses| losses::kinds(&losses, language));
-    let how = how.unwrap_or_default();
-    let mut sentences = vec![match (expect.starts, expect.lost(), as_it_is.lost()) {
-        (false, ..) => language.sentence("plan.why.no-start", &facts! {}),
-        (true, Some(0), _) => language.sentence("plan.why.none-lost", &facts! {}),
-        (true, Some(lost), Some(otherwise)) if lost < otherwise => {
-            let saved = otherwise.saturating_sub(lost);
-            language.sentence(
-                "plan.why.saves",
-                &facts! { lost = lost, how = how, saved = saved },
-            )
-        }
-        (true, Some(lost), _) => {
-            language.sentence("plan.why.lost", &facts! { lost = lost, how = how })
-        }
-        (true, None, _) => language.sentence("plan.why.restore", &facts! {}),
-    }];
+    let count = expect.losses.unwrap_or_default();
+    let saved = as_it_is
+        .user_lost()
+        .unwrap_or(0)
+        .saturating_sub(expect.user_lost().unwrap_or(0));
+    let facts = facts! { lost = expect.user_lost().unwrap_or(0), saved = saved, refetched = count.user_refetched() };
+    let key = match (expect.starts, expect.user_lost()) {
+        (false, _) => "plan.why.no-start",
+        (true, None) => "plan.why.restore",
+        (true, Some(0)) if count.user_refetched() > 0 => "plan.why.refetched",
+        (true, Some(0)) => "plan.why.none-lost",
+        (true, Some(_)) if saved > 0 => "plan.why.saves",
+        (true, Some(_)) => "plan.why.lost",
+    };
+    let mut sentences = vec![language.sentence(key, &facts)];
+    let others = count
+        .lost()
+        .saturating_sub(count.user())
+        .saturating_sub(count.refetched_other);
+    if others > 0 {
+        sentences.push(language.sentence("losses.others", &facts! { others = others }));
+    }
+    if count.lost() == 0 && count.torn_bytes > 0 {
+        sentences.push(losses::torn_tail(&count, language));
+    }
     if expect.destroyed > 0 {
         let facts = facts! { n = expect.destroyed };
-        let key = match expect.lost() == Some(expect.destroyed) {
+        let key = match expect.permanently_lost() == Some(expect.destroyed) {
             true => "plan.why.destroyed-all",
             false => "plan.why.destroyed",
         };
@@ -118,9 +126,7 @@ pub fn why(plan: &Plan, as_it_is: &Expected, language: Language) -> Vec<Sentence
     if let Some(lacks) = plan.lacks.as_ref().filter(|_| expect.starts) {
         sentences.push(language.sentence(&format!("lacks.{lacks}"), &facts! {}));
     }
-    if expect.blocking() > 0 {
-        sentences.push(language.sentence("plan.why.blocking", &facts! { n = expect.blocking() }));
-    }
+    sentences.extend(obstacles(plan, language));
     let kept = as_it_is.index_lost.saturating_sub(expect.index_lost);
     if kept > 0 && expect.losses.is_some() {
         sentences.push(language.sentence("plan.why.keeps-index", &facts! { n = kept }));
@@ -128,6 +134,58 @@ pub fn why(plan: &Plan, as_it_is: &Expected, language: Language) -> Vec<Sentence
     if expect.lost_by_crash > 0 {
         let facts = facts! { lost = expect.lost_by_crash };
         sentences.push(language.sentence("plan.why.crash", &facts));
+    }
+    sentences
+}
+
+/// Returns a sentence for each of some counts that is not zero.
+fn counted(counts: &[(&str, u64)], language: Language) -> Vec<Sentence> {
+    let positive = counts.iter().filter(|(_, count)| *count > 0);
+    positive
+        .map(|(key, count)| language.sentence(key, &facts! { n = *count }))
+        .collect()
+}
+
+/// Describes what blocks consumers, or gives them records that they must not receive.
+pub(super) fn obstacles(plan: &Plan, language: Language) -> Vec<Sentence> {
+    let effects = plan.expect.effects.unwrap_or_default();
+    let counts = [
+        ("plan.why.blocking", plan.expect.blocking()),
+        ("effect.transactions-stuck", effects.transactions_stuck),
+        ("effect.aborted-delivered", effects.aborted_delivered),
+    ];
+    counted(&counts, language)
+}
+
+/// Describes the other side effects, each with its number.
+fn side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
+    let effects = plan.expect.effects.unwrap_or_default();
+    let counts = [
+        (
+            "effect.redelivered",
+            plan.expect.delivered_twice.unwrap_or(0),
+        ),
+        ("effect.delivered-early", effects.delivered_early),
+        ("effect.committed-hidden", effects.committed_hidden),
+        ("effect.transactions-changed", effects.transactions_changed),
+        ("effect.offsets-shifted", effects.offsets_shifted),
+        (
+            "effect.internal-offsets-shifted",
+            effects.internal_offsets_shifted,
+        ),
+        ("effect.fillers", effects.fillers),
+        ("effect.replicas-diverge", effects.replicas_diverge),
+        ("effect.metadata-lost", effects.metadata_lost),
+    ];
+    let mut sentences = counted(&counts, language);
+    if effects.deleted_by_retention > 0 {
+        let settings: Vec<String> = plan
+            .retention
+            .iter()
+            .map(|(name, value)| format!("{name}={value}"))
+            .collect();
+        let facts = facts! { n = effects.deleted_by_retention, settings = settings.join(", ") };
+        sentences.push(language.sentence("effect.deleted-by-retention", &facts));
     }
     sentences
 }
@@ -141,43 +199,44 @@ pub fn quicker(plan: &Plan, plans: &[Plan], language: Language) -> Option<Senten
     (is_as_good && read < otherwise).then(|| language.sentence("plan.why.quicker", &facts))
 }
 
-/// The first of those that can be tried here and are better than to start the store as it is: fewer messages lost, or fewer in the way.
+/// Returns the best plan that needs no backup, unless that is to start the store as it is. `plans` are ordered best first.
 pub fn better(plans: &[Plan]) -> Option<&Plan> {
-    let best = plans.iter().find(|plan| !plan.needs_a_backup())?;
-    let as_it_is = plans.iter().find(|plan| plan.is_as_it_is())?;
-    let cost = |plan: &Plan| {
-        let expect = &plan.expect;
-        (
-            !plan.is_served(),
-            expect.lost(),
-            plan.lacks.is_some(),
-            expect.blocking(),
-            expect.lost_by_crash,
-        )
-    };
-    (cost(best) < cost(as_it_is)).then_some(best)
+    plans
+        .iter()
+        .find(|plan| !plan.needs_a_backup())
+        .filter(|best| !best.is_as_it_is())
 }
 
-/// How many messages the better way saves, if there is one.
+/// Returns how many user messages the better plan saves, if there is one and it saves any.
 pub fn saved(plans: &[Plan]) -> Option<u64> {
-    let lost = |plan: &Plan| plan.expect.lost().unwrap_or(0);
+    let lost = |plan: &Plan| plan.expect.user_lost().unwrap_or(0);
     let as_it_is = plans.iter().find(|plan| plan.is_as_it_is())?;
     let saved = lost(as_it_is).saturating_sub(lost(better(plans)?));
     Some(saved).filter(|saved| *saved > 0)
 }
 
-/// What to do next, where something is better than a start.
+/// Says why the better plan should be carried out first, if there is one.
 pub fn next(plans: &[Plan], language: Language) -> Option<Sentence> {
     let as_it_is = plans.iter().find(|plan| plan.is_as_it_is())?;
     let better = better(plans)?;
-    let lost = better.expect.lost().unwrap_or(0);
-    let saved = saved(plans).unwrap_or(0);
-    let key = match (as_it_is.expect.starts, saved) {
-        (false, _) => "plan.next.starts",
-        (true, 0) if as_it_is.expect.lost_by_crash > 0 => "plan.next.lasts",
-        (true, 0) => "plan.next.passes",
-        (true, _) => "plan.next.saves",
+    let (before, saved) = (&as_it_is.expect, saved(plans).unwrap_or(0));
+    let stuck = |expect: &Expected| {
+        expect
+            .blocking()
+            .saturating_add(expect.effects.unwrap_or_default().transactions_stuck)
     };
+    let key = if !as_it_is.is_served() {
+        "plan.next.starts"
+    } else if saved > 0 {
+        "plan.next.saves"
+    } else if stuck(before) > stuck(&better.expect) {
+        "plan.next.passes"
+    } else if before.lost_by_crash > better.expect.lost_by_crash {
+        "plan.next.lasts"
+    } else {
+        "plan.next.avoids"
+    };
+    let lost = better.expect.user_lost().unwrap_or(0);
     Some(language.sentence(key, &facts! { lost = lost, saved = saved }))
 }
 
@@ -202,7 +261,7 @@ pub fn in_full(plans: &[Plan], language: Language) -> Option<Sentence> {
 
 /// What comes of a plan in two words, and how it is to look.
 pub fn result(plan: &Plan, language: Language) -> (Sentence, Tone) {
-    match (plan.expect.starts, plan.expect.lost()) {
+    match (plan.expect.starts, plan.expect.user_lost()) {
         (false, _) => (
             language.sentence("plan.result.no-start", &facts! {}),
             Tone::Lost,
@@ -226,34 +285,36 @@ pub fn result(plan: &Plan, language: Language) -> (Sentence, Tone) {
 /// How much of what the worst plan loses this one loses as well, of 100, rounded up: one message is seen. `None` where nobody knows, or
 /// nothing is at stake.
 pub fn percent_lost(plan: &Plan, plans: &[Plan]) -> Option<u64> {
-    let lost = |plan: &Plan| plan.expect.lost();
+    let lost = |plan: &Plan| plan.expect.user_lost();
     let most = plans.iter().filter_map(lost).max()?;
     let nearly_one = most.saturating_sub(1);
     let hundredfold = lost(plan)?.saturating_mul(100);
     hundredfold.saturating_add(nearly_one).checked_div(most)
 }
 
-/// What each remedy costs, where it costs anything here.
+/// Describes the conditions and the side effects of a plan.
 pub fn price(plan: &Plan, language: Language) -> Vec<Sentence> {
     let expect = &plan.expect;
-    let ids = plan.remedies.iter().map(|remedy| remedy.id.as_str());
-    let costs = |id: &&str| match *id {
-        // Without a gap nothing moves up.
-        "queues-anew" | "queues-whole" | "extension-anew" => expect.lost() != Some(0),
-        other => language.find(&format!("price.{other}")).is_some(),
-    };
-    let of_remedies = ids
-        .filter(costs)
-        .map(|id| language.sentence(&format!("price.{id}"), &facts! {}));
+    let notes = plan.notes.iter().map(|note| language.finding(note));
+    let keys = plan
+        .remedies
+        .iter()
+        .map(|remedy| format!("price.{}", remedy.id));
+    let of_remedies = keys
+        .filter(|key| language.find(key).is_some())
+        .map(|key| language.sentence(&key, &facts! {}));
     let of_index = (expect.index_lost > 0).then(|| {
         let facts = facts! { entries = expect.index_lost };
         language.sentence("price.index-lost", &facts)
     });
-    let twice = expect.delivered_twice.filter(|messages| *messages > 0);
-    let twice = twice.map(|messages| {
-        language.sentence("price.delivered-twice", &facts! { messages = messages })
-    });
-    of_remedies.chain(of_index).chain(twice).collect()
+    let is_unassessed = expect.effects.is_none() && !plan.needs_a_backup();
+    let unassessed = is_unassessed.then(|| language.sentence("price.not-assessed", &facts! {}));
+    notes
+        .chain(of_remedies)
+        .chain(side_effects(plan, language))
+        .chain(of_index)
+        .chain(unassessed)
+        .collect()
 }
 
 /// What would let the start read less than it does as the store is, and lose no more.
@@ -302,16 +363,10 @@ mod tests {
             expect: Expected {
                 starts,
                 losses,
-                rebuilt: 0,
-                index_lost: 0,
-                bytes_read: 0,
                 delivered_twice: lost.map(|_| 0),
-                lost_by_crash: 0,
-                destroyed: 0,
+                ..Expected::default()
             },
-            lacks: None,
-            elsewhere: Vec::new(),
-            log: Vec::new(),
+            ..Plan::default()
         }
     }
 
@@ -333,7 +388,7 @@ mod tests {
         ];
         assert_eq!(better(&plans), Some(&plans[1]));
         let next = next(&plans, Language::English).unwrap().to_string();
-        assert!(next.contains("keeps 48 more"), "{next}");
+        assert!(next.contains("saves 48"), "{next}");
         assert_eq!(percent_lost(&plans[0], &plans), None);
         assert_eq!(percent_lost(&plans[1], &plans), Some(3));
         assert_eq!(percent_lost(&plans[2], &plans), Some(100));

@@ -2,10 +2,11 @@
 //!
 //! Lines, not one text: a name in them may hold a line's end, and only who prints them can see to it that it makes no new line.
 
-use super::verdict::{amounts, can_save, headline, verdict};
+use super::verdict::{amounts, headline, verdict};
 use super::{Tone, how_long, losses, partitions, side_by_side, steps};
 use crate::facts;
 use crate::language::{Language, Sentence};
+use crate::recovery::advice::Action;
 use crate::recovery::checked::Checked;
 use crate::recovery::{Fact, Finding, Outcome, Severity};
 
@@ -45,6 +46,13 @@ pub fn findings(checked: &Checked, language: Language) -> Vec<String> {
     }
     if let Some(count) = &checked.losses {
         lines.push(words(&losses::sum(Some(count), &checked.broker, language)));
+    }
+    if let Some(advice) = &checked.advice {
+        lines.push(format!(
+            "{} {}",
+            language.text("next.label"),
+            advice.sentence
+        ));
     }
     let seen = &checked.seen;
     let facts = facts! {
@@ -93,8 +101,10 @@ pub fn whole(outcome: &Outcome, language: Language) -> Vec<String> {
     for sentence in side_by_side::candidates(outcome, language) {
         line(words(&sentence));
     }
-    let mut next = Sentence::plain(language.text("next.label")).then(verdict.next);
-    if can_save(outcome) {
+    let advice = outcome.advice.as_ref();
+    let next = advice.map_or(verdict.next, |advice| Sentence::plain(&advice.sentence));
+    let mut next = Sentence::plain(language.text("next.label")).then(next);
+    if advice.is_some_and(|advice| advice.action == Action::Repair) {
         next = next.then(language.sentence("next.plan", &facts! {}));
     }
     line(words(&next));

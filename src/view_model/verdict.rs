@@ -4,7 +4,6 @@
 pub use super::amounts::{Amounts, amounts};
 use super::words::{own, own_text};
 use super::{Tone, losses, selection, steps};
-use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, numbers};
 use crate::recovery::map::MapNow;
@@ -21,6 +20,7 @@ pub struct Verdict {
     pub headline: Sentence,
     /// Why, and what follows from it.
     pub because: Vec<Sentence>,
+    /// What to do, as far as the startup alone says. [`super::advice::sentence`] has the advice for an assessed store.
     pub next: Sentence,
     pub chips: Vec<Chip>,
     pub tiles: Vec<Tile>,
@@ -83,7 +83,7 @@ impl Basis {
             tone: tone(outcome, amounts),
             headline: headline(outcome, amounts, language),
             because: because(outcome, self, language),
-            next: older_files(outcome, language).then(next(outcome, amounts, language)),
+            next: older_files(outcome, language).then(without_plans(outcome, language)),
             chips: chips(outcome, self, language),
             tiles: tiles(outcome, amounts, language),
         }
@@ -121,7 +121,7 @@ fn tone(outcome: &Outcome, amounts: &Amounts) -> Tone {
 }
 
 /// What the verdict is not about, by short names.
-fn limited(outcome: &Outcome, language: Language) -> Sentence {
+pub(super) fn limited(outcome: &Outcome, language: Language) -> Sentence {
     let names: BTreeSet<String> = outcome
         .limits()
         .filter(|finding| finding.severity < Severity::Info)
@@ -298,7 +298,7 @@ fn restore(outcome: &Outcome, language: Language) -> Option<Sentence> {
 }
 
 /// What to copy before any advice is taken, where only the last files may be here.
-fn older_files(outcome: &Outcome, language: Language) -> Sentence {
+pub(super) fn older_files(outcome: &Outcome, language: Language) -> Sentence {
     let advice =
         partial::limit_of(outcome).map(|told| language.sentence("next.older-files", &told.facts));
     advice.unwrap_or_default()
@@ -309,48 +309,25 @@ pub fn can_save(outcome: &Outcome) -> bool {
     outcome.end.is_loaded() && outcome.losses.is_some_and(|losses| losses.readable > 0)
 }
 
-/// What to do. What is missing is looked for before anything else is done. A refused start has its own advice by rule, if there is one; and
-/// nobody starts a broker that throws away what can be kept.
-fn next(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sentence {
+/// Says what to do where no plan applies. It never advises to start, because only an assessment can.
+pub(super) fn without_plans(outcome: &Outcome, language: Language) -> Sentence {
     let missing = restore(outcome, language);
     if let (Some(restore), EndKind::Started | EndKind::Hangs) = (missing, outcome.end.kind) {
         return restore;
     }
-    let readable = outcome.losses.map(|losses| long_of(losses.readable));
-    let readable = readable.unwrap_or(amounts.readable_messages);
-    let facts = facts! { messages = readable, bytes = amounts.dropped };
     if let Some(rule) = &outcome.end.rule {
         let own = format!("next.{rule}");
         if language.find(&own).is_some() {
             return language.sentence(&own, &outcome.end.facts);
         }
     }
-    if can_save(outcome) {
-        return language.sentence(&own(outcome, "next.save", language), &facts);
-    }
-    let advice = outcome.hazards().find_map(|hazard| {
-        let own = format!("next.{}", hazard.id);
-        language.find(&own)?;
-        Some(language.sentence(&own, &hazard.facts))
-    });
-    if let (Some(advice), EndKind::Started, 0) = (advice, outcome.end.kind, amounts.dropped) {
-        return advice;
-    }
     let key = match outcome.end.kind {
         EndKind::Refused => "next.refused",
         EndKind::Hangs => "next.hangs",
         EndKind::Unreadable => "next.unreadable",
-        EndKind::Started if outcome.losses.is_some_and(|losses| losses.lost() > 0) => {
-            "next.none-whole"
-        }
-        EndKind::Started if readable > 0 => "next.messages-cut",
-        EndKind::Started if amounts.dropped > 0 => "next.bytes-cut",
-        EndKind::Started if outcome.counts.index_entries_lost > 0 => "next.index-lost",
-        EndKind::Started if outcome.is_limited() => "next.limited",
-        EndKind::Started if amounts.unread > 0 => "next.unread",
-        EndKind::Started => "next.nothing",
+        EndKind::Started => "advice.not-assessed",
     };
-    language.sentence(&own(outcome, key, language), &facts)
+    language.sentence(&own(outcome, key, language), &Facts::new())
 }
 
 /// One for each rule that has a short text, in the order of the steps; and what ended the scan or the start in any case.
@@ -434,7 +411,7 @@ fn tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<Tile> 
         |id, key, value: u64, tone| tile(id, key, long(value), numbers::grouped(long(value)), tone);
     let lost = outcome
         .losses
-        .map(|losses| entries("lost", "tile.lost", losses.lost(), Tone::Lost));
+        .map(|losses| entries("lost", "tile.lost", losses.user(), Tone::Lost));
     let mut tiles: Vec<Tile> = lost.into_iter().collect();
     tiles.extend([
         bytes(
@@ -541,7 +518,6 @@ mod tests {
         );
         let tile = told.tiles.first().map(|tile| (tile.id, tile.value));
         assert_eq!(tile, Some(("lost", 4)));
-        assert!(words(&told.next).contains("4 messages that it would lose are whole on disk"));
         losses = LossCount::default();
         outcome.losses = Some(losses);
         assert_eq!(

@@ -1,6 +1,7 @@
 //! All that a store says of itself, worked out in one go: what a capsule tells when the store is far away.
 
-use super::{Untried, candidates, plans};
+use super::assessment::{Scope, advise};
+use super::{Untried, candidates};
 use crate::broker::Asked;
 use crate::brokers;
 use crate::evidence::Evidence;
@@ -16,28 +17,50 @@ use std::collections::BTreeMap;
 /// Lost messages that are told one by one; of more, how many of each queue.
 const ONE_BY_ONE: usize = 10_000;
 
-/// `found` is what was found when it was opened. A log that is too large to be read again and again is read once: what else it says is
-/// left for whoever has it.
+/// Like [`evidence_within`], without a clock and without reading all of a large log.
 pub fn evidence(
     store: &Store,
     found: &[Finding],
     asked: &Asked,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Evidence, Untried> {
+    evidence_within(store, found, asked, Scope::default(), progress)
+}
+
+/// Assesses a store for a report or a capsule. `found` are the findings from opening it. A large log is neither checked nor hashed.
+pub fn evidence_within(
+    store: &Store,
+    found: &[Finding],
+    asked: &Asked,
+    scope: Scope,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Evidence, Untried> {
     if let Some(evidence) = Evidence::of(store, asked) {
         return Ok(evidence.clone());
     }
     let mut started = brokers::recover(store, asked, false, progress)?;
-    let is_small = started.outcome.ledger.total.bytes <= UNASKED_BYTES;
+    let is_small = scope.whole_log || started.outcome.ledger.total.bytes <= UNASKED_BYTES;
     let mut lost = Runs::default();
-    // What cannot be read says so in a finding, and what hangs on it is left out.
-    let is_read = is_small
-        && brokers::count_losses(store, &mut started, asked, &mut |loss| lost.add(loss)).is_ok();
-    // What comes of a start that nobody can work out, no other way to start is held against.
+    let scope = Scope {
+        faster_plans: is_small,
+        ..scope
+    };
+    let plans = advise(
+        store,
+        &mut started,
+        asked,
+        scope,
+        &mut |loss| lost.add(loss),
+        progress,
+    )
+    .ok();
+    // The advice also depends on `found`, so readers derive it from the plans and all findings.
+    started.outcome.advice = None;
+    // A finding says what could not be read. Everything that depends on it is left out.
+    let is_read = plans.is_some();
     let has_verdict = started.outcome.end.kind != EndKind::Unreadable;
-    let known = is_read.then_some(());
-    let plans = known.filter(|()| has_verdict);
-    let plans = plans.and_then(|()| plans::plans(store, &started, asked, progress).ok());
+    let plans = plans.filter(|_| has_verdict);
+    let known = (is_read && is_small).then_some(());
     let checked = known.and_then(|()| {
         let checked = brokers::check_started(store, asked, &started.outcome, progress).ok()?;
         Some(Checked {
@@ -96,6 +119,9 @@ impl Runs {
                 evidence: loss.evidence,
                 readable: loss.readable,
                 internal: loss.internal,
+                kind: loss.kind,
+                consumed: loss.consumed,
+                refetched: loss.refetched,
                 more: loss.more,
                 ..Loss::bare(loss.topic, loss.slot)
             }),
@@ -110,7 +136,16 @@ impl Runs {
 
 fn goes_on(run: &Loss, next: &Loss) -> bool {
     let behind = run.more.saturating_add(1);
-    let alike = |loss: &Loss| (loss.fate, loss.evidence, loss.readable);
+    let alike = |loss: &Loss| {
+        (
+            loss.fate,
+            loss.evidence,
+            loss.readable,
+            loss.kind,
+            loss.consumed,
+            loss.refetched,
+        )
+    };
     alike(run) == alike(next)
         && run.slot.offset().checked_add_unsigned(behind) == Some(next.slot.offset())
 }

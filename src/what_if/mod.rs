@@ -2,11 +2,14 @@
 //!
 //! The store is never touched: an edit is made on a copy of its list of files. Not here: sentences, and which releases there are.
 
+pub mod assessment;
 pub mod evidence;
 pub mod lab;
 pub mod logs;
 pub mod nodes;
 pub mod plans;
+mod ranking;
+mod trial;
 
 use crate::broker::{Asked, BadRequest, Recovered};
 use crate::brokers;
@@ -109,9 +112,18 @@ impl WhatIf {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Beside, Untried> {
         let mut other = self.recover(store, progress)?;
-        if other.outcome.ledger.total.bytes <= UNASKED_BYTES {
-            // Beside a verdict that counts what is lost stands one that does. What cannot be read for it is then said.
-            let _ = brokers::count_losses(store, &mut other, &self.asked, &mut drop);
+        // Beside a verdict that counts what is lost stands one that does. What cannot be read for it is then said.
+        match other.outcome.ledger.total.bytes {
+            ..=UNASKED_BYTES => drop(brokers::count_losses(
+                store,
+                &mut other,
+                &self.asked,
+                &mut drop,
+            )),
+            _ => {
+                other.outcome.losses =
+                    assessment::count_losses(store, &other, &self.asked, progress)?
+            }
         }
         text::fill_sentences(&mut other.outcome);
         Ok(Beside::of(outcome, other.outcome))
@@ -146,7 +158,8 @@ fn other_courses(store: &Store, asked: &Asked, used: &BrokerUsed) -> Vec<Vec<&'s
         None => brokers::of(store, asked).courses(store).allowed,
         Some(_) => Vec::new(),
     };
-    courses.retain(|course| !course.contains(&used.release.as_str()));
+    let own = used.rules_of.as_ref().unwrap_or(&used.release);
+    courses.retain(|course| !course.contains(&own.as_str()));
     courses
 }
 
@@ -168,21 +181,23 @@ pub fn candidates(
         return Ok(candidates);
     }
     for course in other_courses(store, asked, &outcome.broker) {
-        let Some(release) = course
-            .first()
-            .map(|release| outcome.broker.asked_as(release))
-        else {
-            continue;
-        };
-        let mut other = WhatIf::under(asked, release)
-            .recover(store, progress)?
-            .outcome;
-        text::fill_sentences(&mut other);
-        candidates.push(Candidate {
-            releases: course.iter().map(|release| (*release).to_owned()).collect(),
-            differs: verdict(outcome, &other),
-            end: other.end,
-        });
+        // Versions with the same recovery can still differ in what they check before it, so after a refusal each one is tried.
+        let mut rest = course.as_slice();
+        while let Some((release, later)) = rest.split_first() {
+            let under = WhatIf::under(asked, outcome.broker.asked_as(release));
+            let mut other = under.recover(store, progress)?.outcome;
+            let (alike, untried) = match other.end.beside && !outcome.end.beside {
+                true => (std::slice::from_ref(release), later),
+                false => (rest, [].as_slice()),
+            };
+            rest = untried;
+            text::fill_sentences(&mut other);
+            candidates.push(Candidate {
+                releases: alike.iter().map(|release| (*release).to_owned()).collect(),
+                differs: verdict(outcome, &other),
+                end: other.end,
+            });
+        }
     }
     Ok(candidates)
 }

@@ -1,372 +1,257 @@
-//! What to do before a start, so that the fewest messages are lost: a search over what a broker's remedies come to.
+//! Searches for the repairs that serve applications best.
 //!
-//! Each way is tried by the same recovery that gives the verdict, on an edited copy in memory, and counted by the same list of losses,
-//! against the store as it was dropped. The search begins with doing nothing and takes few remedies before many; it ends as soon as all
-//! messages are saved whose bytes are whole, or can be made so, since no more can be. Where something stays lost it ends after
-//! [`MOST_TRIED`] starts, each of which reads the log once or twice. Not here: what the remedies are (each broker knows its own), and
-//! sentences.
+//! The search starts with the unrepaired store and tries few repairs before many. Each combination is applied to a copy in memory and
+//! recovered by the same code as the store itself. The search ends at the first plan that cannot be improved, or after [`MOST_TRIED`]
+//! combinations.
 
-use super::{Untried, with_settings};
+use super::Untried;
+use super::assessment::{Scope, assess};
+use super::ranking::{dominates, is_ideal, rank};
+use super::trial::{Attempt, Simulator, without};
 use crate::broker::{Asked, Recovered};
 use crate::brokers;
-use crate::evidence::Evidence;
 use crate::recovery::Progress;
-use crate::recovery::edit::{self, Edit};
-use crate::recovery::losses::{Loss, LossCount};
-use crate::recovery::outcome::{EndKind, Outcome, StageName};
-use crate::recovery::plan::{Expected, NEVER_READY, Plan, Remedy};
-use crate::recovery::trace::{Level, LogLine};
-use crate::store::{ReadError, Store, StorePath};
+use crate::recovery::advice::Action;
+use crate::recovery::edit::Edit;
+use crate::recovery::losses::Loss;
+use crate::recovery::plan::{Expected, Plan, Remedy};
+use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Files that stop a start are seen to one after the other; a store in which more than so many do is past help.
+/// Files that stop a startup are repaired one after the other, up to this many.
 const MOST_NEEDED: usize = 64;
-/// Six remedies can be chosen from in 63 ways; what helps at all helps with two or three of them.
+/// Six repairs can be combined in 63 ways, but two or three are enough wherever any of them helps.
 const MOST_TRIED: usize = 32;
 
-/// The ways to start that are worth knowing, the one that saves most first. To start the store as it is, is always among them.
+/// Returns the plans worth offering, best first, after reading the whole log. Starting the store as it is, is always among them.
 pub fn plans(
     store: &Store,
     started: &Recovered,
     asked: &Asked,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<Plan>, Untried> {
-    if let Some(told) = Evidence::of(store, asked).and_then(|evidence| evidence.plans.clone()) {
-        return Ok(told);
-    }
-    let used = &started.outcome.broker;
-    let others = super::other_courses(store, asked, used);
-    // What a remedy writes says nothing of the release that will start.
-    let asked = &Asked {
-        release: Some(used.asked_as(&used.release)),
-        ..asked.clone()
+    let scope = Scope {
+        whole_log: true,
+        faster_plans: true,
+        now_ms: None,
     };
-    let mut search = Search {
-        found: store,
-        asked,
-        others: others
-            .iter()
-            .filter_map(|course| Some(used.asked_as(course.first()?)))
-            .collect(),
-        progress,
-        tried: 0,
-        damaged: Some(Vec::new()),
-    };
-    let mut as_it_is = search.judge(store, started, asked, &[])?;
-    as_it_is.plan.expect.lost_by_crash = search.crash(&as_it_is.plan)?.lost;
-    let mut needed: Vec<Remedy> = Vec::new();
-    let mut base = as_it_is.clone();
-    while let Some(remedy) = base.needs.take().filter(|_| needed.len() < MOST_NEEDED) {
-        if needed.contains(&remedy) {
-            // It was done, and did not help.
-            break;
-        }
-        needed.push(remedy);
-        base = search.start(&needed)?;
-    }
-    let damaged = search.damaged.take().unwrap_or_default();
-    let remedies = match search.is_done(&mut base, 0)? {
-        true => Vec::new(),
-        false => {
-            let steps = steps_of(&needed);
-            let (edited, asked) = (edit::apply(store, &steps)?, with_settings(asked, &steps));
-            brokers::of(store, &asked).remedies(&edited, &asked, &damaged)?
-        }
-    };
-    let lost = base.plan.expect.losses.unwrap_or_default();
-    let restored = remedies.iter().map(|remedy| remedy.restores);
-    let can_be_saved = restored.fold(lost.readable, u64::saturating_add);
-    let least = lost.lost().saturating_sub(can_be_saved);
-    let mut tried = vec![as_it_is, base];
-    for some in subsets(&remedies).take(MOST_TRIED) {
-        let all: Vec<Remedy> = needed.iter().chain(some).cloned().collect();
-        let mut way = search.start(&all)?;
-        let is_done = search.is_done(&mut way, least)?;
-        tried.push(way);
-        if is_done {
-            break;
-        }
-    }
-    let mut plans = worth_knowing(tried);
-    if let Some(best) = plans.first().cloned() {
-        // It saves as much, and stands with it.
-        if let Some(shorter) = search.shorter(&best)? {
-            plans.insert(1, shorter);
-        }
-    }
-    for plan in &mut plans {
-        plan.expect.destroyed = least.min(plan.expect.lost().unwrap_or(0));
-    }
-    let files = brokers::of(store, asked).to_put_back(store, asked, &damaged);
-    let saves_all = plans
-        .first()
-        .is_some_and(|best| best.expect.lost() == Some(0));
-    if !files.is_empty() && !saves_all {
-        plans.insert(0, from_elsewhere(files));
-    }
-    Ok(plans)
+    assess(store, started, asked, scope, &mut drop, progress)
 }
 
-/// What may be done to a copy before a start, for a person to choose from.
+/// Returns the single repairs that a user can combine by hand.
 pub fn remedies(store: &Store, started: &Recovered, asked: &Asked) -> Result<Vec<Remedy>, Untried> {
     let mut damaged = Vec::new();
-    count(store, started, asked, &mut damaged)?;
+    brokers::losses(
+        store,
+        started,
+        asked,
+        &mut |loss| keep_damaged(&mut damaged, &loss),
+        &mut |_| {},
+    )?;
     Ok(brokers::of(store, asked).remedies(store, asked, &damaged)?)
 }
 
-/// How many messages are lost, and those of them whose own bytes are not whole.
-fn count(
-    found: &Store,
-    started: &Recovered,
-    asked: &Asked,
-    damaged: &mut Vec<Loss>,
-) -> Result<Option<LossCount>, ReadError> {
-    damaged.clear();
-    let keep = &mut |loss: Loss| {
-        if loss.fate.is_loss() && !loss.readable {
-            damaged.push(loss);
-        }
-    };
-    brokers::losses(found, started, asked, keep, &mut |_| {})
-}
-
-/// What is damaged here may be whole there. What comes of it nobody can work out: the files are to be looked at anew.
-fn from_elsewhere(files: BTreeSet<StorePath>) -> Plan {
-    let edits = files.into_iter().map(|path| Edit::Restore { path });
-    Plan {
-        remedies: vec![Remedy::new("restore", edits.collect())],
-        expect: Expected {
-            starts: true,
-            losses: None,
-            rebuilt: 0,
-            index_lost: 0,
-            bytes_read: 0,
-            delivered_twice: None,
-            lost_by_crash: 0,
-            destroyed: 0,
-        },
-        lacks: None,
-        elsewhere: Vec::new(),
-        log: Vec::new(),
+fn keep_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
+    if loss.fate.is_loss() && !loss.readable {
+        damaged.push(loss.clone());
     }
 }
 
-#[derive(Default)]
-struct Crash {
-    /// Bytes, zeros too: what is new stands behind them.
-    cut: u64,
-    /// Messages more than by the start before it.
-    lost: u64,
-}
-
-struct Search<'s> {
-    found: &'s Store,
-    asked: &'s Asked,
-    /// One release of each other course that the files allow.
-    others: Vec<String>,
-    progress: &'s mut dyn FnMut(Progress),
-    tried: u64,
-    /// The lost messages of the last way whose own bytes are not whole, until the remedies are made of them: there may be millions.
-    damaged: Option<Vec<Loss>>,
-}
-
-/// A way that was tried.
-#[derive(Clone)]
-struct Way {
-    plan: Plan,
-    /// What has to be done as well before the broker serves.
-    needs: Option<Remedy>,
-}
-
-impl Way {
-    /// Nothing whole is lost, and nothing stands in a consumer's way.
-    fn is_best(&self, least: u64) -> bool {
-        let expect = &self.plan.expect;
-        let in_the_way = expect.blocking().saturating_add(expect.lost_by_crash);
-        let goes_on = expect.starts && self.plan.lacks.is_none() && in_the_way == 0;
-        goes_on && expect.lost().is_some_and(|lost| lost <= least)
-    }
-
-    /// The most that it loses under any release that the files allow, as far as that was looked at.
-    fn lost(&self) -> u64 {
-        let elsewhere = self.plan.elsewhere.iter().map(|(_, lost)| *lost);
-        let all = elsewhere.chain([self.plan.expect.lost()]);
-        all.map(|lost| lost.unwrap_or(u64::MAX)).max().unwrap_or(0)
-    }
-
-    /// The better, the smaller: fewer messages lost, fewer in the way, then less to do.
-    fn cost(&self) -> (bool, u64, bool, u64, u64, usize) {
-        let expect = &self.plan.expect;
-        (
-            !self.plan.is_served(),
-            self.lost(),
-            self.plan.lacks.is_some(),
-            expect.blocking(),
-            expect.lost_by_crash,
-            self.plan.remedies.len(),
-        )
-    }
+pub(super) struct Search<'s> {
+    pub simulator: Simulator<'s>,
+    /// One version from each other group of versions that the files allow.
+    pub other_versions: Vec<String>,
+    /// Whether a startup that loses nothing is also tested against a second crash. That costs another recovery.
+    pub is_thorough: bool,
+    pub faster_plans: bool,
 }
 
 impl Search<'_> {
-    /// Whether no way can be better, whichever release it is that will start.
-    fn is_done(&mut self, way: &mut Way, least: u64) -> Result<bool, Untried> {
-        if way.is_best(least) && !way.plan.is_as_it_is() {
-            way.plan.expect.lost_by_crash = self.crash(&way.plan)?.lost;
+    /// `visit` receives the losses of `started`, the startup on the unrepaired store.
+    pub fn run(
+        mut self,
+        started: &Recovered,
+        visit: &mut dyn FnMut(Loss),
+    ) -> Result<Vec<Plan>, Untried> {
+        let (found, asked) = (self.simulator.found, self.simulator.asked.clone());
+        let mut damaged = Vec::new();
+        let mut base = self
+            .simulator
+            .judge(found, started, &asked, &[], &mut |loss| {
+                keep_damaged(&mut damaged, &loss);
+                visit(loss);
+            })?;
+        if self.is_thorough || base.plan.expect.lost() != Some(0) {
+            base.plan.expect.lost_by_crash = self.simulator.next_crash(&base.plan, started)?.lost;
         }
-        if !way.is_best(least) {
-            return Ok(false);
+        self.try_other_versions(&mut base.plan, 0)?;
+        let (mut unrepaired, mut prefers_restore) = (base.plan.clone(), base.prefers_restore);
+        let mut repairs = Vec::new();
+        let mut needed: Vec<Remedy> = Vec::new();
+        // A repair that comes up a second time has not helped.
+        while let Some(remedy) = base
+            .needs
+            .take()
+            .filter(|remedy| needed.len() < MOST_NEEDED && !needed.contains(remedy))
+        {
+            needed.push(remedy);
+            damaged.clear();
+            base = self.attempt(&needed, 0, &mut |loss| keep_damaged(&mut damaged, &loss))?;
+            prefers_restore = base.prefers_restore;
         }
-        let steps: Vec<Edit> = way.plan.steps().cloned().collect();
-        let edited = edit::apply(self.found, &steps)?;
-        for release in &self.others {
-            let asked = Asked {
-                release: Some(release.clone()),
-                ..with_settings(self.asked, &steps)
-            };
-            let started = brokers::recover(&edited, &asked, false, self.progress)?;
-            let losses = brokers::losses(self.found, &started, &asked, &mut drop, &mut |_| {})?;
-            let lost = losses.map(LossCount::lost);
-            if lost.is_none_or(|lost| lost > least) {
-                let broker = &started.outcome.broker;
-                let name = format!("{} {}", broker.family, broker.release);
-                way.plan.elsewhere.push((name, lost));
+        let mut unavoidable = 0;
+        if !is_ideal(&base.plan, 0) {
+            unavoidable = self.try_combinations(&base.plan, &damaged, &mut repairs)?;
+        }
+        if !needed.is_empty() {
+            repairs.push(base.plan);
+        }
+        for plan in repairs.iter_mut().chain([&mut unrepaired]) {
+            plan.expect.destroyed = unavoidable.min(plan.expect.permanently_lost().unwrap_or(0));
+        }
+        let mut plans = rank(unrepaired, repairs);
+        if let Some(best) = plans.first().filter(|_| self.faster_plans)
+            && let Some(faster) = self.faster(best)?
+        {
+            plans.insert(1, faster);
+        }
+        let files = self.simulator.broker.to_put_back(found, &asked, &damaged);
+        offer_restore(&mut plans, files, prefers_restore);
+        Ok(plans)
+    }
+
+    /// Adds further repairs to those of `base`. Returns the number of rows that no repair can save.
+    fn try_combinations(
+        &mut self,
+        base: &Plan,
+        damaged: &[Loss],
+        tried: &mut Vec<Plan>,
+    ) -> Result<u64, Untried> {
+        let (edited, asked) = self.simulator.apply(&base.remedies)?;
+        let examined = without(&edited, &self.simulator.skipped);
+        let remedies = self.simulator.broker.remedies(&examined, &asked, damaged)?;
+        let losses = base.expect.losses.unwrap_or_default();
+        let destroyed = damaged
+            .iter()
+            .filter(|loss| !loss.refetched)
+            .map(Loss::messages)
+            .sum::<u64>();
+        let restored = remedies.iter().map(|remedy| remedy.restores).sum();
+        let unavoidable = destroyed.min(losses.lost()).saturating_sub(restored);
+        if is_ideal(base, unavoidable) {
+            return Ok(unavoidable);
+        }
+        for some in subsets(&remedies).take(MOST_TRIED) {
+            let all: Vec<Remedy> = base.remedies.iter().chain(some).cloned().collect();
+            let plan = self.attempt(&all, unavoidable, &mut drop)?.plan;
+            let is_done = is_ideal(&plan, unavoidable);
+            tried.push(plan);
+            if is_done {
+                break;
             }
         }
-        Ok(way.plan.elsewhere.is_empty())
+        Ok(unavoidable)
     }
 
-    /// Starts the broker on a copy with these remedies.
-    fn start(&mut self, remedies: &[Remedy]) -> Result<Way, Untried> {
-        let steps = steps_of(remedies);
-        let edited = edit::apply(self.found, &steps)?;
-        let asked = with_settings(self.asked, &steps);
-        let before = self.tried;
-        self.tried = self.tried.saturating_add(1);
-        let tell = &mut *self.progress;
-        let recovered = brokers::recover(&edited, &asked, false, &mut |one| {
-            // How many starts it takes is known when one of them saves all.
-            let of = one.of.saturating_mul(before.saturating_add(2));
-            let bytes = one.of.saturating_mul(before).saturating_add(one.bytes);
-            tell(Progress { bytes, of });
-        })?;
-        self.judge(&edited, &recovered, &asked, remedies)
+    /// Simulates a plan and a second crash after it. One that loses only the `unavoidable` rows is also tried under other versions.
+    fn attempt(
+        &mut self,
+        remedies: &[Remedy],
+        unavoidable: u64,
+        visit: &mut dyn FnMut(Loss),
+    ) -> Result<Attempt, Untried> {
+        let (mut attempt, started) = self.simulator.attempt(remedies, visit)?;
+        let plan = &mut attempt.plan;
+        plan.expect.lost_by_crash = self.simulator.next_crash(plan, &started)?.lost;
+        self.try_other_versions(plan, unavoidable)?;
+        Ok(attempt)
     }
 
-    /// The way on which the start reads least of the log, and loses no more than on the best one.
-    fn shorter(&mut self, best: &Plan) -> Result<Option<Plan>, Untried> {
-        let steps: Vec<Edit> = best.steps().cloned().collect();
-        let (edited, asked) = (
-            edit::apply(self.found, &steps)?,
-            with_settings(self.asked, &steps),
-        );
-        let least = best.expect.lost().unwrap_or(0);
-        let mut shortest: Option<Plan> = None;
-        for shortcut in brokers::of(self.found, &asked).shortcuts(&edited, &asked)? {
-            if !steps.iter().all(|step| goes_with(step, &shortcut)) {
+    /// Records the other possible versions under which an otherwise ideal plan loses more.
+    fn try_other_versions(&mut self, plan: &mut Plan, unavoidable: u64) -> Result<(), Untried> {
+        if self.other_versions.is_empty() || !is_ideal(plan, unavoidable) {
+            return Ok(());
+        }
+        let (edited, mut asked) = self.simulator.apply(&plan.remedies)?;
+        for version in &self.other_versions {
+            asked.release = Some(version.clone());
+            let started = self.simulator.recover(&edited, &asked)?;
+            let lost = self.simulator.permanently_lost(&started, &asked)?;
+            if lost.is_none_or(|lost| lost > unavoidable) {
+                let broker = &started.outcome.broker;
+                plan.elsewhere
+                    .push((format!("{} {}", broker.family, broker.release), lost));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the plan whose startup reads the least, if it reads less than `best` and is no worse in any other respect.
+    fn faster(&mut self, best: &Plan) -> Result<Option<Plan>, Untried> {
+        let (edited, asked) = self.simulator.apply(&best.remedies)?;
+        let unavoidable = best.expect.permanently_lost().unwrap_or(0);
+        let mut fastest: Option<Plan> = None;
+        for shortcut in self.simulator.broker.shortcuts(&edited, &asked)? {
+            if best.steps().any(|step| conflicts(step, &shortcut)) {
                 continue;
             }
-            let mut remedies = best.remedies.clone();
-            remedies.push(shortcut);
-            let mut way = self.start(&remedies)?;
-            let read = shortest.as_ref().unwrap_or(best).expect.bytes_read;
-            if way.plan.expect.bytes_read < read
-                && self.is_done(&mut way, least)?
-                && self.crash(&way.plan)?.cut <= self.crash(best)?.cut
-            {
-                shortest = Some(way.plan);
+            let remedies = [best.remedies.as_slice(), &[shortcut]].concat();
+            let (Attempt { mut plan, .. }, started) =
+                self.simulator.attempt(&remedies, &mut drop)?;
+            if plan.expect.bytes_read >= fastest.as_ref().unwrap_or(best).expect.bytes_read {
+                continue;
+            }
+            let crash = self.simulator.next_crash(&plan, &started)?;
+            plan.expect.lost_by_crash = crash.lost;
+            plan.expect.destroyed = best.expect.destroyed;
+            self.try_other_versions(&mut plan, unavoidable)?;
+            if is_ideal(&plan, unavoidable) && dominates(&plan, best) {
+                let started = self.simulator.recover(&edited, &asked)?;
+                if crash.truncated <= self.simulator.next_crash(best, &started)?.truncated {
+                    fastest = Some(plan);
+                }
             }
         }
-        Ok(shortest)
-    }
-
-    /// What becomes of the store when the broker crashes behind this start and is started again. What is cut then takes along what is new.
-    fn crash(&mut self, plan: &Plan) -> Result<Crash, Untried> {
-        let steps: Vec<Edit> = plan.steps().cloned().collect();
-        let edited = edit::apply(self.found, &steps)?;
-        let asked = with_settings(self.asked, &steps);
-        let started = brokers::recover(&edited, &asked, false, self.progress)?;
-        let mut stages = started.stages.iter();
-        let running = stages.rfind(|stage| stage.name != StageName::Shutdown);
-        let Some(running) = running.filter(|_| plan.is_served()) else {
-            return Ok(Crash::default());
-        };
-        let again = brokers::recover(&running.after.to_store(), &asked, false, self.progress)?;
-        let losses = brokers::losses(self.found, &again, &asked, &mut drop, &mut |_| {})?;
-        let (cut, lost) = (again.outcome.ledger, losses.map_or(0, LossCount::lost));
-        let cut = [cut.cut_readable, cut.cut_unreadable, cut.unwritten];
-        Ok(Crash {
-            cut: cut.iter().map(|part| part.bytes).sum(),
-            lost: lost.saturating_sub(plan.expect.lost().unwrap_or(0)),
-        })
-    }
-
-    fn judge(
-        &mut self,
-        edited: &Store,
-        started: &Recovered,
-        asked: &Asked,
-        remedies: &[Remedy],
-    ) -> Result<Way, Untried> {
-        let losses = match &mut self.damaged {
-            Some(damaged) => count(self.found, started, asked, damaged)?,
-            None => brokers::losses(self.found, started, asked, &mut drop, &mut |_| {})?,
-        };
-        let outcome = &started.outcome;
-        let broker = brokers::of(self.found, asked);
-        let needs = broker.needed(edited, asked, outcome);
-        let twice = broker.delivered_twice(self.found, edited, started, asked)?;
-        let never_ready = (outcome.end.kind == EndKind::Hangs).then(|| NEVER_READY.to_owned());
-        let beside = outcome.end.beside.then(|| "beside".to_owned());
-        let plan = Plan {
-            lacks: never_ready
-                .or(beside)
-                .or(needs.as_ref().map(|remedy| remedy.id.clone())),
-            remedies: remedies.to_vec(),
-            expect: Expected {
-                starts: outcome.end.is_loaded(),
-                losses,
-                rebuilt: outcome.counts.rebuilt(),
-                index_lost: outcome.counts.index_entries_lost,
-                bytes_read: outcome.ledger.read_bytes(),
-                delivered_twice: losses.and(twice),
-                lost_by_crash: 0,
-                destroyed: 0,
-            },
-            elsewhere: Vec::new(),
-            log: loud_lines(outcome),
-        };
-        Ok(Way { plan, needs })
+        Ok(fastest)
     }
 }
 
-/// The first of the lines in which the broker warns, each kind once.
-fn loud_lines(outcome: &Outcome) -> Vec<LogLine> {
-    const MOST: usize = 8;
-    let lines = outcome.trace.steps.iter().flat_map(|step| &step.log);
-    let mut loud: Vec<LogLine> = Vec::new();
-    for line in lines.filter(|line| line.level != Level::Info) {
-        // Lines of a kind differ in their numbers.
-        let kind = |line: &LogLine| line.text.replace(|c: char| c.is_ascii_digit(), "");
-        if loud.len() < MOST && !loud.iter().any(|known| kind(known) == kind(line)) {
-            loud.push(line.clone());
-        }
+/// Adds the plan to get `files` from a replica or a backup, unless the best local plan loses nothing.
+///
+/// It comes first if it is the advice. Otherwise it follows the best local plan, as the branch for those who have such a copy.
+fn offer_restore(plans: &mut Vec<Plan>, mut files: BTreeSet<StorePath>, prefers_restore: bool) {
+    let Some(best) = plans.first() else {
+        return;
+    };
+    if best.is_served() && best.expect.permanently_lost() == Some(0) {
+        files.clear();
     }
-    loud
+    let missing = best
+        .prerequisite
+        .as_ref()
+        .filter(|first| first.action == Action::Restore);
+    if files.is_empty() {
+        return;
+    }
+    let is_advised = prefers_restore && missing.is_none() || !best.is_served();
+    let edits = files.into_iter().map(|path| Edit::Restore { path });
+    let restore = Plan {
+        remedies: vec![Remedy::new("restore", edits.collect())],
+        expect: Expected {
+            starts: true,
+            ..Expected::default()
+        },
+        ..Plan::default()
+    };
+    plans.insert(usize::from(!is_advised), restore);
 }
 
-fn steps_of(remedies: &[Remedy]) -> Vec<Edit> {
-    let steps = remedies.iter().flat_map(|remedy| &remedy.edits);
-    steps.cloned().collect()
+/// Returns true if a shortcut edits the file that `step` edits.
+fn conflicts(step: &Edit, shortcut: &Remedy) -> bool {
+    step.path().is_some() && shortcut.edits.iter().any(|edit| edit.path() == step.path())
 }
 
-/// Whether a shortcut leaves alone what a step is about.
-fn goes_with(step: &Edit, shortcut: &Remedy) -> bool {
-    let about = |edit: &Edit| edit.path().cloned();
-    about(step).is_none() || shortcut.edits.iter().all(|edit| about(edit) != about(step))
-}
-
-/// All choices of remedies but none, few before many, and of as many those that come first.
+/// Yields every non-empty subset of `remedies`, small ones first.
 fn subsets(remedies: &[Remedy]) -> impl Iterator<Item = Vec<&Remedy>> {
     let all = 1u32.checked_shl(u32::try_from(remedies.len()).unwrap_or(31));
     let mut choices: Vec<u32> = (1..all.unwrap_or(1)).collect();
@@ -378,17 +263,4 @@ fn subsets(remedies: &[Remedy]) -> impl Iterator<Item = Vec<&Remedy>> {
         });
         taken.map(|(_, remedy)| remedy).collect()
     })
-}
-
-/// The best way; the start as it is; and between them those that ask for less than all better ones.
-fn worth_knowing(mut tried: Vec<Way>) -> Vec<Plan> {
-    tried.sort_by_key(Way::cost);
-    let mut least_to_do = usize::MAX;
-    tried.retain(|way| {
-        let to_do = way.plan.remedies.len();
-        let is_less = to_do < least_to_do;
-        least_to_do = least_to_do.min(to_do);
-        is_less
-    });
-    tried.into_iter().map(|way| way.plan).collect()
 }

@@ -3,7 +3,7 @@
 //! The lints are no suite of their own: see [`linting_cargo`].
 
 use crate::{
-    Result, portability,
+    Result, live, portability,
     prerequisites::{self, ensure_wasm_target, linting_cargo},
     tally::{CargoTestOutput, Tally},
     web_build::{self, Profile},
@@ -51,7 +51,11 @@ pub fn run(only: Option<Suite>) -> ExitCode {
     let mut failed = Vec::new();
     for suite in chosen {
         let tally = match suite {
-            Suite::Fmt => check("formatting", check_format),
+            Suite::Fmt => {
+                let mut all = check("formatting", check_format);
+                all += check("lint of the live trials' Java clients", live::lint);
+                all
+            }
             Suite::Native => {
                 let mut all = run_tests("the library's own tests", library_tests);
                 all += run_tests("native tests", native_tests);

@@ -8,6 +8,7 @@ use storescope::recovery::edit::{Edit, Hex};
 use storescope::report::aftermath::Words;
 use storescope::store::StorePath;
 use storescope::view_model::{how_long, message_filter};
+use storescope::what_if::assessment::Scope;
 
 pub const USAGE: &str = "\
 storescope recover PATH [STORE OPTIONS] [--json [--state]]   what the broker will do with this store
@@ -15,6 +16,7 @@ storescope dump    PATH [STORE OPTIONS] [--json]             every message, one 
 storescope check   PATH [STORE OPTIONS] [--json]             damage and contradictions, also those no broker looks for
 storescope losses  PATH [STORE OPTIONS] [--json|--csv]       every message that consumers will no longer get as it was stored
 storescope plan    PATH [STORE OPTIONS] [--json|--sh]        what to do: ways to start, each tried, the one that saves most first
+                        [--plan N]                           with --sh: the script for plan N instead of the first
                         [--speed MB/S]                       how fast the disk is that the broker will read, for how long each start takes
 storescope offsets PATH [STORE OPTIONS] [--json]             where consumers go on: ends of every queue, each group's position and lag
 storescope offsets PATH PATH [STORE OPTIONS] [--json]        two nodes: what each would lose if it goes on; each a store, or what --json wrote of one
@@ -35,14 +37,15 @@ storescope compare PATH --with [--delete FILE]... [--create FILE]...
                                                              what if a file or folder were not there, or an empty one were: tried in memory
 storescope --version                                         the version and the commit of this build
 
-STORE OPTIONS: [--store FOLDER] [--broker RELEASE] [--set KEY=VALUE]... [--settings JSON] [--conf BROKER.CONF] [--at TIME]
+STORE OPTIONS: [--store FOLDER] [--broker RELEASE] [--set KEY=VALUE]... [--settings JSON] [--conf BROKER.CONF] [--at TIME] [--full]
 PATH is a RocketMQ store, a Kafka log directory or a .zip, .tar, .tar.gz or .tar.zst of one, or a capsule, opened read-only; --store names one of several stores in it.
 The settings of a broker.conf in PATH, or named by --conf, are used; --set goes before them.
 RELEASE: rocketmq-4.4.0 or later, kafka-0.8.2.0 or later; each published one is held to the real broker. Of one that could
 not be run the verdict says that it is not proved, and whose rules it took. Without it the files tell, as far as they can.
 --settings gives Kafka's settings per topic: {\"topic\": {\"segment.index.bytes\": \"10240\"}}.
 --at is the moment of the start, for what a broker does by the clock: 2026-12-17T15:00Z, or milliseconds since 1970.
-Without it, now; recover --json then leaves out what hangs on the clock.
+Without it, now; recover --json then uses the clock only for its advice.
+Of a log over 2 GiB, advice and plans cover the files that startup affects. With --full they cover all of it.
 Exit status: 0 the broker starts and nothing was cut or lost; 1 it starts and something was cut, lost or needs a look;
 2 it does not start; 3 the store could not be read, or the call was wrong.
 Exit status of compare: 0 the verdict is the same, and so are the logs of two stores; 1 they differ; 3 as above.
@@ -58,6 +61,10 @@ pub struct Call {
     pub csv: bool,
     /// `plan`: as a script.
     pub sh: bool,
+    /// `plan --sh`: which plan, counted from 1.
+    pub plan: Option<usize>,
+    /// Search all of a large log for losses.
+    pub full: bool,
     /// `plan`: MB/s of the broker's disk.
     pub speed: u64,
     pub state: bool,
@@ -70,6 +77,30 @@ pub struct Call {
     pub words: Words,
     /// `compare`: the right side, where it is another store, or the same under other options. `offsets`: the other node.
     pub beside: Beside,
+}
+
+impl Call {
+    /// Returns how much the assessment covers. Every command uses the same scope, so they give the same advice.
+    pub fn scope(&self) -> Scope {
+        Scope {
+            whole_log: self.full,
+            faster_plans: false,
+            now_ms: super::now_ms(),
+        }
+    }
+
+    /// Returns the options for the simulated startup. Output for programs is kept and compared, so it uses the clock only with `--at`.
+    pub fn startup(&self) -> Asked {
+        let now = if self.json || self.csv {
+            None
+        } else {
+            super::now_ms()
+        };
+        Asked {
+            at: self.asked.at.or(now),
+            ..self.asked.clone()
+        }
+    }
 }
 
 #[derive(Default)]
@@ -112,7 +143,8 @@ pub fn parse() -> Result<Option<Call>, String> {
     let (mut command, mut path) = (None, None);
     let mut asked = Asked::default();
     let (mut json, mut state, mut with_names) = (false, false, false);
-    let (mut csv, mut sh) = (false, false);
+    let (mut csv, mut sh, mut full) = (false, false, false);
+    let mut plan = None;
     let mut speed = how_long::USUAL_SPEED;
     let mut output = None;
     let mut open = ForOpen::default();
@@ -126,6 +158,15 @@ pub fn parse() -> Result<Option<Call>, String> {
             Long("json") => json = true,
             Long("csv") => csv = true,
             Long("sh") => sh = true,
+            Long("full") => full = true,
+            Long("plan") => {
+                let given = value_of(&mut parser)?;
+                let number = given.parse().ok().filter(|number| *number > 0);
+                plan =
+                    Some(number.ok_or_else(|| {
+                        format!("--plan takes a number from 1 on, and got {given}")
+                    })?);
+            }
             Long("speed") => {
                 let given = value_of(&mut parser)?;
                 let known = given.parse().ok().filter(|speed| *speed > 0);
@@ -228,6 +269,8 @@ pub fn parse() -> Result<Option<Call>, String> {
             json,
             csv,
             sh,
+            plan,
+            full,
             speed,
             state,
             output,

@@ -11,7 +11,7 @@ use storescope::brokers::Opened;
 use storescope::capsule::TABLE;
 use storescope::capsule::pack::pack;
 use storescope::recovery::outcome::EndKind;
-use storescope::what_if::evidence::evidence;
+use storescope::what_if::evidence::evidence_within;
 
 /// Returns the single-file page, with an empty slot for a capsule. `build.rs` builds it.
 #[cfg(feature = "page")]
@@ -65,7 +65,9 @@ pub fn capsule(call: &Call, opened: &Opened) -> ExitCode {
     };
     let mut asked = call.asked.clone();
     asked.at = asked.at.or(Some(now));
-    let answers = match telling(|tell| evidence(&opened.store, &opened.findings, &asked, tell)) {
+    let answers = match telling(|tell| {
+        evidence_within(&opened.store, &opened.findings, &asked, call.scope(), tell)
+    }) {
         Ok(answers) => answers,
         Err(untried) => return failed(&untried.to_string()),
     };

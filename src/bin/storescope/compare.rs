@@ -2,16 +2,17 @@
 
 use super::call::Call;
 use super::terminal::{self, FAILED};
-use super::{count_losses, failed, open, tell_unread, wrong_call};
+use super::{failed, open, tell_unread, wrong_call};
 use serde_json::{Value as Json, json};
 use std::process::ExitCode;
 use storescope::broker::Asked;
-use storescope::brokers::Opened;
+use storescope::brokers::{self, Opened};
 use storescope::contents::log_pair::LogPair;
 use storescope::language::Language;
 use storescope::recovery::difference::{Difference, difference};
 use storescope::recovery::edit::Edit;
 use storescope::recovery::outcome::{EndKind, Outcome, SCHEMA};
+use storescope::recovery::outcome::{EndKind, Outcome, UNASKED_BYTES};
 use storescope::store::StorePath;
 use storescope::view_model::{side_by_side, steps, text};
 use storescope::what_if::WhatIf;
@@ -93,7 +94,10 @@ fn recovered(opened: &Opened, asked: &Asked) -> Result<Outcome, String> {
     };
     let recovered = what_if.recover(&opened.store, &mut |_| {});
     let mut recovered = recovered.map_err(|bad| bad.to_string())?;
-    count_losses(opened, &mut recovered, asked);
+    if recovered.outcome.ledger.total.bytes <= UNASKED_BYTES {
+        brokers::count_losses(&opened.store, &mut recovered, asked, &mut drop)
+            .map_err(|error| error.to_string())?;
+    }
     let mut outcome = recovered.outcome;
     text::fill_sentences(&mut outcome);
     Ok(outcome)

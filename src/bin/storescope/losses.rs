@@ -63,7 +63,7 @@ pub fn losses(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
     answer.end(match end.kind {
         EndKind::Refused | EndKind::Hangs if end.fails() => 2,
         _ => {
-            let lost = count.is_some_and(|count| count.lost() > 0);
+            let lost = count.is_some_and(|count| count.lost() > 0 || count.torn_bytes > 0);
             let needs_a_look = uncounted(&started.outcome).next().is_some();
             u8::from(lost || needs_a_look || started.outcome.is_limited())
         }

@@ -22,16 +22,15 @@ use progress::{listing, telling};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::SystemTime;
-use storescope::broker::{Asked, Recovered};
+use storescope::broker::{Asked, BadRequest, Recovered};
 use storescope::brokers::{self, Opened};
-use storescope::facts;
 use storescope::language::Language;
-use storescope::recovery::outcome::{EndKind, Outcome, UNASKED_BYTES};
+use storescope::recovery::outcome::{EndKind, Outcome};
 use storescope::recovery::{Finding, Severity};
 use storescope::report::{self, Format, Wanted};
 use storescope::store::{Store, disk};
 use storescope::view_model::{foreseen, text};
-use storescope::what_if::{self, evidence::evidence};
+use storescope::what_if::{self, assessment::advise, evidence::evidence_within};
 use terminal::{Answer, FAILED, tell};
 use written::NewFile;
 
@@ -140,20 +139,18 @@ fn recover(call: &Call, opened: Opened) -> ExitCode {
         let sentences = foreseen::sentences(&foreseen, Language::English);
         sentences.iter().for_each(|told| tell(&told.to_string()));
     }
-    // JSON is kept and compared, also with the page's: it hangs on the clock only where that was asked.
-    let now = if call.json { None } else { now_ms() };
-    let asked = Asked {
-        at: call.asked.at.or(now),
-        ..call.asked.clone()
-    };
+    let asked = call.startup();
     let recovered = telling(|tell| brokers::recover(&opened.store, &asked, call.state, tell));
     let mut recovered = match recovered {
         Ok(recovered) => recovered,
         Err(bad) => return wrong_call(&bad.to_string()),
     };
-    let is_read = count_losses(&opened, &mut recovered, &call.asked);
+    recovered
+        .outcome
+        .findings
+        .splice(0..0, opened.findings.clone());
+    let is_read = assess(call, &opened, &mut recovered, &asked);
     let outcome = &mut recovered.outcome;
-    outcome.findings.splice(0..0, opened.findings.clone());
     match what_if::candidates(&opened.store, &asked, outcome, &mut |_| {}) {
         Ok(candidates) => outcome.candidates = candidates,
         Err(bad) => return wrong_call(&bad.to_string()),
@@ -169,19 +166,11 @@ fn recover(call: &Call, opened: Opened) -> ExitCode {
     terminal::answer(lines, if is_read { status(&outcome) } else { FAILED })
 }
 
-/// A log that is large, or cannot be read to its end, has its verdict all the same, without a count. Whether nothing hindered it.
-fn count_losses(opened: &Opened, recovered: &mut Recovered, asked: &Asked) -> bool {
-    let bytes = recovered.outcome.ledger.total.bytes;
-    if bytes > UNASKED_BYTES && recovered.outcome.end.is_loaded() {
-        let facts = facts! { bytes = bytes };
-        tell(&Language::English.plain("losses.uncounted", &facts));
-        return true;
-    }
-    let counted = brokers::count_losses(&opened.store, recovered, asked, &mut drop);
-    if let Err(error) = &counted {
-        tell(&error.to_string());
-    }
-    counted.is_ok()
+/// Writes the count of losses and the advice into the outcome. Returns false if the files could not be read for it.
+fn assess(call: &Call, opened: &Opened, started: &mut Recovered, asked: &Asked) -> bool {
+    let plans =
+        telling(|tell| advise(&opened.store, started, asked, call.scope(), &mut drop, tell));
+    plans.inspect_err(|error| tell(&error.to_string())).is_ok()
 }
 
 /// What is worked out from a start is worth as much as its verdict: without one there is nothing to say but why, and what limits it comes
@@ -191,7 +180,13 @@ fn with_verdict(
     opened: &Opened,
     answer: impl FnOnce(&Call, &Opened, &Recovered) -> ExitCode,
 ) -> ExitCode {
-    let recovered = telling(|tell| brokers::recover(&opened.store, &call.asked, false, tell));
+    // `offsets` prints the time of the startup, and has never assumed one for the simulation.
+    let asked = if matches!(call.command, Command::Offsets) {
+        call.asked.clone()
+    } else {
+        call.startup()
+    };
+    let recovered = telling(|tell| brokers::recover(&opened.store, &asked, false, tell));
     let mut recovered = match recovered {
         Ok(recovered) => recovered,
         Err(bad) => return wrong_call(&bad.to_string()),
@@ -257,11 +252,34 @@ fn dump(call: &Call, opened: Opened) -> ExitCode {
 }
 
 fn check(call: &Call, opened: Opened) -> ExitCode {
-    let checked = telling(|tell| brokers::check(&opened.store, &call.asked, tell));
-    let mut checked = match checked {
-        Ok(checked) => checked,
+    let (store, asked) = (&opened.store, &call.startup());
+    let checked = telling(|tell| {
+        let started = brokers::recover(store, asked, false, tell)?;
+        Ok::<_, BadRequest>((
+            brokers::check_started(store, asked, &started.outcome, tell)?,
+            started,
+        ))
+    });
+    let (mut checked, mut started) = match checked {
+        Ok(both) => both,
         Err(bad) => return wrong_call(&bad.to_string()),
     };
+    started
+        .outcome
+        .findings
+        .splice(0..0, opened.findings.clone());
+    // The check itself reports what could not be read.
+    let plans = telling(|tell| advise(store, &mut started, asked, call.scope(), &mut drop, tell));
+    let is_partial = plans
+        .iter()
+        .flatten()
+        .any(|plan| plan.expect.unexamined_bytes > 0);
+    checked.losses = match is_partial {
+        true => telling(|tell| brokers::losses(store, &started, asked, &mut drop, tell))
+            .unwrap_or_default(),
+        false => started.outcome.losses,
+    };
+    checked.advice = started.outcome.advice;
     checked.findings.splice(0..0, opened.findings);
     text::fill_finding_sentences(&mut checked.findings);
     let lines = if call.json {
@@ -295,20 +313,16 @@ fn write_report(call: &Call, opened: Opened) -> ExitCode {
         (Err(error), _) | (_, Err(error)) => return failed(&error),
     };
     let (store, asked) = (&opened.store, &call.asked);
-    let evidence = match telling(|tell| evidence(store, &opened.findings, asked, tell)) {
-        Ok(evidence) => evidence,
-        Err(untried) => return failed(&untried.to_string()),
-    };
+    let evidence =
+        match telling(|tell| evidence_within(store, &opened.findings, asked, call.scope(), tell)) {
+            Ok(evidence) => evidence,
+            Err(untried) => return failed(&untried.to_string()),
+        };
     let outcome = &evidence.outcome;
     let mut status = status(outcome);
     if evidence.losses.is_none() && outcome.end.is_loaded() {
-        match outcome.ledger.total.bytes {
-            ..=UNASKED_BYTES => {
-                tell("what is lost could not be counted: the report says why");
-                status = FAILED;
-            }
-            bytes => tell(&Language::English.plain("losses.uncounted", &facts! { bytes = bytes })),
-        }
+        tell("what is lost could not be counted: the report says why");
+        status = FAILED;
     }
     let wanted = Wanted {
         format,

@@ -11,17 +11,31 @@ use storescope::brokers::Opened;
 use storescope::decode::num::long_of;
 use storescope::evidence::inputs;
 use storescope::language::{Language, Sentence, numbers};
+use storescope::recovery::advice::{Action, Advice};
+use storescope::recovery::effects::Effects;
+use storescope::recovery::losses::LossCount;
 use storescope::recovery::outcome::End;
 use storescope::recovery::plan::{Expected, Plan};
 use storescope::report::script;
-use storescope::view_model::{how_long, plans as words};
-use storescope::what_if::{Untried, plans};
+use storescope::store::Store;
+use storescope::store::find::end_of_data;
+use storescope::view_model::{advice, how_long, plans as words};
+use storescope::what_if::Untried;
+use storescope::what_if::assessment::{Scope, assess};
 
 pub fn plan(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
     if call.json && call.sh {
         return wrong_call("--json or --sh?");
     }
-    let plans = match telling(|tell| plans::plans(&opened.store, started, &call.asked, tell)) {
+    let (asked, scope) = (
+        call.startup(),
+        Scope {
+            faster_plans: true,
+            ..call.scope()
+        },
+    );
+    let plans = match telling(|tell| assess(&opened.store, started, &asked, scope, &mut drop, tell))
+    {
         Ok(plans) => plans,
         Err(Untried::Asked(bad)) => return wrong_call(&bad.to_string()),
         Err(Untried::Unread(error)) => return failed(&error.to_string()),
@@ -31,23 +45,38 @@ pub fn plan(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
         return failed("the store could not be started as it is");
     };
     let findings: Vec<String> = uncounted(&started.outcome).collect();
+    let advice = advice::advice(&started.outcome, Some(&plans));
+    let is_lossless = as_it_is
+        .losses
+        .is_some_and(|count| count.lost() == 0 && count.torn_bytes == 0);
+    let needs_a_look =
+        !findings.is_empty() || advice.action == Action::Repair || started.outcome.is_limited();
     let status = match started.outcome.end.fails() {
         true => 2,
-        false => u8::from(as_it_is.lost() != Some(0) || !findings.is_empty()),
+        false => u8::from(!is_lossless || needs_a_look),
     };
     if call.json {
         let mut answer = json(&plans, &as_it_is);
+        answer["advice"] = serde_json::json!(advice);
         if !findings.is_empty() {
             answer["findings"] = findings.into();
         }
         return terminal::answer([answer.to_string()], status);
     }
     if call.sh {
-        return print_script(call, opened, &started.outcome.end, &plans, &as_it_is);
+        return print_script(
+            call,
+            opened,
+            &started.outcome.end,
+            &plans,
+            &as_it_is,
+            &advice,
+        );
     }
-    let copied = why_no_script(call, opened).is_none();
-    let copied = copied.then(|| opened.store.bytes());
-    let mut lines = text(&plans, &as_it_is, copied, call.speed);
+    let has_script = words::better(&plans).is_some() && why_no_script(call, opened).is_none();
+    let copied = has_script.then(|| written_bytes(&opened.store));
+    let mut lines = vec![advice.sentence];
+    lines.extend(text(&plans, &as_it_is, copied, call.speed));
     let cause = how_long::cause(&started.outcome, Language::English);
     let shorter = words::shorter(&plans, Language::English);
     lines.extend(cause.into_iter().chain(shorter).map(|why| why.to_string()));
@@ -72,6 +101,9 @@ fn json(plans: &[Plan], as_it_is: &Expected) -> serde_json::Value {
 
 fn expected(plan: &Plan) -> serde_json::Value {
     let expect = &plan.expect;
+    // Null means that it was not worked out.
+    let effects = expect.effects.filter(|_| expect.starts);
+    let effect = |count: fn(&Effects) -> u64| effects.as_ref().map(count);
     serde_json::json!({
         "starts": expect.starts,
         "lost": expect.lost(),
@@ -81,6 +113,17 @@ fn expected(plan: &Plan) -> serde_json::Value {
         "bytesRead": expect.bytes_read,
         "deliveredTwice": expect.delivered_twice,
         "lostByCrash": expect.lost_by_crash,
+        "userLost": expect.user_lost(),
+        "refetched": expect.losses.map(LossCount::user_refetched),
+        "redelivered": effect(|effects| effects.redelivered),
+        "abortedDelivered": effect(|effects| effects.aborted_delivered),
+        "deliveredEarly": effect(|effects| effects.delivered_early),
+        "transactionsAffected": effect(Effects::transactions_affected),
+        "deletedByRetention": effect(|effects| effects.deleted_by_retention),
+        "replicasDiverge": effect(|effects| effects.replicas_diverge),
+        "offsetsShifted": effect(|effects| effects.offsets_shifted + effects.internal_offsets_shifted),
+        "fillers": effect(|effects| effects.fillers),
+        "metadataLost": effect(|effects| effects.metadata_lost),
     })
 }
 
@@ -89,20 +132,19 @@ fn line(sentences: &[Sentence]) -> String {
     words.join(" ")
 }
 
-/// What needs a backup comes first and has no number: it cannot be tried here. `copied` is what a script would copy, where there can be one.
+/// Returns the size of a sparse copy, which leaves out the zeros at the end of each file.
+fn written_bytes(store: &Store) -> u64 {
+    let sizes = store
+        .files()
+        .map(|(_, file)| end_of_data(&**file, 0).unwrap_or(file.size()));
+    sizes.sum()
+}
+
+/// Numbers the plans as `--plan` does. `copied` is the size of the copy that a script would make, if there is a script.
 fn text(plans: &[Plan], as_it_is: &Expected, copied: Option<u64>, speed: u64) -> Vec<String> {
     let language = Language::English;
-    let (elsewhere, here): (Vec<&Plan>, Vec<&Plan>) =
-        plans.iter().partition(|plan| plan.needs_a_backup());
     let mut lines = Vec::new();
-    for plan in elsewhere {
-        lines.push(line(&words::to_do(plan, language)));
-        lines.push(format!(
-            "   {}",
-            line(&words::why(plan, as_it_is, language))
-        ));
-    }
-    for (number, plan) in (1..).zip(&here) {
+    for (number, plan) in (1..).zip(plans) {
         lines.push(format!(
             "{number}. {}",
             line(&words::why(plan, as_it_is, language))
@@ -110,42 +152,48 @@ fn text(plans: &[Plan], as_it_is: &Expected, copied: Option<u64>, speed: u64) ->
         let to_do = words::to_do(plan, language).into_iter();
         lines.extend(to_do.map(|sentence| format!("   - {sentence}")));
         let expect = &plan.expect;
-        let work = expect
-            .starts
+        let work = (expect.starts && !plan.needs_a_backup())
             .then(|| how_long::work(expect.bytes_read, expect.rebuilt, speed, language));
         let price = words::price(plan, language).into_iter().chain(work);
         lines.extend(price.map(|sentence| format!("     {sentence}")));
     }
-    if let Some(bytes) = copied
-        && here.first().is_some_and(|best| !best.is_as_it_is())
-    {
-        let copy = numbers::bytes(long_of(bytes));
+    if let Some((bytes, index)) = copied.zip(plans.iter().position(|plan| !plan.needs_a_backup())) {
+        let (number, size) = (index + 1, numbers::bytes(long_of(bytes)));
         lines.push(format!(
-            "To do 1 on a copy ({copy}): the same call with --sh > plan.sh, then sh plan.sh STORE COPY"
+            "To do {number} on a copy ({size} on disk): the same call with --sh > plan.sh, then sh plan.sh STORE COPY"
         ));
     }
     lines
 }
 
-/// The best of those that need nothing from elsewhere.
+/// Prints the script for the plan that `--plan` names, or else for the best one that needs no backup.
 fn print_script(
     call: &Call,
     opened: &Opened,
     end: &End,
     plans: &[Plan],
     as_it_is: &Expected,
+    advice: &Advice,
 ) -> ExitCode {
-    let Some(plan) = plans.iter().find(|plan| !plan.needs_a_backup()) else {
-        return failed("every plan needs a backup or a replica: there is no script");
+    let plan = match call.plan {
+        Some(number) => plans.get(number - 1),
+        None => plans.iter().find(|plan| !plan.needs_a_backup()),
     };
+    let Some(plan) = plan else {
+        return wrong_call(&format!("--plan takes a number from 1 to {}", plans.len()));
+    };
+    if plan.needs_a_backup() {
+        return failed("this plan needs a backup or a replica: there is no script");
+    }
+    if advice.action != Action::Repair && !end.fails() {
+        tell(&advice.sentence);
+    }
     if plan.is_as_it_is() && end.fails() {
         tell("no change of a copy lets the broker start: there is no script");
         return terminal::answer([""; 0], 2);
     }
     if plan.is_as_it_is() {
-        tell(
-            "no change of a copy saves more: there is no script. Start the broker on the store as it is",
-        );
+        tell("this plan changes no file: there is no script");
         return terminal::answer([""; 0], u8::from(as_it_is.lost() != Some(0)));
     }
     if let Some(why) = why_no_script(call, opened) {

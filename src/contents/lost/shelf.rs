@@ -2,7 +2,7 @@
 
 use super::LostRows;
 use crate::recovery::Place;
-use crate::recovery::losses::{Evidence, Loss, LossFate, Slot};
+use crate::recovery::losses::{Evidence, Loss, LossFate, LossKind, Slot};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::io::Cursor;
@@ -121,6 +121,9 @@ struct HeldLoss {
     evidence: Evidence,
     readable: bool,
     internal: bool,
+    kind: Option<LossKind>,
+    consumed: Option<bool>,
+    refetched: bool,
     topic: String,
     tag: Option<String>,
     #[serde(with = "HeldSlot")]

@@ -1,6 +1,7 @@
 //! Partitions that a broker without ZooKeeper loads and then does not serve, because the cluster's metadata does not have them here.
 //! `LogManager#isStrayKraftReplica`; from 3.6.1 on their folders are renamed, before, they are deleted.
 
+use super::consumer::Served;
 use crate::facts;
 use crate::kafka::format::layout::{self, DirMark};
 use crate::kafka::open::cluster::{is_of_kraft, node};
@@ -49,6 +50,29 @@ pub(crate) fn set_aside(
         Some((log.dir.clone(), why))
     });
     aside.collect()
+}
+
+/// Reports the partitions that an earlier startup has renamed to `-stray` and that hold records.
+pub(crate) fn already_stray(partitions: &[Served]) -> Option<Finding> {
+    let strays = partitions
+        .iter()
+        .filter(|log| log.name.mark == DirMark::Stray && log.end > log.start);
+    let of_users = strays
+        .clone()
+        .find(|log| !layout::INTERNAL_TOPICS.contains(&log.name.topic.as_str()));
+    let first = of_users.or(strays.clone().next())?;
+    let records = strays.clone().fold(0i64, |sum, log| {
+        sum.saturating_add(log.end.saturating_sub(log.start))
+    });
+    let facts = facts! { path = &first.dir, partitions = strays.count(), records = records };
+    let mut finding = Finding::new(
+        "k-strays",
+        Severity::Warning,
+        Some(Place::whole(&first.dir, 0)),
+        facts,
+    );
+    finding.hazard = Some(Hazard::default());
+    Some(finding)
 }
 
 /// What tells of such partitions.

@@ -7,6 +7,7 @@ use super::aside;
 use super::offsets::Offsets;
 use crate::kafka::format::layout::DirName;
 use crate::kafka::format::record::Fault;
+use crate::kafka::open::replicas::Replicas;
 use crate::kafka::options::Options;
 use crate::kafka::release::Policy;
 use crate::kafka::start::batches::{Batch, Batches, fault_thrown};
@@ -14,6 +15,7 @@ use crate::kafka::start::load_log::Log;
 use crate::kafka::start::segment::Segments;
 use crate::kafka::start::{Run, Starting, Thrown};
 use crate::recovery::Progress;
+use crate::recovery::effects::Replication;
 use crate::recovery::release::InForce;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
@@ -40,12 +42,20 @@ pub(crate) struct Served {
     pub segments: Segments,
     pub start: i64,
     pub end: i64,
-    /// The first transaction that has not ended.
-    pub open: Option<Open>,
+    /// The transactions that have not ended, the oldest first.
+    pub all_open: Vec<Open>,
+    pub replication: Replication,
     /// From which offset on which leader wrote.
     pub epochs: BTreeMap<i32, i64>,
     /// It is loaded, and then served to nobody.
     pub is_aside: bool,
+}
+
+impl Served {
+    /// Returns the oldest transaction that has not ended.
+    pub fn open(&self) -> Option<Open> {
+        self.all_open.first().copied()
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -57,7 +67,7 @@ pub(crate) struct Open {
 }
 
 impl Open {
-    fn of(log: &Log) -> Option<Self> {
+    fn all_of(log: &Log) -> Vec<Self> {
         let producers = log.producers.by_id().into_iter();
         let open = producers.filter_map(|(producer, entry)| {
             Some(Self {
@@ -66,7 +76,9 @@ impl Open {
                 last_timestamp: entry.last_timestamp,
             })
         });
-        open.min_by_key(|open| open.first_offset)
+        let mut open: Vec<Self> = open.collect();
+        open.sort_by_key(|open| open.first_offset);
+        open
     }
 }
 
@@ -76,17 +88,26 @@ pub(crate) struct Loaded {
     pub options: Options,
     pub policy: Policy,
     pub rules: InForce<'static>,
+    /// See [`Replicas::has_other_controllers`].
+    pub has_other_controllers: bool,
+    /// Metadata records that a repair has replaced without knowing what they were.
+    pub replaced_metadata: u64,
 }
 
 impl Loaded {
-    pub fn of(broker: &Starting<'_>, aside: &BTreeMap<StorePath, aside::Why>) -> Self {
+    pub fn of(
+        broker: &Starting<'_>,
+        aside: &BTreeMap<StorePath, aside::Why>,
+        replicas: &Replicas,
+    ) -> Self {
         let served = broker.logs.iter().map(|log| Served {
             dir: log.dir.clone(),
             name: log.name.clone(),
             segments: log.segments.clone(),
             start: log.log_start,
             end: log.log_end,
-            open: Open::of(log),
+            all_open: Open::all_of(log),
+            replication: replicas.replication(&log.dir),
             epochs: log.epochs.entries.iter().copied().collect(),
             is_aside: aside.contains_key(&log.dir),
         });
@@ -95,6 +116,8 @@ impl Loaded {
             options: broker.options.clone(),
             policy: broker.policy,
             rules: broker.rules.whole(),
+            has_other_controllers: replicas.has_other_controllers,
+            replaced_metadata: 0,
         }
     }
 
@@ -264,7 +287,7 @@ pub(crate) fn last_stable(
     broker: &mut Starting<'_>,
     log: &mut Served,
 ) -> Result<Option<i64>, ReadError> {
-    let Some(open) = log.open else {
+    let Some(open) = log.open() else {
         return Ok(None);
     };
     if !broker.policy.reads_from_base {

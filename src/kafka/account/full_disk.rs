@@ -19,8 +19,10 @@ const LEAST_SNAPSHOT: u64 = 10;
 /// `log_starts`: what the checkpoint file says of each partition.
 pub(crate) fn half_written(store: &Store, log_starts: Option<&Offsets>) -> Vec<Finding> {
     let mut notes = Notes::default();
+    // Any crash, and any rename of a partition's folder, can leave a temporary file. It says something only on a disk that is full now.
+    let is_disk_full = store.disk().is_some_and(|disk| disk.percent() >= 99);
     let is_half_written = |path: &StorePath, size: u64| {
-        path.as_str().ends_with(TEMPORARY)
+        path.as_str().ends_with(TEMPORARY) && is_disk_full
             || path.as_str().ends_with(layout::SNAPSHOT) && size < LEAST_SNAPSHOT
     };
     let mut is_full = false;

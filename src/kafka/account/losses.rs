@@ -2,21 +2,28 @@
 //! broker runs.
 //!
 //! No loss: records before the log start, which were deleted on purpose, and those before the first file, which nobody can tell from them.
-//! What was behind the last record that the files tell of is no row either.
+//! Records after the last one in the files have a row only if a consumer group has committed a higher offset.
 
-use super::consumer::{Loaded, Served, consume};
+use super::consumer::{Given, Loaded, Served, consume};
+use super::coordinator_log::CoordinatorLog;
 use super::offsets::Offsets;
-use super::told::{By, Dropped, Run, Told, listen};
+use super::told::{By, Dropped, MOST_GONE, Run, Told, listen};
+use super::transactions::{History, Outcome, aborted_in};
 use crate::broker::Recovered;
+use crate::facts;
+use crate::kafka::format::batch::MARKER_BYTES;
+use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout::{self, DirMark};
 use crate::kafka::format::record::{Record, Records};
 use crate::kafka::release::Reading;
 use crate::kafka::start::batches::{Batch, Batches, most_records};
 use crate::kafka::start::{Starting, Thrown};
-use crate::recovery::losses::{Evidence, Loss, LossFate, Slot};
-use crate::recovery::{Place, Progress};
+use crate::recovery::effects::Replication;
+use crate::recovery::losses::{Evidence, Loss, LossFate, LossKind, Slot};
+use crate::recovery::{Fact, Finding, Place, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 /// `found` is the store as it was dropped; `started` is a start on it, or on an edited copy of it. One that fails loses nothing.
 ///
@@ -27,15 +34,81 @@ pub fn losses(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<BTreeSet<StorePath>, ReadError> {
-    let mut stopping = BTreeSet::new();
+    Ok(scan(found, started, &Committed::new(), visit, progress)?.stopping)
+}
+
+/// The lowest and the highest committed offset of all groups, by the partition's folder.
+pub(crate) type Committed = BTreeMap<String, RangeInclusive<i64>>;
+
+/// What consumers notice once the broker is ready, apart from lost records.
+#[derive(Default)]
+pub(crate) struct Defects {
+    /// The folders of partitions in which a consumer gets stuck.
+    pub stopping: BTreeSet<StorePath>,
+    /// See [`crate::recovery::effects::Effects`].
+    pub aborted_delivered: u64,
+    pub committed_hidden: u64,
+    pub transactions_changed: u64,
+    /// One for each transaction whose records are hidden.
+    pub notes: Vec<Finding>,
+}
+
+impl Defects {
+    /// Compares the outcome of each transaction with what the transaction indexes say after startup.
+    fn add_transactions(&mut self, history: &History, served: &Served, indexed: &[AbortedTxn]) {
+        const MOST_NOTES: usize = 10;
+        let mut aborted: BTreeMap<i64, Offsets> = BTreeMap::new();
+        for txn in indexed {
+            aborted
+                .entry(txn.producer_id)
+                .or_default()
+                .add(txn.first_offset, txn.last_offset);
+        }
+        let stable = served.start..served.open().map_or(served.end, |open| open.first_offset);
+        for span in history.spans().filter(|span| stable.contains(&span.last)) {
+            let is_hidden = aborted
+                .get(&span.producer)
+                .is_some_and(|offsets| offsets.has(span.last));
+            let count = match (span.outcome, is_hidden) {
+                (Outcome::Aborted, false) => &mut self.aborted_delivered,
+                (Outcome::Committed | Outcome::Unknown, true) => &mut self.committed_hidden,
+                _ => continue,
+            };
+            *count = count.saturating_add(span.records);
+            self.transactions_changed = self.transactions_changed.saturating_add(1);
+            if is_hidden && self.notes.len() < MOST_NOTES {
+                let [first, last, producer] = [span.first, span.last, span.producer]
+                    .map(|number| Fact::word(number.to_string()));
+                let facts = facts! { path = &served.dir, records = span.records, first = first, last = last, producer = producer };
+                self.notes.push(Finding::new(
+                    "plan-hides-transaction",
+                    Severity::Warning,
+                    None,
+                    facts,
+                ));
+            }
+        }
+    }
+}
+
+/// The same as [`losses`], with the evidence of committed offsets and with all defects.
+pub(crate) fn scan(
+    found: &Store,
+    started: &Recovered,
+    committed: &Committed,
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Defects, ReadError> {
+    let mut defects = Defects::default();
     let loaded = started.memory.downcast_ref::<Loaded>();
     let (Some(stage), Some(loaded), true) = (
         started.stages.first(),
         loaded,
         started.outcome.end.gets_ready(),
     ) else {
-        return Ok(stopping);
+        return Ok(defects);
     };
+    let (ready, coordinator) = (stage.after.to_store(), CoordinatorLog::of(found));
     let mut broker = loaded.broker(found, &stage.after, progress);
     // For what the files tell, and for what a consumer is given.
     broker.read.of = broker.read.of.saturating_mul(2);
@@ -44,6 +117,13 @@ pub fn losses(
     for served in read.filter(|served| served.name.mark == DirMark::None) {
         let mut served = served.clone();
         let dropped = dropped(found, loaded.policy.reading, &served.dir)?;
+        let Some(first) = dropped.first() else {
+            continue;
+        };
+        if served.segments.contains_key(&first.base) {
+            // Earlier segments are left out of `found` when a large log is assessed.
+            served.start = served.start.max(first.base);
+        }
         let told = listen(&dropped, loaded.policy.reading, &mut |bytes| {
             broker.progress(bytes)
         })?;
@@ -54,21 +134,38 @@ pub fn losses(
         {
             known.add(run.first.first, run.last);
         }
-        let given = consume(&mut broker, &mut served, &known)?;
+        let history = History::read(
+            found,
+            &served.name,
+            &dropped,
+            &told,
+            loaded.policy.reading,
+            &coordinator,
+        )?;
+        let given = match served.is_aside {
+            true => Given::default(),
+            false => consume(&mut broker, &mut served, &known)?,
+        };
         if !given.stops.is_empty() {
-            stopping.insert(served.dir.clone());
+            defects.stopping.insert(served.dir.clone());
+        }
+        if !served.is_aside && history.spans().next().is_some() {
+            defects.add_transactions(&history, &served, &aborted_in(&ready, &served.dir)?);
         }
         let mut account = Account {
             dropped: &dropped,
             broker: &broker,
+            committed: committed.get(served.dir.as_str()),
             served,
+            history,
             done: given.offsets,
             stops: given.stops,
             visit,
         };
         account.tell(&told)?;
+        account.after_the_last_record(last_of(&told));
     }
-    Ok(stopping)
+    Ok(defects)
 }
 
 /// The segments of a partition. One that a clean-up had written anew, and not yet put in its place, stands for those it replaces.
@@ -110,6 +207,8 @@ struct Account<'a, 's> {
     broker: &'a Starting<'s>,
     dropped: &'a [Dropped],
     served: Served,
+    history: History,
+    committed: Option<&'a RangeInclusive<i64>>,
     /// What a consumer is given, and what has a row already: a batch may stand in the log twice.
     done: Offsets,
     stops: Offsets,
@@ -132,6 +231,26 @@ impl Account<'_, '_> {
             }
         }
         Ok(())
+    }
+
+    /// A group cannot commit an offset that the partition never reached. A follower, however, may not have fetched that far.
+    fn after_the_last_record(&mut self, last: Option<i64>) {
+        let newest = self.dropped.last().map_or(0, |segment| segment.base);
+        let first = last.map_or(newest, |last| last.saturating_add(1).max(newest));
+        let Some(highest) = self.committed.map(|committed| *committed.end()) else {
+            return;
+        };
+        if first < highest
+            && highest.abs_diff(first) <= MOST_GONE
+            && self.served.replication != Replication::Follower
+        {
+            let more = highest.abs_diff(first).saturating_sub(1);
+            self.put(Loss {
+                evidence: Evidence::Offset,
+                more,
+                ..self.row(first, LossFate::Gone, None)
+            });
+        }
     }
 
     fn missing_of(&mut self, told: &Told, from: i64) -> Result<(), ReadError> {
@@ -166,7 +285,13 @@ impl Account<'_, '_> {
             return;
         }
         for offset in first..=last {
-            let loss = self.row(offset, fate, place);
+            let mut loss = self.row(offset, fate, place);
+            if first == last
+                && place.is_some_and(|place| place.length == MARKER_BYTES)
+                && self.history.spans().next().is_some()
+            {
+                loss = loss.with_kind(LossKind::Internal);
+            }
             self.put(Loss { evidence, ..loss });
         }
     }
@@ -191,6 +316,7 @@ impl Account<'_, '_> {
             Some(record) if !batch.is_v2() => record.offset,
             _ => batch.offset,
         };
+        let is_aborted = self.history.is_aborted(batch);
         let moved = begins.map_or(0, |begins| begins.wrapping_sub(says));
         let mut next = first;
         for record in &read.records {
@@ -206,7 +332,10 @@ impl Account<'_, '_> {
                 (false, true) => LossFate::Damaged,
                 (false, false) => LossFate::Unreachable,
             };
-            let loss = self.row(offset, fate, Some(&place));
+            let mut loss = self.row(offset, fate, Some(&place));
+            if is_aborted && loss.is_user() {
+                loss = loss.with_kind(LossKind::Aborted);
+            }
             self.put(Loss {
                 readable: !is_broken,
                 store_timestamp: Some(record.timestamp).filter(|time| *time >= 0),
@@ -234,7 +363,8 @@ impl Account<'_, '_> {
         let offset = loss.slot.offset();
         self.done
             .add(offset, offset.saturating_add_unsigned(loss.more));
-        (self.visit)(loss);
+        let slowest = self.committed.map(|committed| *committed.start());
+        loss.split_at_committed(slowest, self.visit);
     }
 
     fn row(&self, offset: i64, fate: LossFate, place: Option<&Place>) -> Loss {
@@ -243,12 +373,18 @@ impl Account<'_, '_> {
             partition: name.partition,
             offset,
         };
+        let kind = match layout::INTERNAL_TOPICS.contains(&name.topic.as_str()) {
+            true => LossKind::Internal,
+            false => LossKind::User,
+        };
+        let served = &self.served;
         Loss {
             fate,
             evidence: Evidence::Record,
             place: place.cloned(),
-            internal: layout::INTERNAL_TOPICS.contains(&name.topic.as_str()),
-            ..Loss::bare(name.topic.clone(), slot)
+            refetched: served.replication == Replication::Follower
+                && (served.is_aside || offset >= served.end),
+            ..Loss::bare(name.topic.clone(), slot).with_kind(kind)
         }
     }
 

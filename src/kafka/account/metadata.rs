@@ -6,6 +6,7 @@ use crate::kafka::format::layout;
 use crate::kafka::open::cluster::property;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::release::Release;
+use crate::kafka::start::Starting;
 use crate::recovery::partition::PartitionFate;
 use crate::recovery::{Finding, Hazard, Outcome, Place, Severity};
 use crate::store::{Store, StorePath};
@@ -44,6 +45,20 @@ pub(crate) fn not_followed(store: &Store) -> Option<Finding> {
         facts! { path = &dir },
     );
     store.is_dir(&dir).then(|| finding.limiting())
+}
+
+/// Returns true if opening the log has shortened or deleted one of its segments.
+pub(crate) fn is_truncated(broker: &Starting<'_>) -> bool {
+    let dir = StorePath::new(layout::METADATA_DIR);
+    let entries = broker.store.list(&dir).unwrap_or_default();
+    entries
+        .iter()
+        .filter(|entry| entry.name.ends_with(layout::LOG))
+        .any(|entry| {
+            let path = dir.join(&entry.name);
+            let after = broker.disk.find(&path).map(|file| broker.disk.size(file));
+            after < broker.store.get(&path).map(|file| file.size())
+        })
 }
 
 /// Whole records that are cut and that no snapshot has. No consumer misses them: the cluster does, unless another node has them.

@@ -6,6 +6,9 @@
 //! | [`partitions`] | each partition by what becomes of it |
 //! | [`losses`] | every record that consumers no longer get as it was stored |
 //! | [`told`] | what the files tell of the records that were in them |
+//! | [`transactions`] | the outcome of each transaction, also where its marker is destroyed |
+//! | [`coordinator_log`] | what the transaction coordinator decided |
+//! | [`hanging`] | transactions that no marker will end |
 //! | [`full_disk`] | what a disk that was full has left half-written, and what may go to make room |
 //! | [`metadata`] | what KRaft's own log has lost |
 //! | [`aside`] | partitions that are loaded and not served |
@@ -18,7 +21,9 @@
 
 pub(crate) mod aside;
 pub(crate) mod consumer;
+pub(crate) mod coordinator_log;
 pub(crate) mod full_disk;
+pub(crate) mod hanging;
 pub(crate) mod ledger;
 pub mod losses;
 pub(crate) mod memories;
@@ -29,10 +34,12 @@ pub(crate) mod partitions;
 pub(crate) mod retention;
 pub(crate) mod state;
 pub(crate) mod told;
+pub(crate) mod transactions;
 
 use super::format::layout;
 use super::open::cluster::{locked, node};
 use super::open::cluster_image::ClusterImage;
+use super::open::replicas::Replicas;
 use super::open::{bootstrap, ids};
 use super::release::{FAMILY, Release};
 use super::start::{Failure, Run, Starting, Thrown, seen};
@@ -84,7 +91,20 @@ pub fn recover_without(
     // What cannot be read of it tells nothing.
     let image = has_image.then(|| ClusterImage::read(&broker.disk.to_store()).ok().flatten());
     let image = image.flatten();
-    match &image {
+    let is_truncated = opens_metadata && metadata::is_truncated(&broker);
+    let replicas = match is_truncated
+        || image
+            .as_ref()
+            .is_some_and(|image| image.first_hole.is_some())
+    {
+        true => Replicas::read(store, asked),
+        false => Replicas::of(store, asked, image.as_ref()),
+    };
+    // The node fetches truncated metadata from the other controllers before it loads its partitions.
+    let refetches_metadata = is_truncated && replicas.has_other_controllers;
+    let refetched =
+        refetches_metadata.then(|| ClusterImage::read_past_damage(store).ok().flatten());
+    match refetched.flatten().as_ref().or(image.as_ref()) {
         Some(image) => {
             let of_broker = image.of_broker(node(store));
             chosen
@@ -104,7 +124,7 @@ pub fn recover_without(
         Ok(sums) => (sums, end),
         Err(error) => (Default::default(), end_of(&Err(error.into()), None)),
     };
-    let aside = aside::set_aside(&broker, image.as_ref());
+    let aside = aside::set_aside(&broker, image.as_ref().filter(|_| !refetches_metadata));
     let partitions = broker.partitions(&sums);
     let marks = broker.marks();
     let files = broker.file_fates(&end);
@@ -126,9 +146,25 @@ pub fn recover_without(
     findings.extend(bootstrap::finding(store, &release));
     let log_starts = broker.seen.log_starts.offsets.as_ref();
     findings.extend(full_disk::half_written(store, log_starts));
+    let memory = Rc::new(consumer::Loaded {
+        replaced_metadata: image.as_ref().map_or(0, |image| image.replaced_records),
+        ..consumer::Loaded::of(&broker, &aside, &replicas)
+    });
+    if end.kind == EndKind::Started {
+        findings.extend(aside::already_stray(&memory.partitions));
+        if memory.partitions.iter().any(|log| log.open().is_some()) {
+            // An unreadable coordinator log does not change the startup, and counting the losses reports it.
+            let hanging = hanging::findings(
+                store,
+                &broker.disk.to_store(),
+                &memory.partitions,
+                &partitions,
+            );
+            findings.extend(hanging.unwrap_or_default());
+        }
+    }
     findings.sort_by_key(|finding| finding.severity);
     let mut state = with_state.then(|| broker.state_tree(&end));
-    let memory = Rc::new(consumer::Loaded::of(&broker, &aside));
     if end.kind == EndKind::Started {
         let closed = broker.shut_down();
         stages.push(Stage {

@@ -7,6 +7,7 @@
 
 use crate::decode::num::u64_of;
 use crate::kafka::contents::next_batch::BehindDamage;
+use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::{legacy, record};
 use crate::kafka::release::Reading;
 use crate::kafka::start::Thrown;
@@ -51,6 +52,7 @@ pub(crate) struct Run {
     pub last: i64,
     /// Where the batches behind the first one stand.
     others: Range<u64>,
+    pub has_transactions: bool,
 }
 
 impl From<Told> for Run {
@@ -62,6 +64,7 @@ impl From<Told> for Run {
         Self {
             last: first.last,
             others: end..end,
+            has_transactions: matches!(&first.by, By::Batch(_, batch) | By::Neighbours(_, batch) if batch.is_transactional()),
             first,
         }
     }
@@ -102,7 +105,7 @@ impl Run {
 }
 
 /// Where a file is missing: a gap of more says that an offset or a file's name is wrong, and not that so many records were there.
-const MOST_GONE: u64 = 1 << 24;
+pub(super) const MOST_GONE: u64 = 1 << 24;
 
 #[derive(Default)]
 struct Listener {
@@ -254,6 +257,7 @@ impl Listener {
         match self.told.last_mut() {
             Some(run) if run.goes_on_with(path, &found) => {
                 (run.last, run.others.end) = (found.last, found.batch.end());
+                run.has_transactions |= found.batch.is_transactional();
             }
             _ => self.tell(found.told(path)),
         }
@@ -327,7 +331,17 @@ impl Listener {
             true => most_records(said).min(u64_of(record::MOST)),
             false => most_records(place.length),
         };
-        let named = header.and_then(|header| named(&header, next));
+        // A batch that is torn within its header held at least one record, if it starts with the expected offset.
+        let is_torn = |header: &Batch| {
+            to == size
+                && header.end() > size
+                && header.offset == next
+                && header.is_v2()
+                && header.header.count().is_err()
+                && header.size != MARKER_BYTES
+        };
+        let named = header
+            .and_then(|header| named(&header, next).or(is_torn(&header).then_some((next, next))));
         let named = named.filter(|(first, last)| last.abs_diff(*first) < most);
         let fits = |last: i64| following.or(self.behind).is_none_or(|after| last < after);
         if let Some((first, last)) = named.filter(|(_, last)| fits(*last)) {

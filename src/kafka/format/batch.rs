@@ -29,6 +29,8 @@ pub const HEADER_TO_MAGIC: u64 = 17;
 /// Bytes of a v2 header.
 pub const HEADER: usize = 61;
 pub const HEADER_U64: u64 = 61;
+/// The size of a batch that holds a COMMIT or ABORT marker.
+pub(crate) const MARKER_BYTES: u64 = 78;
 
 /// The first bytes of a batch, as far as the file goes. A corrupt length makes the broker read fields past the batch, so the header
 /// here is what stands in the *file*.

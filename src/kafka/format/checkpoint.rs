@@ -204,7 +204,7 @@ fn named(line: &str) -> Vec<&str> {
 const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 /// `Uuid.fromString`: base64 for URLs, padded or not.
-fn decoded_id(text: &str) -> Option<[u8; 16]> {
+pub(crate) fn decoded_id(text: &str) -> Option<[u8; 16]> {
     if text.len() > 24 {
         return None;
     }

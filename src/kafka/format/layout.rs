@@ -24,9 +24,10 @@ pub(crate) const QUORUM_STATE: &str = "quorum-state";
 pub(crate) const RAFT_SNAPSHOT: &str = ".checkpoint";
 pub(crate) const PART: &str = ".part";
 pub(crate) const GROUPS_TOPIC: &str = "__consumer_offsets";
+pub(crate) const TRANSACTIONS_TOPIC: &str = "__transaction_state";
 /// Topics in which the broker keeps its own notes: `Topic.INTERNAL_TOPICS`.
 pub(crate) const INTERNAL_TOPICS: [&str; 3] =
-    [GROUPS_TOPIC, "__transaction_state", "__share_group_state"];
+    [GROUPS_TOPIC, TRANSACTIONS_TOPIC, "__share_group_state"];
 
 pub(crate) const LOG: &str = ".log";
 pub(crate) const INDEX: &str = ".index";

@@ -280,6 +280,10 @@ const CONTROL_TYPES: &[Type] = &[
     ),
 ];
 const FIRST_FLEXIBLE_CONTROL: usize = 2;
+/// The tag of the padding in a batch that a repair wrote over destroyed records. Kafka ignores tags that it does not know.
+pub(crate) const FILLER_TAG: u8 = 0x53;
+/// The padding starts with these bytes.
+pub(crate) const FILLER_MARK: &[u8] = b"lost";
 /// What a snapshot begins and ends with.
 pub const SNAPSHOT_HEADER: &str = "SnapshotHeaderRecord";
 pub const SNAPSHOT_FOOTER: &str = "SnapshotFooterRecord";

@@ -12,4 +12,5 @@ pub mod quorum_state;
 pub mod record;
 pub mod schema;
 pub mod snapshot;
+pub(crate) mod transaction_record;
 pub mod varint;

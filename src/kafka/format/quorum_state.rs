@@ -26,6 +26,16 @@ impl QuorumState {
         Some(Self { version, members })
     }
 
+    /// Returns the ids of the controllers. The list is empty in version 1, which keeps them in the log.
+    pub(crate) fn voters(&self) -> Vec<i64> {
+        let voters = self.members.get("currentVoters").and_then(Value::as_array);
+        voters
+            .into_iter()
+            .flatten()
+            .filter_map(|voter| voter.get("voterId")?.as_i64())
+            .collect()
+    }
+
     /// Whether it has every member that a version must have.
     pub fn is_whole_as(&self, version: i64) -> bool {
         let member = |name| self.members.get(name).unwrap_or(&Value::Null);

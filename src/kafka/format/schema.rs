@@ -246,6 +246,23 @@ pub fn text<'m>(members: &'m Members, name: &str) -> Option<&'m str> {
     }
 }
 
+/// Returns the elements of a list member, or `None` if it is absent or null.
+pub(crate) fn list<'m>(members: &'m Members, name: &str) -> Option<&'m [Node]> {
+    match get(members, name) {
+        Some(Node::List(nodes)) => Some(nodes),
+        _ => None,
+    }
+}
+
+/// Returns the integers of a list member, or `None` if it is absent or null.
+pub(crate) fn numbers(members: &Members, name: &str) -> Option<Vec<i64>> {
+    let number = |node: &Node| match node {
+        Node::Int(number) => Some(*number),
+        _ => None,
+    };
+    Some(list(members, name)?.iter().filter_map(number).collect())
+}
+
 /// A time is one too.
 pub fn number(members: &Members, name: &str) -> Option<i64> {
     match get(members, name) {

@@ -4,6 +4,8 @@
 //! It is as old as that copy: before a broker loads its logs it fetches what the controllers have written since.
 //! Source: `MetadataLoader`, `MetadataBatchLoader`, `MetadataDelta#replay`.
 
+use crate::decode::num::u64_of;
+use crate::kafka::contents::next_batch::BehindDamage;
 use crate::kafka::format::layout::{self, SnapshotState};
 use crate::kafka::format::metadata_record::{self, MetadataRecord};
 use crate::kafka::format::schema::{self, Members, Node};
@@ -11,7 +13,7 @@ use crate::kafka::start::batches::Batches;
 use crate::kafka::start::{Run, Thrown};
 use crate::recovery::Place;
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, Default)]
 pub struct ClusterImage {
@@ -25,6 +27,18 @@ pub struct ClusterImage {
     pub end: i64,
     /// Where records are missing first: a snapshot ends without its footer, offsets do not go on, or a record cannot be read.
     pub first_hole: Option<Place>,
+    /// The level of the feature `metadata.version`.
+    pub(crate) version_level: Option<i64>,
+    /// The ids of the controllers.
+    pub(crate) voters: Vec<i64>,
+    /// The epoch of each registered broker, by its id.
+    pub(crate) registered: BTreeMap<i64, i64>,
+    /// The first producer id that no broker has been given.
+    pub(crate) next_producer_id: i64,
+    /// A record refers to something that no earlier record created. A controller fails when it replays such a record.
+    pub(crate) has_dangling_record: bool,
+    /// Records that a repair has replaced without knowing what they were.
+    pub(crate) replaced_records: u64,
 }
 
 /// Settings by whose they are.
@@ -33,8 +47,16 @@ type Configs = BTreeMap<String, BTreeMap<String, String>>;
 #[derive(Clone, Debug, Default)]
 struct Topic {
     name: String,
-    /// By partition, the brokers that have it.
-    replicas: BTreeMap<i64, Vec<i64>>,
+    partitions: BTreeMap<i64, Partition>,
+}
+
+/// The brokers that have a partition.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Partition {
+    pub replicas: Vec<i64>,
+    pub isr: Vec<i64>,
+    /// Replicas that have left the ISR and still have every committed record.
+    pub eligible: Vec<i64>,
 }
 
 /// `ConfigResource.Type`
@@ -44,6 +66,21 @@ const OF_A_BROKER: i64 = 4;
 impl ClusterImage {
     /// None where there is no such log, or only its end came along, or it is empty: then the node fetches all of it.
     pub fn read(store: &Store) -> Result<Option<Self>, ReadError> {
+        Self::replay(store, Reading::default())
+    }
+
+    /// Like [`Self::read`], but continues with the next intact batch after damage.
+    pub(crate) fn read_past_damage(store: &Store) -> Result<Option<Self>, ReadError> {
+        Self::replay(
+            store,
+            Reading {
+                skips_damage: true,
+                ..Reading::default()
+            },
+        )
+    }
+
+    fn replay(store: &Store, mut reading: Reading) -> Result<Option<Self>, ReadError> {
         let dir = StorePath::new(layout::METADATA_DIR);
         let names = store.list(&dir).unwrap_or_default();
         let names = || names.iter().map(|entry| entry.name.as_str());
@@ -56,7 +93,6 @@ impl ClusterImage {
             .filter(|name| name.ends_with(layout::LOG))
             .filter_map(|name| Some((layout::offset_of(name).ok()?, name)))
             .collect();
-        let mut reading = Reading::default();
         match (whole.max(), segments.keys().next()) {
             (Some((newest, name)), _) => {
                 let path = dir.join(name);
@@ -79,7 +115,8 @@ impl ClusterImage {
             }
             reading.file(store, &path, Some(from))?;
         }
-        let image = reading.image;
+        let mut image = reading.image;
+        image.has_dangling_record |= reading.skips_damage && reading.open.is_some();
         Ok((image.end > 0 || image.first_hole.is_some()).then_some(image))
     }
 
@@ -97,8 +134,22 @@ impl ClusterImage {
     /// `LogManager#isStrayKraftReplica`
     pub fn has(&self, topic_id: &str, partition: i32, broker: i64) -> bool {
         let topic = self.topics.get(topic_id);
-        let replicas = topic.and_then(|topic| topic.replicas.get(&partition.into()));
-        replicas.is_some_and(|replicas| replicas.contains(&broker))
+        let partition = topic.and_then(|topic| topic.partitions.get(&partition.into()));
+        partition.is_some_and(|partition| partition.replicas.contains(&broker))
+    }
+
+    /// Returns every partition with the name and the id of its topic.
+    pub(crate) fn partitions(&self) -> impl Iterator<Item = (&str, &str, i64, &Partition)> {
+        self.topics.iter().flat_map(|(id, topic)| {
+            let partitions = topic.partitions.iter();
+            partitions.map(move |(number, partition)| {
+                (topic.name.as_str(), id.as_str(), *number, partition)
+            })
+        })
+    }
+
+    pub(crate) fn topic_ids(&self) -> BTreeSet<&str> {
+        self.topics.keys().map(String::as_str).collect()
     }
 
     fn take(&mut self, record: &MetadataRecord) {
@@ -110,29 +161,46 @@ impl ClusterImage {
         match record.name {
             "TopicRecord" => {
                 let name = text("name").unwrap_or_default().to_owned();
-                let replicas = BTreeMap::new();
+                let partitions = BTreeMap::new();
                 self.topics
-                    .insert(topic_id(members), Topic { name, replicas });
+                    .insert(topic_id(members), Topic { name, partitions });
             }
-            "RemoveTopicRecord" => {
-                if let Some(topic) = self.topics.remove(&topic_id(members)) {
-                    self.configs.remove(&topic.name);
-                }
-            }
+            "RemoveTopicRecord" => match self.topics.remove(&topic_id(members)) {
+                Some(topic) => drop(self.configs.remove(&topic.name)),
+                None => self.has_dangling_record = true,
+            },
             "PartitionRecord" | "PartitionChangeRecord" => {
-                // A change that says nothing of them leaves them as they are.
-                let Some(Node::List(replicas)) = schema::get(members, "replicas") else {
+                let Some(topic) = self.topics.get_mut(&topic_id(members)) else {
+                    self.has_dangling_record = true;
                     return;
                 };
-                let number_of = |node: &Node| match node {
-                    Node::Int(number) => Some(*number),
-                    _ => None,
-                };
-                let replicas = replicas.iter().filter_map(number_of).collect();
-                if let Some(topic) = self.topics.get_mut(&topic_id(members)) {
-                    topic.replicas.insert(number("partitionId"), replicas);
+                let id = number("partitionId");
+                self.has_dangling_record |=
+                    record.name != "PartitionRecord" && !topic.partitions.contains_key(&id);
+                let partition = topic.partitions.entry(id).or_default();
+                for (name, brokers) in [
+                    ("replicas", &mut partition.replicas),
+                    ("isr", &mut partition.isr),
+                    ("eligibleLeaderReplicas", &mut partition.eligible),
+                ] {
+                    // A change lists only what it changes.
+                    if let Some(changed) = schema::numbers(members, name) {
+                        *brokers = changed;
+                    }
                 }
             }
+            "FeatureLevelRecord" if text("name") == Some("metadata.version") => {
+                self.version_level = Some(number("featureLevel"));
+            }
+            "RegisterBrokerRecord" => drop(
+                self.registered
+                    .insert(number("brokerId"), number("brokerEpoch")),
+            ),
+            "BrokerRegistrationChangeRecord" | "UnregisterBrokerRecord" => {
+                self.has_dangling_record |=
+                    self.registered.get(&number("brokerId")) != Some(&number("brokerEpoch"));
+            }
+            "ProducerIdsRecord" => self.next_producer_id = number("nextProducerId"),
             "ConfigRecord" => {
                 let configs = match number("resourceType") {
                     OF_A_TOPIC => &mut self.configs,
@@ -152,6 +220,12 @@ impl ClusterImage {
     }
 }
 
+/// Returns true for the padded record at the end of a batch that a repair wrote.
+fn is_filler(record: &MetadataRecord) -> bool {
+    let last = record.members.as_ref().and_then(|members| members.last());
+    matches!(last, Some(("unknown tag", Node::Bytes(bytes))) if bytes.starts_with(metadata_record::FILLER_MARK))
+}
+
 fn topic_id(members: &Members) -> String {
     match schema::get(members, "topicId") {
         Some(Node::Uuid(id)) => id.clone(),
@@ -166,6 +240,7 @@ struct Reading {
     open: Option<Vec<MetadataRecord>>,
     /// What the last batch was, if it was one of control.
     last_control: Option<&'static str>,
+    skips_damage: bool,
 }
 
 impl Reading {
@@ -180,6 +255,7 @@ impl Reading {
             return Ok(0);
         };
         let mut batches = Batches::new(&**file, path, 0, file.size());
+        let mut search = BehindDamage::new(&**file, path);
         loop {
             let at = batches.position();
             match self.next_batch(&mut batches, from) {
@@ -188,7 +264,10 @@ impl Reading {
                 Err(Thrown::Read(error)) => return Err(error),
                 Err(_) => self.hole(path, at),
             }
-            return Ok(at);
+            if !self.skips_damage || at >= file.size() {
+                return Ok(at);
+            }
+            batches.skip_to(search.next(at)?);
         }
     }
 
@@ -208,18 +287,47 @@ impl Reading {
         self.last_control = None;
         if batch.is_control() {
             self.last_control = batches.control_name(&batch)?;
+            for record in batches.records(&batch)?.records {
+                self.take_voters(
+                    record.key.as_deref().unwrap_or_default(),
+                    record.value.as_deref().unwrap_or_default(),
+                );
+            }
             return Ok(true);
         }
-        for record in batches.records(&batch)?.records {
+        let records = batches.records(&batch)?.records;
+        let count = u64_of(records.len());
+        for record in records {
             if from.is_some_and(|from| record.offset < from) {
                 continue;
             }
             match record.value.as_deref().and_then(metadata_record::read) {
-                Some(read) => self.take(read),
+                Some(read) => {
+                    if is_filler(&read) {
+                        self.image.replaced_records =
+                            self.image.replaced_records.saturating_add(count);
+                    }
+                    self.take(read);
+                }
                 None => self.hole(batches.path(), batch.position),
             }
         }
         Ok(true)
+    }
+
+    /// Takes the controllers from a control record, if it lists them.
+    fn take_voters(&mut self, key: &[u8], value: &[u8]) {
+        let members = metadata_record::read_control(key, value).and_then(|record| record.members);
+        let id = |voter: &Node| match voter {
+            Node::Struct(voter) => schema::number(voter, "voterId"),
+            _ => None,
+        };
+        if let Some(voters) = members
+            .as_ref()
+            .and_then(|members| schema::list(members, "voters"))
+        {
+            self.image.voters = voters.iter().filter_map(id).collect();
+        }
     }
 
     fn hole(&mut self, path: &StorePath, at: u64) {
@@ -228,6 +336,11 @@ impl Reading {
     }
 
     fn take(&mut self, record: MetadataRecord) {
+        self.image.has_dangling_record |= match record.name {
+            "BeginTransactionRecord" => self.open.is_some(),
+            "EndTransactionRecord" | "AbortTransactionRecord" => self.open.is_none(),
+            _ => false,
+        };
         match (record.name, &mut self.open) {
             ("BeginTransactionRecord", _) => self.open = Some(Vec::new()),
             ("AbortTransactionRecord", _) => self.open = None,

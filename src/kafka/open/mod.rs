@@ -7,6 +7,7 @@
 //! | [`cluster_image`] | what the cluster knows of its partitions |
 //! | [`ids`] | whether a broker starts with it at all |
 //! | [`narrow`] | which release wrote it, as far as its files show |
+//! | `replicas` | which other nodes have a copy of each partition |
 //! | [`server_properties`] | the settings that somebody gave the broker |
 //! | [`parts`] | which files of a directory did not come along with its partitions |
 
@@ -16,6 +17,7 @@ pub mod cluster_image;
 pub mod ids;
 pub mod narrow;
 pub mod parts;
+pub(crate) mod replicas;
 pub mod server_properties;
 
 use super::format::layout::{self, DirMark};

@@ -3,12 +3,13 @@
 //! The newest data counts: a directory outlives its broker's upgrades. A file that only later releases write is a sign; that one is missing
 //! is a sign only where an earlier release would have left the files around it.
 
+use super::cluster_image::ClusterImage;
 use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
-use crate::kafka::release::Known;
+use crate::kafka::release::{Known, Release};
 use crate::kafka::start::batches::{Batches, small_file};
 use crate::recovery::Place;
-use crate::recovery::release::{Bound, Narrowed, Sign};
+use crate::recovery::release::{Bound, Known as _, Narrowed, Sign};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;
 
@@ -21,7 +22,59 @@ pub fn narrow(store: &Store) -> Result<Narrowed<Known>, ReadError> {
     file_signs(store, &mut signs);
     kraft_signs(store, &mut signs)?;
     format_signs(store, &mut signs)?;
-    Ok(Narrowed::by(signs))
+    let line = ClusterImage::read_past_damage(store)
+        .ok()
+        .flatten()
+        .and_then(|image| release_line(image.version_level?));
+    if let Some(line) = line {
+        let place = Some(Place::whole(&StorePath::new(layout::METADATA_DIR), 0));
+        signs.insert(
+            0,
+            Sign {
+                bound: Bound::Since(line),
+                id: "release-metadata-version",
+                place,
+            },
+        );
+    }
+    let mut narrowed = Narrowed::by(signs);
+    // Most clusters run the release that introduced their `metadata.version`. Later ones remain candidates.
+    let newest_patch = line.and_then(|line| {
+        Known::all_proved()
+            .into_iter()
+            .rfind(|name| name.starts_with(&format!("{line}.")))
+    });
+    if let Some(release) = newest_patch.and_then(|name| Release::parse(name).ok())
+        && narrowed.candidates.contains(&release.known)
+    {
+        narrowed.release = Release {
+            found: "narrowed",
+            ..release
+        };
+    }
+    Ok(narrowed)
+}
+
+/// Returns the release line that introduced a level of `metadata.version`. Source: `MetadataVersion` (4.4).
+fn release_line(level: i64) -> Option<&'static str> {
+    const FIRST_LEVELS: [(i64, &str); 12] = [
+        (4, "3.3"),
+        (8, "3.4"),
+        (9, "3.5"),
+        (12, "3.6"),
+        (15, "3.7"),
+        (20, "3.8"),
+        (21, "3.9"),
+        (22, "4.0"),
+        (26, "4.1"),
+        (28, "4.2"),
+        (30, "4.3"),
+        (31, "4.4"),
+    ];
+    FIRST_LEVELS
+        .into_iter()
+        .rfind(|(first, _)| *first <= level)
+        .map(|(_, line)| line)
 }
 
 /// `.kafka_cleanshutdown` was empty until 3.6; since then it holds the broker's epoch.

@@ -149,7 +149,7 @@ pub(super) fn hanging<'l>(
 ) {
     let newest = ends.iter().filter_map(|ends| ends.last_update).max();
     for log in logs {
-        let Some((open, newest)) = log.open.zip(newest) else {
+        let Some((open, newest)) = log.open().zip(newest) else {
             continue;
         };
         if newest.saturating_sub(open.last_timestamp) <= LONGEST_TRANSACTION {

@@ -17,13 +17,15 @@ mod next;
 
 use super::account::aside::TOLD_BY;
 use super::account::consumer::{Loaded, Served, last_stable, time_at};
+use super::account::losses::Committed;
 use super::contents::walk::{Segment, segments};
-use super::format::layout::{DirMark, GROUPS_TOPIC};
+use super::format::layout::{DirMark, GROUPS_TOPIC, dir_name};
 use super::release::Coordinator;
 use super::start::Starting;
 use crate::broker::{Asked, Recovered};
 use crate::contents::positions::{GroupPosition, LogEnds, Positions, QueueEnds};
 use crate::recovery::Finding;
+use crate::recovery::effects::Replication;
 use crate::recovery::notes::Notes;
 use crate::recovery::partition::PartitionFate;
 use crate::store::{ReadError, Store};
@@ -83,6 +85,33 @@ pub fn positions(
     })
 }
 
+/// Reads the committed offsets from every intact batch of `__consumer_offsets`, including those that startup truncates.
+pub(crate) fn committed_offsets(
+    found: &Store,
+    asked: &Asked,
+    by: Coordinator,
+) -> Result<Committed, ReadError> {
+    let mut of_groups = segments(found, asked);
+    of_groups.retain(|segment| {
+        dir_name(segment.path.parent().as_str(), &[]).is_some_and(|name| name.topic == GROUPS_TOPIC)
+    });
+    let mut committed = Committed::new();
+    for partition in of_groups.chunk_by(|one, other| one.path.parent() == other.path.parent()) {
+        for (read, commit) in load::dropped(partition.iter(), by)?
+            .commits()
+            .iter()
+            .filter(|(_, commit)| commit.offset >= 0)
+        {
+            let offset = commit.offset;
+            let known = committed
+                .entry(format!("{}-{}", read.topic, read.partition))
+                .or_insert(offset..=offset);
+            *known = offset.min(*known.start())..=offset.max(*known.end());
+        }
+    }
+    Ok(committed)
+}
+
 struct Account<'s> {
     broker: Starting<'s>,
     logs: BTreeMap<(String, i32), Served>,
@@ -122,7 +151,9 @@ impl Account<'_> {
                 min_offset: log.start,
                 max_offset: log.end,
                 last_update,
-                high_watermark: high_watermark.filter(|at| *at < log.end),
+                // A leader without followers moves its high watermark to the log end at once.
+                high_watermark: high_watermark
+                    .filter(|at| *at < log.end && log.replication != Replication::OnlyCopy),
                 last_stable_offset: last_stable(&mut self.broker, log)?,
                 before,
             });

@@ -2,22 +2,20 @@
 //!
 //! | what is there | what is written |
 //! |---|---|
-//! | a batch that is whole but for its length, its magic, its checksum or one bit | what makes the checksum hold again |
+//! | a batch that is intact but for its length, its magic, its checksum or one byte | what makes the checksum hold again |
 //! | one whose offsets its neighbours leave no room for | the offsets that are free between them |
-//! | one whose last offset lies behind the front of the next, though its records do not | the offset before that |
-//! | damage, with whole batches behind it in its file | an empty batch of its size: offsets may have gaps |
-//! | damage up to the end of a file | nothing: the file is cut there |
-//!
-//! Where there is no room for an empty batch, and in releases that know none, comes a message under the offset of the one before it: a
-//! consumer that is past that offset drops it.
+//! | one whose last offset lies after the start of the next, though its records do not | the offset before that |
+//! | damage with intact batches after it in its file | nothing yet: it becomes a [`Hole`] for the caller to fill |
+//! | damage up to the end of a file | nothing: the file is truncated there |
 
-use crate::decode::crc::{CASTAGNOLI, IEEE, flipped_bit};
+use super::filler::{self, Hole, SHORTEST_MESSAGE, put};
+use crate::decode::crc::{CASTAGNOLI, IEEE, changed_byte, flipped_bit};
 use crate::decode::num::{long_of, u64_of, usize_of};
 use crate::kafka::account::consumer::gets_over;
 use crate::kafka::account::losses::dropped;
 use crate::kafka::account::offsets::Offsets;
 use crate::kafka::account::told::{By, Dropped, Told, listen, sound};
-use crate::kafka::format::batch::{HEADER, HEADER_U64, computed_crc};
+use crate::kafka::format::batch::{HEADER, computed_crc};
 use crate::kafka::format::legacy::Message;
 use crate::kafka::release::Reading;
 use crate::kafka::start::Thrown;
@@ -28,6 +26,8 @@ use crate::store::{ReadAt, ReadError, Store, StorePath, Window};
 
 pub(super) struct Mended {
     pub edits: Vec<Edit>,
+    /// The destroyed ranges, and the end of each segment, in log order.
+    pub holes: Vec<Hole>,
     /// Records whose batch is whole again.
     pub restored: Offsets,
     /// Something is destroyed, and not only wrong.
@@ -36,10 +36,8 @@ pub(super) struct Mended {
     pub end: i64,
 }
 
-/// What is written at once. A larger batch than this some brokers take for damage.
-const LONGEST: u64 = 1_000_000;
-/// A message with an empty key and without a value.
-const SHORTEST_MESSAGE: u64 = 26;
+/// In a longer batch, other damage is too often mistaken for a single changed byte.
+const LONGEST_FOR_A_BYTE: usize = 32 << 10;
 const LENGTH: usize = 8;
 const MAGIC: usize = 16;
 const CRC: usize = 17;
@@ -84,10 +82,17 @@ fn mend_around(
             at = found.end;
             mender.next = last.saturating_add(1);
         }
-        mender.hole(segment, at..segment.file.size(), None)?;
+        let end = mender.hole(segment, at..segment.file.size(), None)?;
+        mender.holes.push(Hole {
+            path: segment.path.clone(),
+            position: end,
+            size: None,
+            offsets: mender.next..later.map_or(i64::MAX, |later| later.base),
+        });
     }
     Ok(Mended {
         edits: mender.edits,
+        holes: mender.holes,
         restored: mender.restored,
         has_lost: mender.has_lost,
         end: mender.next,
@@ -131,6 +136,7 @@ impl Whole {
 struct Mender {
     reading: Reading,
     edits: Vec<Edit>,
+    holes: Vec<Hole>,
     restored: Offsets,
     has_lost: bool,
     /// The offset that comes next.
@@ -142,19 +148,21 @@ impl Mender {
         Self {
             reading,
             edits: Vec::new(),
+            holes: Vec::new(),
             restored: Offsets::default(),
             has_lost: false,
             next,
         }
     }
 
-    /// A stretch without a whole batch in its place. `behind` is the offset of the one that follows it in the file.
+    /// A stretch without a whole batch in its place. `behind` is the offset of the one that follows it in the file. Returns the position
+    /// up to which batches could be restored.
     fn hole(
         &mut self,
         segment: &Dropped,
         stretch: std::ops::Range<u64>,
         behind: Option<i64>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<u64, ReadError> {
         let mut at = stretch.start;
         while at < stretch.end
             && let Some(end) = self.restore(segment, at..stretch.end, behind)?
@@ -165,13 +173,18 @@ impl Mender {
         self.has_lost |= at < stretch.end && data().is_ok_and(|data| data > at);
         match behind {
             _ if at == stretch.end => {}
-            Some(behind) => self.bridge(segment, at..stretch.end, behind)?,
+            Some(behind) => self.holes.push(Hole {
+                path: segment.path.clone(),
+                position: at,
+                size: Some(stretch.end.saturating_sub(at)),
+                offsets: self.next..behind,
+            }),
             None => self.edits.push(Edit::Truncate {
                 path: segment.path.clone(),
                 length: at,
             }),
         }
-        Ok(())
+        Ok(at)
     }
 
     /// Sets right what little is wrong with the batch at the head of a stretch, and says where it ends.
@@ -269,45 +282,6 @@ impl Mender {
         Ok(true)
     }
 
-    /// Fills a stretch with batches that hold nothing, up to the offset of the next one.
-    fn bridge(
-        &mut self,
-        segment: &Dropped,
-        stretch: std::ops::Range<u64>,
-        behind: i64,
-    ) -> Result<(), ReadError> {
-        let mut window = Window::look(&*segment.file);
-        let (mut at, mut next) = (stretch.start, self.next);
-        while at < stretch.end {
-            let left = stretch.end.saturating_sub(at);
-            // What is left behind it has to hold a batch as well.
-            let size = match left {
-                0..=LONGEST => left,
-                _ => LONGEST.min(left.saturating_sub(HEADER_U64)),
-            };
-            let bytes = window.from(at, usize_of(size));
-            let was = bytes.map_err(|error| error.in_file(segment.path.as_str()))?;
-            let was = was.get(..usize_of(size)).unwrap_or(was);
-            let last = match size == left {
-                true => behind.saturating_sub(1),
-                false => next.min(behind.saturating_sub(1)),
-            };
-            let knows_batches = !self.reading.is_of_messages();
-            let now = if knows_batches && size >= HEADER_U64 && last >= segment.base {
-                empty_batch(was, next.min(last), last)
-            } else if size >= SHORTEST_MESSAGE {
-                passed_message(was, next.saturating_sub(1))
-            } else {
-                return Ok(());
-            };
-            self.edits
-                .extend(Edit::write_over(&segment.path, at, was, &now));
-            at = at.saturating_add(size);
-            next = next.saturating_add(1);
-        }
-        Ok(())
-    }
-
     fn write(&mut self, path: &StorePath, offset: u64, bytes: Vec<u8>) {
         self.edits.push(Edit::Write {
             path: path.clone(),
@@ -348,7 +322,7 @@ fn restored(
     Ok(None)
 }
 
-/// Whether the checksum holds, or does once a single bit is turned.
+/// Whether the checksum holds, or does once a single byte is corrected.
 fn set_right(batch: &mut [u8], is_v2: bool) -> bool {
     let (field, covered, polynomial) = match is_v2 {
         true => (CRC, 21, CASTAGNOLI),
@@ -363,12 +337,19 @@ fn set_right(batch: &mut [u8], is_v2: bool) -> bool {
         false => Message::new(batch.get(12..).unwrap_or(&[])).computed_crc(),
     };
     let difference = stored ^ computed;
-    if difference.count_ones() <= 1 {
+    let changed_bytes = difference
+        .to_be_bytes()
+        .iter()
+        .filter(|byte| **byte != 0)
+        .count();
+    if changed_bytes <= 1 {
         put(batch, field, &computed.to_be_bytes());
         return true;
     }
     let covered = batch.get_mut(covered..).unwrap_or_default();
-    let Some((at, bit)) = flipped_bit(polynomial, difference, covered.len()) else {
+    let len = covered.len();
+    let byte = || changed_byte(polynomial, difference, len).filter(|_| len <= LONGEST_FOR_A_BYTE);
+    let Some((at, bit)) = flipped_bit(polynomial, difference, len).or_else(byte) else {
         return false;
     };
     if let Some(byte) = covered.get_mut(at) {
@@ -377,61 +358,10 @@ fn set_right(batch: &mut [u8], is_v2: bool) -> bool {
     true
 }
 
-/// A batch of version 2 without records. What stands behind its header nobody reads; the checksum covers it.
-fn empty_batch(was: &[u8], first: i64, last: i64) -> Vec<u8> {
-    let (no_epoch, magic, no_crc, no_attributes) = ([0xff; 4], [2], [0; 4], [0; 2]);
-    let (no_times, no_producer, no_records) = ([0xff; 16], [0xff; 14], [0; 4]);
-    let delta = i32::try_from(last.saturating_sub(first)).unwrap_or(0);
-    let length = long_of(u64_of(was.len())).saturating_sub(12);
-    let mut head = Vec::with_capacity(HEADER);
-    head.extend(first.to_be_bytes());
-    head.extend(i32::try_from(length).unwrap_or(0).to_be_bytes());
-    head.extend(no_epoch);
-    head.extend(magic);
-    head.extend(no_crc);
-    head.extend(no_attributes);
-    head.extend(delta.to_be_bytes());
-    head.extend(no_times);
-    head.extend(no_producer);
-    head.extend(no_records);
-    let mut now = was.to_vec();
-    put(&mut now, 0, &head);
-    let crc = computed_crc(&now);
-    put(&mut now, CRC, &crc.to_be_bytes());
-    now
-}
-
-/// A message of version 0 whose key is what stood there, and that has no value.
-fn passed_message(was: &[u8], offset: i64) -> Vec<u8> {
-    let size = long_of(u64_of(was.len()));
-    let (no_crc, magic, no_attributes, no_value) = ([0; 4], [0], [0], [0xff; 4]);
-    let int = |number: i64| i32::try_from(number).unwrap_or(0).to_be_bytes();
-    let mut head = Vec::with_capacity(22);
-    head.extend(offset.to_be_bytes());
-    head.extend(int(size.saturating_sub(12)));
-    head.extend(no_crc);
-    head.extend(magic);
-    head.extend(no_attributes);
-    head.extend(int(size.saturating_sub(long_of(SHORTEST_MESSAGE))));
-    let mut now = was.to_vec();
-    put(&mut now, 0, &head);
-    put(&mut now, was.len().saturating_sub(4), &no_value);
-    let crc = Message::new(now.get(12..).unwrap_or(&[])).computed_crc();
-    put(&mut now, 12, &crc.to_be_bytes());
-    now
-}
-
 fn move_by(batch: &mut [u8], by: i64) {
     let stands = batch.first_chunk::<8>().copied().unwrap_or_default();
     let offset = i64::from_be_bytes(stands).wrapping_add(by);
     put(batch, 0, &offset.to_be_bytes());
-}
-
-fn put(bytes: &mut [u8], at: usize, field: &[u8]) {
-    let to = bytes.iter_mut().skip(at);
-    for (to, byte) in to.zip(field) {
-        *to = *byte;
-    }
 }
 
 /// Whether a consumer gets over what lies at a place.
@@ -501,10 +431,13 @@ pub(super) fn empty(
     let Some(found) = sound(&mut batches, path, position)? else {
         return Ok(Vec::new());
     };
-    let mut mender = Mender::new(reading, found.base);
-    let stretch = position..found.batch.end();
-    mender.bridge(segment, stretch, found.last.saturating_add(1))?;
-    Ok(mender.edits)
+    let hole = Hole {
+        path: path.clone(),
+        position,
+        size: Some(found.batch.size),
+        offsets: found.base..found.last.saturating_add(1),
+    };
+    filler::fill(store, reading, &hole, &[])
 }
 
 /// The same where its checksum holds, and a consumer cannot decode it all the same.

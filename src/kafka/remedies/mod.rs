@@ -3,20 +3,30 @@
 //! Each remedy is harmless to the others, so that a plan may take any of them together. What comes of it is not judged here: a start on the
 //! edited copy tells. Not here: what needs a backup or a replica.
 
+mod filler;
 mod mend;
+mod metadata;
+mod partition;
+mod refetch;
 
+pub(super) use refetch::folder_of;
+
+use super::account::coordinator_log::CoordinatorLog;
 use super::format::checkpoint::{self, offset_entry};
 use super::format::layout::{self, DirMark};
+use super::open::cluster::is_of_kraft;
+use super::open::cluster_image::ClusterImage;
+use super::open::replicas::Replicas;
 use super::release::Policy;
 use super::start::batches::small_file;
 use crate::broker::Asked;
 use crate::decode::num::u64_of;
 use crate::recovery::Outcome;
 use crate::recovery::edit::{Edit, Hex};
+use crate::recovery::effects::Replication;
 use crate::recovery::losses::{Loss, LossFate};
 use crate::recovery::plan::Remedy;
 use crate::recovery::rule::Kind;
-use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,8 +55,12 @@ pub(super) fn against_refusal(
         .iter()
         .filter(|step| step.kind == Kind::Rebuild);
     let is_built = built.any(|step| step.place.as_ref().is_some_and(|place| place.file == path));
+    let replicas = Replicas::read(store, asked);
+    if (is_segment || is_built) && replicas.replication(&path.parent()) == Replication::Follower {
+        return Ok(refetch::whole_segment(store, &path));
+    }
     if (is_segment || is_built)
-        && let Some(remedy) = mended(store, policy, &[])?.remedy
+        && let Some(remedy) = mended(store, policy, &replicas, &[])?.remedy
     {
         return Ok(Some(remedy));
     }
@@ -88,25 +102,37 @@ fn metadata_anew(asked: &Asked) -> Option<Remedy> {
     is_broker.then(|| Remedy::new("metadata-anew", edits))
 }
 
-/// What may let a start read less of the log: after a stop in order it checks none.
-pub(super) fn shortcuts(store: &Store, policy: &Policy) -> Result<Vec<Remedy>, ReadError> {
-    let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
-    Ok(match store.get(&flag) {
-        Some(_) => Vec::new(),
-        None => vec![as_after_a_stop(store, policy, flag)?],
-    })
-}
+/// The repairs that write filler in place of records. A log that has them differs from its other replicas.
+pub(super) const WRITE_FILLER: [&str; 2] = ["log-mended", "batch-emptied"];
 
-/// What may save records, the gentlest first.
+/// Returns the repairs that may save records, the gentlest first.
+///
+/// None of them creates `.kafka_cleanshutdown`. The broker would trust the zero-padded time indexes of a crash, take the segments for
+/// very old, and delete them within a minute.
 pub(super) fn remedies(
     store: &Store,
+    asked: &Asked,
     policy: &Policy,
     damaged: &[Loss],
 ) -> Result<Vec<Remedy>, ReadError> {
-    let mended = mended(store, policy, damaged)?;
-    let mut remedies: Vec<Remedy> = mended.remedy.into_iter().collect();
+    let replicas = Replicas::read(store, asked);
+    let is_follower = |dir: &StorePath| replicas.replication(dir) == Replication::Follower;
+    let mut remedies = Vec::new();
+    if !replicas.has_other_controllers {
+        remedies.extend(metadata::repair(store, policy.reading, &replicas)?);
+    }
+    let of_followers = damaged
+        .iter()
+        .filter(|loss| !loss.refetched && is_follower(&folder_of(loss)));
+    remedies.extend(refetch::from_first_damage(store, of_followers));
+    let mended = mended(store, policy, &replicas, damaged)?;
+    remedies.extend(mended.remedy);
+    remedies.extend(topic_ids(store, policy)?);
     let mut emptied = Vec::new();
-    for (path, at) in places(damaged) {
+    for (path, at) in places(damaged)
+        .into_iter()
+        .filter(|(path, _)| !is_follower(&path.parent()))
+    {
         emptied.extend(mend::empty_undecoded(store, policy.reading, path, at)?);
     }
     if !emptied.is_empty() {
@@ -127,10 +153,9 @@ pub(super) fn remedies(
         remedies.push(Remedy::new("name-right", renamed));
     }
     let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
-    remedies.push(match store.get(&flag) {
-        Some(_) => Remedy::new("flag-away", vec![Edit::delete(flag)]),
-        None => as_after_a_stop(store, policy, flag)?,
-    });
+    if store.get(&flag).is_some() {
+        remedies.push(Remedy::new("flag-away", vec![Edit::delete(flag)]));
+    }
     let indexes = indexes(store).filter(|path| is_read(path));
     let indexes: Vec<Edit> = indexes.cloned().map(Edit::delete).collect();
     if !indexes.is_empty() {
@@ -189,11 +214,32 @@ struct AllMended {
     ends: BTreeMap<String, i64>,
 }
 
-fn mended(store: &Store, policy: &Policy, damaged: &[Loss]) -> Result<AllMended, ReadError> {
+/// Repairs every partition that no other replica can resend.
+fn mended(
+    store: &Store,
+    policy: &Policy,
+    replicas: &Replicas,
+    damaged: &[Loss],
+) -> Result<AllMended, ReadError> {
     let (mut edits, mut ends, mut has_lost) = (Vec::new(), BTreeMap::new(), false);
     let mut restored = BTreeMap::new();
+    let coordinator = CoordinatorLog::of(store);
     for dir in partitions(store, policy) {
-        let mended = mend::mend(store, policy.reading, &dir)?;
+        let replication = replicas.replication(&dir);
+        if replication == Replication::Follower {
+            continue;
+        }
+        let mended = partition::repair(
+            store,
+            policy.reading,
+            &dir,
+            &coordinator,
+            replication == Replication::OnlyCopy,
+        )?;
+        if mended.holes.is_empty() {
+            // It has no segment, or none that is examined.
+            continue;
+        }
         edits.extend(mended.edits);
         has_lost |= mended.has_lost;
         let name = dir.as_str().to_owned();
@@ -201,7 +247,7 @@ fn mended(store: &Store, policy: &Policy, damaged: &[Loss]) -> Result<AllMended,
         ends.insert(name, mended.end);
     }
     let is_restored = |loss: &&Loss| {
-        let offsets = restored.get(&format!("{}-{}", loss.topic, loss.slot.of()));
+        let offsets = restored.get(folder_of(loss).as_str());
         offsets.is_some_and(|offsets| offsets.has(loss.slot.offset()))
     };
     let id = if has_lost {
@@ -216,27 +262,29 @@ fn mended(store: &Store, policy: &Policy, damaged: &[Loss]) -> Result<AllMended,
     Ok(AllMended { remedy, ends })
 }
 
-/// The flag, and the indexes as a stop in order leaves them: old releases take one with room at its end for damaged.
-fn as_after_a_stop(store: &Store, policy: &Policy, flag: StorePath) -> Result<Remedy, ReadError> {
-    let bytes = Hex(policy.flag.as_bytes().to_vec());
-    let mut edits = vec![Edit::Create { path: flag, bytes }];
-    if policy.old.is_none() && !policy.indexes.are_checked() {
-        return Ok(Remedy::new("flag-there", edits));
+/// Writes `partition.metadata` where it is missing, because a KRaft broker does not serve such a partition.
+fn topic_ids(store: &Store, policy: &Policy) -> Result<Option<Remedy>, ReadError> {
+    let paths = partitions(store, policy).map(|dir| dir.join(layout::PARTITION_METADATA));
+    let missing: Vec<StorePath> = paths
+        .filter(|path| policy.sets_strays_aside && store.get(path).is_none())
+        .collect();
+    if missing.is_empty() || !is_of_kraft(store, &StorePath::new(layout::META_PROPERTIES)) {
+        return Ok(None);
     }
-    for (path, file) in store.files() {
-        let entry = match layout::role(path) {
-            "index" => 8,
-            "timeIndex" => 12,
-            _ => continue,
+    let image = ClusterImage::read_past_damage(store)?.unwrap_or_default();
+    let ids: BTreeMap<String, &str> = image
+        .partitions()
+        .map(|(topic, id, number, _)| (format!("{topic}-{number}"), id))
+        .collect();
+    let mut edits = Vec::new();
+    for path in missing {
+        let bytes = match ids.get(path.parent().as_str()) {
+            Some(id) => Some(Hex(format!("version: 0\ntopic_id: {id}").into_bytes())),
+            None => topic_id_beside(store, &path)?,
         };
-        let used = end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?;
-        let length = used.next_multiple_of(entry);
-        if length < file.size() {
-            let path = path.clone();
-            edits.push(Edit::Truncate { path, length });
-        }
+        edits.extend(bytes.map(|bytes| Edit::Create { path, bytes }));
     }
-    Ok(Remedy::new("stopped-there", edits))
+    Ok((!edits.is_empty()).then(|| Remedy::new("topic-id-back", edits)))
 }
 
 /// The name that the broker gives a segment: in the place of one with another it makes an empty one. It is by the offset in the old name, or

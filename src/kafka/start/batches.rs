@@ -432,6 +432,12 @@ impl Batch {
         self.is_v2() && attributes.is_ok_and(|attributes| attributes & batch::CONTROL != 0)
     }
 
+    /// Returns true for the records and the marker of a transaction.
+    pub fn is_transactional(&self) -> bool {
+        let attributes = self.header.attributes();
+        self.is_v2() && attributes.is_ok_and(|attributes| attributes & batch::TRANSACTIONAL != 0)
+    }
+
     pub fn is_v2(&self) -> bool {
         self.magic >= 2 && !self.is_message
     }

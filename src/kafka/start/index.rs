@@ -503,7 +503,8 @@ impl TxnIndex {
             let txn = aborted_txn(&mut Cursor::whole(entry), &mut ())
                 .map_err(|_| throws(&self.path, 0, "an entry that is cut off"))?;
             let version = txn.version_read(self.first_version_byte_alone);
-            if version > 0 {
+            // Since 4.4 a negative version is refused too.
+            if version > 0 || version < 0 && !self.first_version_byte_alone {
                 let at = u64_of(no).saturating_mul(ABORTED_TXN);
                 return Err(Thrown::Fails(Failure {
                     rule: &rules::TXN_INDEX_VERSION,

@@ -13,16 +13,18 @@
 //! Source: `DefaultMessageStore$CleanCommitLogService`, `$CleanConsumeQueueService`, `MappedFileQueue#deleteExpiredFileByTime`,
 //! `#deleteExpiredFileByOffset`, `IndexService#deleteExpiredFile`.
 
-use crate::broker::Recovered;
+use crate::broker::{Asked, Recovered};
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::clean_up::{Because, CleanUp, Goes};
 use crate::recovery::{Fact, Finding, Place, Severity};
+use crate::rocketmq::contents::inspect::options_of;
 use crate::rocketmq::contents::running::Running;
 use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::index_file::header_of;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::options::Options;
+use crate::rocketmq::release::Release;
 use crate::store::{Disk, ReadAt, ReadError, Store};
 use std::collections::BTreeMap;
 
@@ -104,8 +106,29 @@ impl<'r> Ages<'r> {
     }
 }
 
+/// Simulates retention in the first hour after a startup at the time `at`.
+pub(crate) fn after_startup(
+    found: &Store,
+    started: &Recovered,
+    asked: &Asked,
+    release: &Release,
+    at: i64,
+) -> Result<CleanUp, ReadError> {
+    let options = Options {
+        release: release.known,
+        ..options_of(found, asked)
+    };
+    // A broker that never becomes ready deletes nothing. DLedger has its own retention, which is not simulated.
+    match Running::of(started, release)
+        .filter(|running| running.serves && !options.dledger_commit_log)
+    {
+        Some(running) => clean_up(found, started, running, &options, at),
+        None => Ok(CleanUp::default()),
+    }
+}
+
 /// `found` is the store as it was dropped, `running` the broker behind its start.
-pub(crate) fn clean_up(
+fn clean_up(
     found: &Store,
     started: &Recovered,
     running: Running<'_>,

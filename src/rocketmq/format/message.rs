@@ -93,9 +93,13 @@ pub enum Transaction {
     Rollback,
 }
 
-/// No release writes a message that is rolled back: one in the log stands in for a destroyed one, in a copy that was mended.
+/// The `sysFlag` of a filler that keeps its place in a queue. No broker uses or checks the upper sixteen bits.
+pub(crate) const FILLER_FLAG: i32 = 0x5353 << 16;
+
+/// Returns true for a filler that a repair wrote in place of a destroyed message. A filler outside all queues is marked as rolled
+/// back, which no broker writes.
 pub fn is_stand_in(sys_flag: i32) -> bool {
-    transaction(sys_flag) == Transaction::Rollback
+    transaction(sys_flag) == Transaction::Rollback || sys_flag == FILLER_FLAG
 }
 
 pub fn transaction(sys_flag: i32) -> Transaction {
@@ -417,10 +421,9 @@ fn first_of<const N: usize>(separators: [u8; N], bytes: &[u8]) -> Option<usize> 
 }
 
 /// The value of one property, the last of that name.
-#[cfg(test)]
-fn property<'t>(bytes: &'t [u8], wanted: &[u8]) -> Option<&'t [u8]> {
+pub(crate) fn property_value<'t>(bytes: &'t [u8], wanted: &str) -> Option<&'t [u8]> {
     properties(bytes)
-        .filter(|(name, _)| *name == wanted)
+        .filter(|(name, _)| *name == wanted.as_bytes())
         .last()
         .map(|(_, value)| value)
 }
@@ -565,7 +568,7 @@ mod tests {
     #[test]
     fn a_property_without_name_or_value_is_none_and_the_last_of_a_name_wins() {
         assert_eq!(properties(b"\x01v\x02n\x01\x02x\x02").count(), 0);
-        assert_eq!(property(b"a\x011\x02a\x012", b"a"), Some(&b"2"[..]));
+        assert_eq!(property_value(b"a\x011\x02a\x012", "a"), Some(&b"2"[..]));
     }
 
     #[test]

@@ -15,3 +15,4 @@ pub mod message;
 pub mod queue_ext;
 pub mod rocksdb_queue;
 pub mod timer;
+pub(crate) mod topics;

@@ -138,7 +138,7 @@ fn tell(store: &Store, there: &There, both_forms: bool) -> Vec<Finding> {
         Beside::LogElsewhere => Vec::new(),
         Beside::Compaction => {
             let holds = |(path, size): &&(StorePath, u64)| {
-                *size > 0 && path.as_str() != "compaction/position-checkpoint"
+                *size > 0 && !path.name().starts_with("position-checkpoint")
             };
             if there.files.iter().any(|file| holds(&file)) {
                 limits("beside-compaction", Severity::Warning, facts)

@@ -3,7 +3,7 @@
 
 use crate::broker::BrokerConf;
 use crate::rocketmq::options::{
-    CLEAN_UP, COMPACTION, FORMS, NOT_FOLLOWED, OF_QUEUES, PORTS, SETTINGS, TIMER,
+    CLEAN_UP, COMPACTION, FORMS, NOT_FOLLOWED, OF_QUEUES, PORTS, ROLE, SETTINGS, TIMER,
 };
 use crate::store::{ReadAt, Store, StorePath};
 
@@ -36,7 +36,8 @@ fn has_conf_name(name: &str) -> bool {
 /// None where it is no broker's file of settings, or cannot be read.
 pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     let all = BrokerConf::all_in(bytes)?;
-    let lists: [&[&str]; 8] = [
+    let lists: [&[&str]; 9] = [
+        &ROLE,
         &PORTS,
         &SETTINGS,
         &FORMS,

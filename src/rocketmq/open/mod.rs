@@ -10,6 +10,7 @@
 //! | [`beside`] | what stands in a store and is not followed, and how it limits a verdict |
 //! | [`narrow`] | which release wrote a store, as far as its files show |
 //! | [`parts`] | which parts of a store did not come along |
+//! | `replication` | whether the node has other replicas |
 
 pub mod beside;
 pub(crate) mod boot;
@@ -19,3 +20,4 @@ pub mod log_roots;
 pub mod narrow;
 pub mod parts;
 pub mod place_loose;
+pub(crate) mod replication;

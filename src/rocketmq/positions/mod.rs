@@ -47,6 +47,7 @@ use clean_up::CleanUp;
 use std::collections::BTreeSet;
 use tables::Tables;
 pub use twice::delivered_twice;
+pub(crate) use twice::redelivered;
 
 /// A topic's file may name any number of queues. Of those that have neither a file nor a position so many are listed.
 const MOST_EMPTY: usize = 100_000;

@@ -18,7 +18,13 @@ use crate::rocketmq::start::check_message::SCHEDULE_TOPIC;
 use crate::store::{ReadError, Store};
 
 /// Findings that count delayed messages which are delivered once more, the more exact one first.
-const DELAYED: [&str; 2] = ["positions-delayed-twice", "hazard-delivered-again"];
+const DELAYED: [&str; 3] = [
+    "hazard-delayed-twice",
+    "positions-delayed-twice",
+    "hazard-delivered-again",
+];
+/// Findings that count other messages which are delivered once more.
+const OTHERS: [&str; 2] = ["hazard-timer-twice", "hazard-committed-twice"];
 
 /// `found` is the store as it was dropped, `edited` the copy that was started.
 pub fn delivered_twice(
@@ -32,6 +38,16 @@ pub fn delivered_twice(
         true => super::positions(edited, started, asked, release)?,
         false => Positions::default(),
     };
+    redelivered(found, &positions, started, release)
+}
+
+/// The same as [`delivered_twice`], for a caller that has the `positions` of the started broker.
+pub(crate) fn redelivered(
+    found: &Store,
+    positions: &Positions,
+    started: &Recovered,
+    release: &Release,
+) -> Result<u64, ReadError> {
     let of_groups = match positions.groups.is_empty() {
         true => by_who_read_all(found, started, release)?,
         false => positions.delivered_twice(),
@@ -44,9 +60,10 @@ pub fn delivered_twice(
             .find(|finding| finding.id == *id)
             .and_then(messages)
     });
-    let timed = findings().find(|finding| finding.id == "hazard-timer-twice");
-    let timed = timed.and_then(messages).unwrap_or(0);
-    let delayed = delayed.unwrap_or(0).saturating_add(timed);
+    let others = findings().filter(|finding| OTHERS.contains(&finding.id.as_str()));
+    let delayed = others
+        .filter_map(messages)
+        .fold(delayed.unwrap_or(0), u64::saturating_add);
     Ok(of_groups.saturating_add(delayed))
 }
 

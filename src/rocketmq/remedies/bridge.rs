@@ -1,13 +1,13 @@
 //! Bridges over damage in the commit log, so that the next start's scan gets to the whole messages behind it.
 //!
-//! A record of which only a length, the magic code or a checksum is damaged gets them back (see [`super::mend`]). In the place of any other
-//! comes one of its exact size that counts as rolled back: no queue and no index is told of it. Old units still lead there, and a consumer's
-//! decoder gives up on a whole pull at the first thing that it cannot decode; so each message that is known to have been there gets a record
-//! of its own, with its topic. Only what stands before and behind a body is written. Where nothing whole follows in a file, a blank sends
-//! the scan to the next one. A file that is missing between others is made, and filled in the same way: in such a hole 4.9 may wait for ever.
+//! A record of which only a length, the magic code or a checksum is damaged is restored (see [`super::mend`]). Every other message that
+//! is known to have been there gets a filler (see [`super::filler`]), because a consumer's decoder gives up on a whole pull at the first
+//! thing that it cannot decode. Where nothing intact follows in a file, a blank sends the scan to the next one. A file that is missing
+//! between others is created and filled in the same way, because 4.9 may wait forever in such a gap.
 
-use super::mend::{self, PROPERTY_CRC};
-use crate::decode::crc::rocketmq_crc32;
+use super::filler::{self, Filler};
+use super::mend;
+use super::neighbours::{Commits, Unplaced};
 use crate::decode::num::{long_len, long_of, pos_of, usize_of};
 use crate::recovery::Place;
 use crate::recovery::edit::{self, Edit, Hex};
@@ -15,10 +15,10 @@ use crate::recovery::losses::{Evidence, Loss};
 use crate::recovery::plan::Remedy;
 use crate::rocketmq::account::losses::{
     self,
-    records::{self, Needs, Piece},
+    records::{self, Needs, Piece, Record},
 };
-use crate::rocketmq::format::layout;
-use crate::rocketmq::format::message::{BLANK_MAGIC, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
+use crate::rocketmq::format::message::BLANK_MAGIC;
+use crate::rocketmq::format::{layout, topics};
 use crate::store::{ReadError, Store, StorePath, Window};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -37,22 +37,19 @@ struct Hole {
 }
 
 /// The remedy's id where something is destroyed, and not only wrong.
-const BRIDGE: &str = "bridge";
+pub(crate) const BRIDGE: &str = "bridge";
 /// A longer record than this a broker may not have the memory for.
 const LONGEST: i64 = 4 << 20;
-/// `MessageSysFlag.TRANSACTION_ROLLBACK_TYPE`
-const ROLLED_BACK: i32 = 3 << 2;
-/// The head of a message from an IPv6 host is as much longer: what is left of it is no part of a body, and no length of one.
-const REST_OF_HEAD: usize = 24;
-/// Where a record's `bodyCRC` stands.
-const BODY_CRC: Range<usize> = 8..12;
+/// The properties that a filler leaves out make at least this much room for the body of an op record.
+const OP_BODY: i64 = 32;
 
 /// What to write, so that nothing damaged stops a scan. `lost` are the messages whose bytes are not whole; `with_property_crc` where the
-/// broker asks every record for one.
+/// broker asks every record for one. An op record can list up to `offsets_per_op` half messages.
 pub(super) fn bridge(
     store: &Store,
     lost: &[Loss],
     with_property_crc: bool,
+    offsets_per_op: usize,
 ) -> Result<Remedy, ReadError> {
     let known: BTreeMap<i64, &Loss> = lost
         .iter()
@@ -65,13 +62,41 @@ pub(super) fn bridge(
     };
     let store = &edit::apply(store, &missing)?;
     let mut remedy = Remedy::new(id, missing);
-    for hole in holes(store, with_property_crc)? {
+    let (mut unplaced, mut commits) = (Unplaced::of(lost), Commits::default());
+    let has_lost_ops = lost.iter().any(|loss| loss.topic == topics::OP);
+    let mut placed = known.iter().peekable();
+    let holes = holes(store, with_property_crc, &mut |record| {
+        while let Some((offset, loss)) = placed.next_if(|(offset, _)| **offset < record.offset) {
+            unplaced.observe(
+                loss.topic.as_bytes(),
+                loss.slot.of(),
+                loss.slot.offset(),
+                *offset,
+            );
+        }
+        if let Some(topic) = record.topic.filter(|_| record.is_of_a_queue()) {
+            unplaced.observe(
+                topic,
+                record.says.queue_id,
+                record.says.queue_offset,
+                record.offset,
+            );
+        }
+        if has_lost_ops {
+            commits.observe(record);
+        }
+    })?;
+    let mut unplaced = unplaced.into_ranges();
+    for hole in holes {
         if let Some(file) = store.get(&hole.file) {
             let mut bridge = Bridge {
                 hole: &hole,
                 file_end: hole.file_start.saturating_add(long_of(file.size())),
                 window: Window::look(&**file),
                 with_property_crc,
+                offsets_per_op,
+                unplaced: &mut unplaced,
+                commits: &mut commits,
                 remedy: &mut remedy,
             };
             let built = bridge.build(known.range(hole.from..hole.to).map(|(_, loss)| *loss));
@@ -136,8 +161,12 @@ fn missing_files(store: &Store) -> Vec<Edit> {
     edits
 }
 
-/// The holes before the last whole message; behind it the log ends.
-fn holes(store: &Store, with_property_crc: bool) -> Result<Vec<Hole>, ReadError> {
+/// Returns the damaged ranges before the last intact message, after which the log ends. `intact` receives every intact record.
+fn holes(
+    store: &Store,
+    with_property_crc: bool,
+    intact: &mut dyn FnMut(&Record<'_>),
+) -> Result<Vec<Hole>, ReadError> {
     let files = records::files(store);
     let file_at = |offset: i64| {
         let behind = files.partition_point(|(start, _)| *start <= offset);
@@ -154,6 +183,7 @@ fn holes(store: &Store, with_property_crc: bool) -> Result<Vec<Hole>, ReadError>
                     && record.has_its_body
                     && !mend::is_given_up(&record, with_property_crc) =>
             {
+                intact(&record);
                 sure = holes.len();
                 store_timestamp = record.store_timestamp.unwrap_or(store_timestamp);
                 return Ok(());
@@ -161,6 +191,9 @@ fn holes(store: &Store, with_property_crc: bool) -> Result<Vec<Hole>, ReadError>
             Piece::Record(record) => {
                 let mended = mend::mended(record.bytes, record.offset, with_property_crc);
                 can_be_mended = mended.is_some();
+                if can_be_mended {
+                    intact(&record);
+                }
                 is_readable = record.is_sound && record.has_its_body;
                 record.offset..record.end()
             }
@@ -198,23 +231,21 @@ fn holes(store: &Store, with_property_crc: bool) -> Result<Vec<Hole>, ReadError>
     Ok(holes)
 }
 
-struct Bridge<'h> {
+struct Bridge<'h, 'l> {
     hole: &'h Hole,
     file_end: i64,
     window: Window<'h>,
     with_property_crc: bool,
+    offsets_per_op: usize,
+    unplaced: &'h mut Vec<(Range<i64>, &'l Loss)>,
+    commits: &'h mut Commits,
     remedy: &'h mut Remedy,
 }
 
-impl Bridge<'_> {
+impl Bridge<'_, '_> {
     /// The shortest record that can stand in a gap.
     fn shortest(&self) -> i64 {
-        let property = if self.with_property_crc {
-            PROPERTY_CRC
-        } else {
-            0
-        };
-        records::SHORTEST.saturating_add(i64::from(property))
+        filler::shortest("", self.with_property_crc)
     }
 
     fn build<'l>(&mut self, known: impl Iterator<Item = &'l Loss>) -> Result<(), ReadError> {
@@ -242,6 +273,8 @@ impl Bridge<'_> {
             }
         }
         if end == self.file_end {
+            // A blank needs eight bytes.
+            let at = self.place_unplaced(at, end.saturating_sub(8))?;
             self.blank(at);
             return Ok(());
         }
@@ -253,9 +286,38 @@ impl Bridge<'_> {
         room == 0 || room >= self.shortest()
     }
 
-    /// Records of no queue, up to where something else begins.
-    fn fill(&mut self, from: i64, to: i64) -> Result<(), ReadError> {
+    /// Writes the shortest possible fillers for messages that may have been in this range. Returns where they end.
+    fn place_unplaced(&mut self, from: i64, to: i64) -> Result<i64, ReadError> {
         let mut at = from;
+        let mut later = Vec::new();
+        for (range, loss) in std::mem::take(self.unplaced) {
+            let size = filler::shortest(&loss.topic, self.with_property_crc);
+            // An op record needs room for its offsets.
+            let wanted = if loss.topic == topics::OP {
+                size.saturating_add(OP_BODY)
+            } else {
+                size
+            };
+            let left = to.saturating_sub(at);
+            if range.start <= from && from < range.end && size <= left {
+                let size = if self.has_room(at.saturating_add(wanted), to) {
+                    wanted
+                } else {
+                    left
+                };
+                self.write_filler(at, size, Some(loss))?;
+                at = at.saturating_add(size);
+            } else {
+                later.push((range, loss));
+            }
+        }
+        *self.unplaced = later;
+        Ok(at)
+    }
+
+    /// Fills a range in which no queue entry says where a message was.
+    fn fill(&mut self, from: i64, to: i64) -> Result<(), ReadError> {
+        let mut at = self.place_unplaced(from, to)?;
         while at < to {
             let left = to.saturating_sub(at);
             let size = if left <= LONGEST {
@@ -280,12 +342,12 @@ impl Bridge<'_> {
         }
     }
 
-    /// The record that was here, or a rolled-back one of its size.
+    /// The record that was here, or a filler of its size.
     fn record(&mut self, at: i64, size: i64, was: Option<&Loss>) -> Result<(), ReadError> {
         if self.mend(at, size, was)? {
             return Ok(());
         }
-        self.rolled_back(at, size, was)
+        self.write_filler(at, size, was)
     }
 
     fn mend(&mut self, at: i64, size: i64, was: Option<&Loss>) -> Result<bool, ReadError> {
@@ -310,61 +372,34 @@ impl Bridge<'_> {
         Ok(true)
     }
 
-    /// What stands before its body, and behind it.
-    fn rolled_back(&mut self, at: i64, size: i64, was: Option<&Loss>) -> Result<(), ReadError> {
+    fn write_filler(
+        &mut self,
+        at: i64,
+        size: i64,
+        message: Option<&Loss>,
+    ) -> Result<(), ReadError> {
         self.remedy.id = BRIDGE.to_owned();
-        let room = size.saturating_sub(self.shortest());
-        let topic = topic_in(room, was.map_or("", |loss| loss.topic.as_str()));
-        let body_len = room.saturating_sub(long_len(topic.bytes.len()).saturating_sub(1));
-        let mut head = self.head(at, size, &topic, was.map_or(0, |loss| loss.slot.of()));
-        head.extend(int(body_len));
-        let body_at = at.saturating_add(long_len(head.len()));
-        let body_len = usize_of(pos_of(body_len));
-        let in_file = pos_of(body_at.saturating_sub(self.hole.file_start));
-        let bytes = self.window.from(in_file, body_len)?;
-        let mut body = bytes.get(..body_len).unwrap_or(bytes).to_vec();
-        body.iter_mut()
-            .take(REST_OF_HEAD)
-            .for_each(|byte| *byte = 0xff);
-        if let Some(field) = head.get_mut(BODY_CRC) {
-            field.copy_from_slice(&rocketmq_crc32(&body).to_be_bytes());
-        }
-        let mut tail = topic.bytes;
-        if self.with_property_crc {
-            tail.extend([0, PROPERTY_CRC]);
-            let covered = [head.as_slice(), &body, &tail].concat();
-            tail.extend(mend::property_crc(rocketmq_crc32(&covered)));
-        } else {
-            tail.extend([0; 2]);
-        }
-        head.extend(body.iter().take(REST_OF_HEAD));
-        self.write(at, head);
-        self.write(body_at.saturating_add(long_len(body_len)), tail);
+        let decided = match message.is_some_and(|message| message.topic == topics::OP) {
+            true => self.commits.take_before(at, self.offsets_per_op),
+            false => Vec::new(),
+        };
+        let filler = Filler {
+            offset: at,
+            size,
+            store_timestamp: self.hole.store_timestamp,
+            message,
+            decided: &decided,
+            with_property_crc: self.with_property_crc,
+        };
+        let in_file = pos_of(at.saturating_sub(self.hole.file_start));
+        let patch = filler.patch(self.window.from(in_file, usize_of(pos_of(size)))?);
+        self.write(at, patch.front);
+        self.write(
+            at.saturating_add(size)
+                .saturating_sub(long_len(patch.back.len())),
+            patch.back,
+        );
         Ok(())
-    }
-
-    /// Up to the length of the body; see the table in [`crate::rocketmq::format::message`].
-    fn head(&self, at: i64, size: i64, topic: &Topic, queue_id: i32) -> Vec<u8> {
-        let stored = self.hole.store_timestamp.to_be_bytes();
-        let (no_crc, no_flag, no_host, never_consumed) = ([0; 4], [0; 4], [0; 8], [0; 4]);
-        // What is rolled back has no offset in a queue.
-        let (no_queue_offset, no_prepared_offset) = ([0; 8], [0; 8]);
-        let mut head = Vec::with_capacity(88);
-        head.extend(int(size));
-        head.extend(topic.magic.to_be_bytes());
-        head.extend(no_crc);
-        head.extend(queue_id.to_be_bytes());
-        head.extend(no_flag);
-        head.extend(no_queue_offset);
-        head.extend(at.to_be_bytes());
-        head.extend(ROLLED_BACK.to_be_bytes());
-        head.extend(stored);
-        head.extend(no_host);
-        head.extend(stored);
-        head.extend(no_host);
-        head.extend(never_consumed);
-        head.extend(no_prepared_offset);
-        head
     }
 
     fn write(&mut self, at: i64, bytes: Vec<u8>) {
@@ -374,26 +409,4 @@ impl Bridge<'_> {
             bytes: Hex(bytes),
         });
     }
-}
-
-fn int(long: i64) -> [u8; 4] {
-    i32::try_from(long).unwrap_or(0).to_be_bytes()
-}
-
-/// A topic behind its length, and the magic code that says how long the length is.
-struct Topic {
-    magic: i32,
-    bytes: Vec<u8>,
-}
-
-/// A damaged topic may be longer than its record has room for: then none.
-fn topic_in(room: i64, topic: &str) -> Topic {
-    let fits = long_len(topic.len()) < room;
-    let topic = if fits { topic } else { "" };
-    let (magic, mut bytes) = match (i8::try_from(topic.len()), i16::try_from(topic.len())) {
-        (Err(_), Ok(len)) => (MESSAGE_MAGIC_V2, len.to_be_bytes().to_vec()),
-        (len, _) => (MESSAGE_MAGIC, len.unwrap_or(0).to_be_bytes().to_vec()),
-    };
-    bytes.extend(topic.as_bytes());
-    Topic { magic, bytes }
 }

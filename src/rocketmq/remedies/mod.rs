@@ -5,18 +5,24 @@
 
 mod bridge;
 mod dledger;
+mod filler;
 mod mend;
 mod needed;
+mod neighbours;
 mod queues;
+mod refetch;
 
+pub(crate) use bridge::BRIDGE;
 pub use needed::needed;
 
 use super::account::losses::records;
 use super::format::layout;
+use super::open::replication;
 use super::options::Options;
 use super::release::Release;
 use crate::broker::Asked;
 use crate::recovery::edit::{Edit, Hex};
+use crate::recovery::effects::Replication;
 use crate::recovery::losses::Loss;
 use crate::recovery::plan::Remedy;
 use crate::store::{ReadError, Store, StorePath};
@@ -55,7 +61,18 @@ pub fn remedies(
         return Ok(dledger::remedies(store, &folder));
     }
     let mut remedies = Vec::new();
-    let bridge = bridge::bridge(store, lost, options.force_verify_prop_crc)?;
+    let offsets_per_op = if release.is_since("5.1.0") {
+        usize::MAX
+    } else {
+        1
+    };
+    let mut bridge = bridge::bridge(store, lost, options.force_verify_prop_crc, offsets_per_op)?;
+    match replication::of(store, asked, options) {
+        Replication::Follower => bridge = refetch::from_first_damage(store, lost),
+        // A slave has the destroyed messages, and a filler would hide them for good.
+        Replication::Source if bridge.id == BRIDGE => bridge.edits.clear(),
+        _ => {}
+    }
     let queues = queues::anew(store, asked, release, options, &bridge.edits, lost)?;
     if !bridge.edits.is_empty() {
         remedies.push(bridge);

@@ -74,7 +74,7 @@ pub fn needed(
         return remedy("delay-levels", vec![levels]);
     }
     if rule == rules::CHECK_HUGE_SIZE.id {
-        let bridge = bridge::bridge(store, &[], options.force_verify_prop_crc)?;
+        let bridge = bridge::bridge(store, &[], options.force_verify_prop_crc, 1)?;
         return Ok(Some(bridge).filter(|bridge| !bridge.edits.is_empty()));
     }
     let Some(path) = path else {

@@ -16,6 +16,7 @@ use crate::rocketmq::rules;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 
 impl Starting<'_> {
     /// What cannot be read ends the start before the store is opened.
@@ -99,6 +100,19 @@ pub fn load(store: &Store, release: Known) -> Result<Vec<Loaded>, ReadError> {
         }
     }
     Ok(all)
+}
+
+/// Returns, for each queue of the schedule topic, the offset up to which `delayOffset.json` says that it was delivered.
+pub(crate) fn delay_offsets(
+    store: &Store,
+    release: Known,
+) -> Result<BTreeMap<i32, i64>, ReadError> {
+    let file = load_one(store, release, layout::DELAY_OFFSETS)?;
+    let levels = file.said.get("offsetTable").and_then(Value::as_object);
+    let queues = levels.into_iter().flatten().filter_map(|(level, offset)| {
+        Some((level.parse::<i32>().ok()?.checked_sub(1)?, offset.as_i64()?))
+    });
+    Ok(queues.collect())
 }
 
 /// `merge`: the file, if it is still there, counts where it has changed more often.

@@ -8,6 +8,7 @@ use crate::facts;
 use crate::recovery::finding::Hazard;
 use crate::recovery::release::Known as _;
 use crate::recovery::{Fact, Facts, Finding, Place, Severity};
+use crate::rocketmq::format::topics;
 use crate::rocketmq::release::Known;
 use crate::rocketmq::start::TIMER_TOPIC;
 use crate::store::StorePath;
@@ -43,7 +44,11 @@ fn hazard(
 
 /// About messages that are known one by one: how many, when they are due, and the one that is due first.
 fn about(id: &str, messages: &[Doubtful]) -> Option<Finding> {
-    let mut messages: Vec<&Doubtful> = messages.iter().collect();
+    // POP consumption schedules its own bookkeeping through the timer. Those records are nobody's messages.
+    let of_users = messages
+        .iter()
+        .filter(|message| !topics::is_internal(&message.facts.topic));
+    let mut messages: Vec<&Doubtful> = of_users.collect();
     messages.sort_by_key(|message| (message.due, message.offset));
     let (first, last) = (messages.first()?, messages.last()?);
     let key = first.facts.keys.as_ref().or(first.facts.uniq_key.as_ref());

@@ -89,7 +89,6 @@ pub fn run(options: &Options) -> Result<ExitCode> {
 }
 
 /// Runs Checkstyle on the clients, and compiles them with every warning as an error.
-#[expect(dead_code, reason = "the checks do not call it yet")]
 pub fn lint() -> Result<()> {
     prerequisites::ensure_java()?;
     let work = workspace::target_dir()?.join("live");

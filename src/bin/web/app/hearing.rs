@@ -82,10 +82,7 @@ impl App {
             }
             Response::Counted { losses, sentence } => self.counted(losses, sentence),
             Response::FirstHour { hazards } => self.learn_more(|loaded| {
-                // What a sample or a capsule tells happened long ago: nobody starts that broker today.
-                let is_here = matches!(loaded.source, Source::Own(_));
-                let is_here = is_here && loaded.opened.capsule.is_none();
-                is_here.then(|| Loaded {
+                loaded.is_about_to_start().then(|| Loaded {
                     soon: hazards,
                     ..loaded.clone()
                 })

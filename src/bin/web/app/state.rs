@@ -155,6 +155,11 @@ pub struct Loaded {
 }
 
 impl Loaded {
+    /// Returns false for a sample or a capsule, which nobody starts today. Retention by the current time does not apply to them.
+    pub fn is_about_to_start(&self) -> bool {
+        matches!(self.source, Source::Own(_)) && self.opened.capsule.is_none()
+    }
+
     /// A lesson asks before anything is seen.
     pub fn first_view(&self) -> View {
         match self.opened.lesson {

@@ -12,10 +12,9 @@
 //! | [`units`] | a queue, by the messages that it leads to |
 //! | [`queues`] | which message a record is, whatever it says of itself |
 //! | [`served`] | the log as the start leaves it |
-//!
-//! No loss: transactions that were never committed, and a delayed message whose delivered copy stands in the log, which is a message of its
-//! own.
+//! | `kinds` | whether a lost record is a user message |
 
+mod kinds;
 pub(crate) mod names;
 mod queues;
 pub(crate) mod records;
@@ -31,13 +30,14 @@ use crate::recovery::{Outcome, Place, Progress};
 use crate::rocketmq::contents::running::Memory;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout::{Layout, QueueKey, Role};
-use crate::rocketmq::format::message;
+use crate::rocketmq::format::{message, topics};
 use crate::rocketmq::options::Options;
-use crate::rocketmq::start::check_message::SCHEDULE_TOPIC;
+use crate::rocketmq::start::config;
 use crate::rocketmq::start::dispatch_request::Properties;
 use crate::rocketmq::start::queues_elsewhere::QueuesElsewhere;
 use crate::rocketmq::start::rocksdb_queues;
-use crate::store::{ReadError, Store, StorePath};
+use crate::store::{ReadError, Store, StorePath, Window};
+use kinds::Classifier;
 use queues::{Queue, Queues, Told};
 use records::{Needs, Piece, Record};
 use served::Served;
@@ -58,8 +58,33 @@ pub fn losses(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<u64, ReadError> {
+    Ok(scan(found, started, options, visit, progress)?.blocking)
+}
+
+/// What is wrong with the queues once the broker is ready, apart from lost messages.
+#[derive(Default)]
+pub(crate) struct QueueDefects {
+    /// Entries that point to something that cannot be decoded.
+    pub blocking: u64,
+    /// The part of `blocking` that the transaction check reads.
+    pub blocking_transactions: u64,
+    /// Entries of user topics that point to a filler.
+    pub fillers: u64,
+    /// User messages that have another queue offset than before.
+    pub shifted: u64,
+    pub internal_shifted: u64,
+}
+
+/// The same as [`losses`], with all defects of the queues.
+pub(crate) fn scan(
+    found: &Store,
+    started: &Recovered,
+    options: &Options,
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<QueueDefects, ReadError> {
     let Some(last) = started.stages.last() else {
-        return Ok(0);
+        return Ok(QueueDefects::default());
     };
     let dropped = found;
     let mut ready = last.after.to_store();
@@ -105,9 +130,9 @@ pub fn losses(
         served: Served::of(found, &ready),
         elsewhere: QueuesElsewhere::of(&Layout::of(found), options),
         reach: i64::from(options.mapped_file_size_commit_log),
-        delayed: BTreeMap::new(),
         undelivered: memory.map(|memory| &memory.undelivered),
-        visit,
+        defects: QueueDefects::default(),
+        kinds: Classifier::new(config::delay_offsets(found, options.release)?, visit),
     };
     let (mut files_end, mut read) = (0, 0u64);
     let of = started.outcome.ledger.total.bytes;
@@ -118,6 +143,7 @@ pub fn losses(
                 account.trouble.add(stretch);
             }
             Piece::Record(record) => {
+                account.read_decisions(found, &record)?;
                 account.record(&mut queues, &record)?;
                 read = read.saturating_add(record.place.length);
                 if read % TOLD_EVERY < record.place.length {
@@ -130,20 +156,17 @@ pub fn losses(
         }
         Ok(())
     })?;
-    for loss in std::mem::take(&mut account.delayed).into_values() {
-        (account.visit)(loss);
-    }
-    let mut blocking = 0u64;
+    account.kinds.end_of_log();
     let furthest = queues.furthest();
     for no in 0..queues.len() {
         let log_goes_to = furthest.beside(no).max(files_end);
         if let Some(queue) = queues.get(no) {
             account.rest_of(queue, log_goes_to)?;
             let begins = memory.and_then(|memory| memory.first_of(&queue.key));
-            blocking = blocking.saturating_add(account.blocking(queue, begins)?);
+            account.inspect_other_entries(queue, begins)?;
         }
     }
-    Ok(blocking)
+    Ok(account.defects)
 }
 
 /// A whole record that names another queue, or another offset there, than all else does: a start that makes the queues anew believes it.
@@ -205,7 +228,7 @@ pub fn misplaced(found: &Store) -> Result<Vec<Misplaced>, ReadError> {
 }
 
 /// How far each file is written when the broker is ready; those that it does not use are not in it.
-fn written(outcome: &Outcome) -> BTreeMap<&StorePath, u64> {
+pub(crate) fn written(outcome: &Outcome) -> BTreeMap<&StorePath, u64> {
     let present = outcome.files.iter().filter(|file| file.after.is_some());
     let written = present.filter_map(|file| Some((&file.path, file.written?)));
     written.collect()
@@ -236,7 +259,7 @@ fn open_queues<'s>(
 }
 
 /// Each queue's files in the order of their units.
-fn queue_files(store: &Store) -> Vec<(StorePath, QueueKey, i64)> {
+pub(crate) fn queue_files(store: &Store) -> Vec<(StorePath, QueueKey, i64)> {
     let layout = Layout::of(store);
     let files = layout.files().filter_map(|(path, role)| match role {
         // Light queues lead to other topics' messages.
@@ -259,22 +282,22 @@ struct Account<'a, 's> {
     elsewhere: QueuesElsewhere,
     /// How much further than what is known a unit may lead: into a file that is lost. One that leads beyond is itself damaged.
     reach: i64,
-    /// Lost messages of the delay queues by their unique key, until the copy that was delivered turns up.
-    delayed: BTreeMap<Vec<u8>, Loss>,
     /// Where messages stand in the log that the timer wheel never comes to.
     undelivered: Option<&'a BTreeSet<i64>>,
-    visit: &'a mut dyn FnMut(Loss),
+    defects: QueueDefects,
+    kinds: Classifier<'a>,
 }
 
 impl<'s> Account<'_, 's> {
     fn record(&mut self, queues: &mut Queues<'s>, record: &Record<'_>) -> Result<(), ReadError> {
-        if record.is_sound && record.has_its_body && !record.is_of_a_queue() {
+        let is_filler = record.says.sys_flag == message::FILLER_FLAG;
+        if record.is_sound && record.has_its_body && (is_filler || !record.is_of_a_queue()) {
             if message::is_stand_in(record.says.sys_flag) {
                 self.trouble.add(record.offset..record.end());
             }
             return Ok(());
         }
-        self.look_for_delivered(record);
+        self.kinds.observe(record);
         let Some((queue, offset)) = queues.name(record, &self.trouble, self.log_start)? else {
             self.trouble.add(record.offset..record.end());
             return Ok(());
@@ -290,6 +313,16 @@ impl<'s> Account<'_, 's> {
         if is_reached && is_before_end && is_delivered && self.served.has(record)? {
             if let Some(number) = number.filter(|_| record.is_sound && record.has_ports) {
                 queue.fits(number, record.size)?;
+            }
+            // Groups have committed offsets by the old queue, even where that differs from what the record says.
+            if number.is_some_and(|number| number != offset)
+                && queue.found.number_of(record.offset)? != number
+            {
+                let shifted = match topics::is_internal(&queue.key.topic) {
+                    true => &mut self.defects.internal_shifted,
+                    false => &mut self.defects.shifted,
+                };
+                *shifted = shifted.saturating_add(1);
             }
             return Ok(());
         }
@@ -313,24 +346,33 @@ impl<'s> Account<'_, 's> {
             place: Some(record.place.clone()),
             ..bare(&queue.key, offset)
         };
-        match properties.uniq_key() {
-            Some(key) if queue.key.topic == SCHEDULE_TOPIC => {
-                let again = self.delayed.insert(key.to_vec(), loss);
-                again.into_iter().for_each(&mut *self.visit);
-            }
-            _ => self.tell(loss),
-        }
+        self.kinds.add(loss, record.properties);
         Ok(())
     }
 
-    /// What a delay queue has delivered is there once more, under its own topic.
-    fn look_for_delivered(&mut self, record: &Record<'_>) {
-        if self.delayed.is_empty() || record.topic == Some(SCHEDULE_TOPIC.as_bytes()) {
-            return;
+    /// Reads the body of an op record if it may decide a lost half message. The scan itself passes on no bodies.
+    fn read_decisions(&mut self, found: &Store, record: &Record<'_>) -> Result<(), ReadError> {
+        let may_matter = || {
+            self.kinds.waits_for_decisions()
+                || self.trouble.between(self.log_start, record.offset) > 0
+        };
+        if !record.is_in_topic(topics::OP) || !record.has_its_body || !may_matter() {
+            return Ok(());
         }
-        if let Some(key) = Properties::of(record.properties).uniq_key() {
-            self.delayed.remove(key);
+        let Place {
+            file,
+            offset,
+            length,
+            ..
+        } = &record.place;
+        if let Some(data) = found.get(file) {
+            let mut window = Window::look(&**data).at_most(length.saturating_add(8));
+            let start = record.offset.saturating_sub(long_of(*offset));
+            if let Some(op) = records::at(&mut window, file, start, record.offset)? {
+                self.kinds.observe_decisions(op.body());
+            }
         }
+        Ok(())
     }
 
     /// What the log did not tell of: before, between and behind the messages that it did.
@@ -412,22 +454,37 @@ impl<'s> Account<'_, 's> {
         Ok(())
     }
 
-    /// Units that lead into the log, and not to a message that can be decoded. `begins`: the first offset that the broker serves.
-    fn blocking(&mut self, queue: &mut Queue<'s>, begins: Option<i64>) -> Result<u64, ReadError> {
-        let mut blocking = 0u64;
+    /// Counts the entries that point into the log but not to an intact message. `begins` is the first offset that the broker serves.
+    fn inspect_other_entries(
+        &mut self,
+        queue: &mut Queue<'s>,
+        begins: Option<i64>,
+    ) -> Result<(), ReadError> {
+        let (mut blocking, mut fillers) = (0u64, 0u64);
         for number in queue.unfitting().into_iter().flatten() {
             let unit = queue.ready.at(number)?;
             let is_served = |unit: &Unit| match unit.offset {
                 0 => begins.is_none_or(|begins| begins <= number),
                 offset => offset >= self.log_start && unit.end() <= self.log_end,
             };
-            if let Some(unit) = unit.filter(is_served)
-                && !self.served.is_decoded(unit)?
-            {
+            let Some(unit) = unit.filter(is_served) else {
+                continue;
+            };
+            if !self.served.is_decoded(unit)? {
                 blocking = blocking.saturating_add(1);
+            } else if self.served.is_filler(unit)? {
+                fillers = fillers.saturating_add(1);
             }
         }
-        Ok(blocking)
+        let (topic, defects) = (queue.key.topic.as_str(), &mut self.defects);
+        defects.blocking = defects.blocking.saturating_add(blocking);
+        if [topics::HALF, topics::OP].contains(&topic) {
+            defects.blocking_transactions = defects.blocking_transactions.saturating_add(blocking);
+        }
+        if !topics::is_internal(topic) {
+            defects.fillers = defects.fillers.saturating_add(fillers);
+        }
+        Ok(())
     }
 
     /// Messages of which only the offsets on both sides tell. They have been where there is trouble now.
@@ -469,11 +526,7 @@ impl<'s> Account<'_, 's> {
     }
 
     fn tell(&mut self, loss: Loss) {
-        // Halves of transactions, and what says that one is over: no consumer reads them.
-        const TRANSACTIONS: [&str; 2] = ["RMQ_SYS_TRANS_HALF_TOPIC", "RMQ_SYS_TRANS_OP_HALF_TOPIC"];
-        if !TRANSACTIONS.contains(&loss.topic.as_str()) {
-            (self.visit)(loss);
-        }
+        self.kinds.add(loss, &[]);
     }
 }
 

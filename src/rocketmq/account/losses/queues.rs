@@ -158,6 +158,13 @@ impl<'s> Queues<'s> {
         let offset = says.queue_offset;
         let topic = record.topic.map(message::text).unwrap_or_default();
         let claimed = self.find(&topic, says.queue_id);
+        if record.is_sound && !record.is_of_a_queue() {
+            // A prepared message has no queue offset. Only a queue entry can show that it is the flag that is damaged.
+            let unit = self.unit_that_leads_to(record, &topic, claimed)?;
+            return Ok(unit
+                .filter(|(agree, ..)| *agree >= 2)
+                .map(|(_, no, offset)| (no, offset)));
+        }
         let last = claimed.and_then(|no| self.queues.get(no)?.told.last());
         let last = last.map(|last| (last.offsets.end, last.end));
         // Nothing was told of the queue yet: it begins with the log, or nobody knows where.

@@ -60,6 +60,17 @@ impl Record<'_> {
         self.offset.saturating_add(self.size)
     }
 
+    /// Returns the body, which is empty for a visitor that [`Needs::Fields`].
+    pub(crate) fn body(&self) -> &[u8] {
+        let flag = self.says.sys_flag;
+        let hosts = (message::born_host_len(flag), message::store_host_len(flag));
+        body_at(self.bytes, hosts).map_or(&[], |(body, _)| body)
+    }
+
+    pub(crate) fn is_in_topic(&self, topic: &str) -> bool {
+        self.topic == Some(topic.as_bytes())
+    }
+
     /// Prepared and rolled-back transactions are in no queue, and have no offset in one.
     pub fn is_of_a_queue(&self) -> bool {
         let transaction = message::transaction(self.says.sys_flag);

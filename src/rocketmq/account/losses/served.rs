@@ -73,6 +73,16 @@ impl<'s> Served<'s> {
         })
     }
 
+    /// Returns true if a queue entry points to a filler.
+    pub fn is_filler(&mut self, unit: Unit) -> Result<bool, ReadError> {
+        match self.file_at(unit.offset) {
+            Some(which) => self.look(which, unit.offset, |now| {
+                message::is_stand_in(now.says.sys_flag)
+            }),
+            None => Ok(false),
+        }
+    }
+
     /// Whether a message that the dropped store does not hold stands in its place.
     pub fn restores(
         &mut self,
@@ -92,6 +102,7 @@ impl<'s> Served<'s> {
             now.has_its_body
                 && now.is_sound
                 && now.is_of_a_queue()
+                && !message::is_stand_in(now.says.sys_flag)
                 && now.says.queue_offset == queue_offset
                 && now.says.queue_id == queue.id
                 && now

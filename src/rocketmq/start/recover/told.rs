@@ -4,6 +4,7 @@ use super::{MessageRun, Path};
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, u64_of};
 use crate::facts;
+use crate::recovery::release::Known as _;
 use crate::recovery::trace::Change;
 use crate::recovery::{Fact, Facts, Finding, Phase, Place, Rule, Severity};
 use crate::rocketmq::format::message;
@@ -165,7 +166,9 @@ impl Starting<'_> {
     pub(crate) fn warn_of_heap(&mut self, path: &StorePath, at: u64, offset: i64, stored: i32) {
         /// Less than this a broker has at any rate.
         const HEAP: i32 = 256 << 20;
-        if stored > HEAP && stored < i32::MAX - 1 {
+        // Since 5.3.2 the broker compares the size with the rest of the file before it allocates.
+        let allocates = rules::CHECK_HUGE_SIZE.is_in(self.options.release.number());
+        if allocates && stored > HEAP && stored < i32::MAX - 1 {
             self.facts.findings.push(Finding::new(
                 "heap",
                 Severity::Warning,

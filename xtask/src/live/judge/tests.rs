@@ -1,3 +1,5 @@
+//! Tests of the judgements on a trial.
+
 use super::*;
 use crate::{
     Result,

@@ -86,7 +86,8 @@ impl Component for Losses {
         let outcome = &ctx.props().loaded.outcome;
         let mut view = Self {
             parsed: Parsed::default(),
-            wanted: outcome.losses.is_some() || outcome.ledger.total.bytes <= UNASKED_BYTES,
+            wanted: outcome.ledger.total.bytes <= UNASKED_BYTES
+                || ctx.props().loaded.opened.capsule.is_some() && outcome.losses.is_some(),
             unread: None,
             topics: Vec::new(),
             search: 0,

@@ -200,6 +200,7 @@ impl Others {
             }
             Run::Remedies => Question::Remedies,
             Run::WhatIf(what_if) => Question::Beside(what_if.clone()),
+            Run::Plans if props.loaded.is_about_to_start() => Question::PlansNow,
             Run::Plans => Question::Plans,
             Run::Archive(number) => {
                 let plans = self.plans.as_ref()?.as_ref().ok()?;

@@ -169,7 +169,10 @@ impl Card<'_> {
         let make = props.run.reform(move |_: MouseEvent| Msg::Archive(number));
         match others.archives.get(&number) {
             Some(Ok(address)) => html! {
-                <a class="button small" data-save={number.to_string()} href={address.clone()} download="storescope-store.tar">{ language.text("plans.archive.save") }</a>
+                <>
+                    <a class="button small" data-save={number.to_string()} href={address.clone()} download="storescope-store.tar">{ language.text("plans.archive.save") }</a>
+                    <span class="quiet" data-chown="">{ sentence::show(&language.sentence("plans.archive.owner", &facts! {})) }</span>
+                </>
             },
             Some(Err(why)) => html! { <span class="problem-inline" role="alert">{ why }</span> },
             None if others.is_wanted(&Run::Archive(number)) => running(props),

@@ -1,6 +1,6 @@
 //! The verdict: the headline and what to do next; and apart from it why, the numbers, and the reasons in a few words.
 
-use super::others::{Others, Run, has_verdict};
+use super::others::{Others, has_verdict};
 use super::recovery::parts::{Link, Msg};
 use super::terms::explained;
 use super::{Shown, ViewProps, sentence};
@@ -8,10 +8,12 @@ use super::{Shown, ViewProps, sentence};
 use storescope::broker::Asked;
 use storescope::facts;
 use storescope::language::{Language, Sentence};
+use storescope::recovery::advice::Action;
+use storescope::recovery::plan::Plan;
 use storescope::recovery::{Finding, Severity};
 use storescope::view_model::route::{Go, Route, View};
-use storescope::view_model::verdict::{self as judge, Chip, Tile, Verdict, can_save};
-use storescope::view_model::{Tone, plans, positions, release_chips, timeline};
+use storescope::view_model::verdict::{self as judge, Chip, Tile, Verdict};
+use storescope::view_model::{Tone, advice, positions, release_chips, timeline};
 use yew::prelude::*;
 
 /// What comes first on every screen; the start as it plays stands right below it.
@@ -19,16 +21,21 @@ pub fn verdict(shown: &Shown<'_>, verdict: &Verdict, view: &ViewProps) -> Html {
     let concerned = view
         .found_positions()
         .map_or_else(Vec::new, |found| positions::grave(found, view.language));
-    let tone = match verdict.tone {
-        tone if !verdict.may_start() => tone,
+    let action = action(view);
+    let tone = match (verdict.tone, action.and_then(advice::tone)) {
+        (Tone::Lost, _) => Tone::Lost,
+        (_, Some(tone)) => tone,
+        (tone, _) if !verdict.may_start() => tone,
         _ if !concerned.is_empty() || !view.loaded.soon.is_empty() => Tone::Warn,
-        _ if is_looking(view) => Tone::Plain,
-        tone => tone,
+        _ if is_looking(view) || action.is_none() && view.loaded.asked.is_as_dropped() => {
+            Tone::Plain
+        }
+        (tone, _) => tone,
     };
     html! {
         <section class={classes!("card", "verdict", format!("verdict-{}", tone.word()))} aria-labelledby="verdict">
             <h1 id="verdict">{ explained(&verdict.headline, &shown.terms()) }</h1>
-            { next(verdict, view) }
+            { next(action, view) }
             { soon(view) }
             { consumers(&concerned, view) }
             { which_release(view) }
@@ -58,52 +65,44 @@ fn is_looking(view: &ViewProps) -> bool {
     view.positions.is_none() && Others::is_at_once(&view.loaded)
 }
 
-/// What to do: what keeps the old from being cleaned up, and what the verdict says, until a plan is found that saves more, or it is known that
-/// consumers need something first.
-fn next(verdict: &Verdict, view: &ViewProps) -> Html {
+fn plans(view: &ViewProps) -> Option<&[Plan]> {
+    Some(view.others.plans.as_ref()?.as_ref().ok()?.as_slice())
+}
+
+/// Returns `None` while the store is being assessed, and for an edited copy, which gets no advice.
+fn action(view: &ViewProps) -> Option<Action> {
+    let ViewProps { loaded, others, .. } = view;
+    let is_known = others.plans.is_some() || others.is_stopped || !has_verdict(loaded);
+    (is_known && loaded.asked.is_as_dropped()).then(|| Action::of(&loaded.outcome, plans(view)))
+}
+
+/// Shows the advice.
+fn next(action: Option<Action>, view: &ViewProps) -> Html {
     let ViewProps {
         loaded,
         language,
         route,
         go,
-        others,
         ..
     } = view;
     if !loaded.asked.is_as_dropped() {
         let copy = language.sentence("next.copy", &facts! {});
         return html! { <p id="next" class="next">{ sentence::show(&copy) }</p> };
     }
-    let plans = others.plans.as_ref().and_then(|plans| plans.as_ref().ok());
-    let better = plans.and_then(|plans| plans::next(plans, *language));
-    let to_plans = better.is_some().then(|| {
+    let Some(action) = action else {
+        return html! { <p id="next" class="next quiet" role="status">{ language.text("advice.working") }</p> };
+    };
+    let next = advice::sentence(&loaded.outcome, plans(view), *language);
+    let has_more =
+        plans(view).is_none_or(|plans| plans.first().is_some_and(|best| !best.is_as_it_is()));
+    let to_plans = (has_more && has_verdict(loaded)).then(|| {
         let (go, to) = (go.clone(), route.in_view(View::Plans));
         let onclick = move |_: MouseEvent| go.emit(Go::To(Box::new(to.clone())));
         html! { <button id="to-plans" class="small" {onclick}>{ language.text("plans.see") }</button> }
     });
-    let may_start = verdict.may_start();
-    if may_start && is_looking(view) {
-        let looking = language.text("positions.looking");
-        return html! { <p id="next" class="next quiet" role="status">{ looking }</p> };
-    }
-    let found = view.found_positions().filter(|_| may_start);
-    let is_said = better.is_none()
-        && found.is_some_and(|found| positions::next_keeps_messages(found, *language));
-    let better = better.or_else(|| positions::next(found?, *language));
-    let keep = loaded.soon.iter().filter(|_| !is_said).map(|finding| {
-        let [_, keep] = judge::soon(finding, *language);
-        keep
-    });
-    let keep = keep.reduce(Sentence::then);
-    let next = match (keep, better) {
-        (Some(keep), Some(better)) => keep.then(better),
-        (Some(keep), None) if !may_start => keep.then(verdict.next.clone()),
-        (keep, better) => keep.or(better).unwrap_or_else(|| verdict.next.clone()),
-    };
-    let is_sought = others.is_wanted(&Run::Plans) && can_save(&loaded.outcome);
     html! {
-        <p id="next" class="next"><b>{ language.text("next.label") }</b>{ " " }{ explained(&next, &view.terms()) }
-            { " " }{ for to_plans }
-            if is_sought { <span class="quiet">{ language.text("plans.searching") }</span> }</p>
+        <p id="next" class="next" data-action={action.word()}><b>{ language.text("next.label") }</b>{ " " }
+            <span id="advice">{ explained(&next, &view.terms()) }</span>{ " " }{ for to_plans }</p>
     }
 }
 

@@ -126,15 +126,21 @@ impl Component for Workbench {
             progress: None,
             seeks_positions: false,
             positions: None,
-            _begin: Others::is_at_once(&ctx.props().loaded).then(|| {
+            _begin: others::has_verdict(&ctx.props().loaded).then(|| {
                 let link = ctx.link().clone();
                 let as_dropped = ctx.props().loaded.asked.is_as_dropped();
+                let is_small = Others::is_at_once(&ctx.props().loaded);
                 Timeout::new(OTHERS_AFTER_MS, move || {
-                    link.send_message(Msg::FindPositions);
+                    if is_small {
+                        link.send_message(Msg::FindPositions);
+                    }
+                    // The advice comes from the plans, so they are worked out for a store of any size.
                     if as_dropped {
                         link.send_message(Msg::Others(others::Msg::Plans));
                     }
-                    link.send_message(Msg::Others(others::Msg::All));
+                    if is_small {
+                        link.send_message(Msg::Others(others::Msg::All));
+                    }
                 })
             }),
             copy: ctx.link().callback(|text| Msg::Copy(Some(text))),

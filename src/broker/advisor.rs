@@ -1,0 +1,60 @@
+//! What a broker must work out so that storescope can advise on its stores.
+
+use super::{Asked, Recovered};
+use crate::recovery::effects::Effects;
+use crate::recovery::losses::Loss;
+use crate::recovery::plan::{Prerequisite, Remedy};
+use crate::recovery::{Finding, Progress};
+use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeSet;
+
+/// Judges a startup by what applications receive after it. A broker without an advisor gets the advice "unknown".
+pub trait Advisor {
+    /// Returns the log files that need not be searched for losses, because this startup serves them unchanged.
+    fn unaffected_files(
+        &self,
+        found: &Store,
+        started: &Recovered,
+    ) -> Result<BTreeSet<StorePath>, ReadError>;
+
+    /// Passes every lost message to `visit`, and returns everything else that applications will notice.
+    fn impact(
+        &self,
+        trial: &Trial<'_>,
+        visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Impact, ReadError>;
+
+    /// Returns every setting that must point into a copy of the store, with its path below the copy.
+    fn path_settings(&self, store: &Store, asked: &Asked) -> Vec<(String, StorePath)>;
+}
+
+/// One simulated startup, on the input files or on a repaired copy of them.
+pub struct Trial<'t> {
+    /// The input files.
+    pub found: &'t Store,
+    /// The input files without those that are not searched for losses.
+    pub examined: &'t Store,
+    /// The files that the broker starts on.
+    pub edited: &'t Store,
+    /// The repairs that turn `found` into `edited`.
+    pub remedies: &'t [Remedy],
+    pub started: &'t Recovered,
+    pub asked: &'t Asked,
+    /// Startup time in Unix milliseconds. Retention is not simulated without it.
+    pub time_ms: Option<i64>,
+}
+
+/// What applications and operators notice of a [`Trial`], apart from lost messages.
+#[derive(Default)]
+pub struct Impact {
+    /// Places at which a consumer cannot decode what it receives.
+    pub blocking: u64,
+    pub effects: Effects,
+    pub notes: Vec<Finding>,
+    pub prerequisite: Option<Prerequisite>,
+    /// Settings that keep retention from deleting files soon after startup.
+    pub retention: Vec<(String, String)>,
+    /// Another replica probably has what is lost, and will not send it by itself.
+    pub prefers_restore: bool,
+}

@@ -1,0 +1,77 @@
+//! Finds transactions that are open in a partition after startup although the coordinator has finished with them.
+//!
+//! No marker will come for such a transaction. `read_committed` consumers stop at it, or it takes the outcome of the producer's next one.
+
+use super::consumer::{Open, Served};
+use super::coordinator_log::CoordinatorLog;
+use crate::facts;
+use crate::recovery::effects::Replication;
+use crate::recovery::partition::PartitionFate;
+use crate::recovery::{Fact, Finding, Hazard, Place, Severity};
+use crate::store::{ReadError, Store};
+
+pub(crate) const FINDING: &str = "k-marker-lost";
+
+/// `ready` is the directory after startup. Returns one finding for each hanging transaction.
+pub(crate) fn findings(
+    found: &Store,
+    ready: &Store,
+    partitions: &[Served],
+    fates: &[PartitionFate],
+) -> Result<Vec<Finding>, ReadError> {
+    let (before, after) = (CoordinatorLog::of(found), CoordinatorLog::of(ready));
+    let mut findings = Vec::new();
+    for log in partitions
+        .iter()
+        .filter(|log| !log.all_open.is_empty() && !log.is_aside)
+    {
+        let is_truncated = || {
+            fates
+                .iter()
+                .any(|fate| fate.name == log.dir.as_str() && fate.cut_bytes() > 0)
+        };
+        // A follower may simply not have fetched the marker yet.
+        let applies = match log.replication {
+            Replication::OnlyCopy => true,
+            Replication::Follower => false,
+            Replication::Source | Replication::Unknown => is_truncated(),
+        };
+        for open in log.all_open.iter().filter(|_| applies) {
+            if is_forgotten(open, log, &before, &after)? {
+                findings.push(finding(open, log));
+            }
+        }
+    }
+    Ok(findings)
+}
+
+fn is_forgotten(
+    open: &Open,
+    log: &Served,
+    before: &CoordinatorLog<'_>,
+    after: &CoordinatorLog<'_>,
+) -> Result<bool, ReadError> {
+    let Some(latest) = after.of_producer(open.producer)?.and_then(<[_]>::last) else {
+        // Either another node is the coordinator, or startup truncates all that this one knew.
+        return Ok(before.of_producer(open.producer)?.is_some());
+    };
+    let own = after.find(open.producer, &log.name, open.last_timestamp, None)?;
+    Ok(latest.is_complete || !latest.includes(&log.name) || own.is_some_and(|own| own.is_complete))
+}
+
+fn finding(open: &Open, log: &Served) -> Finding {
+    let facts = facts! {
+        path = &log.dir,
+        // Words are printed without separators, so that they can be pasted into a command.
+        offset = Fact::word(open.first_offset.to_string()),
+        producer = Fact::word(open.producer.to_string()),
+    };
+    let mut finding = Finding::new(
+        FINDING,
+        Severity::Warning,
+        Some(Place::whole(&log.dir, 0)),
+        facts,
+    );
+    finding.hazard = Some(Hazard::default());
+    finding
+}

@@ -1,0 +1,405 @@
+//! Reconstructs the outcome of each transaction in a partition, including those whose marker is destroyed.
+//!
+//! A transaction's outcome is known from the first of these that applies:
+//!
+//! 1. Its marker follows with no damage in between.
+//! 2. The transaction index lists it as aborted.
+//! 3. The coordinator's log has the decision.
+//! 4. The transaction index reaches past the damage and does not list it, so it was not aborted there.
+//!
+//! Otherwise the outcome is unknown. A repair then writes ABORT, because hiding committed records can be undone from the original
+//! files, and delivering aborted ones cannot.
+
+use super::coordinator_log::CoordinatorLog;
+use super::told::{By, Dropped, Run};
+use crate::decode::Cursor;
+use crate::decode::num::{pos_of, usize_of};
+use crate::kafka::contents::walk::records_of;
+use crate::kafka::format::batch::MARKER_BYTES;
+use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, aborted_txn};
+use crate::kafka::format::layout::{self, DirName};
+use crate::kafka::release::Reading;
+use crate::kafka::start::batches::{Batch, Batches, small_file};
+use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeMap;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Outcome {
+    Committed,
+    Aborted,
+    /// The transaction had not ended when the broker stopped.
+    Open,
+    /// Its marker may be destroyed, and nothing says what it was.
+    Unknown,
+}
+
+/// Consecutive batches of one producer, with neither a marker nor damage between them.
+#[derive(Clone, Debug)]
+pub(crate) struct Span {
+    pub producer: i64,
+    pub first: i64,
+    pub last: i64,
+    pub records: u64,
+    pub outcome: Outcome,
+    epoch: i16,
+    time_ms: i64,
+    /// The time of the producer's previous marker, if no damage lies in between.
+    previous_marker_ms: Option<i64>,
+}
+
+/// A marker that the log needs and no longer has.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct MissingMarker {
+    pub producer: i64,
+    pub epoch: i16,
+    pub coordinator_epoch: i32,
+    pub commit: bool,
+    pub time_ms: i64,
+    /// The first offset of the damage in which it belongs, or the end of the log.
+    pub offset: i64,
+}
+
+/// The transactions of one partition.
+#[derive(Default)]
+pub(crate) struct History {
+    /// By producer and first offset.
+    spans: BTreeMap<(i64, i64), Span>,
+    pub missing: Vec<MissingMarker>,
+}
+
+impl History {
+    /// `runs` are the contents of `segments`, the segments of the partition `name` in `store`.
+    pub fn read(
+        store: &Store,
+        name: &DirName,
+        segments: &[Dropped],
+        runs: &[Run],
+        reading: Reading,
+        coordinator: &CoordinatorLog<'_>,
+    ) -> Result<Self, ReadError> {
+        let mut history = Self::default();
+        let Some(first) = segments
+            .first()
+            .filter(|_| runs.iter().any(|run| run.has_transactions))
+        else {
+            return Ok(history);
+        };
+        let scan = Scan::of(segments, runs, reading)?;
+        let evidence = Evidence {
+            name,
+            index: aborted_in(store, &first.path.parent())?,
+            segments,
+            coordinator,
+        };
+        for events in scan.producers.values() {
+            history.resolve(events, &scan, &evidence)?;
+        }
+        Ok(history)
+    }
+
+    pub fn spans(&self) -> impl Iterator<Item = &Span> {
+        self.spans.values()
+    }
+
+    pub fn is_aborted(&self, batch: &Batch) -> bool {
+        let Some(producer) = batch
+            .header
+            .producer_id()
+            .ok()
+            .filter(|_| batch.is_transactional())
+        else {
+            return false;
+        };
+        let mut spans = self
+            .spans
+            .range((producer, i64::MIN)..=(producer, batch.offset));
+        spans
+            .next_back()
+            .is_some_and(|(_, span)| span.outcome == Outcome::Aborted && batch.offset <= span.last)
+    }
+
+    /// Works backwards through one producer's events, because a span without a marker of its own shares the outcome of what follows.
+    fn resolve(
+        &mut self,
+        events: &Events,
+        scan: &Scan,
+        evidence: &Evidence<'_>,
+    ) -> Result<(), ReadError> {
+        let (mut following, mut gaps_to) = (Outcome::Open, None);
+        for (gaps_from, event) in events.list.iter().rev() {
+            let gaps = scan
+                .gaps
+                .get(*gaps_from..gaps_to.unwrap_or(scan.gaps.len()))
+                .unwrap_or_default();
+            let is_last = gaps_to.replace(*gaps_from).is_none();
+            let span = match event {
+                Event::Marker { commit, .. } => {
+                    following = Outcome::of(*commit);
+                    continue;
+                }
+                Event::Span(span) => span,
+            };
+            let (outcome, was_marked) = match gaps.is_empty() && !is_last {
+                true => (following, true),
+                false => evidence.outcome(span, gaps, following)?,
+            };
+            let hides = |outcome| matches!(outcome, Outcome::Aborted | Outcome::Unknown);
+            let differs = outcome != following
+                && outcome != Outcome::Open
+                && !(hides(outcome) && hides(following));
+            if differs && (was_marked || !is_last) {
+                self.missing.push(MissingMarker {
+                    producer: span.producer,
+                    epoch: span.epoch,
+                    coordinator_epoch: events.coordinator_epoch,
+                    commit: outcome == Outcome::Committed,
+                    time_ms: span.time_ms,
+                    offset: gaps.first().map_or(scan.end, |gap| gap.first),
+                });
+            }
+            following = outcome;
+            self.spans.insert(
+                (span.producer, span.first),
+                Span {
+                    outcome,
+                    ..span.clone()
+                },
+            );
+        }
+        Ok(())
+    }
+}
+
+impl Outcome {
+    fn of(commit: bool) -> Self {
+        if commit {
+            Self::Committed
+        } else {
+            Self::Aborted
+        }
+    }
+}
+
+/// Reads the transaction indexes of a partition.
+pub(crate) fn aborted_in(store: &Store, dir: &StorePath) -> Result<Vec<AbortedTxn>, ReadError> {
+    let mut aborted = Vec::new();
+    for entry in store.list(dir).unwrap_or_default() {
+        let path = dir.join(&entry.name);
+        if let Some(file) = store
+            .get(&path)
+            .filter(|_| entry.name.ends_with(layout::TXN_INDEX))
+        {
+            let bytes = small_file(&**file).map_err(|error| error.in_file(path.as_str()))?;
+            let entries = bytes.chunks_exact(usize_of(ABORTED_TXN));
+            let entries =
+                entries.filter_map(|entry| aborted_txn(&mut Cursor::whole(entry), &mut ()).ok());
+            aborted.extend(
+                entries.filter(|txn| txn.version == 0 && txn.first_offset <= txn.last_offset),
+            );
+        }
+    }
+    Ok(aborted)
+}
+
+/// What is known about a partition's transactions apart from its log.
+struct Evidence<'e> {
+    name: &'e DirName,
+    index: Vec<AbortedTxn>,
+    segments: &'e [Dropped],
+    coordinator: &'e CoordinatorLog<'e>,
+}
+
+impl Evidence<'_> {
+    /// Returns the outcome of a span that `gaps` or the end of the log follow, and whether its marker must have been written.
+    fn outcome(
+        &self,
+        span: &Span,
+        gaps: &[Gap],
+        following: Outcome,
+    ) -> Result<(Outcome, bool), ReadError> {
+        let own = || {
+            self.index
+                .iter()
+                .filter(|txn| txn.producer_id == span.producer)
+        };
+        if own().any(|txn| txn.first_offset <= span.last && span.last < txn.last_offset) {
+            return Ok((Outcome::Aborted, true));
+        }
+        match self.coordinator.find(
+            span.producer,
+            self.name,
+            span.time_ms,
+            span.previous_marker_ms,
+        )? {
+            Some(decision) if let Some(commit) = decision.commit => {
+                return Ok((Outcome::of(commit), decision.is_complete));
+            }
+            Some(decision) if !decision.is_complete && following == Outcome::Open => {
+                return Ok((Outcome::Open, false));
+            }
+            _ => {}
+        }
+        if gaps.is_empty() {
+            return Ok((Outcome::Open, false));
+        }
+        let is_not_aborted = gaps.iter().all(|gap| self.is_indexed(gap))
+            && (following == Outcome::Committed
+                || following == Outcome::Aborted && own().any(|txn| txn.first_offset > span.last));
+        Ok((
+            if is_not_aborted {
+                Outcome::Committed
+            } else {
+                Outcome::Unknown
+            },
+            true,
+        ))
+    }
+
+    /// Returns true if the index of the gap's segment has an entry after the gap. An index only grows, so it then lacks nothing before.
+    fn is_indexed(&self, gap: &Gap) -> bool {
+        let next_segment = self
+            .segments
+            .iter()
+            .map(|segment| segment.base)
+            .find(|base| *base > gap.first);
+        let rest = gap.next..next_segment.unwrap_or(i64::MAX);
+        self.index.iter().any(|txn| rest.contains(&txn.last_offset))
+    }
+}
+
+/// Offsets whose batches are destroyed and may have included a marker.
+struct Gap {
+    first: i64,
+    next: i64,
+}
+
+enum Event {
+    Span(Span),
+    Marker { commit: bool, time_ms: i64 },
+}
+
+#[derive(Default)]
+struct Events {
+    /// Each with the number of gaps before it.
+    list: Vec<(usize, Event)>,
+    coordinator_epoch: i32,
+}
+
+/// The transactional batches and the gaps of a partition, in log order.
+#[derive(Default)]
+struct Scan {
+    producers: BTreeMap<i64, Events>,
+    gaps: Vec<Gap>,
+    /// The offset after the last intact batch.
+    end: i64,
+}
+
+impl Scan {
+    fn of(segments: &[Dropped], runs: &[Run], reading: Reading) -> Result<Self, ReadError> {
+        let mut scan = Self::default();
+        let mut previous: Option<(&Dropped, u64)> = None;
+        let mut reader: Option<Batches<'_>> = None;
+        // Offsets in the current gap that a damaged batch's header shows to be data.
+        let mut data_offsets = 0u64;
+        for told in runs.iter().flat_map(|run| run.each(segments, reading)) {
+            let told = told?;
+            let (path, batch) = match &told.by {
+                By::Batch(path, batch) | By::Neighbours(path, batch) => (path, batch),
+                By::Header(place) if place.length != MARKER_BYTES => {
+                    data_offsets = data_offsets
+                        .saturating_add(told.last.abs_diff(told.first))
+                        .saturating_add(1);
+                    continue;
+                }
+                By::Header(_) | By::Gap(_) => continue,
+            };
+            let same = previous.filter(|(segment, _)| segment.path == *path);
+            let Some(segment) = same
+                .map(|(segment, _)| segment)
+                .or_else(|| segments.iter().find(|segment| segment.path == *path))
+            else {
+                continue;
+            };
+            let skipped = match (same, previous) {
+                (Some((_, end)), _) => batch.position.saturating_sub(end),
+                // A whole file may be missing between two segments.
+                (None, Some(_)) => u64::MAX,
+                (None, None) => 0,
+            };
+            if skipped >= MARKER_BYTES && pos_of(told.first.saturating_sub(scan.end)) > data_offsets
+            {
+                scan.gaps.push(Gap {
+                    first: scan.end,
+                    next: told.first,
+                });
+            }
+            if same.is_none() {
+                reader = Some(
+                    Batches::look(&*segment.file, &segment.path, 0, segment.file.size())
+                        .read_as(reading),
+                );
+            }
+            if let Some(reader) = reader.as_mut().filter(|_| batch.is_transactional()) {
+                scan.add(reader, batch, told.first, told.last)?;
+            }
+            (previous, data_offsets, scan.end) =
+                (Some((segment, batch.end())), 0, told.last.saturating_add(1));
+        }
+        Ok(scan)
+    }
+
+    fn add(
+        &mut self,
+        reader: &mut Batches<'_>,
+        batch: &Batch,
+        first: i64,
+        last: i64,
+    ) -> Result<(), ReadError> {
+        let header = &batch.header;
+        let (Ok(producer), Ok(epoch), Ok(time_ms), Ok(count)) = (
+            header.producer_id(),
+            header.producer_epoch(),
+            header.max_timestamp(),
+            header.count(),
+        ) else {
+            return Ok(());
+        };
+        let (gaps, records) = (self.gaps.len(), pos_of(count.into()));
+        let events = self.producers.entry(producer).or_default();
+        if batch.is_control() {
+            // The key is a version and the type, and the value is a version and the coordinator's epoch.
+            if let Some(record) = records_of(reader, batch)?.records.first() {
+                let commit = record.key.as_deref().and_then(|key| key.get(2..4)) == Some(&[0, 1]);
+                let epoch = record
+                    .value
+                    .as_deref()
+                    .and_then(|value| value.get(2..)?.first_chunk());
+                events.coordinator_epoch = epoch.map_or(0, |epoch| i32::from_be_bytes(*epoch));
+                events.list.push((gaps, Event::Marker { commit, time_ms }));
+            }
+            return Ok(());
+        }
+        let previous_marker_ms = match events.list.last_mut().filter(|(before, _)| *before == gaps)
+        {
+            Some((_, Event::Span(span))) => {
+                (span.last, span.epoch, span.time_ms) = (last, epoch, time_ms);
+                span.records = span.records.saturating_add(records);
+                return Ok(());
+            }
+            Some((_, Event::Marker { time_ms, .. })) => Some(*time_ms),
+            None => None,
+        };
+        let span = Span {
+            producer,
+            first,
+            last,
+            records,
+            outcome: Outcome::Open,
+            epoch,
+            time_ms,
+            previous_marker_ms,
+        };
+        events.list.push((gaps, Event::Span(span)));
+        Ok(())
+    }
+}

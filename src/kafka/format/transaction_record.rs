@@ -1,0 +1,86 @@
+//! The value of a record in `__transaction_state`.
+//!
+//! | field | type |
+//! |---|---|
+//! | version | 2 bytes; version 1 uses the flexible form |
+//! | producerId | 8 bytes |
+//! | producerEpoch | 2 bytes |
+//! | transactionTimeoutMs | 4 bytes |
+//! | transactionStatus | 1 byte, see [`Status`] |
+//! | transactionPartitions | a nullable list of topics, each with a list of partitions |
+//! | transactionLastUpdateTimestampMs | 8 bytes |
+//! | transactionStartTimestampMs | 8 bytes |
+//!
+//! Source: `TransactionLogValue.json`, `TransactionState`.
+
+use super::schema::{self, Field, Kind, Node, Version};
+use crate::decode::Cursor;
+
+const TOPIC: &[Field] = &[
+    Field::new("topic", Kind::Text),
+    Field::new("partitions", Kind::List(&Kind::Int)),
+];
+const VALUE: &[Field] = &[
+    Field::new("producerId", Kind::Long),
+    Field::new("producerEpoch", Kind::Short),
+    Field::new("timeoutMs", Kind::Int),
+    Field::new("status", Kind::Byte),
+    Field::new("topics", Kind::List(&Kind::Struct(TOPIC))),
+    Field::new("updated", Kind::Time),
+    Field::new("started", Kind::Time),
+];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Status {
+    /// No transaction is open.
+    Idle,
+    Ongoing,
+    /// The outcome is decided, and the markers are still to be written.
+    Prepared {
+        commit: bool,
+    },
+    /// Every partition has its marker.
+    Complete {
+        commit: bool,
+    },
+}
+
+pub(crate) struct TransactionRecord {
+    pub producer: i64,
+    pub status: Status,
+    pub partitions: Vec<(String, i32)>,
+    pub updated_ms: i64,
+    pub started_ms: i64,
+}
+
+pub(crate) fn read(value: &[u8]) -> Option<TransactionRecord> {
+    let mut cursor = Cursor::whole(value);
+    let version = match cursor.i16().ok()? {
+        0 => Version::plain(0),
+        1 => Version::flexible(1),
+        _ => return None,
+    };
+    let members = schema::members(&mut cursor, VALUE, version).ok()?;
+    let mut partitions = Vec::new();
+    for topic in schema::list(&members, "topics").unwrap_or_default() {
+        let Node::Struct(topic) = topic else {
+            return None;
+        };
+        let name = schema::text(topic, "topic")?;
+        for number in schema::numbers(topic, "partitions")? {
+            partitions.push((name.to_owned(), i32::try_from(number).ok()?));
+        }
+    }
+    Some(TransactionRecord {
+        producer: schema::number(&members, "producerId")?,
+        status: match schema::number(&members, "status")? {
+            1 | 7 => Status::Ongoing,
+            code @ (2 | 3) => Status::Prepared { commit: code == 2 },
+            code @ (4 | 5) => Status::Complete { commit: code == 4 },
+            _ => Status::Idle,
+        },
+        partitions,
+        updated_ms: schema::number(&members, "updated")?,
+        started_ms: schema::number(&members, "started")?,
+    })
+}

@@ -1,0 +1,95 @@
+//! Reads from the metadata log which other nodes have a copy of each partition, and of the metadata log itself.
+//!
+//! The answer is as old as this node's copy of the metadata, so plans that rely on it say what to verify first.
+
+use super::cluster::node;
+use super::cluster_image::ClusterImage;
+use crate::broker::Asked;
+use crate::kafka::format::layout;
+use crate::kafka::format::quorum_state::QuorumState;
+use crate::kafka::start::batches::small_file;
+use crate::recovery::effects::Replication;
+use crate::store::{Store, StorePath};
+use std::collections::BTreeMap;
+
+#[derive(Clone)]
+pub(crate) struct Replicas {
+    /// By the partition's name, such as `orders-0`.
+    partitions: BTreeMap<String, Replication>,
+    /// Applies to a partition that the metadata does not list.
+    otherwise: Replication,
+    /// Another controller can send this node the metadata that it truncates.
+    pub has_other_controllers: bool,
+}
+
+impl Replicas {
+    pub fn read(store: &Store, asked: &Asked) -> Self {
+        Self::of(
+            store,
+            asked,
+            ClusterImage::read_past_damage(store)
+                .ok()
+                .flatten()
+                .as_ref(),
+        )
+    }
+
+    pub fn of(store: &Store, asked: &Asked, image: Option<&ClusterImage>) -> Self {
+        let node = node(store);
+        let is_other = |id: &i64| node.is_some_and(|node| node != *id);
+        let quorum = store.get(&StorePath::new(layout::METADATA_DIR).join(layout::QUORUM_STATE));
+        let quorum = quorum.and_then(|file| QuorumState::read(&small_file(&**file).ok()?));
+        let mut voters = quorum.map(|state| state.voters()).unwrap_or_default();
+        if let Some(image) = image.filter(|_| voters.is_empty()) {
+            voters.clone_from(&image.voters);
+        }
+        let is_only_broker = asked
+            .settings
+            .get("process.roles")
+            .is_some_and(|roles| roles.trim() == "broker");
+        let has_other_controllers = is_only_broker || voters.iter().any(is_other);
+        let image = image.filter(|_| node.is_some());
+        let partitions = image.into_iter().flat_map(ClusterImage::partitions).map(
+            |(topic, _, number, partition)| {
+                let replication = if partition
+                    .isr
+                    .iter()
+                    .chain(&partition.eligible)
+                    .any(is_other)
+                {
+                    Replication::Follower
+                } else if partition.replicas.iter().any(is_other) {
+                    Replication::Source
+                } else {
+                    Replication::OnlyCopy
+                };
+                (format!("{topic}-{number}"), replication)
+            },
+        );
+        let is_single_node = !voters.is_empty()
+            && !has_other_controllers
+            && image.is_some_and(|image| !image.registered.keys().any(is_other));
+        Self {
+            partitions: partitions.collect(),
+            otherwise: if is_single_node {
+                Replication::OnlyCopy
+            } else {
+                Replication::Unknown
+            },
+            has_other_controllers,
+        }
+    }
+
+    /// `dir` is the partition's folder.
+    pub fn replication(&self, dir: &StorePath) -> Replication {
+        self.partitions
+            .get(dir.as_str())
+            .copied()
+            .unwrap_or(self.otherwise)
+    }
+
+    /// Returns true if this node is the cluster's only controller and only broker.
+    pub fn is_single_node(&self) -> bool {
+        self.otherwise == Replication::OnlyCopy
+    }
+}

@@ -1,0 +1,65 @@
+//! Repairs the log of a partition that has no other in-sync replica.
+
+use super::filler;
+use super::mend::{self, Mended};
+use crate::kafka::account::coordinator_log::CoordinatorLog;
+use crate::kafka::account::losses::dropped;
+use crate::kafka::account::told::listen;
+use crate::kafka::account::transactions::History;
+use crate::kafka::format::layout;
+use crate::kafka::release::Reading;
+use crate::recovery::edit::{self, Edit};
+use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeSet;
+
+/// Restores what can be restored, fills the rest, and writes the transaction markers that were lost.
+///
+/// `appends_markers` allows a marker at the end of an undamaged log. That is safe only if no other replica can supply it.
+pub(super) fn repair(
+    store: &Store,
+    reading: Reading,
+    dir: &StorePath,
+    coordinator: &CoordinatorLog<'_>,
+    appends_markers: bool,
+) -> Result<Mended, ReadError> {
+    let mut mended = mend::mend(store, reading, dir)?;
+    let is_damaged =
+        !mended.edits.is_empty() || mended.holes.iter().any(|hole| hole.size.is_some());
+    let history =
+        match layout::dir_name(dir.as_str(), &[]).filter(|_| is_damaged || appends_markers) {
+            Some(name) => {
+                let restored = edit::apply(store, &mended.edits)?;
+                let segments = dropped(&restored, reading, dir)?;
+                let runs = listen(&segments, reading, &mut drop)?;
+                History::read(store, &name, &segments, &runs, reading, coordinator)?
+            }
+            None => History::default(),
+        };
+    let has_transactions = history.spans().next().is_some();
+    let mut markers = history.missing;
+    let mut changed = BTreeSet::new();
+    for hole in &mended.holes {
+        let belongs = |offset: i64| !hole.offsets.is_empty() && offset < hole.offsets.end;
+        let here: Vec<_> = markers
+            .extract_if(.., |marker| belongs(marker.offset))
+            .collect();
+        let edits = filler::fill(store, reading, hole, &here)?;
+        if !edits.is_empty() {
+            changed.insert(&hole.path);
+            mended.has_lost = true;
+        }
+        mended.edits.extend(edits);
+    }
+    // Without its offset index the broker recovers a segment, and so rebuilds the transaction index to match the markers.
+    for segment in changed.into_iter().filter(|_| has_transactions) {
+        let index = layout::offset_of(segment.name())
+            .map(|base| layout::file(dir, base, layout::INDEX, ""));
+        mended.edits.extend(
+            index
+                .ok()
+                .filter(|index| store.get(index).is_some())
+                .map(Edit::delete),
+        );
+    }
+    Ok(mended)
+}

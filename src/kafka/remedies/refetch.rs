@@ -1,0 +1,85 @@
+//! Makes a follower fetch damaged records again. A follower asks its leader only for what follows the end of its own log.
+
+use crate::kafka::format::layout;
+use crate::recovery::edit::Edit;
+use crate::recovery::losses::Loss;
+use crate::recovery::plan::Remedy;
+use crate::store::{Store, StorePath};
+use std::collections::BTreeMap;
+
+const ID: &str = "refetch-partitions";
+
+/// Ends each partition at its first damaged record. `damaged` are rows of followers that startup would keep.
+pub(super) fn from_first_damage<'l>(
+    store: &Store,
+    damaged: impl Iterator<Item = &'l Loss>,
+) -> Option<Remedy> {
+    let mut remedy = Remedy::new(ID, Vec::new());
+    let mut first: BTreeMap<StorePath, &Loss> = BTreeMap::new();
+    for loss in damaged {
+        remedy.restores = remedy.restores.saturating_add(loss.messages());
+        let known = first.entry(folder_of(loss)).or_insert(loss);
+        if loss.slot.offset() < known.slot.offset() {
+            *known = loss;
+        }
+    }
+    for (dir, loss) in first {
+        let place = loss.place.as_ref().map(|place| (&place.file, place.offset));
+        remedy
+            .edits
+            .extend(truncate(store, &dir, loss.slot.offset(), place));
+    }
+    as_after_a_crash(store, remedy)
+}
+
+/// Ends a partition before the segment that a file belongs to, because that segment stops the startup.
+pub(super) fn whole_segment(store: &Store, file: &StorePath) -> Option<Remedy> {
+    let (dir, base) = (file.parent(), layout::offset_of(file.name()).ok()?);
+    let segment = layout::file(&dir, base, layout::LOG, "");
+    as_after_a_crash(
+        store,
+        Remedy::new(ID, truncate(store, &dir, base, Some((&segment, 0)))),
+    )
+}
+
+/// Removes everything from `offset` on. `place` is the segment and the position of that offset, unless its file is missing.
+fn truncate(
+    store: &Store,
+    dir: &StorePath,
+    offset: i64,
+    place: Option<(&StorePath, u64)>,
+) -> Vec<Edit> {
+    let mut edits: Vec<Edit> = place
+        .map(|(path, length)| Edit::Truncate {
+            path: path.clone(),
+            length,
+        })
+        .into_iter()
+        .collect();
+    let truncated = place.and_then(|(path, _)| layout::offset_of(path.name()).ok());
+    for entry in store.list(dir).unwrap_or_default() {
+        let is_obsolete =
+            |base| base > offset || Some(base) == truncated && layout::is_index(&entry.name);
+        if layout::offset_of(&entry.name).is_ok_and(is_obsolete) {
+            edits.push(Edit::delete(dir.join(&entry.name)));
+        }
+    }
+    edits
+}
+
+/// After a clean shutdown the controller assumes that this replica still has all its records, and may elect it.
+fn as_after_a_crash(store: &Store, mut remedy: Remedy) -> Option<Remedy> {
+    if remedy.edits.is_empty() {
+        return None;
+    }
+    let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
+    if store.get(&flag).is_some() {
+        remedy.edits.push(Edit::delete(flag));
+    }
+    Some(remedy)
+}
+
+/// Returns the folder of the partition that a row belongs to.
+pub(crate) fn folder_of(loss: &Loss) -> StorePath {
+    StorePath::new(&format!("{}-{}", loss.topic, loss.slot.of()))
+}

@@ -1,0 +1,96 @@
+//! The one thing to do with a store. Every command, the page and the report take it from [`Action::of`].
+
+use super::edit::Edit;
+use super::outcome::{EndKind, Outcome};
+use super::plan::Plan;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Action {
+    /// Start the broker as it is. Nothing is lost, nothing here can save it, or other replicas send it again.
+    Start,
+    /// Carry out the first plan on a copy before starting.
+    Repair,
+    /// Get files from a replica or a backup before starting.
+    Restore,
+    /// Change a setting, a permission or the version before starting.
+    Configure,
+    /// The analysis is incomplete.
+    Unknown,
+}
+
+/// The `advice` member of the JSON.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Advice {
+    pub action: Action,
+    /// In English, for readers of the JSON.
+    pub sentence: String,
+}
+
+/// Why an action is advised. It selects the wording.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Reason<'p> {
+    /// The files could not be read, or are not a store.
+    NoResult,
+    /// A part of the store is missing or is not simulated.
+    Limited,
+    /// The plans or their side effects are not known, as in an older capsule.
+    NotAssessed,
+    /// The broker does not become ready, and no plan changes that.
+    DoesNotStart,
+    /// This plan is the best one. It may be to start the store as it is.
+    Follow(&'p Plan),
+}
+
+impl<'p> Reason<'p> {
+    /// `plans` are ordered best first.
+    pub fn of(outcome: &Outcome, plans: Option<&'p [Plan]>) -> Self {
+        if outcome.end.kind == EndKind::Unreadable {
+            return Self::NoResult;
+        }
+        if outcome.end.beside {
+            return Self::DoesNotStart;
+        }
+        if outcome.is_limited() {
+            return Self::Limited;
+        }
+        let plans = plans.unwrap_or_default();
+        let is_assessed = |plan: &Plan| plan.is_as_it_is() && plan.expect.effects.is_some();
+        match plans.first().filter(|_| plans.iter().any(is_assessed)) {
+            None => Self::NotAssessed,
+            Some(best) if !best.is_served() => Self::DoesNotStart,
+            Some(best) => Self::Follow(best),
+        }
+    }
+}
+
+impl Action {
+    /// Derives the action from a startup and the plans that were tried for it, best first.
+    pub fn of(outcome: &Outcome, plans: Option<&[Plan]>) -> Self {
+        let is_setting = |step: &Edit| matches!(step, Edit::Set { .. });
+        match Reason::of(outcome, plans) {
+            Reason::NoResult | Reason::Limited | Reason::NotAssessed => Self::Unknown,
+            Reason::DoesNotStart if outcome.end.beside => Self::Configure,
+            Reason::DoesNotStart => Self::Restore,
+            Reason::Follow(plan) if plan.needs_a_backup() => Self::Restore,
+            Reason::Follow(plan) if plan.is_as_it_is() => plan
+                .prerequisite
+                .as_ref()
+                .map_or(Self::Start, |first| first.action),
+            Reason::Follow(plan) if plan.steps().all(is_setting) => Self::Configure,
+            Reason::Follow(_) => Self::Repair,
+        }
+    }
+
+    /// The word in JSON and in style sheets.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Start => "start",
+            Self::Repair => "repair",
+            Self::Restore => "restore",
+            Self::Configure => "configure",
+            Self::Unknown => "unknown",
+        }
+    }
+}

@@ -1,0 +1,53 @@
+//! What a startup does to applications in its first hour, apart from the messages that it loses.
+
+use serde::{Deserialize, Serialize};
+
+/// The side effects of starting the broker on a store. Every member is a count.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Effects {
+    /// Messages that consumers receive a second time.
+    pub redelivered: u64,
+    /// Delayed messages that are delivered before they are due.
+    pub delivered_early: u64,
+    /// Records of aborted transactions that `read_committed` consumers receive.
+    pub aborted_delivered: u64,
+    /// Records that `read_committed` consumers no longer receive although their transaction was, or may have been, committed.
+    pub committed_hidden: u64,
+    /// Transactions that the broker will never complete, or that block the completion of others.
+    pub transactions_stuck: u64,
+    /// Transactions that are lost while undecided, or whose outcome changes.
+    pub transactions_changed: u64,
+    /// User messages that get another queue offset, so that groups skip or repeat messages.
+    pub offsets_shifted: u64,
+    /// The same in the broker's own queues, which other records and files refer to by offset.
+    pub internal_offsets_shifted: u64,
+    /// Filler messages that consumers can receive in place of destroyed ones.
+    pub fillers: u64,
+    /// Log files that retention deletes unless its settings are changed.
+    pub deleted_by_retention: u64,
+    /// Logs that will differ from their other replicas.
+    pub replicas_diverge: u64,
+    /// Records of the cluster's metadata that no other node can supply.
+    pub metadata_lost: u64,
+}
+
+impl Effects {
+    pub fn transactions_affected(&self) -> u64 {
+        self.transactions_stuck
+            .saturating_add(self.transactions_changed)
+    }
+}
+
+/// Whether other nodes hold a copy of a log, and in which direction they copy it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Replication {
+    /// The log has no other replica.
+    OnlyCopy,
+    /// Another replica is in sync. This node fetches from it whatever startup truncates.
+    Follower,
+    /// Other replicas exist, but they copy from this node and send nothing back.
+    Source,
+    /// Neither the files nor the settings say.
+    Unknown,
+}

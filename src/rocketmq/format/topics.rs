@@ -1,0 +1,45 @@
+//! The topics that a broker creates for itself.
+//!
+//! Source: `TopicValidator`, `MixAll`, `PopAckConstants`.
+
+/// Messages with a delay level wait here, one queue per level.
+pub const SCHEDULE: &str = "SCHEDULE_TOPIC_XXXX";
+/// Messages with a delivery time wait here (5.x).
+pub const TIMER: &str = "rmq_sys_wheel_timer";
+/// Transactional messages wait here until the producer commits or rolls back.
+pub const HALF: &str = "RMQ_SYS_TRANS_HALF_TOPIC";
+/// Each record here lists the queue offsets of half messages that are decided.
+pub const OP: &str = "RMQ_SYS_TRANS_OP_HALF_TOPIC";
+/// A system topic that no application reads.
+pub const SELF_TEST: &str = "SELF_TEST_TOPIC";
+/// The group under which the transaction check stores its offsets in [`HALF`] and [`OP`].
+pub const TRANSACTION_GROUP: &str = "CID_RMQ_SYS_TRANS";
+
+/// Returns true for a topic that holds messages until the broker stores them again under their real topic.
+pub fn is_staging(topic: &str) -> bool {
+    [SCHEDULE, TIMER, HALF].contains(&topic)
+}
+
+/// Returns true for a topic that only the broker reads. Staging topics are included.
+pub fn is_internal(topic: &str) -> bool {
+    [
+        SCHEDULE,
+        SELF_TEST,
+        "OFFSET_MOVED_EVENT",
+        "TRANS_CHECK_MAX_TIME_TOPIC",
+    ]
+    .contains(&topic)
+        || topic.starts_with("rmq_sys_")
+        || topic.starts_with("RMQ_SYS_")
+}
+
+/// Returns true for a retry or dead-letter topic, which holds copies of messages that a consumer rejected.
+pub fn is_retry(topic: &str) -> bool {
+    topic.starts_with("%RETRY%") || topic.starts_with("%DLQ%")
+}
+
+/// Parses the body of a record in [`OP`]: one decimal offset up to 5.0, and a comma-separated list since 5.1.
+pub fn decided_offsets(body: &[u8]) -> impl Iterator<Item = i64> {
+    let numbers = body.split(|byte| *byte == b',');
+    numbers.filter_map(|number| std::str::from_utf8(number).ok()?.parse().ok())
+}

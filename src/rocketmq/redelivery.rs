@@ -1,0 +1,248 @@
+//! Counts the delayed and transactional messages that a broker stores a second time after a crash.
+//!
+//! The broker writes `delayOffset.json` and the offsets of its transaction check only every few seconds, and since 5.1 it also batches
+//! op records. After a crash it handles the last staged messages again, although their copies are already in the real topic.
+//!
+//! Source: `ScheduleMessageService#executeOnTimeUp`, `TransactionalMessageServiceImpl#check` (4.9 and 5.x).
+
+use super::account::losses::records::{self, Record};
+use super::contents::running::Running;
+use super::format::message::{self, property_value};
+use super::format::{layout, topics};
+use super::positions::tables;
+use super::release::Release;
+use super::start::config;
+use crate::broker::Recovered;
+use crate::facts;
+use crate::recovery::{Fact, Finding, Hazard, Place, Severity};
+use crate::store::overlay::LastFile;
+use crate::store::{ReadError, Store};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+pub(crate) const DELAYED_TWICE: &str = "hazard-delayed-twice";
+pub(crate) const COMMITTED_TWICE: &str = "hazard-committed-twice";
+
+/// At most this many staged messages of one queue are read. A crash leaves a few seconds of them.
+const MOST_READ: i64 = 200_000;
+
+/// Adds a finding to the outcome for each kind of message that will be delivered twice.
+pub(crate) fn add_findings(
+    found: &Store,
+    started: &mut Recovered,
+    release: &Release,
+) -> Result<(), ReadError> {
+    let Some(running) = Running::of(started, release).filter(|running| running.serves) else {
+        return Ok(());
+    };
+    let mut reader = QueueReader {
+        running,
+        window: LastFile::default(),
+    };
+    let outcome = &started.outcome;
+    let mut findings = Vec::new();
+    // Without a readable file all delayed messages are delivered again, and another finding says so.
+    if outcome
+        .hazards()
+        .all(|hazard| hazard.id != "hazard-delivered-again")
+    {
+        let last_write = outcome.map.clock.last().map_or(0, |(_, time)| *time);
+        let staged =
+            reader.due_delays(&config::delay_offsets(found, release.known)?, last_write)?;
+        findings.extend(reader.duplicates(DELAYED_TWICE, staged)?);
+    }
+    if running.ends(topics::HALF, 0).max_offset > 0 {
+        let staged = reader.undecided_halves(found, release)?;
+        findings.extend(reader.duplicates(COMMITTED_TWICE, staged)?);
+    }
+    started.outcome.findings.extend(findings);
+    Ok(())
+}
+
+/// A staged message that the broker will store under its real topic after startup.
+struct Staged {
+    /// The real topic and queue.
+    queue: (String, i32),
+    key: Vec<u8>,
+    /// No copy of it was stored before this time.
+    not_before: i64,
+    place: Place,
+}
+
+impl Staged {
+    fn of(record: &Record<'_>, due: i64) -> Option<Self> {
+        let property = |name| property_value(record.properties, name);
+        let queue_id = message::text(property("REAL_QID")?).parse().ok()?;
+        Some(Self {
+            queue: (
+                message::text(property("REAL_TOPIC")?).into_owned(),
+                queue_id,
+            ),
+            key: property("UNIQ_KEY")?.to_vec(),
+            not_before: record.store_timestamp?.max(due),
+            place: record.place.clone(),
+        })
+    }
+}
+
+/// Reads messages through the consume queues of the started broker.
+struct QueueReader<'r> {
+    running: Running<'r>,
+    window: LastFile<'r>,
+}
+
+impl QueueReader<'_> {
+    fn read(&mut self, topic: &str, id: i32, offset: i64) -> Result<Option<Record<'_>>, ReadError> {
+        let unit = self.running.unit(topic, id, offset)?;
+        let Some((unit, (file, _))) =
+            unit.and_then(|unit| Some((unit, self.running.message(unit)?)))
+        else {
+            return Ok(None);
+        };
+        let disk = self.running.disk;
+        records::at(
+            self.window.of(disk, file.file),
+            &disk.path(file.file),
+            file.from,
+            unit.offset,
+        )
+    }
+
+    /// Returns the offsets of a queue from a stored offset on.
+    fn offsets(&self, topic: &str, id: i32, stored: Option<i64>) -> Range<i64> {
+        let ends = self.running.ends(topic, id);
+        let from = stored.unwrap_or(0).max(ends.min_offset);
+        from..ends.max_offset.min(from.saturating_add(MOST_READ))
+    }
+
+    /// Returns the delayed messages that were due before the crash and that `delayOffset.json` does not show as delivered.
+    fn due_delays(
+        &mut self,
+        delivered: &BTreeMap<i32, i64>,
+        last_write: i64,
+    ) -> Result<Vec<Staged>, ReadError> {
+        let running = self.running;
+        let mut staged = Vec::new();
+        for queue in running
+            .queues()
+            .filter(|queue| queue.topic == topics::SCHEDULE)
+        {
+            for offset in self.offsets(
+                topics::SCHEDULE,
+                queue.id,
+                delivered.get(&queue.id).copied(),
+            ) {
+                // In this topic an entry holds the due time in place of the tag's hash.
+                let due = running
+                    .unit(topics::SCHEDULE, queue.id, offset)?
+                    .map(|unit| unit.tags_code);
+                let Some(due) = due.filter(|due| *due <= last_write) else {
+                    break;
+                };
+                let record = self.read(topics::SCHEDULE, queue.id, offset)?;
+                staged.extend(record.and_then(|record| Staged::of(&record, due)));
+            }
+        }
+        Ok(staged)
+    }
+
+    /// Returns the half messages that the transaction check will ask producers about.
+    fn undecided_halves(
+        &mut self,
+        found: &Store,
+        release: &Release,
+    ) -> Result<Vec<Staged>, ReadError> {
+        let loaded = config::load(found, release.known)?;
+        let file = loaded
+            .iter()
+            .find(|file| file.name == layout::CONSUMER_OFFSETS);
+        let committed = file
+            .map(|file| tables::positions(&file.said))
+            .unwrap_or_default();
+        let stored = |topic: &str| {
+            committed
+                .get(&(topics::TRANSACTION_GROUP.to_owned(), topic.to_owned()))?
+                .get(&0)
+                .copied()
+        };
+        let mut decided = BTreeSet::new();
+        for offset in self.offsets(topics::OP, 0, stored(topics::OP)) {
+            if let Some(op) = self.read(topics::OP, 0, offset)? {
+                decided.extend(topics::decided_offsets(op.body()));
+            }
+        }
+        let mut staged = Vec::new();
+        for offset in self
+            .offsets(topics::HALF, 0, stored(topics::HALF))
+            .filter(|offset| !decided.contains(offset))
+        {
+            let record = self.read(topics::HALF, 0, offset)?;
+            staged.extend(record.and_then(|record| Staged::of(&record, 0)));
+        }
+        Ok(staged)
+    }
+
+    /// Counts the staged messages whose real queue already has a copy, or that are staged more than once.
+    fn duplicates(&mut self, id: &str, staged: Vec<Staged>) -> Result<Option<Finding>, ReadError> {
+        let mut by_queue: BTreeMap<&(String, i32), Vec<&Staged>> = BTreeMap::new();
+        for message in &staged {
+            by_queue.entry(&message.queue).or_default().push(message);
+        }
+        let mut twice: Vec<&Staged> = Vec::new();
+        for ((topic, queue_id), messages) in by_queue {
+            let since = messages
+                .iter()
+                .map(|message| message.not_before)
+                .min()
+                .unwrap_or(0);
+            let wanted: BTreeSet<&[u8]> = messages
+                .iter()
+                .map(|message| message.key.as_slice())
+                .collect();
+            let mut stored = self.keys_since(topic, *queue_id, since, &wanted)?;
+            twice.extend(
+                messages
+                    .into_iter()
+                    .filter(|message| !stored.insert(message.key.clone())),
+            );
+        }
+        let Some(first) = twice.first() else {
+            return Ok(None);
+        };
+        let facts = facts! { messages = twice.len(), topic = Fact::topic(first.queue.0.as_str()) };
+        let mut finding = Finding::new(id, Severity::Warning, Some(first.place.clone()), facts);
+        finding.hazard = Some(Hazard {
+            messages: u64::try_from(twice.len()).ok(),
+            ..Hazard::default()
+        });
+        Ok(Some(finding))
+    }
+
+    /// Returns those of the `wanted` keys that a queue has stored since a time.
+    fn keys_since(
+        &mut self,
+        topic: &str,
+        id: i32,
+        since: i64,
+        wanted: &BTreeSet<&[u8]>,
+    ) -> Result<BTreeSet<Vec<u8>>, ReadError> {
+        let running = self.running;
+        let ends = running.ends(topic, id);
+        let is_later = |offset| {
+            Ok(running
+                .store_time(topic, id, offset)?
+                .is_none_or(|time| time >= since))
+        };
+        let first = running.first_later((ends.min_offset, ends.max_offset), is_later)?;
+        let mut found = BTreeSet::new();
+        for offset in self.offsets(topic, id, Some(first)) {
+            let record = self.read(topic, id, offset)?;
+            let key = record.and_then(|record| property_value(record.properties, "UNIQ_KEY"));
+            found.extend(key.filter(|key| wanted.contains(key)).map(<[u8]>::to_vec));
+            if found.len() == wanted.len() {
+                break;
+            }
+        }
+        Ok(found)
+    }
+}

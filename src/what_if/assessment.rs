@@ -1,0 +1,159 @@
+//! The one assessment behind every command, view and report.
+//!
+//! An assessment is the list of plans for a store, best first. The plan without repairs holds the losses and side effects of starting
+//! the store as it is, and [`crate::recovery::advice::Action::of`] derives the advice from the list.
+
+use super::Untried;
+use super::plans::Search;
+use super::trial::{Simulator, without};
+use crate::broker::{Asked, Recovered};
+use crate::brokers;
+use crate::evidence::Evidence;
+use crate::facts;
+use crate::recovery::losses::{Loss, LossCount};
+use crate::recovery::outcome::{EndKind, Outcome, UNASKED_BYTES};
+use crate::recovery::plan::Plan;
+use crate::recovery::{Fact, Finding, Progress, Severity};
+use crate::store::{ReadError, Store, StorePath};
+use crate::view_model::advice;
+use std::collections::BTreeSet;
+
+/// How much an assessment covers.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Scope {
+    /// Search all of a large log for losses, and not only the files that startup affects.
+    pub whole_log: bool,
+    /// Also look for plans that only shorten the startup. They never change the advice.
+    pub faster_plans: bool,
+    /// The current time in Unix milliseconds. Retention is simulated for it unless a startup time was given.
+    pub now_ms: Option<i64>,
+}
+
+impl Scope {
+    /// Returns the default scope for a store that is about to be started.
+    pub fn at(now_ms: i64) -> Self {
+        Self {
+            now_ms: Some(now_ms),
+            ..Self::default()
+        }
+    }
+}
+
+/// Counts the losses of a startup as [`assess`] does, without trying any plan. `found` is the store before any edit.
+pub(crate) fn count_losses(
+    found: &Store,
+    started: &Recovered,
+    asked: &Asked,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Option<LossCount>, ReadError> {
+    let skipped = skipped_files(found, started, asked)?;
+    let count = brokers::losses(
+        &without(found, &skipped),
+        started,
+        asked,
+        &mut drop,
+        progress,
+    )?;
+    // A skipped file looks like one that retention has deleted.
+    Ok(count.map(|count| LossCount {
+        cleaned: if skipped.is_empty() { count.cleaned } else { 0 },
+        ..count
+    }))
+}
+
+/// Returns the files of a large log that need not be searched for losses.
+fn skipped_files(
+    store: &Store,
+    started: &Recovered,
+    asked: &Asked,
+) -> Result<BTreeSet<StorePath>, ReadError> {
+    match brokers::of(store, asked).advisor() {
+        Some(advisor) if started.outcome.ledger.total.bytes > UNASKED_BYTES => {
+            advisor.unaffected_files(store, started)
+        }
+        _ => Ok(BTreeSet::new()),
+    }
+}
+
+/// Returns the plans for a store, best first. `visit` receives the losses of `started`, the startup on the unrepaired store.
+pub fn assess(
+    store: &Store,
+    started: &Recovered,
+    asked: &Asked,
+    scope: Scope,
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Vec<Plan>, Untried> {
+    // A capsule without all bytes knows only the plans that it was made with, if any.
+    if let Some(evidence) = Evidence::of(store, asked) {
+        evidence.losses.iter().flatten().cloned().for_each(visit);
+        return Ok(evidence.plans.clone().unwrap_or_default());
+    }
+    let (outcome, broker) = (&started.outcome, brokers::of(store, asked));
+    let skipped = match scope.whole_log {
+        true => BTreeSet::new(),
+        false => skipped_files(store, started, asked)?,
+    };
+    let is_thorough = scope.whole_log || skipped.is_empty() && !outcome.has_many_files();
+    let used = &outcome.broker;
+    let others = is_thorough.then(|| super::other_courses(store, asked, used));
+    let others = others.into_iter().flatten();
+    let search = Search {
+        simulator: Simulator {
+            found: store,
+            // A repair must not change which version is assumed.
+            asked: Asked {
+                release: Some(used.asked_as(&used.release)),
+                ..asked.clone()
+            },
+            broker,
+            time_ms: asked.at.or(scope.now_ms),
+            skipped,
+            progress,
+            startups: 0,
+        },
+        other_versions: others
+            .filter_map(|course| Some(used.asked_as(course.first()?)))
+            .collect(),
+        is_thorough,
+        faster_plans: scope.faster_plans,
+    };
+    search.run(started, visit)
+}
+
+/// Assesses the store, and writes the count of losses and the advice into the outcome.
+///
+/// If the assessment fails, the outcome gets the advice "unknown" and a finding that says why. A store without a result has no plans.
+pub fn advise(
+    store: &Store,
+    started: &mut Recovered,
+    asked: &Asked,
+    scope: Scope,
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Vec<Plan>, Untried> {
+    let plans = match started.outcome.end.kind {
+        EndKind::Unreadable => Ok(Vec::new()),
+        _ => assess(store, started, asked, scope, visit, progress),
+    };
+    record(&mut started.outcome, plans.as_deref());
+    plans
+}
+
+/// Writes the result of [`assess`] into an outcome.
+fn record(outcome: &mut Outcome, plans: Result<&[Plan], &Untried>) {
+    match plans {
+        Ok(plans) => {
+            if let Some(unrepaired) = plans.iter().find(|plan| plan.is_as_it_is()) {
+                outcome.losses = unrepaired.expect.losses;
+            }
+        }
+        Err(Untried::Unread(error)) => {
+            let facts = facts! { path = Fact::path(error.file.as_str()), at = error.offset, why = error.why.clone() };
+            let finding = Finding::new("losses-unread", Severity::Warning, None, facts);
+            outcome.findings.insert(0, finding.limiting());
+        }
+        Err(Untried::Asked(_)) => {}
+    }
+    outcome.advice = Some(advice::advice(outcome, plans.ok()));
+}

@@ -1,0 +1,151 @@
+//! Orders plans by the harm that they do to applications, and drops those that are unsafe or dominated.
+
+use crate::recovery::plan::Plan;
+
+/// The harm that a plan does, the most serious kind first. Less is better in every position.
+///
+/// Redelivery is not ranked. Both brokers deliver at least once, and a plan that saves more messages also redelivers more.
+fn harm(plan: &Plan) -> [u64; 13] {
+    let expect = &plan.expect;
+    let effects = expect.effects.unwrap_or_default();
+    let or_all = |lost: Option<u64>| lost.unwrap_or(u64::MAX);
+    let under_other_versions = plan.elsewhere.iter().map(|(_, lost)| or_all(*lost));
+    [
+        u64::from(!plan.is_served()),
+        or_all(expect.user_lost()),
+        effects.aborted_delivered,
+        under_other_versions.fold(or_all(expect.permanently_lost()), u64::max),
+        u64::from(plan.lacks.is_some()),
+        expect.blocking(),
+        effects.transactions_stuck,
+        effects.metadata_lost,
+        effects.internal_offsets_shifted,
+        effects.transactions_changed,
+        effects.delivered_early,
+        effects.offsets_shifted,
+        expect.lost_by_crash,
+    ]
+}
+
+/// Returns true if no plan can be better: it loses only the `unavoidable` rows, and has no side effect that a repair could remove.
+pub(super) fn is_ideal(plan: &Plan, unavoidable: u64) -> bool {
+    let expect = &plan.expect;
+    let effects = expect.effects.unwrap_or_default();
+    let avoidable = [
+        expect.blocking(),
+        expect.lost_by_crash,
+        effects.aborted_delivered,
+        effects.transactions_stuck,
+        effects.metadata_lost,
+        effects.internal_offsets_shifted,
+        effects.offsets_shifted,
+        effects.delivered_early,
+    ];
+    expect.starts
+        && plan.lacks.is_none()
+        && plan.elsewhere.is_empty()
+        && avoidable.iter().all(|count| *count == 0)
+        && expect
+            .permanently_lost()
+            .is_some_and(|lost| lost <= unavoidable)
+}
+
+/// Returns true if `plan` does harm of a kind that no number of saved messages justifies.
+fn is_unsafe(plan: &Plan, unrepaired: &Plan) -> bool {
+    let [after, before] = [plan, unrepaired].map(|plan| plan.expect.effects.unwrap_or_default());
+    after.aborted_delivered > before.aborted_delivered
+        || after.internal_offsets_shifted > before.internal_offsets_shifted
+}
+
+/// Returns true if `plan` is at least as good as `other` in every respect.
+pub(super) fn dominates(plan: &Plan, other: &Plan) -> bool {
+    harm(plan)
+        .into_iter()
+        .zip(harm(other))
+        .all(|(own, others)| own <= others)
+}
+
+/// Returns the plans worth offering, best first. `unrepaired` is always among them, and no plan follows it.
+pub(super) fn rank(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> {
+    repairs.retain(|plan| {
+        plan.expect.starts && harm(plan) < harm(&unrepaired) && !is_unsafe(plan, &unrepaired)
+    });
+    repairs.sort_by_key(|plan| (harm(plan), plan.remedies.len()));
+    let mut offered: Vec<Plan> = Vec::new();
+    for plan in repairs {
+        if !offered.iter().any(|better| dominates(better, &plan)) {
+            offered.push(plan);
+        }
+    }
+    offered.push(unrepaired);
+    offered
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::recovery::effects::Effects;
+    use crate::recovery::losses::LossCount;
+    use crate::recovery::plan::{Expected, Remedy};
+
+    fn plan(id: &str, cut: u64, effects: Effects) -> Plan {
+        Plan {
+            remedies: id
+                .split_whitespace()
+                .map(|id| Remedy::new(id, Vec::new()))
+                .collect(),
+            expect: Expected {
+                starts: true,
+                losses: Some(LossCount {
+                    cut,
+                    ..LossCount::default()
+                }),
+                effects: Some(effects),
+                ..Expected::default()
+            },
+            ..Plan::default()
+        }
+    }
+
+    #[test]
+    fn dominated_and_unsafe_plans_are_dropped_and_a_trade_off_stays() {
+        let none = Effects::default();
+        let early = plan(
+            "early",
+            1,
+            Effects {
+                delivered_early: 3,
+                ..none
+            },
+        );
+        let gentle = plan("gentle", 5, none);
+        let repairs = vec![
+            plan("gentle longer", 5, none),
+            plan("dominated", 6, none),
+            plan("useless", 100, none),
+            plan(
+                "shows-aborted",
+                0,
+                Effects {
+                    aborted_delivered: 1,
+                    ..none
+                },
+            ),
+            plan(
+                "shifts",
+                0,
+                Effects {
+                    internal_offsets_shifted: 1,
+                    ..none
+                },
+            ),
+            gentle.clone(),
+            early.clone(),
+        ];
+        let unrepaired = plan("", 100, none);
+        assert_eq!(
+            rank(unrepaired.clone(), repairs),
+            [early, gentle, unrepaired]
+        );
+    }
+}

@@ -1,0 +1,244 @@
+//! Simulates one way to start a broker, and records its result as a [`Plan`].
+
+use super::{Untried, with_settings};
+use crate::broker::advisor::{Impact, Trial};
+use crate::broker::{Asked, Broker, Recovered};
+use crate::brokers;
+use crate::recovery::Progress;
+use crate::recovery::edit::{self, Edit};
+use crate::recovery::losses::{Loss, LossCount};
+use crate::recovery::outcome::{EndKind, Outcome, StageName};
+use crate::recovery::plan::{Expected, NEVER_READY, Plan, Remedy};
+use crate::recovery::trace::{Level, LogLine};
+use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeSet;
+
+/// Runs startups on repaired copies of one store, and counts their losses against the unrepaired store.
+pub(super) struct Simulator<'s> {
+    pub found: &'s Store,
+    pub asked: Asked,
+    pub broker: &'static dyn Broker,
+    /// Startup time in Unix milliseconds.
+    pub time_ms: Option<i64>,
+    /// Log files that are not searched for losses unless a repair affects them.
+    pub skipped: BTreeSet<StorePath>,
+    pub progress: &'s mut dyn FnMut(Progress),
+    pub startups: u64,
+}
+
+/// A plan that was simulated.
+#[derive(Clone)]
+pub(super) struct Attempt {
+    pub plan: Plan,
+    /// A further repair without which the broker does not serve.
+    pub needs: Option<Remedy>,
+    /// See [`Impact::prefers_restore`].
+    pub prefers_restore: bool,
+}
+
+/// What a crash directly after a startup would cost.
+#[derive(Default)]
+pub(super) struct NextCrash {
+    /// Bytes that the second recovery truncates. Zeros count, because new messages would be stored after them.
+    pub truncated: u64,
+    /// Messages that it loses in addition.
+    pub lost: u64,
+}
+
+impl Simulator<'_> {
+    /// Returns the store with the repairs applied, and the options with their settings.
+    pub fn apply(&self, remedies: &[Remedy]) -> Result<(Store, Asked), ReadError> {
+        let steps = remedies.iter().flat_map(|remedy| &remedy.edits);
+        let steps: Vec<Edit> = steps.cloned().collect();
+        Ok((
+            edit::apply(self.found, &steps)?,
+            with_settings(&self.asked, &steps),
+        ))
+    }
+
+    pub fn recover(&mut self, store: &Store, asked: &Asked) -> Result<Recovered, Untried> {
+        let before = self.startups;
+        self.startups = before.saturating_add(1);
+        let progress = &mut *self.progress;
+        Ok(brokers::recover(store, asked, false, &mut |one| {
+            // The number of startups is not known in advance, so the total assumes one more.
+            let of = one.of.saturating_mul(before.saturating_add(2));
+            let bytes = one.of.saturating_mul(before).saturating_add(one.bytes);
+            progress(Progress { bytes, of });
+        })?)
+    }
+
+    /// Starts the broker on a copy with these repairs.
+    pub fn attempt(
+        &mut self,
+        remedies: &[Remedy],
+        visit: &mut dyn FnMut(Loss),
+    ) -> Result<(Attempt, Recovered), Untried> {
+        let (edited, asked) = self.apply(remedies)?;
+        let started = self.recover(&edited, &asked)?;
+        let attempt = self.judge(&edited, &started, &asked, remedies, visit)?;
+        Ok((attempt, started))
+    }
+
+    /// Works out the result of a startup that has run on `edited`.
+    pub fn judge(
+        &mut self,
+        edited: &Store,
+        started: &Recovered,
+        asked: &Asked,
+        remedies: &[Remedy],
+        visit: &mut dyn FnMut(Loss),
+    ) -> Result<Attempt, Untried> {
+        let outcome = &started.outcome;
+        let advisor = self.broker.advisor();
+        let examined = self.examined(started)?;
+        let (mut impact, mut losses) = (Impact::default(), None);
+        if outcome.end.is_loaded() {
+            let mut count = LossCount::of_startup(outcome);
+            let visit = &mut |loss: Loss| {
+                // A skipped file looks like one that retention has deleted.
+                if loss.fate.is_loss() || self.skipped.is_empty() {
+                    count.add(&loss);
+                    visit(loss);
+                }
+            };
+            let trial = Trial {
+                found: self.found,
+                examined: &examined,
+                edited,
+                remedies,
+                started,
+                asked,
+                time_ms: self.time_ms,
+            };
+            match advisor {
+                Some(advisor) => impact = advisor.impact(&trial, visit, self.progress)?,
+                None => {
+                    impact.blocking =
+                        self.broker
+                            .losses(&examined, started, asked, visit, self.progress)?
+                }
+            }
+            losses = Some(LossCount {
+                blocking: impact.blocking,
+                ..count
+            });
+        }
+        let needs = self.broker.needed(edited, asked, outcome);
+        let never_ready = (outcome.end.kind == EndKind::Hangs).then(|| NEVER_READY.to_owned());
+        let beside = outcome.end.beside.then(|| "beside".to_owned());
+        let plan = Plan {
+            remedies: remedies.to_vec(),
+            expect: Expected {
+                starts: outcome.end.is_loaded(),
+                losses,
+                rebuilt: outcome.counts.rebuilt(),
+                index_lost: outcome.counts.index_entries_lost,
+                bytes_read: outcome.ledger.read_bytes(),
+                delivered_twice: losses.and(advisor).map(|_| impact.effects.redelivered),
+                effects: advisor.map(|_| impact.effects),
+                unexamined_bytes: log_bytes(outcome, self.found)
+                    .saturating_sub(log_bytes(outcome, &examined)),
+                ..Expected::default()
+            },
+            lacks: never_ready
+                .or(beside)
+                .or(needs.as_ref().map(|remedy| remedy.id.clone())),
+            elsewhere: Vec::new(),
+            log: warnings(outcome),
+            notes: impact.notes,
+            prerequisite: impact.prerequisite,
+            retention: impact.retention,
+            paths: advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(edited, asked)),
+        };
+        Ok(Attempt {
+            plan,
+            needs,
+            prefers_restore: impact.prefers_restore,
+        })
+    }
+
+    /// Returns the input files without the skipped ones that this startup also leaves alone.
+    fn examined(&self, started: &Recovered) -> Result<Store, ReadError> {
+        match self.broker.advisor().filter(|_| !self.skipped.is_empty()) {
+            Some(advisor) => {
+                let unaffected = advisor.unaffected_files(self.found, started)?;
+                Ok(without(self.found, self.skipped.intersection(&unaffected)))
+            }
+            None => Ok(self.found.clone()),
+        }
+    }
+
+    /// Counts the rows that a startup loses and that no replica sends again. Returns `None` if the broker does not start.
+    pub fn permanently_lost(
+        &self,
+        started: &Recovered,
+        asked: &Asked,
+    ) -> Result<Option<u64>, ReadError> {
+        let losses = brokers::losses(
+            &self.examined(started)?,
+            started,
+            asked,
+            &mut drop,
+            &mut |_| {},
+        )?;
+        Ok(Expected {
+            losses,
+            ..Expected::default()
+        }
+        .permanently_lost())
+    }
+
+    /// Crashes the broker after `started`, the startup of `plan`, and recovers again.
+    pub fn next_crash(&mut self, plan: &Plan, started: &Recovered) -> Result<NextCrash, Untried> {
+        let running = started
+            .stages
+            .iter()
+            .rfind(|stage| stage.name != StageName::Shutdown);
+        let Some(running) = running.filter(|_| plan.is_served()) else {
+            return Ok(NextCrash::default());
+        };
+        let steps: Vec<Edit> = plan.steps().cloned().collect();
+        let asked = with_settings(&self.asked, &steps);
+        let again = self.recover(&running.after.to_store(), &asked)?;
+        let lost = self.permanently_lost(&again, &asked)?.unwrap_or(0);
+        let ledger = again.outcome.ledger;
+        let truncated = [ledger.cut_readable, ledger.cut_unreadable, ledger.unwritten];
+        Ok(NextCrash {
+            truncated: truncated.iter().map(|part| part.bytes).sum(),
+            lost: lost.saturating_sub(plan.expect.permanently_lost().unwrap_or(0)),
+        })
+    }
+}
+
+/// Returns a view of `store` that lacks some files.
+pub(super) fn without<'p>(store: &Store, files: impl IntoIterator<Item = &'p StorePath>) -> Store {
+    let mut rest = store.clone();
+    files.into_iter().for_each(|path| rest.remove(path));
+    rest
+}
+
+/// Sums the sizes of the log files that are present in `store`.
+fn log_bytes(outcome: &Outcome, store: &Store) -> u64 {
+    let logs = outcome
+        .files
+        .iter()
+        .filter(|file| ["commitLog", "segment"].contains(&file.role.as_str()));
+    logs.filter_map(|file| Some(store.get(&file.path)?.size()))
+        .sum()
+}
+
+/// Returns the first warnings and errors in the broker's log, one of each kind.
+fn warnings(outcome: &Outcome) -> Vec<LogLine> {
+    const MOST: usize = 8;
+    let lines = outcome.trace.steps.iter().flat_map(|step| &step.log);
+    let mut warnings: Vec<LogLine> = Vec::new();
+    for line in lines.filter(|line| line.level != Level::Info) {
+        // Lines of one kind differ only in their numbers.
+        let kind = |line: &LogLine| line.text.replace(|c: char| c.is_ascii_digit(), "");
+        if warnings.len() < MOST && !warnings.iter().any(|known| kind(known) == kind(line)) {
+            warnings.push(line.clone());
+        }
+    }
+    warnings
+}
