@@ -39,7 +39,7 @@ pub fn pack(
     let outcome = &evidence.outcome;
     let mut about = About {
         schema: SCHEMA.to_owned(),
-        tool: env!("CARGO_PKG_VERSION").to_owned(),
+        tool: env!("STORESCOPE_VERSION").to_owned(),
         made,
         broker: format!("{} {}", outcome.broker.family, outcome.broker.release),
         verdict: String::new(),

@@ -51,7 +51,7 @@ impl Checked {
     ) -> Self {
         Self {
             schema: SCHEMA.to_owned(),
-            tool: env!("CARGO_PKG_VERSION").to_owned(),
+            tool: env!("STORESCOPE_VERSION").to_owned(),
             broker: broker.clone(),
             seen,
             losses: None,

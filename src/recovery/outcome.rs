@@ -69,7 +69,7 @@ impl Outcome {
     pub fn of(broker: BrokerUsed) -> Self {
         Self {
             schema: SCHEMA.to_owned(),
-            tool: env!("CARGO_PKG_VERSION").to_owned(),
+            tool: env!("STORESCOPE_VERSION").to_owned(),
             broker,
             options: OptionsUsed::default(),
             end: End::started(),

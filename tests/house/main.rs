@@ -10,3 +10,4 @@ mod language;
 mod releases;
 mod sentences;
 mod toy;
+mod version;
