@@ -4,7 +4,7 @@ mod dropped;
 pub mod hits;
 mod missing;
 
-use crate::broker::{Asked, BadRequest, Broker, BrokerConf, Recovered};
+use crate::broker::Broker;
 use crate::capsule::open::Capsule;
 use crate::capsule::{self, About};
 use crate::contents::positions::Positions;
@@ -534,4 +534,12 @@ pub fn check_started(
         return Ok(told);
     }
     of(store, asked).check(store, asked, outcome, progress)
+}
+
+// Aliases for the former paths of moved items; see docs/upgrading.md.
+pub use crate::broker::{Asked, BadRequest, BrokerConf, Record, RecordKind, Recovered};
+pub use crate::contents::filter;
+pub use check_started as check_with;
+pub mod rows {
+    pub use crate::contents::rows::{AfterStart as Known, *};
 }

@@ -8,7 +8,7 @@
 //! than a screen shows ([`Answer::shortened`]): it may have a million headers, or a key of megabytes.
 
 use crate::broker::{Asked, BrokerConf, Record};
-use crate::contents::Seen;
+pub use crate::contents::Seen;
 use crate::contents::filter::Filter;
 use crate::contents::lost::{LossFilter, LostRows, LostTopic};
 use crate::contents::node_pair::NodePair;

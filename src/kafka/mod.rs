@@ -58,7 +58,7 @@ use crate::recovery::trace::Image;
 use crate::recovery::{Finding, Place, Progress};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use open::narrow::narrow;
-use release::{FAMILY, Policy, Release};
+use release::{Policy, Release};
 use std::collections::BTreeSet;
 
 pub struct Kafka;
@@ -363,4 +363,20 @@ impl broker::Broker for Kafka {
 fn policy(store: &Store, asked: &Asked) -> Option<Policy> {
     let chosen = Release::choose(asked.release.as_deref(), store, narrow);
     chosen.ok().map(|(release, _)| release.known.policy())
+}
+
+// Aliases for the former paths of moved items; see docs/upgrading.md.
+pub use account::recover_without;
+pub use contents::{dump, entries, look_up, records};
+pub use open::narrow;
+pub use release::FAMILY;
+pub mod audit {
+    pub use crate::kafka::check::audit;
+}
+pub mod inspect {
+    pub use crate::kafka::contents::inspect::*;
+    pub use crate::kafka::open::{
+        as_log_dir as as_directory, is_log_dir as looks_like,
+        is_lone_partition as looks_like_partition,
+    };
 }

@@ -2,7 +2,8 @@
 
 use super::format::layout;
 use super::release::Policy;
-use crate::broker::{Asked, BadSetting};
+use crate::broker::Asked;
+pub use crate::broker::BadSetting;
 use crate::decode::java;
 use crate::decode::num::pos_of;
 use crate::recovery::Fact;

@@ -2,7 +2,8 @@
 //! the only way a view learns where things stand, so what is drawn at a step is what the steps up to it did.
 
 pub use super::lane::{Lane, LaneKind};
-use super::log_read::{LogRange, LogRead};
+pub use super::log_read::LogRange;
+use super::log_read::LogRead;
 use super::rule::Kind;
 use super::trace::{Change, LaneEnd, LaneMove, Mark, Trace};
 use crate::store::StorePath;

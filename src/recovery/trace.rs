@@ -4,7 +4,7 @@
 //! ([`Step::tally`]) and to each queue ([`Step::changes`]). So the state at any step is the replay of the changes up to it
 //! ([`super::map`]), and a place inside a scan step is found by reading on from its start.
 
-use super::fact::{Fact, Facts};
+pub use super::fact::{Fact, Facts};
 use super::rule::{Cited, Kind, Phase, Rule};
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};

@@ -24,7 +24,7 @@ pub mod script;
 
 use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
-use crate::evidence::inputs::{self, Input};
+use crate::evidence::inputs::Input;
 use crate::facts;
 use crate::language::obeyed::spelled_lines;
 use crate::language::{Language, Sentence, numbers};
@@ -425,3 +425,6 @@ fn input_row(input: &Input) -> [String; 3] {
         input.sha256.clone(),
     ]
 }
+
+// Aliases for the former paths of moved items; see docs/upgrading.md.
+pub use crate::evidence::inputs;

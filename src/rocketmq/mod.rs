@@ -399,3 +399,31 @@ impl broker::Broker for RocketMq {
         contents::look_up::pull(store, known, &options, &release, pull, image)
     }
 }
+
+// Aliases for the former paths of moved items; see docs/upgrading.md.
+pub use account::{moments, recover_without};
+pub use contents::{entries, inspect, look_up, messages};
+pub use format::layout;
+pub use open::{narrow, place_loose};
+pub use release::FAMILY;
+pub use start::{
+    CONFIRM_OFFSET, INDEX_MSG_TIMESTAMP, LOGICS_MSG_TIMESTAMP, MAX_OFFSET,
+    MAX_PHY_OFFSET_OF_CONSUME_QUEUE, MIN_OFFSET, PHYSIC_MSG_TIMESTAMP, PROCESS_OFFSET,
+    REPUT_FROM_OFFSET, check_message, delay_levels, dispatch_request, reject,
+};
+pub mod beside {
+    pub use crate::rocketmq::format::beside::*;
+    pub use crate::rocketmq::open::beside::findings;
+}
+pub mod broker_conf {
+    pub use crate::broker::BrokerConf;
+    pub use crate::decode::properties::properties;
+    pub use crate::rocketmq::open::broker_conf::*;
+}
+pub mod log_roots {
+    pub use crate::rocketmq::open::log_roots::*;
+    pub use crate::rocketmq::options::LOG_FOLDERS as SETTING;
+}
+pub mod validate {
+    pub use crate::rocketmq::check::validate;
+}

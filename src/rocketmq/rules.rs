@@ -3,6 +3,7 @@
 //! Each rule is asked where it decides ([`super::start::Starting::holds`]); taken out, or not in the release's table, the branch is not taken.
 //! The sentences stand in [`crate::language`] under `rule.<id>`.
 
+pub use crate::recovery::release::InForce;
 use crate::rules;
 
 rules! {

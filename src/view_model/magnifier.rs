@@ -150,6 +150,9 @@ pub(super) fn tone(record: &Record, known: &ReadLog<'_>) -> Tone {
 /// What a record is, in a word or two, fits from here on.
 pub const WORDS_FIT: f64 = 100.0;
 
+/// The former name of [`ReadLog`].
+pub type Known<'k> = ReadLog<'k>;
+
 /// What a record is, in a word or two.
 pub fn kind(kind: RecordKind, language: Language) -> &'static str {
     language.text(match kind {

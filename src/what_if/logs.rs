@@ -5,7 +5,7 @@
 
 use crate::broker::Asked;
 use crate::brokers;
-use crate::contents::log_pair::{Held, LogPair};
+pub use crate::contents::log_pair::{Held, LogPair};
 use crate::decode::num::u64_of;
 use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};

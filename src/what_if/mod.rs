@@ -15,7 +15,7 @@ use crate::broker::{Asked, BadRequest, Recovered};
 use crate::brokers;
 use crate::evidence::Evidence;
 use crate::recovery::difference::{Differs, verdict};
-use crate::recovery::edit::{self, Edit};
+use crate::recovery::edit;
 use crate::recovery::outcome::{
     BrokerUsed, Candidate, Counts, End, EndKind, Ledger, UNASKED_BYTES,
 };
@@ -201,3 +201,6 @@ pub fn candidates(
     }
     Ok(candidates)
 }
+
+// Aliases for the former paths of moved items; see docs/upgrading.md.
+pub use crate::recovery::edit::Edit;

@@ -6,6 +6,7 @@ mod support;
 mod direction;
 mod docs;
 mod doors;
+mod former_paths;
 mod language;
 mod releases;
 mod sentences;

@@ -13,7 +13,7 @@ use storescope::recovery::losses::LossCount;
 use storescope::recovery::outcome::UNASKED_BYTES;
 use storescope::recovery::{Progress, Severity};
 use storescope::view_model::overview::Overview;
-use storescope::view_model::route::{Route, Source, View};
+use storescope::view_model::route::{Route, View};
 use yew::{Callback, Context};
 
 /// A part of an outcome is taken in where it arrives. As messages to the page, Yew would let hundreds wait and then take all in one task.
