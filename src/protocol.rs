@@ -84,6 +84,10 @@ pub enum Request {
 /// What a view may ask about the open store and its recovery. Another view's question is one variant here, one of [`Answer`], and a line
 /// in the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[allow(
+    clippy::large_enum_variant,
+    reason = "the fields are public API, and only one question exists at a time"
+)]
 pub enum Question {
     /// The record at a place, and `length` bytes from `from` on.
     Look {

@@ -63,7 +63,7 @@ use crate::recovery::{Finding, Place, Progress};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use contents::inspect::options_of;
 use open::narrow::narrow;
-use release::{FAMILY, Release};
+use release::Release;
 use std::collections::BTreeSet;
 
 pub struct RocketMq;

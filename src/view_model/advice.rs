@@ -1,6 +1,6 @@
 //! The advice in words. The command line, the page and the report all show this sentence.
 
-use super::verdict::{limited, older_files, without_plans};
+use super::verdict::{limited, older_files, restore, without_plans};
 use super::{Tone, plans};
 use crate::facts;
 use crate::language::{Language, Sentence};
@@ -65,11 +65,10 @@ fn follow(outcome: &Outcome, best: &Plan, all: &[Plan], language: Language) -> S
         if Action::of(outcome, Some(all)) == Action::Configure {
             parts.extend(plans::settings(best, language));
         }
-        parts.extend(
-            first
-                .filter(|_| is_urgent)
-                .map(|first| prerequisite(first, language)),
-        );
+        // A repair can hide that a file is missing, so the unrepaired startup is asked too.
+        let urgent = first.filter(|_| is_urgent);
+        let urgent = urgent.map(|first| prerequisite(first, language));
+        parts.extend(urgent.or_else(|| restore(outcome, language)));
     } else if is_urgent {
         parts.push(say("advice.wait"));
         parts.extend(first.map(|first| prerequisite(first, language)));

@@ -289,7 +289,7 @@ fn because(outcome: &Outcome, basis: &Basis, language: Language) -> Vec<Sentence
 }
 
 /// What to look for before a start, where a part of the store is not here.
-fn restore(outcome: &Outcome, language: Language) -> Option<Sentence> {
+pub(super) fn restore(outcome: &Outcome, language: Language) -> Option<Sentence> {
     outcome.findings.iter().find_map(|finding| {
         let key = format!("restore.{}", finding.id);
         let is_there = language.find(&key).is_some();

@@ -1,4 +1,6 @@
 //! Runs the command line on stores that whole brokers wrote, and on the files of released versions.
 
+#[cfg(unix)]
+mod advice;
 mod released;
 mod scratch;

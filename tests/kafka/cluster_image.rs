@@ -148,7 +148,10 @@ fn difference(case: &Case, started: &Recovered) -> Option<String> {
             let told = finding("k-not-here").and_then(|told| told.facts.get("partitions"));
             let told = told.map_or(0, |partitions| partitions.to_string().parse().unwrap());
             let strays = strays.values().filter(|is_stray| **is_stray == true);
-            check("told", told.into(), &strays.count().into());
+            // A node that lost the end of its metadata log fetches it from the other controllers before it looks for strays.
+            let refetches = row.is_some_and(|row| row.cut_bytes() > 0);
+            let strays = if refetches { 0 } else { strays.count() };
+            check("told", told.into(), &strays.into());
         }
     }
     (!found.is_empty()).then(|| format!("{} {}: {found:#?}", golden["edits"], golden["why"]))

@@ -409,7 +409,8 @@ fn a_partition_in_two_directories_of_one_broker_is_told_and_another_brokers_repl
 #[test]
 fn files_of_a_start_on_a_full_disk_are_told_with_what_may_go_to_make_room() {
     let told = |case: &Case, id: &str| -> Vec<String> {
-        let store = case.store();
+        let mut store = case.store();
+        store.lie_on(Some(storescope::store::Disk { used: 100, free: 0 }));
         let findings = support::recover(&store, &asked(case)).outcome.findings;
         let findings = findings.into_iter().filter(|finding| finding.id == id);
         findings

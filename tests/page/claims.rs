@@ -1,6 +1,7 @@
 //! What the verdict, the lists and the views claim, held to what was really read and worked out: nobody is told that all is well with
 //! what nobody saw.
 
+use crate::support::advice::advised;
 use crate::support::case::Unpacked;
 use crate::support::program::{OnDisk, code, packed, storescope};
 use crate::support::{asked, case, case_of, kafka, store_of};
@@ -62,13 +63,14 @@ fn a_missing_log_file_is_looked_for_by_name_whether_the_start_hangs_on_it_or_not
         "crash-middle-file-missing",
         "clean-middle-file-missing-queues-lost",
     ] {
-        let outcome = changed(name, |_| {});
+        let case = case(name);
+        let advice = |language| advised(&store_of(case.store()), &asked(&case), language).1;
         for language in Language::ALL {
-            let (_, next) = said(&outcome, language);
+            let next = advice(language);
             assert!(next.contains("commitlog/00000000000000016384"), "{next}");
         }
-        let (_, next) = said(&outcome, Language::English);
-        assert!(next.starts_with("Look for the missing log file"), "{next}");
+        let next = advice(Language::English);
+        assert!(next.starts_with("Do not start the broker"), "{next}");
     }
 }
 

@@ -459,6 +459,7 @@ fn every_kind_has_a_made_case() {
             "lock-",
             "loose-",
             "partial-",
+            "plan-",
             "port-",
             "member-",
             "positions-",

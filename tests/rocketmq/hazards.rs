@@ -1,6 +1,7 @@
 //! What a start costs silently. The evidence is the real broker's: the units, the index entries and the table of queue offsets that it
 //! was left with, against the messages that are in its log.
 
+use crate::support::advice::advised;
 use crate::support::case::Case;
 use crate::support::{asked, case_of, cases, recover, store_of};
 use serde_json::Value;
@@ -13,7 +14,6 @@ use storescope::recovery::{Change, Finding, Outcome};
 use storescope::rocketmq::format::message::{Transaction, transaction};
 use storescope::rocketmq::release::Known;
 use storescope::store::Store;
-use storescope::view_model::verdict::verdict;
 
 /// Those that say that a message of the log is in no queue.
 const IN_NO_QUEUE: [&str; 6] = [
@@ -424,11 +424,9 @@ fn a_torn_file_of_positions_is_in_the_verdict() {
         let torn = br#"{"offsetTable":{"TopicA@group":{0:1"#;
         let path = "config/consumerOffset.json";
         dropped.files.insert(path.to_owned(), torn.to_vec());
-        let outcome = recover(&store_of(dropped), &asked(&case)).outcome;
+        let (outcome, next) = advised(&store_of(dropped), &asked(&case), Language::English);
         let told: Vec<&str> = outcome.hazards().map(|told| told.id.as_str()).collect();
         assert_eq!(told, ["positions-file-damaged"], "{release}");
-        let last = outcome.map.at(&outcome.trace, u32::MAX);
-        let next = verdict(&outcome, &last, Language::English).next.to_string();
         assert!(next.contains(path), "{next}");
     }
 }
@@ -447,8 +445,10 @@ fn every_hazard_is_met_in_a_real_store() {
         .collect();
     let texts = Language::English.texts();
     let kinds = texts.filter_map(|(key, _)| key.strip_prefix("finding."));
-    // Those of the timer wheel have stores of their own.
-    let kinds = kinds.filter(|id| !id.starts_with("hazard-timer-"));
+    // Those of the timer wheel have stores of their own, and only a whole broker delivers staged messages twice.
+    let of_whole_brokers = ["hazard-committed-twice", "hazard-delayed-twice"];
+    let kinds =
+        kinds.filter(|id| !id.starts_with("hazard-timer-") && !of_whole_brokers.contains(id));
     let without: Vec<_> = kinds
         .filter(|id| id.starts_with("hazard-") && !met.contains(*id))
         .collect();

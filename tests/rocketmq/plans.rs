@@ -121,7 +121,7 @@ fn a_mended_copy_tells_of_the_messages_that_others_stand_in_for() {
         .filter(|finding| finding.severity == Severity::Error)
         .map(|finding| finding.id.as_str())
         .collect();
-    assert_eq!(told, BTreeSet::from(["entry-stand-in", "unit-stand-in"]));
+    assert_eq!(told, BTreeSet::from(["entry-stand-in"]));
 }
 
 /// The broker looks for messages where a file's name says. Each message tells where it stands.
@@ -221,7 +221,8 @@ fn old_queues_lead_to_the_front_of_a_log_that_begins_later() {
         let plan = plans.iter().find(|plan| remedies(plan) == ids);
         plan.map(|plan| plan.expect.blocking())
     };
-    assert_eq!(blocking(&["file-away"]), Some(1));
+    // That plan loses as much and blocks a consumer, so it is not offered.
+    assert_eq!(blocking(&["file-away"]), None);
     assert_eq!(
         blocking(&["file-away", "abort-away", "queues-anew"]),
         Some(0)
@@ -232,11 +233,12 @@ fn old_queues_lead_to_the_front_of_a_log_that_begins_later() {
 #[test]
 fn a_mended_message_is_found_where_its_queue_has_moved_up() {
     let case = case_of("5.3.3", "fuzz-2003");
-    let plans = plans_of(&store_of(case.store()), &asked(&case));
-    let mended = plans
-        .iter()
-        .find(|plan| remedies(plan) == ["commit-log-restored"]);
-    assert_eq!(mended.unwrap().expect.lost(), Some(2));
+    let (best, plain) = best_and_plain(&case);
+    assert!(remedies(&best).contains(&"commit-log-restored"));
+    assert_eq!(
+        (plain.expect.lost(), best.expect.lost()),
+        (Some(6), Some(0))
+    );
 }
 
 /// Up to 4.9.3 a consumer beyond the end of its queue is sent to the front; later ones wait at the end.

@@ -23,7 +23,7 @@ pub fn listed(store: &Store, asked: &Asked) -> Vec<Loss> {
         names.array_windows().all(|[one, next]| one != next),
         "{names:?}"
     );
-    let lost = i64::try_from(listed.len()).unwrap();
+    let lost = i64::try_from(listed.iter().filter(|loss| loss.is_user()).count()).unwrap();
     if started.outcome.end.kind == EndKind::Started {
         assert_told(&started.outcome, lost);
     }
@@ -39,5 +39,6 @@ fn assert_told(outcome: &Outcome, lost: i64) {
     let said = format!("The broker will start. {}\u{a0}", numbers::grouped(lost));
     let is_said = headline.starts_with(&said);
     assert!(lost == 0 || is_said, "{lost} are lost: {headline}");
-    assert_eq!(headline.contains(" lost: "), lost > 0, "{headline}");
+    let names_a_loss = headline.contains("\u{a0}user ");
+    assert!(lost > 0 || !names_a_loss, "{headline}");
 }

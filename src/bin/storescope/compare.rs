@@ -94,8 +94,10 @@ fn recovered(opened: &Opened, asked: &Asked) -> Result<Outcome, String> {
     let recovered = what_if.recover(&opened.store, &mut |_| {});
     let mut recovered = recovered.map_err(|bad| bad.to_string())?;
     if recovered.outcome.ledger.total.bytes <= UNASKED_BYTES {
-        brokers::count_losses(&opened.store, &mut recovered, asked, &mut drop)
-            .map_err(|error| error.to_string())?;
+        // The comparison is still useful without the count.
+        if let Err(error) = brokers::count_losses(&opened.store, &mut recovered, asked, &mut drop) {
+            terminal::tell(&error.to_string());
+        }
     }
     let mut outcome = recovered.outcome;
     text::fill_sentences(&mut outcome);

@@ -201,7 +201,8 @@ impl<'r> Running<'r> {
     ) -> Result<i64, ReadError> {
         let (mut from, mut to) = (from, to);
         while from < to {
-            let middle = from.midpoint(to);
+            // `midpoint` rounds towards zero, which is up for the negative offsets of a damaged file name.
+            let middle = from.midpoint(to).min(to.saturating_sub(1));
             match is_later(middle)? {
                 true => to = middle,
                 false => from = middle.saturating_add(1),

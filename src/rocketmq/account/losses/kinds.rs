@@ -136,6 +136,10 @@ impl<'v> Classifier<'v> {
     }
 
     fn emit(&mut self, loss: Loss, kind: LossKind) {
-        (self.visit)(loss.with_kind(kind));
+        // An intact record of the transaction check or of a delivered delay is no loss to anybody. A destroyed one needs a filler.
+        let is_spent = [topics::HALF, topics::OP, topics::SCHEDULE].contains(&loss.topic.as_str());
+        if kind == LossKind::User || !is_spent || !loss.readable {
+            (self.visit)(loss.with_kind(kind));
+        }
     }
 }

@@ -1,0 +1,18 @@
+//! The advice for a store, as the command line and the page give it.
+
+use super::recover;
+use storescope::broker::Asked;
+use storescope::language::Language;
+use storescope::recovery::Outcome;
+use storescope::store::Store;
+use storescope::view_model::advice::sentence;
+use storescope::what_if::assessment::{Scope, advise};
+
+/// Returns the outcome with its advice, and the advice in words.
+pub fn advised(store: &Store, asked: &Asked, language: Language) -> (Outcome, String) {
+    let mut started = recover(store, asked);
+    let scope = Scope::default();
+    let plans = advise(store, &mut started, asked, scope, &mut drop, &mut drop).unwrap();
+    let advice = sentence(&started.outcome, Some(&plans), language).to_string();
+    (started.outcome, advice)
+}
