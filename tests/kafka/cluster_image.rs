@@ -10,7 +10,7 @@ use storescope::kafka::open::cluster_image::ClusterImage;
 use storescope::kafka::{self, Kafka, release::Release, rules};
 use storescope::language::Language;
 use storescope::recovery::outcome::EndKind;
-use storescope::store::StorePath;
+use storescope::store::{Store, StorePath};
 use storescope::view_model::{steps, verdict};
 
 static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| of_subject("image"));
@@ -90,6 +90,20 @@ fn start(case: &Case, without: Option<&str>) -> Recovered {
     kafka::account::recover_without(&store, &asked, release, false, without, &mut |_| {}).unwrap()
 }
 
+fn has_other_voters(case: &Case) -> bool {
+    let state = case.files().get(&format!("{DIR}/quorum-state"));
+    let state: Option<Value> = state.and_then(|state| serde_json::from_slice(state).ok());
+    let voters = state.and_then(|state| state["currentVoters"].as_array().cloned());
+    voters.is_some_and(|voters| voters.iter().any(|voter| voter["voterId"] != NODE))
+}
+
+fn is_shortened(before: &Store, after: &Store) -> bool {
+    before.files().any(|(path, file)| {
+        let is_segment = path.parent().as_str() == DIR && path.name().ends_with(".log");
+        is_segment && after.get(path).map(|file| file.size()) < Some(file.size())
+    })
+}
+
 fn difference(case: &Case, started: &Recovered) -> Option<String> {
     let (outcome, golden) = (&started.outcome, &case.golden);
     let mut found = Vec::new();
@@ -149,7 +163,7 @@ fn difference(case: &Case, started: &Recovered) -> Option<String> {
             let told = told.map_or(0, |partitions| partitions.to_string().parse().unwrap());
             let strays = strays.values().filter(|is_stray| **is_stray == true);
             // A node that lost the end of its metadata log fetches it from the other controllers before it looks for strays.
-            let refetches = row.is_some_and(|row| row.cut_bytes() > 0);
+            let refetches = has_other_voters(case) && is_shortened(&case.store(), &after);
             let strays = if refetches { 0 } else { strays.count() };
             check("told", told.into(), &strays.into());
         }

@@ -64,6 +64,11 @@ fn every_record_that_a_start_costs_consumers_is_listed_and_no_other_and_the_head
         let known = of_release(release).into_iter();
         cases.extend(known.filter_map(|case| Some((truths.remove(&case.name)?, case))));
     }
+    // The recorded results come from the log manager alone. A whole KRaft broker does not serve a partition without a topic id.
+    let is_stray = |case: &Case| case.label() == "kafka-4.4.0/topic-id-missing";
+    let (_, stray) = cases.remove(cases.iter().position(|(_, case)| is_stray(case)).unwrap());
+    let listed = support::losses::listed(&stray.store(), &stray.asked());
+    assert_eq!(listed.len(), 301);
     let found = on_all(&cases, |(truth, case)| difference(case, truth));
     assert_none(cases.iter().map(|(_, case)| case.label()), found);
 }

@@ -245,6 +245,10 @@ pub struct Ask {
 
 /// A question to the worker that runs the start under other releases; there is one at a time.
 #[derive(Clone, PartialEq)]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "only one message exists at a time"
+)]
 pub enum Compare {
     Ask(Question, Callback<Compared>),
     /// Nobody waits for it any more.
