@@ -14,7 +14,7 @@ use std::{
 };
 
 /// Generous: the tests share their machine with builds.
-const PATIENCE: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_secs(180);
 const POLL_INTERVAL: Duration = Duration::from_millis(30);
 
 const DEFAULT_VIEWPORT: (u32, u32) = (1440, 900);

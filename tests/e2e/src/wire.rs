@@ -9,7 +9,7 @@ use std::{
 };
 
 /// Longer than anything chromedriver itself waits for in these tests, so that its own message arrives.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(120);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(240);
 
 /// Returns the `value` of the answer, or the driver's error.
 pub fn request(port: u16, method: &str, path: &str, body: Option<&Value>) -> Result<Value> {

@@ -10,6 +10,7 @@ mod docs;
 mod kafka_archive;
 
 mod accessibility;
+mod advice;
 mod alone;
 mod boot;
 mod client;

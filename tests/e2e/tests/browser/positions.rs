@@ -43,8 +43,12 @@ fn groups_stand_on_their_queues_with_a_clients_own_file_and_another_node_beside_
     browser.wait_for("what consumers need", |browser| {
         browser.exists("#to-positions")
     })?;
+    browser.wait_for("the advice", |browser| browser.exists("#advice"))?;
     let next = browser.text("#next")?;
-    assert!(next.contains("set the position of group orders"), "{next}");
+    assert!(
+        next.contains("Set the committed offset of group orders"),
+        "{next}"
+    );
     // On the map each group stands on its queue.
     browser.click("#map-groups")?;
     browser.wait_for("the groups on the map", |browser| {

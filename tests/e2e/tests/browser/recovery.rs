@@ -245,7 +245,7 @@ fn twenty_stores_give_the_outcome_of_the_command_line_byte_for_byte() -> Result<
 /// The command line has also run the starts under the other releases that the files allow. The page runs them behind its verdict.
 fn without_candidates(outcome: &str) -> String {
     let from = outcome.find(",\"candidates\":[");
-    match from.zip(outcome.rfind(",\"losses\":")) {
+    match from.zip(outcome.rfind(",\"advice\":")) {
         Some((from, to)) => [&outcome[..from], &outcome[to..]].concat(),
         None => outcome.to_owned(),
     }

@@ -26,8 +26,10 @@ fn drop_on_page(path: &Path) -> Result<(Browser, String)> {
         |browser| browser.drop_paths("body", &[path]),
         |browser| browser.exists("#verdict"),
     )?;
-    let outcome = browser.outcome_json()?;
-    Ok((browser, outcome))
+    let mut outcome = browser.outcome()?;
+    // It mentions retention, which depends on modification times. Archives and capsules of test stores have none.
+    outcome["advice"]["sentence"].take();
+    Ok((browser, outcome.to_string()))
 }
 
 /// The lines of a report but the one that says when it was made, and the one that leads to a picture beside it: what is copied has none.
