@@ -110,7 +110,11 @@ fn change_plan(plan: &mut Plan, aliases: &mut Aliases) {
         prerequisite,
         retention: _,
         paths,
+        first_losses,
     } = plan;
+    for loss in first_losses {
+        change_loss(loss, aliases);
+    }
     let prerequisite = prerequisite.as_mut().map(|first| &mut first.finding);
     for finding in notes.iter_mut().chain(prerequisite) {
         aliases.finding(finding);

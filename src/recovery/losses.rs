@@ -121,6 +121,25 @@ impl Loss {
         }
     }
 
+    /// Keeps this row in `firsts` if it is the first of its fate. A row with a known position, then a user message, is preferred.
+    pub(crate) fn keep_if_first(&self, firsts: &mut Vec<Self>) {
+        let rank = |loss: &Self| {
+            let is_located = loss.place.is_some() || loss.physical_offset.is_some();
+            (is_located, loss.is_user())
+        };
+        let without_content = || Self {
+            keys: None,
+            tag: None,
+            uniq_key: None,
+            ..self.clone()
+        };
+        match firsts.iter_mut().find(|first| first.fate == self.fate) {
+            Some(first) if rank(self) > rank(first) => *first = without_content(),
+            None if self.fate.is_loss() => firsts.push(without_content()),
+            _ => {}
+        }
+    }
+
     /// With those behind it.
     pub fn messages(&self) -> u64 {
         self.more.saturating_add(1)

@@ -4,7 +4,7 @@ use super::advice::Action;
 use super::edit::Edit;
 use super::effects::Effects;
 use super::finding::Finding;
-use super::losses::LossCount;
+use super::losses::{Loss, LossCount};
 use super::trace::LogLine;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
@@ -54,6 +54,9 @@ pub struct Plan {
     /// Every setting that must point into the copy, with its path below the copy.
     #[serde(default)]
     pub paths: Vec<(String, StorePath)>,
+    /// The first lost row of each fate, which locates the cause. Only the plan without repairs has them.
+    #[serde(default)]
+    pub first_losses: Vec<Loss>,
 }
 
 /// Something that the operator should do and that no edit of a copy can do.

@@ -113,7 +113,7 @@ fn start(outcome: &Outcome, plan: &Plan, all: &[Plan], language: Language) -> Ve
     sentences.chain(plans::obstacles(plan, language)).collect()
 }
 
-fn prerequisite(first: &Prerequisite, language: Language) -> Sentence {
+pub(super) fn prerequisite(first: &Prerequisite, language: Language) -> Sentence {
     let keys = ["restore", "next"].map(|prefix| format!("{prefix}.{}", first.finding.id));
     match keys.iter().find(|key| language.find(key).is_some()) {
         Some(key) => language.sentence(key, &first.finding.facts),

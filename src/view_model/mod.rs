@@ -41,6 +41,7 @@ pub mod side_by_side;
 pub mod steps;
 pub mod stories;
 pub mod strip;
+pub mod summary;
 pub mod terms;
 pub mod text;
 pub mod timeline;

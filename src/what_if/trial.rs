@@ -93,12 +93,16 @@ impl Simulator<'_> {
         let advisor = self.broker.advisor();
         let examined = self.examined(started)?;
         let (mut impact, mut losses) = (Impact::default(), None);
+        let mut first_losses = Vec::new();
         if outcome.end.is_loaded() {
             let mut count = LossCount::of_startup(outcome);
             let visit = &mut |loss: Loss| {
                 // A skipped file looks like one that retention has deleted.
                 if loss.fate.is_loss() || self.skipped.is_empty() {
                     count.add(&loss);
+                    if remedies.is_empty() {
+                        loss.keep_if_first(&mut first_losses);
+                    }
                     visit(loss);
                 }
             };
@@ -148,6 +152,7 @@ impl Simulator<'_> {
             log: warnings(outcome),
             notes: impact.notes,
             prerequisite: impact.prerequisite,
+            first_losses,
             retention: impact.retention,
             paths: advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(edited, asked)),
         };

@@ -19,5 +19,6 @@ mod power;
 mod report;
 mod samples;
 mod secrets;
+mod summary;
 mod what_if;
 mod written;

@@ -1,0 +1,441 @@
+//! What is wrong with the store, in which file and at which offset.
+//!
+//! The cause of a loss is found from the first lost row of the most frequent fate, and from the step or finding that explains that row.
+
+use super::{Context, joined};
+use crate::decode::num::long_of;
+use crate::facts;
+use crate::language::{Look, Sentence, sentence};
+use crate::recovery::advice::{Action, Reason};
+use crate::recovery::edit::Edit;
+use crate::recovery::losses::{Evidence, Loss, LossFate, Slot};
+use crate::recovery::map::{LaneKind, MapFile};
+use crate::recovery::outcome::{EndKind, FileFate};
+use crate::recovery::partition::{PartitionFate, Verdict};
+use crate::recovery::rule::{Kind, Phase};
+use crate::recovery::trace::Image;
+use crate::recovery::{Fact, Facts, Finding, Outcome, Place, Severity, Step};
+use crate::store::StorePath;
+use crate::view_model::{partitions, selection, steps};
+use std::cmp::Reverse;
+
+/// Findings that explain why intact messages are not served, the most specific first. Each has a text `cause.ID`.
+pub(super) const UNREACHABLE: [&str; 15] = [
+    "k-no-topic-id",
+    "k-not-here-deleted",
+    "k-not-here",
+    "hazard-front",
+    "hazard-held-back",
+    "hazard-lag-stays",
+    "hazard-left-out",
+    "hazard-other-queue-ahead",
+    "hazard-refused",
+    "hazard-skipped",
+    "hazard-not-reached",
+    "hazard-hang",
+    "dledger-unqueued",
+    "hazard-queues-destroyed",
+    "log-hole",
+];
+
+pub(super) struct Cause {
+    pub sentence: Sentence,
+    /// The IDs of the findings that the sentence covers, so that no warning repeats them.
+    pub findings: Vec<String>,
+}
+
+impl Cause {
+    fn of(finding: &Finding, sentence: Sentence) -> Self {
+        Self {
+            sentence,
+            findings: vec![finding.id.clone()],
+        }
+    }
+
+    fn then(mut self, other: Self) -> Self {
+        self.findings.extend(other.findings);
+        Self {
+            sentence: self.sentence.then(other.sentence),
+            findings: self.findings,
+        }
+    }
+}
+
+impl From<Sentence> for Cause {
+    fn from(sentence: Sentence) -> Self {
+        Self {
+            sentence,
+            findings: Vec::new(),
+        }
+    }
+}
+
+pub(super) fn cause(context: &Context<'_>) -> Option<Cause> {
+    if context.reason == Reason::NoResult {
+        return no_result(context);
+    }
+    if context.outcome.end.kind != EndKind::Started {
+        return failure(context);
+    }
+    loss(context)
+        .or_else(|| any_truncation(context))
+        .or_else(|| other_problem(context))
+}
+
+fn no_result(context: &Context<'_>) -> Option<Cause> {
+    let Outcome { end, findings, .. } = context.outcome;
+    if end.rule.is_some() {
+        return failure(context);
+    }
+    let mut findings = findings.iter();
+    if let Some(error) = findings.find(|finding| finding.severity == Severity::Error) {
+        return Some(Cause::of(error, context.language.finding(error)));
+    }
+    let error = end.unread.as_ref()?;
+    let facts = facts! {
+        file = Fact::path(error.file.as_str()), offset = offset(long_of(error.offset)), length = error.len, why = error.why.clone(),
+    };
+    Some(context.say("verdict.read-error", &facts).into())
+}
+
+/// Explains why the broker does not become ready.
+fn failure(context: &Context<'_>) -> Option<Cause> {
+    let (outcome, language) = (context.outcome, context.language);
+    let rule = outcome.end.rule.as_ref()?;
+    let step = steps::step(&outcome.trace, selection::deciding(outcome));
+    let step = step.filter(|step| step.rule == *rule);
+    let mut keys = ["end", "headline"].into_iter();
+    let template = keys.find_map(|prefix| language.find(&format!("{prefix}.{rule}")));
+    let mut sentence = match template {
+        Some(template) => capitalized(sentence::fill(
+            reason_of(template),
+            &outcome.end.facts,
+            language,
+        )),
+        None => steps::sentence(step?, language).ended(language.text("verdict.full-stop")),
+    };
+    if let Some(place) = step.and_then(|step| step.place.as_ref())
+        && !sentence.to_string().contains(place.file.as_str())
+    {
+        sentence = sentence.then(context.say("cause.see", &facts! { path = &place.file }));
+    }
+    // These findings only say that a file stops the startup.
+    let repeats = outcome.findings.iter().filter(|finding| {
+        finding.id == *rule || finding.id.ends_with("-stops") || finding.id == "file-stops-start"
+    });
+    let cause = Cause {
+        sentence,
+        findings: repeats.map(|finding| finding.id.clone()).collect(),
+    };
+    Some(match loss(context) {
+        Some(loss) => cause.then(loss),
+        None => cause,
+    })
+}
+
+/// Returns the part of "The broker will not start: REASON" after the colon. The headline already has the first part.
+fn reason_of(template: &str) -> &str {
+    let colons = [":** ", ": ", "：**", "："].into_iter();
+    let splits = colons.filter_map(|colon| template.split_once(colon));
+    splits
+        .min_by_key(|(lead, _)| lead.len())
+        .filter(|(lead, _)| !lead.contains('{'))
+        .map_or(template, |(_, reason)| reason)
+}
+
+/// Capitalizes the first word, unless it is a name such as `messageDelayLevel`.
+fn capitalized(mut sentence: Sentence) -> Sentence {
+    if let Some(first) = sentence.0.first_mut()
+        && first.look == Look::Plain
+        && let Some(word) = first.text.split(' ').next()
+        && word.bytes().all(|byte| byte.is_ascii_lowercase())
+        && let Some(letter) = first.text.get_mut(..1)
+    {
+        letter.make_ascii_uppercase();
+    }
+    sentence
+}
+
+fn loss(context: &Context<'_>) -> Option<Cause> {
+    let firsts = &context.unrepaired?.first_losses;
+    let weight = |row: &&Loss| (row.is_user(), context.losses.of(row.fate));
+    let mut rows: Vec<&Loss> = firsts.iter().collect();
+    rows.sort_by_key(|row| Reverse(weight(row)));
+    let mut causes = rows.iter().filter_map(|row| explain(context, row, firsts));
+    causes
+        .next()
+        .or_else(|| repaired_file(context))
+        .or_else(|| {
+            let row = rows.first()?;
+            let path = format!("consumequeue/{}/{}", row.topic, row.slot.of());
+            let facts = facts! { path = Fact::path(path), offset = offset(row.slot.offset()) };
+            Some(context.say("cause.queue-gap", &facts).into())
+        })
+}
+
+/// Explains one lost row. Returns `None` if nothing tells in which file it was.
+fn explain(context: &Context<'_>, row: &Loss, firsts: &[Loss]) -> Option<Cause> {
+    let position = position(context.outcome, row);
+    let at_row = |key| Some(Cause::from(context.say(key, position.as_ref()?)));
+    match row.fate {
+        LossFate::Cut => truncation_of(context, row).or_else(|| at_row("cause.cut")),
+        LossFate::Gone => missing(context, row).or_else(|| at_row("cause.gone")),
+        LossFate::Damaged => missing_file(context, row).or_else(|| at_row("cause.damaged")),
+        LossFate::Undelivered => at_row("cause.undelivered"),
+        LossFate::Cleaned => None,
+        LossFate::Unreachable => {
+            // A Kafka consumer cannot read past a damaged batch.
+            let blocks = |other: &&Loss| {
+                !other.readable && folder(other).is_some() && folder(other) == folder(row)
+            };
+            unreachable(context, position.as_ref()?)
+                .or_else(|| explain(context, firsts.iter().find(blocks)?, &[]))
+                .or_else(|| at_row("cause.unreachable"))
+        }
+    }
+}
+
+fn unreachable(context: &Context<'_>, position: &Facts) -> Option<Cause> {
+    let mut ids = UNREACHABLE.into_iter();
+    let found = ids.find_map(|id| finding(context.outcome, id))?;
+    let mut facts = found.facts.clone();
+    for (name, slot) in [("path", "log"), ("offset", "offset")] {
+        facts.insert(slot.into(), position.get(name)?.clone());
+    }
+    let cause = Cause::of(found, context.say(&format!("cause.{}", found.id), &facts));
+    Some(match metadata_truncation(context) {
+        Some(truncation) if found.id.starts_with("k-not-here") => truncation.then(cause),
+        _ => cause,
+    })
+}
+
+/// Explains a row of which the files hold nothing.
+fn missing(context: &Context<'_>, row: &Loss) -> Option<Cause> {
+    if let Some(cause) = missing_file(context, row).or_else(|| truncation_of(context, row)) {
+        return Some(cause);
+    }
+    let dir = folder(row).filter(|_| row.place.is_none())?;
+    let base = |file: &FileFate| file.path.name().strip_suffix(".log")?.parse::<i64>().ok();
+    let files = context.outcome.files.iter();
+    let segment = files
+        .filter(|file| file.before.is_some() && file.path.parent().as_str() == dir)
+        .filter(|file| base(file).is_some_and(|base| base <= row.slot.offset()))
+        .max_by_key(|file| base(file))?;
+    let key = match (segment.before, row.evidence) {
+        (Some(0), _) => "cause.segment-empty",
+        (_, Evidence::Offset) => "cause.segment-short",
+        _ => "cause.segment-gap",
+    };
+    let facts = facts! { path = &segment.path, offset = offset(row.slot.offset()) };
+    Some(context.say(key, &facts).into())
+}
+
+/// Explains a row whose commit log file does not exist.
+fn missing_file(context: &Context<'_>, row: &Loss) -> Option<Cause> {
+    let outcome = context.outcome;
+    let is_in_a_file = |at| log_file(outcome, at).is_some();
+    if folder(row).is_some() || row.physical_offset.is_some_and(is_in_a_file) {
+        return None;
+    }
+    if let Some(hole) = finding(outcome, "log-hole") {
+        return Some(Cause::of(
+            hole,
+            context.say("cause.file-missing", &hole.facts),
+        ));
+    }
+    let at = row.physical_offset?;
+    let last = log_files(outcome).filter(|file| file.start <= at).last();
+    Some(match last {
+        Some(last) => {
+            let facts = facts! { path = &last.path, offset = offset(at) };
+            context.say("cause.after-last-file", &facts).into()
+        }
+        None => context
+            .say("cause.no-file", &facts! { offset = offset(at) })
+            .into(),
+    })
+}
+
+/// Explains the truncation that removes a row, if one does.
+fn truncation_of(context: &Context<'_>, row: &Loss) -> Option<Cause> {
+    let outcome = context.outcome;
+    let is_cut = row.fate == LossFate::Cut;
+    let Some(dir) = folder(row) else {
+        let stop = scan_stop(outcome)?;
+        let stop_offset = log_offset(outcome, stop.place.as_ref()?)?;
+        let is_after = row.physical_offset.is_none_or(|at| at >= stop_offset);
+        return truncation(context, stop, 0).filter(|_| is_cut || is_after);
+    };
+    let partition = truncated(outcome).find(|partition| partition.name == dir)?;
+    let is_after = partition.log_end.after <= Some(row.slot.offset());
+    partition_truncation(context, partition).filter(|_| is_cut || is_after)
+}
+
+/// Explains a truncation that no lost row points to, such as that of a torn tail.
+fn any_truncation(context: &Context<'_>) -> Option<Cause> {
+    let outcome = context.outcome;
+    metadata_truncation(context).or_else(|| match truncated(outcome).next() {
+        Some(worst) => partition_truncation(context, worst),
+        None => truncation(context, scan_stop(outcome)?, 0),
+    })
+}
+
+fn truncated(outcome: &Outcome) -> impl Iterator<Item = &PartitionFate> {
+    let all = outcome.partitions.iter();
+    all.filter(|partition| partition.verdict == Verdict::Cut && partition.cut_bytes() > 0)
+}
+
+fn partition_truncation(context: &Context<'_>, partition: &PartitionFate) -> Option<Cause> {
+    let outcome = context.outcome;
+    let step = steps::step(&outcome.trace, partitions::deciding(outcome, partition)?)?;
+    truncation(context, step, truncated(outcome).count().saturating_sub(1))
+}
+
+fn metadata_truncation(context: &Context<'_>) -> Option<Cause> {
+    let found = finding(context.outcome, "k-metadata-cut")?;
+    let dir = found.facts.get("path")?.as_text()?;
+    let in_dir = |place: &&Place| place.file.parent().as_str() == dir;
+    let steps = context.outcome.trace.steps.iter();
+    let mut damaged = steps.filter(|step| step.kind == Kind::Reject);
+    let place = damaged.find_map(|step| step.place.as_ref().filter(in_dir))?;
+    let facts = facts! { path = &place.file, offset = offset(long_of(place.offset)) };
+    Some(Cause::of(found, context.say("cause.metadata", &facts)))
+}
+
+/// Returns the step at which the scan of a commit log meets damage, if recovery truncates anything there.
+fn scan_stop(outcome: &Outcome) -> Option<&Step> {
+    let ledger = outcome.ledger;
+    let truncates = ledger.cut_readable.bytes > 0 || ledger.cut_unreadable.bytes > 0;
+    let step = steps::step(&outcome.trace, selection::deciding(outcome));
+    step.filter(|step| truncates && step.phase == Phase::Scan && step.kind == Kind::Reject)
+}
+
+/// Words the step that makes recovery truncate a log. `others` counts the other truncated partitions.
+fn truncation(context: &Context<'_>, step: &Step, others: usize) -> Option<Cause> {
+    let (outcome, language) = (context.outcome, context.language);
+    let place = step.place.as_ref()?;
+    let facts = place_facts(outcome, place);
+    let own = format!("cause.{}", step.rule);
+    let what = match language.find(&own) {
+        Some(_) => context.say(&own, &facts),
+        None => context.say("cause.invalid", &facts),
+    };
+    let then = match others {
+        0 => context.text("cause.truncates"),
+        _ => context.say("cause.truncates-more", &facts! { n = others }),
+    };
+    joined([what, then]).map(Cause::from)
+}
+
+/// Explains an advice that no loss accounts for.
+fn other_problem(context: &Context<'_>) -> Option<Cause> {
+    let outcome = context.outcome;
+    let is_serious = |finding: &&Finding| finding.severity < Severity::Info;
+    let prerequisite = [context.advised(), context.unrepaired]
+        .into_iter()
+        .find_map(|plan| Some(&plan?.prerequisite.as_ref()?.finding));
+    let found = match (context.reason, context.action) {
+        (Reason::Limited, _) => outcome.limits().find(is_serious),
+        (_, Action::Start | Action::Unknown) => prerequisite,
+        (_, Action::Repair) => outcome.hazards().next().or(prerequisite),
+        _ => prerequisite.or_else(|| outcome.hazards().next()),
+    };
+    let any = || {
+        let mut findings = outcome.findings.iter();
+        findings
+            .find(is_serious)
+            .filter(|_| context.action == Action::Repair)
+    };
+    match found.or_else(any) {
+        Some(found) => Some(Cause::of(found, context.first_sentence(found))),
+        None => repaired_file(context),
+    }
+}
+
+/// Locates damage by the first change that the advised repair makes.
+fn repaired_file(context: &Context<'_>) -> Option<Cause> {
+    let (key, place) = match context.advised()?.steps().next()? {
+        Edit::Write { path, offset, .. } => {
+            ("cause.repaired-bytes", Place::before(path, *offset, 0))
+        }
+        other => ("cause.repaired-file", Place::before(other.path()?, 0, 0)),
+    };
+    Some(
+        context
+            .say(key, &place_facts(context.outcome, &place))
+            .into(),
+    )
+}
+
+fn finding<'o>(outcome: &'o Outcome, id: &str) -> Option<&'o Finding> {
+    outcome.findings.iter().find(|finding| finding.id == id)
+}
+
+/// Returns the folder of a Kafka row, and `None` for a RocketMQ row.
+fn folder(row: &Loss) -> Option<String> {
+    match row.slot {
+        Slot::Partition { partition, .. } => Some(format!("{}-{partition}", row.topic)),
+        Slot::Queue { .. } => None,
+    }
+}
+
+/// Returns the `path` and `offset` of the log file that holds a row, or held it.
+fn position(outcome: &Outcome, row: &Loss) -> Option<Facts> {
+    let Some(at) = row.physical_offset.filter(|_| folder(row).is_none()) else {
+        return Some(place_facts(outcome, row.place.as_ref()?));
+    };
+    let path: &StorePath = match (&row.place, row.evidence) {
+        (Some(place), Evidence::Record) => &place.file,
+        _ => &log_file(outcome, at)?.path,
+    };
+    Some(facts! { path = path, offset = offset(at) })
+}
+
+/// The `offset` is the physical offset in a commit log, and the byte position in a Kafka segment.
+fn place_facts(outcome: &Outcome, place: &Place) -> Facts {
+    let at = log_offset(outcome, place).unwrap_or(long_of(place.offset));
+    facts! { path = &place.file, offset = offset(at) }
+}
+
+fn log_offset(outcome: &Outcome, place: &Place) -> Option<i64> {
+    if outcome.broker.has_records() || place.image == Image::Missing {
+        return None;
+    }
+    let file = log_files(outcome).find(|file| file.path == place.file)?;
+    Some(file.start.saturating_add(long_of(place.offset)))
+}
+
+fn log_files(outcome: &Outcome) -> impl Iterator<Item = &MapFile> {
+    let map = &outcome.map;
+    let is_log = |lane: usize| map.lanes.get(lane).map(|lane| lane.kind) == Some(LaneKind::Log);
+    map.files.iter().filter(move |file| is_log(file.lane))
+}
+
+fn log_file(outcome: &Outcome, at: i64) -> Option<&MapFile> {
+    log_files(outcome)
+        .find(|file| (file.start..file.start.saturating_add(long_of(file.size))).contains(&at))
+}
+
+/// Offsets are printed without separators, so that they can be pasted into a command.
+fn offset(number: i64) -> Fact {
+    Fact::word(number.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_reason_is_the_text_after_the_first_colon() {
+        assert_eq!(
+            reason_of("It will not start: `a` at 3: bad."),
+            "`a` at 3: bad."
+        );
+        assert_eq!(
+            reason_of("**It does not start:** `a` is bad."),
+            "`a` is bad."
+        );
+        assert_eq!(reason_of("**无法启动：**`a` 已损坏。"), "`a` 已损坏。");
+        assert_eq!(reason_of("`{path}` is bad: why."), "`{path}` is bad: why.");
+    }
+}

@@ -1,0 +1,147 @@
+//! What to do, and the conditions under which that advice holds.
+
+use super::cause::UNREACHABLE;
+use super::{Context, joined};
+use crate::facts;
+use crate::language::Sentence;
+use crate::recovery::advice::{Action, Reason};
+use crate::recovery::outcome::{Candidate, Differs};
+use crate::recovery::plan::Plan;
+use crate::recovery::{Fact, Finding, Severity};
+use crate::view_model::advice::prerequisite;
+use crate::view_model::plans;
+use crate::view_model::verdict::{limited, older_files, without_plans};
+
+/// Notes for those who choose another plan. They are shown with that plan.
+const OTHER_BRANCH: [&str; 2] = ["plan-if-slave", "plan-if-follower"];
+/// Findings that a repair resolves rather than hides. If one remains, it is the plan's prerequisite.
+const REPAIRABLE: [&str; 4] = [
+    "k-metadata-cut",
+    "k-not-here",
+    "k-not-here-deleted",
+    "k-log-short",
+];
+
+pub(super) fn fix(context: &Context<'_>) -> Option<Sentence> {
+    let (outcome, language) = (context.outcome, context.language);
+    match context.reason {
+        Reason::NoResult | Reason::DoesNotStart => Some(without_plans(outcome, language)),
+        Reason::NotAssessed if outcome.end.gets_ready() => Some(context.text("fix.assess")),
+        Reason::NotAssessed => Some(without_plans(outcome, language)),
+        Reason::Limited => {
+            let limits = outcome.limits();
+            let serious = limits.filter(|finding| finding.severity < Severity::Info);
+            joined(serious.filter_map(|finding| context.about("restore", finding)))
+                .or_else(|| Some(context.text("fix.limited")))
+        }
+        Reason::Follow(plan) if plan.needs_a_backup() => joined(plans::to_do(plan, language)),
+        Reason::Follow(plan) if plan.is_as_it_is() => joined(without_repair(context, plan)),
+        Reason::Follow(plan) => joined(repair(context, plan)),
+    }
+}
+
+fn without_repair(context: &Context<'_>, plan: &Plan) -> Vec<Sentence> {
+    let losses = context.losses;
+    let is_lossy = context.action == Action::Start && plan.expect.permanently_lost() != Some(0);
+    let has_restore = context.plans.iter().any(Plan::needs_a_backup);
+    let parts = [
+        ("fix.beyond-repair", is_lossy),
+        ("fix.or-restore", is_lossy && has_restore),
+        ("fix.copy-first", is_lossy && losses.readable > 0),
+    ];
+    let keys = parts.into_iter().filter(|(_, applies)| *applies);
+    let first = plan.prerequisite.as_ref();
+    keys.map(|(key, _)| context.text(key))
+        .chain(first.map(|first| prerequisite(first, context.language)))
+        .collect()
+}
+
+fn repair(context: &Context<'_>, plan: &Plan) -> Vec<Sentence> {
+    let mut parts = match context.action {
+        Action::Configure => plans::settings(plan, context.language),
+        _ => vec![context.text("fix.repair")],
+    };
+    let saved = plans::saved(context.plans).unwrap_or(0);
+    // Messages that an edit has destroyed are lost with every plan, but no plan counts them.
+    let lost = plan.expect.user_lost().unwrap_or(0);
+    let lost = lost.max(context.user_lost().saturating_sub(saved));
+    let key = match (saved, lost) {
+        (1.., 0) => "fix.saves-all",
+        (1.., _) => "fix.saves",
+        (0, 0) => "fix.loses-none",
+        (0, _) => "fix.loses",
+    };
+    parts.push(context.say(key, &facts! { saved = saved, lost = lost }));
+    parts
+}
+
+pub(super) fn conditions(context: &Context<'_>) -> Vec<Sentence> {
+    let (outcome, language) = (context.outcome, context.language);
+    let mut conditions = vec![older_files(outcome, language)];
+    if context.reason == Reason::Limited {
+        conditions.push(limited(outcome, language));
+    }
+    if let Some(plan) = context.advised() {
+        if !plan.is_as_it_is() && !plan.needs_a_backup() {
+            conditions.extend(before_repair(context, plan));
+            conditions.extend(plans::obstacles(plan, language));
+        }
+        let notes = plan.notes.iter();
+        let mut notes: Vec<&Finding> = notes
+            .filter(|note| !OTHER_BRANCH.contains(&note.id.as_str()))
+            .collect();
+        notes.dedup_by_key(|note| note.id.clone());
+        conditions.extend(notes.into_iter().map(|note| {
+            let short = context.about("condition", note);
+            short.unwrap_or_else(|| language.finding(note))
+        }));
+        if plan.expect.unexamined_bytes > 0 {
+            let facts = facts! { bytes = plan.expect.unexamined_bytes };
+            conditions.push(context.say("advice.unexamined", &facts));
+        }
+    }
+    conditions.extend(version_caveat(context));
+    conditions.retain(|condition| !condition.is_empty());
+    conditions
+}
+
+/// Returns what to do before a repair. A repair can hide that a file is missing, so the unrepaired startup is consulted too.
+fn before_repair(context: &Context<'_>, plan: &Plan) -> Option<Sentence> {
+    let first = plan.prerequisite.as_ref();
+    if let Some(urgent) = first.filter(|first| first.action != Action::Start) {
+        return Some(prerequisite(urgent, context.language));
+    }
+    let findings = context.outcome.findings.iter();
+    findings
+        .filter(|finding| !REPAIRABLE.contains(&finding.id.as_str()))
+        .find_map(|finding| context.about("restore", finding))
+}
+
+/// Mentions the version only if it was not tested, or if another version that fits the files changes the advice or the losses.
+fn version_caveat(context: &Context<'_>) -> Option<Sentence> {
+    let broker = &context.outcome.broker;
+    let release = Fact::word(format!("{} {}", broker.family, broker.release));
+    if let Some(rules) = broker.stand_in() {
+        let facts = facts! { release = release, rules = Fact::word(rules.clone()) };
+        return Some(context.say("release.rules-of", &facts));
+    }
+    let candidates = context.outcome.candidates.iter();
+    let differing = candidates.filter(|candidate| changes_result(candidate));
+    let of_plan = context.advised().into_iter();
+    let of_plan = of_plan.flat_map(|plan| &plan.elsewhere);
+    let mut versions = differing
+        .flat_map(|candidate| candidate.releases.iter().map(String::as_str))
+        .chain(of_plan.filter_map(|(name, _)| name.rsplit(' ').next()));
+    let other = Fact::word(versions.next()?.to_owned());
+    let facts = facts! { release = release, other = other };
+    Some(context.say("condition.version", &facts))
+}
+
+fn changes_result(candidate: &Candidate) -> bool {
+    candidate.differs.iter().any(|differs| match differs {
+        Differs::End { left, right, .. } => left != right,
+        Differs::Ledger { part, .. } => part == "cutReadable",
+        Differs::Hazard { hazard, .. } => UNREACHABLE.contains(&hazard.as_str()),
+        Differs::Mark { .. } | Differs::Count { .. } => false,
+    })
+}

@@ -1,0 +1,106 @@
+//! The first line of a summary: the action with its consequence, and its colour.
+
+use super::Context;
+use crate::facts;
+use crate::language::Sentence;
+use crate::recovery::advice::{Action, Reason};
+use crate::recovery::outcome::EndKind;
+use crate::recovery::plan::{Expected, Plan};
+use crate::view_model::Tone;
+
+pub(super) fn headline(context: &Context<'_>) -> (Tone, Sentence) {
+    let end = &context.outcome.end;
+    match context.reason {
+        Reason::NoResult => (Tone::Warn, context.text("summary.no-result")),
+        Reason::Limited | Reason::NotAssessed => {
+            let key = match (end.kind, context.user_lost()) {
+                (EndKind::Refused | EndKind::Hangs, _) => "summary.unknown.fails",
+                (_, 1..) => "summary.unknown.loses",
+                _ => "summary.unknown",
+            };
+            (Tone::Warn, context.count(key, context.user_lost()))
+        }
+        Reason::Follow(plan) if context.action == Action::Start => start(context, plan),
+        Reason::DoesNotStart | Reason::Follow(_) => (Tone::Lost, wait(context)),
+    }
+}
+
+/// Counts the places and transactions at which consumers get stuck.
+fn stuck(expect: &Expected) -> u64 {
+    let transactions = expect.effects.unwrap_or_default().transactions_stuck;
+    expect.blocking().saturating_add(transactions)
+}
+
+fn start(context: &Context<'_>, plan: &Plan) -> (Tone, Sentence) {
+    let (losses, expect) = (context.losses, &plan.expect);
+    let effects = expect.effects.unwrap_or_default();
+    let consequences = [
+        ("summary.start.loses", context.user_lost()),
+        ("summary.start.stuck", stuck(expect)),
+        ("summary.start.aborted", effects.aborted_delivered),
+        ("summary.start.refetches", losses.user_refetched()),
+        (
+            "summary.start.internal",
+            expect.permanently_lost().unwrap_or(0),
+        ),
+    ];
+    if let Some((key, n)) = consequences.into_iter().find(|(_, n)| *n > 0) {
+        return (Tone::Warn, context.count(key, n));
+    }
+    if losses.torn_bytes > 0 {
+        let facts = facts! { bytes = losses.torn_bytes };
+        return (Tone::Warn, context.say("summary.start.torn", &facts));
+    }
+    match (plan.notes.is_empty(), &plan.prerequisite) {
+        (false, _) => (Tone::Warn, context.text("summary.start.condition")),
+        (true, Some(_)) => (Tone::Trusted, context.text("summary.start.precaution")),
+        (true, None) => (Tone::Verified, context.text("summary.start")),
+    }
+}
+
+/// Names the worst consequence of starting the store as it is.
+fn wait(context: &Context<'_>) -> Sentence {
+    match context.outcome.end.kind {
+        EndKind::Refused => return context.text("summary.wait.fails"),
+        EndKind::Hangs => return context.text("summary.wait.hangs"),
+        EndKind::Started | EndKind::Unreadable => {}
+    }
+    let losses = context.losses;
+    let expect = context.unrepaired.map(|plan| plan.expect);
+    let expect = expect.unwrap_or_default();
+    let effects = expect.effects.unwrap_or_default();
+    let lost = if losses.readable == 0 && effects.committed_hidden == 0 {
+        "summary.wait.missing"
+    } else if losses.cut > losses.lost() / 2 {
+        "summary.wait.discards"
+    } else {
+        "summary.wait.loses"
+    };
+    let deleted = match context.action {
+        Action::Configure => effects.deleted_by_retention,
+        _ => 0,
+    };
+    let consequences = [
+        (lost, context.user_lost()),
+        ("summary.wait.metadata", effects.metadata_lost),
+        ("summary.wait.stuck", stuck(&expect)),
+        ("summary.wait.aborted", effects.aborted_delivered),
+        ("summary.wait.retention", deleted),
+        ("summary.wait.next-crash", expect.lost_by_crash),
+        (
+            "summary.wait.internal",
+            expect.permanently_lost().unwrap_or(0),
+        ),
+        ("summary.wait.early", effects.delivered_early),
+        ("summary.wait.shifts", effects.offsets_shifted),
+    ];
+    if let Some((key, n)) = consequences.into_iter().find(|(_, n)| *n > 0) {
+        return context.count(key, n);
+    }
+    match context.action {
+        Action::Restore => context.text("summary.wait.restore"),
+        Action::Configure => context.text("summary.wait.configure"),
+        _ if expect.index_lost > 0 => context.count("summary.wait.index", expect.index_lost),
+        _ => context.text("summary.wait.side-effects"),
+    }
+}

@@ -1,0 +1,187 @@
+//! The result in words: the action, the cause, the fix, then the numbers. The page, the terminal and the report all show this summary.
+
+mod cause;
+mod fix;
+mod headline;
+mod options;
+mod warnings;
+
+use super::Tone;
+use super::words::own;
+use crate::facts;
+use crate::language::{Language, Sentence};
+use crate::recovery::advice::{Action, Reason};
+use crate::recovery::losses::LossCount;
+use crate::recovery::plan::Plan;
+use crate::recovery::{Facts, Finding, Outcome};
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Summary {
+    pub action: Action,
+    /// `Lost`: do not start. `Warn`: start with losses or only on a condition, or no advice. `Trusted`: start without losses, but take
+    /// a precaution. `Verified`: start.
+    pub tone: Tone,
+    /// The action with its consequence.
+    pub headline: Sentence,
+    /// What is wrong, in which file and at which offset.
+    pub cause: Option<Sentence>,
+    pub fix: Option<Sentence>,
+    /// What must be true for the advice, and what it does not cover.
+    pub conditions: Vec<Sentence>,
+    /// One row for each plan, best first. Empty if starting the store as it is, is the only plan.
+    pub options: Vec<OptionRow>,
+    /// What happens if the store is started as it is. Zeros are left out.
+    pub numbers: Vec<(Sentence, u64)>,
+    /// The most severe first, and one of each kind before any repetition.
+    pub warnings: Vec<Warning>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct OptionRow {
+    /// The index into the plans.
+    pub plan: usize,
+    pub label: Sentence,
+    /// User messages. `None` if the broker does not start this way, or if the number depends on a backup.
+    pub lost: Option<u64>,
+    pub redelivered: Option<u64>,
+    pub is_advised: bool,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Warning {
+    pub short: Sentence,
+    /// [`Language::finding`] gives the full text.
+    pub finding: Finding,
+}
+
+/// Words the result. `plans` are ordered best first, and are `None` if the store has not been assessed. `hazards` are findings about the
+/// first hour after startup that the outcome does not hold.
+pub fn summary(
+    outcome: &Outcome,
+    plans: Option<&[Plan]>,
+    hazards: &[Finding],
+    language: Language,
+) -> Summary {
+    let context = Context::new(outcome, plans, language);
+    let (tone, headline) = headline::headline(&context);
+    let cause = cause::cause(&context);
+    let explained = cause.as_ref().map_or(&[][..], |cause| &cause.findings);
+    Summary {
+        action: context.action,
+        tone,
+        headline,
+        fix: fix::fix(&context),
+        conditions: fix::conditions(&context),
+        options: options::options(&context),
+        numbers: options::numbers(&context),
+        warnings: warnings::warnings(&context, hazards, explained),
+        cause: cause.map(|cause| cause.sentence),
+    }
+}
+
+/// Returns the notice that heads every view and export of an edited store, or `None` if the files were recovered as they are.
+pub fn edited_notice(outcome: &Outcome, language: Language) -> Option<Sentence> {
+    is_edited(outcome).then(|| language.sentence("summary.edited", &facts! {}))
+}
+
+fn is_edited(outcome: &Outcome) -> bool {
+    outcome.findings.iter().any(marks_an_edit)
+}
+
+/// Returns true if the finding says that the store was edited before the recovery.
+pub(crate) fn marks_an_edit(finding: &Finding) -> bool {
+    ["changed-copy", "lab-copy"].contains(&finding.id.as_str())
+}
+
+/// The inputs of a summary, with the values that all its parts need.
+struct Context<'r> {
+    outcome: &'r Outcome,
+    plans: &'r [Plan],
+    reason: Reason<'r>,
+    action: Action,
+    /// The plan to start the store as it is.
+    unrepaired: Option<&'r Plan>,
+    /// The losses of that plan. All zero if they are not known.
+    losses: LossCount,
+    language: Language,
+}
+
+impl<'r> Context<'r> {
+    fn new(outcome: &'r Outcome, plans: Option<&'r [Plan]>, language: Language) -> Self {
+        let all = plans.unwrap_or_default();
+        let unrepaired = all.iter().find(|plan| plan.is_as_it_is());
+        let losses = unrepaired.and_then(|plan| plan.expect.losses);
+        // The outcome of an edited store also counts the messages that the edit has destroyed.
+        let losses = outcome.losses.filter(|_| is_edited(outcome)).or(losses);
+        Self {
+            outcome,
+            plans: all,
+            reason: Reason::of(outcome, plans),
+            action: Action::of(outcome, plans),
+            unrepaired,
+            losses: losses.or(outcome.losses).unwrap_or_default(),
+            language,
+        }
+    }
+
+    /// Fills a text, in the broker's own terms where it has a variant for them.
+    fn say(&self, key: &str, facts: &Facts) -> Sentence {
+        let key = own(self.outcome, key, self.language);
+        self.language.sentence(&key, facts)
+    }
+
+    /// Fills a text that has the one slot `n`, or none.
+    fn count(&self, key: &str, n: u64) -> Sentence {
+        self.say(key, &facts! { n = n })
+    }
+
+    fn text(&self, key: &str) -> Sentence {
+        self.say(key, &facts! {})
+    }
+
+    /// Fills the text `PREFIX.ID` of a finding, if there is one.
+    fn about(&self, prefix: &str, finding: &Finding) -> Option<Sentence> {
+        let key = format!("{prefix}.{}", finding.id);
+        self.language.find(&key)?;
+        Some(self.language.sentence(&key, &finding.facts))
+    }
+
+    /// Returns the first sentence of a finding's full text.
+    fn first_sentence(&self, finding: &Finding) -> Sentence {
+        let key = format!("finding.{}", finding.id);
+        let Some(template) = self.language.find(&key) else {
+            return Sentence::plain(&key);
+        };
+        let ends = [template.find(". "), template.find('。')];
+        let first = ends
+            .into_iter()
+            .flatten()
+            .min()
+            .and_then(|end| template.get(..end));
+        crate::language::sentence::fill(first.unwrap_or(template), &finding.facts, self.language)
+            .ended(self.language.text("verdict.full-stop"))
+    }
+
+    fn advised(&self) -> Option<&'r Plan> {
+        match self.reason {
+            Reason::Follow(plan) => Some(plan),
+            _ => None,
+        }
+    }
+
+    /// Counts the user messages that starting the store as it is loses for good.
+    fn user_lost(&self) -> u64 {
+        let effects = self.unrepaired.and_then(|plan| plan.expect.effects);
+        let lost = self
+            .losses
+            .user()
+            .saturating_sub(self.losses.user_refetched());
+        lost.saturating_add(effects.unwrap_or_default().committed_hidden)
+    }
+}
+
+/// Joins sentences, or returns `None` if there are none.
+fn joined(parts: impl IntoIterator<Item = Sentence>) -> Option<Sentence> {
+    let all = parts.into_iter().fold(Sentence::default(), Sentence::then);
+    Some(all).filter(|all| !all.is_empty())
+}

@@ -1,0 +1,80 @@
+//! The tables of a summary: the plans side by side, and the numbers for starting the store as it is.
+
+use super::{Context, OptionRow};
+use crate::facts;
+use crate::language::Sentence;
+use crate::recovery::edit::Edit;
+use crate::recovery::plan::Plan;
+
+pub(super) fn options(context: &Context<'_>) -> Vec<OptionRow> {
+    if context.plans.len() < 2 {
+        return Vec::new();
+    }
+    let mut keys: Vec<&str> = Vec::new();
+    let row = |(index, plan): (usize, &Plan)| {
+        let key = label_key(context, plan);
+        keys.push(key);
+        let number = keys.iter().filter(|known| **known == key).count();
+        let mut label = context.text(key);
+        if number > 1 {
+            label = label.then(context.say("option.number", &facts! { n = number }));
+        }
+        OptionRow {
+            plan: index,
+            label,
+            lost: plan.expect.user_lost().filter(|_| plan.is_served()),
+            redelivered: plan.expect.delivered_twice.filter(|_| plan.is_served()),
+            is_advised: index == 0 && context.advised().is_some(),
+        }
+    };
+    context.plans.iter().enumerate().map(row).collect()
+}
+
+fn label_key(context: &Context<'_>, plan: &Plan) -> &'static str {
+    let mut remedies = plan.remedies.iter();
+    if plan.is_as_it_is() {
+        "option.as-it-is"
+    } else if plan.needs_a_backup() {
+        "option.restore"
+    } else if plan.steps().all(|step| matches!(step, Edit::Set { .. })) {
+        "option.configure"
+    } else if remedies.any(|remedy| remedy.id.starts_with("refetch")) {
+        "option.refetch"
+    } else if context.plans.first().is_some_and(Plan::is_as_it_is)
+        && crate::view_model::plans::quicker(plan, context.plans, context.language).is_some()
+    {
+        "option.faster"
+    } else {
+        "option.repair"
+    }
+}
+
+pub(super) fn numbers(context: &Context<'_>) -> Vec<(Sentence, u64)> {
+    let losses = context.losses;
+    let effects = context.unrepaired.and_then(|plan| plan.expect.effects);
+    let effects = effects.unwrap_or_default();
+    let is_lossy = losses.user() > losses.user_refetched();
+    let if_lossy = |count| if is_lossy { count } else { 0 };
+    // Without a committed offset past any lost message, the files do not tell consumed messages from others.
+    let unconsumed = match losses.consumed {
+        0 => 0,
+        consumed => losses.user().saturating_sub(consumed),
+    };
+    let internal = losses.lost().saturating_sub(losses.user());
+    let counts = [
+        ("number.unconsumed", if_lossy(unconsumed)),
+        ("number.consumed", if_lossy(losses.consumed)),
+        ("number.intact", if_lossy(losses.user_readable())),
+        ("number.refetched", losses.user_refetched()),
+        (
+            "number.internal",
+            internal.saturating_sub(losses.refetched_other),
+        ),
+        ("number.redelivered", effects.redelivered),
+        ("number.transactions", effects.transactions_affected()),
+    ];
+    let positive = counts.into_iter().filter(|(_, count)| *count > 0);
+    positive
+        .map(|(key, count)| (context.text(key), count))
+        .collect()
+}

@@ -1,0 +1,35 @@
+//! The warnings and errors that the rest of a summary does not cover, each in one short sentence.
+
+use super::{Context, Warning};
+use crate::recovery::{Finding, Severity};
+use std::collections::BTreeSet;
+
+/// `explained` holds the IDs of the findings that the cause covers.
+pub(super) fn warnings(
+    context: &Context<'_>,
+    hazards: &[Finding],
+    explained: &[String],
+) -> Vec<Warning> {
+    // Retention is simulated for each plan even if the outcome has no startup time.
+    let prerequisite = context.advised().into_iter().chain(context.unrepaired);
+    let prerequisite = prerequisite.filter_map(|plan| Some(&plan.prerequisite.as_ref()?.finding));
+    let findings = context.outcome.findings.iter().chain(hazards);
+    let findings = findings
+        .chain(prerequisite)
+        .filter(|finding| finding.severity < Severity::Info && !explained.contains(&finding.id));
+    let (mut texts, mut kinds) = (BTreeSet::new(), BTreeSet::new());
+    let mut ranked = Vec::new();
+    for finding in findings {
+        let short = context
+            .about("warning", finding)
+            .or_else(|| context.about("headline", finding))
+            .unwrap_or_else(|| context.first_sentence(finding));
+        if texts.insert(short.to_string()) {
+            let is_repeated = !kinds.insert(&finding.id);
+            let finding = finding.clone();
+            ranked.push(((is_repeated, finding.severity), Warning { short, finding }));
+        }
+    }
+    ranked.sort_by_key(|(rank, _)| *rank);
+    ranked.into_iter().map(|(_, warning)| warning).collect()
+}

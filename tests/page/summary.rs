@@ -1,0 +1,100 @@
+//! The summary of every recorded case: its sentences are complete and short, and the cause of a loss names a file.
+
+use crate::support::{self, kafka, on_all};
+use storescope::broker::Asked;
+use storescope::language::{Language, Sentence};
+use storescope::recovery::Outcome;
+use storescope::recovery::advice::Action;
+use storescope::recovery::plan::Plan;
+use storescope::store::Store;
+use storescope::view_model::Tone;
+use storescope::view_model::summary::{Summary, summary};
+use storescope::what_if::assessment::{Scope, advise};
+
+/// Returns the outcome and the plans as the page receives them.
+fn assessed(store: &Store, asked: &Asked) -> (Outcome, Vec<Plan>) {
+    let mut started = support::recover(store, asked);
+    let scope = Scope::default();
+    let plans = advise(store, &mut started, asked, scope, &mut drop, &mut drop).unwrap();
+    let plans = serde_json::from_str(&serde_json::to_string(&plans).unwrap());
+    (started.outcome, plans.unwrap())
+}
+
+fn top(summary: &Summary) -> Vec<&Sentence> {
+    let parts = [&summary.headline].into_iter();
+    parts
+        .chain(&summary.cause)
+        .chain(&summary.fix)
+        .chain(&summary.conditions)
+        .collect()
+}
+
+fn text(sentence: &Sentence) -> String {
+    sentence.to_string().replace(['\u{202f}', '\u{a0}'], " ")
+}
+
+/// Returns true if the cause names a file of the store, or a log file that should be there.
+fn names_a_file(cause: &str, outcome: &Outcome) -> bool {
+    let mut files = outcome.files.iter();
+    files.any(|file| cause.contains(file.path.as_str())) || cause.contains("commitlog")
+}
+
+fn defect(label: &str, store: &Store, asked: &Asked) -> Option<String> {
+    let (outcome, plans) = assessed(store, asked);
+    let has_loss = outcome
+        .losses
+        .is_some_and(|losses| losses.lost() > 0 || losses.torn_bytes > 0);
+    for language in Language::ALL {
+        let summary = summary(&outcome, Some(&plans), &[], language);
+        let cause = summary.cause.as_ref().map_or(String::new(), text);
+        let all: Vec<String> = top(&summary).into_iter().map(text).collect();
+        let all = all.join(" | ");
+        let warnings = summary.warnings.iter().map(|warning| text(&warning.short));
+        let warnings = warnings.collect::<Vec<_>>().join(" | ");
+        if language == Language::English {
+            println!("{label}\t{all}\t{warnings}");
+        }
+        let checks = [
+            ("names no file", has_loss && !names_a_file(&cause, &outcome)),
+            ("looks harmless", has_loss && summary.tone == Tone::Verified),
+            (
+                "has no cause",
+                summary.action != Action::Start && cause.is_empty(),
+            ),
+            (
+                "has no fix",
+                summary.action != Action::Start && summary.fix.is_none(),
+            ),
+            (
+                "has an empty slot",
+                all.contains('{') || warnings.contains('{'),
+            ),
+            ("is too long", all.split(' ').count() > 130),
+        ];
+        if let Some((defect, _)) = checks.into_iter().find(|(_, fails)| *fails) {
+            return Some(format!("{defect}: {all} | {warnings}"));
+        }
+    }
+    None
+}
+
+#[test]
+fn every_rocketmq_case_has_a_complete_summary() {
+    let cases = support::all_forms();
+    let found = on_all(&cases, |case| {
+        let store = support::store_of(case.store());
+        defect(&case.label(), &store, &support::asked(case))
+    });
+    support::assert_none(cases.iter().map(|case| case.label()), found);
+}
+
+#[test]
+fn every_kafka_case_has_a_complete_summary() {
+    let others = kafka::of_subject("rare");
+    let mut cases = kafka::cases_of_each_time();
+    cases.extend(&others);
+    let found = on_all(&cases, |case| {
+        defect(&case.label(), &case.store(), &case.asked())
+    });
+    support::assert_none(cases.iter().map(|case| case.label()), found);
+}
