@@ -52,7 +52,7 @@ fn a_log_that_is_not_there_was_not_checked_and_is_looked_for_first() {
     });
     let (headline, next) = said(&outcome, Language::English);
     assert!(headline.contains("nothing was checked"), "{headline}");
-    assert!(next.starts_with("Do not start the broker"), "{next}");
+    assert!(next.starts_with("Restore the files of commitlog"), "{next}");
     let whole = text::whole(&outcome, Language::English).join("\n");
     assert!(!whole.contains("had run ahead"), "{whole}");
 }
@@ -287,7 +287,7 @@ fn a_partition_that_ends_before_its_recovery_point_is_not_called_whole() {
     let outcome = outcome(store, &case.asked());
     let (headline, next) = said(&outcome, Language::English);
     assert!(headline.contains("ends too soon"), "{headline}");
-    assert!(next.contains("before you start the broker"), "{next}");
+    assert!(next.contains("restore the missing segments"), "{next}");
 }
 
 /// A lone log file with an odd length tells no setting.

@@ -274,10 +274,23 @@ fn truncation_of(context: &Context<'_>, row: &Loss) -> Option<Cause> {
 /// Explains a truncation that no lost row points to, such as that of a torn tail.
 fn any_truncation(context: &Context<'_>) -> Option<Cause> {
     let outcome = context.outcome;
-    metadata_truncation(context).or_else(|| match truncated(outcome).next() {
-        Some(worst) => partition_truncation(context, worst),
-        None => truncation(context, scan_stop(outcome)?, 0),
-    })
+    metadata_truncation(context)
+        .or_else(|| partition_truncation(context, truncated(outcome).next()?))
+        .or_else(|| truncation(context, scan_stop(outcome)?, 0))
+        .or_else(|| replaced_segment(context))
+}
+
+/// Explains bytes that are dropped when Kafka completes an interrupted compaction.
+fn replaced_segment(context: &Context<'_>) -> Option<Cause> {
+    let partition = truncated(context.outcome).next()?;
+    let swap = context.outcome.files.iter().find(|file| {
+        file.path.parent().as_str() == partition.name && file.path.name().ends_with(".log.swap")
+    })?;
+    Some(
+        context
+            .say("cause.replaced", &facts! { path = &swap.path })
+            .into(),
+    )
 }
 
 fn truncated(outcome: &Outcome) -> impl Iterator<Item = &PartitionFate> {
