@@ -12,7 +12,7 @@ use crate::decode::num::usize_of;
 use crate::evidence::Evidence;
 use crate::facts;
 use crate::kafka::Kafka;
-use crate::kafka::start::ahead::SoundBatches;
+use crate::kafka::start::ahead::{DecodedBatches, SoundBatches};
 use crate::lesson::{self, Lesson};
 use crate::recovery::checked::Checked;
 use crate::recovery::clean_up::CleanUp;
@@ -24,9 +24,10 @@ use crate::rocketmq::RocketMq;
 use crate::rocketmq::account::losses::records::WholeRecords;
 use crate::rocketmq::start::log_scanner::Checking;
 use crate::rocketmq::start::queue_front::QueueFile;
+use crate::store::cache::Cache;
 use crate::store::find::BeforeZeros;
 use crate::store::stripes::Look;
-use crate::store::{ReadAt, ReadError, Store, StorePath, zero_tail};
+use crate::store::{ReadAt, ReadError, Store, StorePath};
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
 
@@ -38,9 +39,10 @@ pub const ALL: Brokers = Brokers(&[&Kafka, &RocketMq]);
 
 /// What was put into words for another worker: [`Look::in_words`].
 pub fn look_from(words: &str) -> Option<Arc<dyn Look>> {
-    let plain: [Arc<dyn Look>; 3] = [
+    let plain: [Arc<dyn Look>; 4] = [
         Arc::new(WholeRecords),
         Arc::new(SoundBatches),
+        Arc::new(DecodedBatches),
         Arc::new(BeforeZeros),
     ];
     let plain = plain.into_iter().find(|look| look.in_words() == words);
@@ -133,10 +135,20 @@ impl Brokers {
         asked: &Asked,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Opened, BadRequest> {
+        Ok(self.open_cached(dropped, asked, progress)?.0)
+    }
+
+    /// Like [`Self::open`], and also returns the cache that the files are read through.
+    pub(crate) fn open_cached(
+        self,
+        dropped: Store,
+        asked: &Asked,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<(Opened, Cache), BadRequest> {
         let mut tell = |bytes, of| progress(Progress { bytes, of });
         let (mut dropped, mut findings) = dropped::look_into_archives(dropped, &mut tell);
         if let Some(capsule) = capsule::open::open(&dropped) {
-            return Ok(from_capsule(capsule, &dropped, findings));
+            return Ok((from_capsule(capsule, &dropped, findings), Cache::default()));
         }
         let conf = self.0.iter().find_map(|broker| broker.find_conf(&dropped));
         if let Some(conf) = &conf {
@@ -154,7 +166,7 @@ impl Brokers {
         let lesson = take_lesson(&mut dropped);
         let asked = asked.with(conf.as_ref());
         let folders = self.folders(&dropped);
-        let opened = match &asked.store {
+        let mut opened = match &asked.store {
             Some(name) => {
                 let named = |folder: &&StorePath| shown(folder) == shown(&StorePath::new(name));
                 let Some(folder) = folders.iter().find(named) else {
@@ -167,13 +179,14 @@ impl Brokers {
             }
             None => self.open_first(dropped, &folders, &asked, findings),
         };
-        Ok(Opened {
-            store: zero_tail::remembered(opened.store),
+        let cache = Cache::install(&mut opened.store);
+        let opened = Opened {
             conf,
             own_log,
             lesson,
             ..opened
-        })
+        };
+        Ok((opened, cache))
     }
 
     /// One that cannot be read tells nothing.
@@ -341,10 +354,13 @@ pub fn open(dropped: Store) -> Opened {
 
 /// Whether dropped files are opened in the same way: what else is asked for comes later.
 pub fn opens_alike(asked: &Asked, other: &Asked) -> bool {
+    finds_same_files(asked, other) && asked.edits == other.edits && asked.actions == other.actions
+}
+
+/// Returns true if both options select the same input files under the same paths.
+pub(crate) fn finds_same_files(asked: &Asked, other: &Asked) -> bool {
     let mut settings = ALL.0.iter().flat_map(|broker| broker.opened_by());
     asked.store == other.store
-        && asked.edits == other.edits
-        && asked.actions == other.actions
         && settings.all(|key| asked.settings.get(*key) == other.settings.get(*key))
 }
 

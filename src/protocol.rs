@@ -79,6 +79,8 @@ pub enum Request {
     },
     /// A view wants to know something; the answer bears the same number.
     Ask { id: u32, question: Question },
+    /// Passes on a [`Response::ZeroTails`] of the worker that recovered.
+    ZeroTails(Box<ZeroTails>),
 }
 
 /// What a view may ask about the open store and its recovery. Another view's question is one variant here, one of [`Answer`], and a line
@@ -219,7 +221,6 @@ impl Question {
             Self::Records { .. }
             | Self::AtRisk { .. }
             | Self::Check
-            | Self::Positions
             | Self::OtherNode { .. }
             | Self::WhatIf(_) => Image::Before,
             // Whose a fact is, only the worker knows that recovered: JSON does not tell.
@@ -229,13 +230,15 @@ impl Question {
             // Any other would have to be told all steps first.
             Self::StepsOf { .. } => Image::AfterReput,
             Self::Courses | Self::Matrix | Self::Beside(_) => Image::Before,
+            // The worker that recovered has the startup, the assessment and the cached bytes.
             Self::Plans
             | Self::PlansNow
+            | Self::Positions
             | Self::Remedies
             | Self::Script { .. }
             | Self::Archive { .. }
             | Self::Capsule { .. }
-            | Self::Link => Image::Before,
+            | Self::Link => Image::AfterReput,
             // The start is run once more; whoever ran it last knows how, and what it costs.
             Self::Moments { .. }
             | Self::Losses { .. }
@@ -425,6 +428,17 @@ pub enum Response {
     FirstHour {
         hazards: Vec<Finding>,
     },
+    /// The result is provisional: it assumes that `of` bytes of unused space hold only zeros, and `bytes` of them have been read. The first
+    /// one precedes the [`Self::Recovered`] or [`Self::Counted`] that it applies to.
+    Verifying {
+        bytes: u64,
+        of: u64,
+    },
+    /// The unused space held data. A new outcome follows, and all earlier answers are void.
+    Revised,
+    /// The provisional result, or its revision, is final.
+    Verified,
+    ZeroTails(Box<ZeroTails>),
     /// How far a question that takes its time is.
     Answering {
         id: u32,
@@ -443,6 +457,16 @@ pub enum Response {
     Died {
         why: String,
     },
+}
+
+/// Where the unused space of each file starts. With these offsets, other workers need not read that space again.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ZeroTails {
+    /// The options that the store was opened with.
+    pub asked: Asked,
+    pub starts: Vec<(StorePath, u64)>,
+    /// False while the result is provisional.
+    pub verified: bool,
 }
 
 /// An outcome without its lists, or up to [`PART`] members of one of them.

@@ -5,17 +5,21 @@
 //! |---|---|
 //! | [`open`] | what is known of the open store, and answers from it |
 //! | [`lists`] | the same for questions about lists, which go on where the last one left them |
+//! | [`verify`] | reads the unused space of the files after a provisional result |
 //!
 //! Not here: where it runs, which is its [`Host`]: a worker of the browser (`src/bin/reader`), or the machine on which the store lies
 //! (`storescope open`).
 
 mod lists;
 mod open;
+mod verify;
 
 use crate::broker::Asked;
 use crate::contents::lost::Lost;
 use crate::decode::num::u64_of;
-use crate::protocol::{Answer, BUILD, CapsuleOf, Opened, Part, Question, Request, Response};
+use crate::protocol::{
+    Answer, BUILD, CapsuleOf, Opened, Part, Question, Request, Response, ZeroTails,
+};
 use crate::recovery::edit;
 use crate::recovery::outcome::{StageName, UNASKED_BYTES};
 use crate::recovery::{Finding, Outcome, Progress, Severity};
@@ -43,6 +47,10 @@ pub trait Host: 'static {
     fn now(&self) -> i64;
     /// How much memory this program has taken, in bytes.
     fn memory(&self) -> f64;
+    /// Returns true if the host calls [`Reader::verify_slice`] between requests. Only such a host gets provisional results.
+    fn has_idle_time(&self) -> bool {
+        false
+    }
 }
 
 pub struct Reader<H: Host> {
@@ -50,6 +58,8 @@ pub struct Reader<H: Host> {
     open: Option<Open>,
     /// Of another reader's outcome, until it is learnt.
     heard: Option<Outcome>,
+    /// From another reader, or from the store that was open before an edit.
+    zero_tails: Option<Box<ZeroTails>>,
 }
 
 const NOTHING_OPEN: &str = "no store is open";
@@ -62,6 +72,7 @@ impl<H: Host> Reader<H> {
             host,
             open: None,
             heard: None,
+            zero_tails: None,
         }
     }
 
@@ -80,12 +91,20 @@ impl<H: Host> Reader<H> {
                     });
                 }
                 self.open = None;
+                self.zero_tails = None;
             }
             // The host has them.
             Request::Add { .. } => {}
             Request::Recover { asked } => {
-                self.open_asked(&asked, true)?;
-                self.recover(asked)?;
+                let has_idle_time = self.host.has_idle_time();
+                let open = self.open_asked(&asked, true)?;
+                let is_large = open.as_dropped.bytes() >= verify::MIN_STORE_BYTES;
+                open.cache.assume_unused_space(has_idle_time && is_large);
+                let recovered = self.recover(asked);
+                if let Some(open) = &self.open {
+                    open.cache.assume_unused_space(open.verification.is_some());
+                }
+                recovered?;
             }
             Request::Glance { asked } => {
                 if let Some(foreseen) = brokers::glance(self.host.dropped()?, &asked) {
@@ -104,11 +123,36 @@ impl<H: Host> Reader<H> {
                 self.open_asked(&asked, false)?.learn(outcome, &asked);
             }
             Request::Ask { id, question } => self.ask(id, question)?,
+            Request::ZeroTails(tails) => {
+                self.zero_tails = Some(tails);
+                self.adopt_zero_tails();
+            }
         }
         Ok(())
     }
 
+    fn adopt_zero_tails(&self) {
+        if let (Some(open), Some(tails)) = (&self.open, &self.zero_tails)
+            && brokers::finds_same_files(&open.asked, &tails.asked)
+        {
+            open.cache.adopt(&tails.starts);
+        }
+    }
+
     fn ask(&mut self, id: u32, question: Question) -> Result<(), String> {
+        // A file that leaves the page cannot be revised.
+        if matches!(
+            question,
+            Question::Json
+                | Question::Report(_)
+                | Question::Capsule { .. }
+                | Question::Link
+                | Question::Script { .. }
+                | Question::Archive { .. }
+                | Question::LossLines { .. }
+        ) {
+            self.finish_verification()?;
+        }
         match question {
             Question::Beside(_)
             | Question::Plans
@@ -164,8 +208,8 @@ impl<H: Host> Reader<H> {
             let mut tell = tell(self.host.clone(), reading);
             let mut silent = |_: Progress| {};
             let progress: &mut dyn FnMut(Progress) = if read_all { &mut tell } else { &mut silent };
-            let opened = brokers::ALL
-                .open(self.host.dropped()?, asked, progress)
+            let (opened, cache) = brokers::ALL
+                .open_cached(self.host.dropped()?, asked, progress)
                 .map_err(|bad| bad.to_string())?;
             let edited =
                 edit::apply(&opened.store, &asked.edits).map_err(|error| error.to_string())?;
@@ -194,7 +238,21 @@ impl<H: Host> Reader<H> {
                     facts: about.facts(),
                 }),
             })));
+            if let Some(before) = self
+                .open
+                .as_ref()
+                .filter(|_| read_all && self.host.has_idle_time())
+            {
+                self.zero_tails = Some(Box::new(ZeroTails {
+                    asked: before.asked.clone(),
+                    starts: before.cache.zero_tails(false),
+                    verified: true,
+                }));
+            }
             self.open = Some(Open {
+                cache,
+                verification: None,
+                assessments: Vec::new(),
                 conf: opened.conf,
                 own_log: opened.own_log,
                 found: match asked.actions.is_empty() {
@@ -213,6 +271,7 @@ impl<H: Host> Reader<H> {
                 lost: Ok(Lost::default()),
                 lists: Lists::default(),
             });
+            self.adopt_zero_tails();
         }
         self.open.as_mut().ok_or_else(|| NOTHING_OPEN.to_owned())
     }
@@ -236,8 +295,11 @@ impl<H: Host> Reader<H> {
         });
         let overview = Box::new(Overview::of(outcome));
         let memory = self.host.memory();
-        self.host
-            .post(&Response::Recovered { overview, memory }, None);
+        open.asked = asked.clone();
+        self.report_verification();
+        self.share_zero_tails();
+        self.send(&Response::Recovered { overview, memory });
+        let open = self.open.as_mut().ok_or(NOTHING_OPEN)?;
         for stage in &recovered.stages {
             let image = Some(stage.after.to_store());
             match stage.name {
@@ -247,7 +309,7 @@ impl<H: Host> Reader<H> {
             }
         }
         open.lists = Lists::of(outcome, &asked);
-        open.asked = asked;
+        open.assessments.clear();
         let is_small = outcome.ledger.total.bytes <= UNASKED_BYTES;
         open.outcome = Some(outcome.clone());
         open.started = Some(Rc::new(recovered));
@@ -256,6 +318,7 @@ impl<H: Host> Reader<H> {
             self.count_losses();
         } else {
             let (losses, sentence) = open.count_affected_losses(&mut tell);
+            self.report_verification();
             self.send(&Response::Counted { losses, sentence });
         }
         self.tell_first_hour();
@@ -280,6 +343,7 @@ impl<H: Host> Reader<H> {
             .as_mut()
             .and_then(|open| open.count_losses(&mut tell));
         if let Some((losses, sentence)) = counted {
+            self.report_verification();
             self.send(&Response::Counted { losses, sentence });
         }
     }

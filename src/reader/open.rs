@@ -2,6 +2,7 @@
 
 use super::NOTHING_OPEN;
 use super::lists::Lists;
+use super::verify::Verification;
 use crate::broker::{Asked, Broker, BrokerConf, Recovered};
 use crate::brokers;
 use crate::capsule::pack::pack;
@@ -9,7 +10,7 @@ use crate::contents::Seen;
 use crate::contents::lost::{Again, LossFilter, Lost};
 use crate::contents::positions::Positions;
 use crate::decode::num::usize_of;
-use crate::evidence::inputs;
+use crate::evidence::{Evidence, inputs};
 use crate::protocol::{Answer, Question};
 use crate::recovery::action::AtRisk;
 use crate::recovery::edit::{self, Edit};
@@ -22,10 +23,11 @@ use crate::recovery::{Finding, Outcome, Place, Progress};
 use crate::report::loss_lines::Lines;
 use crate::report::{self, script};
 use crate::store::as_tar::write_tar;
+use crate::store::cache::Cache;
 use crate::store::{ReadError, Store};
 use crate::view_model::{advice, file_rows, text};
-use crate::what_if::assessment::{Scope, assess, count_losses};
-use crate::what_if::evidence::evidence_within;
+use crate::what_if::assessment::{Scope, count_losses};
+use crate::what_if::evidence::{Assessment, evidence_from};
 use crate::what_if::{self, Gist};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -51,7 +53,15 @@ pub struct Open {
     pub is_counted: bool,
     pub lost: Result<Lost, ReadError>,
     pub lists: Lists,
+    pub cache: Cache,
+    /// Present while the result is provisional.
+    pub verification: Option<Verification>,
+    /// The assessments of `started`, each with the scope that it was made for.
+    pub assessments: Vec<(Scope, Rc<Assessment>)>,
 }
+
+/// Retention depends on the clock, so an older assessment is made again.
+const ASSESSMENT_LIFETIME_MS: u64 = 10 * 60 * 1000;
 
 /// Of a run of messages: more than there are pixels help nobody.
 const MOMENTS: u32 = 1000;
@@ -67,6 +77,7 @@ impl Open {
             self.lists = Lists::of(&outcome, asked);
             self.asked = with_conf;
             self.started = None;
+            self.assessments.clear();
         }
         self.outcome = Some(outcome);
     }
@@ -108,21 +119,56 @@ impl Open {
         (losses, sentence)
     }
 
+    /// Returns the assessment of the open store. All questions with the same scope share one.
+    fn assessment(
+        &mut self,
+        scope: Scope,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Rc<Assessment>, String> {
+        let is_current = |made: &Scope| match (made.now_ms, scope.now_ms) {
+            _ if self.asked.at.is_some() => true,
+            (Some(then), Some(now)) => then.abs_diff(now) < ASSESSMENT_LIFETIME_MS,
+            (then, now) => then == now,
+        };
+        let covers = |made: &Scope| is_current(made) && (made.faster_plans || !scope.faster_plans);
+        if let Some((_, known)) = self.assessments.iter().rfind(|(made, _)| covers(made)) {
+            return Ok(known.clone());
+        }
+        let started = self.start(progress)?;
+        let assessment = Assessment::of(&self.store, &started, &self.asked, scope, progress);
+        let assessment = Rc::new(assessment);
+        self.assessments
+            .retain(|(made, _)| made.now_ms.is_some() != scope.now_ms.is_some());
+        self.assessments.push((scope, assessment.clone()));
+        Ok(assessment)
+    }
+
     fn plans(
         &mut self,
         scope: Scope,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Vec<Plan>, String> {
-        let started = self.start(progress)?;
-        let plans = assess(
-            &self.store,
-            &started,
-            &self.asked,
-            scope,
-            &mut drop,
-            progress,
-        );
+        let plans = self.assessment(scope, progress)?.plans.clone();
         plans.map_err(|untried| untried.to_string())
+    }
+
+    /// Returns the data for a report or a capsule. `asked` may add a startup time to the options of the open store.
+    fn evidence(
+        &mut self,
+        asked: &Asked,
+        now: i64,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Evidence, String> {
+        if let Some(evidence) = Evidence::of(&self.store, asked) {
+            return Ok(evidence.clone());
+        }
+        let started = brokers::recover(&self.store, asked, false, progress);
+        let started = started.map_err(|bad| bad.to_string())?;
+        let scope = Scope::at(now).for_evidence(&started.outcome);
+        let assessment = self.assessment(scope, progress)?;
+        let found = &self.findings;
+        evidence_from(&self.store, found, asked, started, &assessment, progress)
+            .map_err(|untried| untried.to_string())
     }
 
     /// What clean-up deletes behind a start at that moment, where a person should hear of it before.
@@ -229,14 +275,7 @@ impl Open {
                 Answer::Json(outcome.to_json())
             }
             Question::Report(wanted) => {
-                let evidence = evidence_within(
-                    &self.store,
-                    &self.findings,
-                    &self.asked,
-                    Scope::at(now),
-                    progress,
-                );
-                let evidence = evidence.map_err(|untried| untried.to_string())?;
+                let evidence = self.evidence(&self.asked.clone(), now, progress)?;
                 Answer::Report(report::report(evidence, &wanted))
             }
             Question::Moments { stretch } => {
@@ -290,7 +329,7 @@ impl Open {
                     Scope {
                         faster_plans: true,
                         now_ms,
-                        whole_log: false,
+                        ..Scope::default()
                     },
                     progress,
                 ))
@@ -398,22 +437,14 @@ impl Open {
     }
 
     fn capsule(
-        &self,
+        &mut self,
         with_names: bool,
         page: Option<&str>,
         now: i64,
         capsule: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(String, Option<String>), String> {
-        let asked = self.asked_at(now);
-        let answers = evidence_within(
-            &self.store,
-            &self.findings,
-            &asked,
-            Scope::at(now),
-            progress,
-        );
-        let answers = answers.map_err(|untried| untried.to_string())?;
+        let answers = self.evidence(&self.asked_at(now), now, progress)?;
         let packed = pack(&self.store, answers, now, with_names);
         let packed = packed.map_err(|error| error.to_string())?;
         match page {

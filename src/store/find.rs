@@ -82,6 +82,15 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64,
     }
 }
 
+/// Like [`end_of_data_before`], for a range that is expected to hold only zeros: one crew reads all of it.
+pub(crate) fn end_of_data_in(file: &dyn ReadAt, part: Range<u64>) -> Result<u64, ReadError> {
+    let end = end_before_holes(file, part.start, part.end);
+    match end_by_crew(file, part.start..end) {
+        Some(found) => Ok(found),
+        None => end_of_data_before(file, part.start, end),
+    }
+}
+
 fn end_by_reading(file: &dyn ReadAt, part: Range<u64>) -> Result<u64, ReadError> {
     let mut bytes = vec![0; usize_of(part.end.saturating_sub(part.start))];
     file.read_exact_at(part.start, &mut bytes)?;

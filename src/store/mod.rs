@@ -5,6 +5,7 @@
 pub mod archive;
 pub mod as_tar;
 pub mod as_zip;
+pub(crate) mod cache;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod disk;
 pub mod find;
@@ -15,7 +16,6 @@ pub mod pieces;
 mod read_at;
 pub mod stripes;
 mod window;
-pub(crate) mod zero_tail;
 
 pub use read_at::{Dated, ReadAt, ReadError};
 pub use window::{PAGE, Window};

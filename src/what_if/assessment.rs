@@ -23,6 +23,8 @@ use std::collections::BTreeSet;
 pub struct Scope {
     /// Search all of a large log for losses, and not only the files that startup affects.
     pub whole_log: bool,
+    /// Count the losses of the unrepaired store in all of a large log. Repairs are still judged by the files that startup affects.
+    pub all_losses: bool,
     /// Also look for plans that only shorten the startup. They never change the advice.
     pub faster_plans: bool,
     /// The current time in Unix milliseconds. Retention is simulated for it unless a startup time was given.
@@ -35,6 +37,14 @@ impl Scope {
         Self {
             now_ms: Some(now_ms),
             ..Self::default()
+        }
+    }
+
+    /// Adjusts the scope for a report or a capsule, which lists the faster plans unless the log is large.
+    pub(crate) fn for_evidence(self, outcome: &Outcome) -> Self {
+        Self {
+            faster_plans: self.whole_log || outcome.ledger.total.bytes <= UNASKED_BYTES,
+            ..self
         }
     }
 }
@@ -59,6 +69,18 @@ pub(crate) fn count_losses(
         cleaned: if skipped.is_empty() { count.cleaned } else { 0 },
         ..count
     }))
+}
+
+/// Writes the result of [`count_losses`] into the outcome. If a file cannot be read, the outcome gets a finding that says so.
+pub fn record_losses(
+    found: &Store,
+    started: &mut Recovered,
+    asked: &Asked,
+) -> Result<(), ReadError> {
+    let counted = count_losses(found, started, asked, &mut |_| {});
+    started.outcome.losses =
+        counted.inspect_err(|error| record_unread(&mut started.outcome, error))?;
+    Ok(())
 }
 
 /// Returns the files of a large log that need not be searched for losses.
@@ -117,6 +139,7 @@ pub fn assess(
             .collect(),
         is_thorough,
         faster_plans: scope.faster_plans,
+        all_losses: scope.all_losses,
     };
     search.run(started, visit)
 }
@@ -141,19 +164,21 @@ pub fn advise(
 }
 
 /// Writes the result of [`assess`] into an outcome.
-fn record(outcome: &mut Outcome, plans: Result<&[Plan], &Untried>) {
+pub(super) fn record(outcome: &mut Outcome, plans: Result<&[Plan], &Untried>) {
     match plans {
         Ok(plans) => {
             if let Some(unrepaired) = plans.iter().find(|plan| plan.is_as_it_is()) {
                 outcome.losses = unrepaired.expect.losses;
             }
         }
-        Err(Untried::Unread(error)) => {
-            let facts = facts! { path = Fact::path(error.file.as_str()), at = error.offset, why = error.why.clone() };
-            let finding = Finding::new("losses-unread", Severity::Warning, None, facts);
-            outcome.findings.insert(0, finding.limiting());
-        }
+        Err(Untried::Unread(error)) => record_unread(outcome, error),
         Err(Untried::Asked(_)) => {}
     }
     outcome.advice = Some(advice::advice(outcome, plans.ok()));
+}
+
+fn record_unread(outcome: &mut Outcome, error: &ReadError) {
+    let facts = facts! { path = Fact::path(error.file.as_str()), at = error.offset, why = error.why.clone() };
+    let finding = Finding::new("losses-unread", Severity::Warning, None, facts);
+    outcome.findings.insert(0, finding.limiting());
 }

@@ -1,14 +1,15 @@
 //! All that a store says of itself, worked out in one go: what a capsule tells when the store is far away.
 
-use super::assessment::{Scope, advise};
+use super::assessment::{Scope, assess, record};
 use super::{Untried, candidates};
-use crate::broker::Asked;
+use crate::broker::{Asked, Recovered};
 use crate::brokers;
 use crate::evidence::Evidence;
 use crate::evidence::inputs;
 use crate::recovery::checked::Checked;
 use crate::recovery::losses::Loss;
 use crate::recovery::outcome::{EndKind, UNASKED_BYTES};
+use crate::recovery::plan::Plan;
 use crate::recovery::{Finding, Progress};
 use crate::store::Store;
 use crate::view_model::text;
@@ -38,22 +39,54 @@ pub fn evidence_within(
     if let Some(evidence) = Evidence::of(store, asked) {
         return Ok(evidence.clone());
     }
-    let mut started = brokers::recover(store, asked, false, progress)?;
-    let is_small = scope.whole_log || started.outcome.ledger.total.bytes <= UNASKED_BYTES;
-    let mut lost = Runs::default();
-    let scope = Scope {
-        faster_plans: is_small,
-        ..scope
-    };
-    let plans = advise(
-        store,
-        &mut started,
-        asked,
-        scope,
-        &mut |loss| lost.add(loss),
-        progress,
-    )
-    .ok();
+    let started = brokers::recover(store, asked, false, progress)?;
+    let scope = scope.for_evidence(&started.outcome);
+    let assessment = Assessment::of(store, &started, asked, scope, progress);
+    evidence_from(store, found, asked, started, &assessment, progress)
+}
+
+/// The result of [`assess`] with the losses that it found, in a form that can be kept.
+pub(crate) struct Assessment {
+    pub plans: Result<Vec<Plan>, Untried>,
+    /// The losses of the unrepaired store. After the first [`ONE_BY_ONE`], consecutive ones are merged.
+    pub losses: Vec<Loss>,
+    whole_log: bool,
+}
+
+impl Assessment {
+    pub fn of(
+        store: &Store,
+        started: &Recovered,
+        asked: &Asked,
+        scope: Scope,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Self {
+        let mut lost = Runs::default();
+        let visit = &mut |loss| lost.add(loss);
+        let plans = match started.outcome.end.kind {
+            EndKind::Unreadable => Ok(Vec::new()),
+            _ => assess(store, started, asked, scope, visit, progress),
+        };
+        Self {
+            plans,
+            losses: lost.into_rows(),
+            whole_log: scope.whole_log,
+        }
+    }
+}
+
+/// Like [`evidence_within`], for a startup that has already been assessed.
+pub(crate) fn evidence_from(
+    store: &Store,
+    found: &[Finding],
+    asked: &Asked,
+    mut started: Recovered,
+    assessment: &Assessment,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Evidence, Untried> {
+    let is_small = assessment.whole_log || started.outcome.ledger.total.bytes <= UNASKED_BYTES;
+    record(&mut started.outcome, assessment.plans.as_deref());
+    let plans = assessment.plans.clone().ok();
     // The advice also depends on `found`, so readers derive it from the plans and all findings.
     started.outcome.advice = None;
     // A finding says what could not be read. Everything that depends on it is left out.
@@ -88,7 +121,7 @@ pub fn evidence_within(
             .then(|| brokers::positions(store, &started, asked).ok())
             .flatten(),
         inputs,
-        losses: is_read.then(|| lost.into_rows()),
+        losses: is_read.then(|| assessment.losses.clone()),
         outcome: started.outcome,
     })
 }

@@ -17,6 +17,7 @@ use crate::recovery::losses::Loss;
 use crate::recovery::plan::{Expected, Plan, Remedy};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
+use std::mem::take;
 
 /// Files that stop a startup are repaired one after the other, up to this many.
 const MOST_NEEDED: usize = 64;
@@ -33,7 +34,7 @@ pub fn plans(
     let scope = Scope {
         whole_log: true,
         faster_plans: true,
-        now_ms: None,
+        ..Scope::default()
     };
     assess(store, started, asked, scope, &mut drop, progress)
 }
@@ -57,6 +58,21 @@ fn keep_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
     }
 }
 
+/// Returns true if the lost message was stored in one of these log files.
+fn is_in_files(loss: &Loss, store: &Store, files: &BTreeSet<StorePath>) -> bool {
+    // A destroyed message has only a log offset. The name of a log file is the offset at which it starts.
+    let last_end = || {
+        let last = files.last()?;
+        let start: i64 = last.name().parse().ok()?;
+        start.checked_add_unsigned(store.get(last)?.size())
+    };
+    let place = loss.place.as_ref();
+    place.is_some_and(|place| files.contains(&place.file))
+        || loss
+            .physical_offset
+            .is_some_and(|offset| last_end().is_some_and(|end| offset < end))
+}
+
 pub(super) struct Search<'s> {
     pub simulator: Simulator<'s>,
     /// One version from each other group of versions that the files allow.
@@ -64,6 +80,8 @@ pub(super) struct Search<'s> {
     /// Whether a startup that loses nothing is also tested against a second crash. That costs another recovery.
     pub is_thorough: bool,
     pub faster_plans: bool,
+    /// See [`Scope::all_losses`].
+    pub all_losses: bool,
 }
 
 impl Search<'_> {
@@ -75,12 +93,19 @@ impl Search<'_> {
     ) -> Result<Vec<Plan>, Untried> {
         let (found, asked) = (self.simulator.found, self.simulator.asked.clone());
         let mut damaged = Vec::new();
+        let postponed = self.all_losses.then(|| take(&mut self.simulator.skipped));
+        let mut postponed = postponed.unwrap_or_default();
         let mut base = self
             .simulator
             .judge(found, started, &asked, &[], &mut |loss| {
                 keep_damaged(&mut damaged, &loss);
+                // A repair would seem to save every loss in a file that is skipped.
+                if loss.fate.is_loss() && is_in_files(&loss, found, &postponed) {
+                    postponed.clear();
+                }
                 visit(loss);
             })?;
+        self.simulator.skipped.append(&mut postponed);
         if self.is_thorough || base.plan.expect.lost() != Some(0) {
             base.plan.expect.lost_by_crash = self.simulator.next_crash(&base.plan, started)?.lost;
         }

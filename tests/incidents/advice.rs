@@ -8,9 +8,9 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const LOG: &str = "commitlog/00000000000000000000";
+pub const LOG: &str = "commitlog/00000000000000000000";
 
-fn incident(name: &str) -> Scratch {
+pub fn incident(name: &str) -> Scratch {
     Scratch::unpack(&format!("incidents/{name}"))
 }
 
@@ -64,12 +64,12 @@ fn read<const N: usize>(path: &Path, offset: u64) -> [u8; N] {
     bytes
 }
 
-fn overwrite(path: &Path, offset: u64, bytes: &[u8]) {
+pub fn overwrite(path: &Path, offset: u64, bytes: &[u8]) {
     let file = File::options().write(true).open(path).unwrap();
     file.write_all_at(bytes, offset).unwrap();
 }
 
-fn zero_middle_page(store: Scratch) -> Scratch {
+pub fn zero_middle_page(store: Scratch) -> Scratch {
     let log = store.store.join(LOG);
     let mut end = 0;
     while read(&log, end + 4) == [0xda, 0xa3, 0x20, 0xa7] {

@@ -2,5 +2,7 @@
 
 #[cfg(unix)]
 mod advice;
+#[cfg(unix)]
+mod reads;
 mod released;
 mod scratch;

@@ -15,10 +15,11 @@ mod wire;
 use blob_file::BlobFile;
 use blob_parts::BlobParts;
 use crew::Workers;
+use gloo::timers::callback::Timeout;
 use js_sys::Array;
 use lately::Lately;
 use read_ahead::ReadAhead;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use storescope::language::fetched;
 use storescope::protocol::{BUILD, Request, Response};
@@ -45,22 +46,45 @@ fn serve(scope: DedicatedWorkerGlobalScope) {
         scope: scope.clone(),
         dropped: RefCell::default(),
     });
-    let mut reader = Reader::new(worker.clone());
+    let reader = Rc::new(RefCell::new(Reader::new(worker.clone())));
+    let is_verifying = Rc::new(Cell::new(false));
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let data = event.data();
         let answered = wire::unpack(&data).and_then(|request| {
             worker.take(&request, &data)?;
             let text = wire::get(&data, wire::TEXT).and_then(|text| text.as_string());
+            let mut reader = reader.borrow_mut();
             reader.answer(request, &text.unwrap_or_default())
         });
         if let Err(why) = answered {
             worker.post(&Response::Failed { why }, None);
+        }
+        if reader.borrow().is_provisional() && !is_verifying.replace(true) {
+            verify_later(reader.clone(), worker.clone(), is_verifying.clone());
         }
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     on_message.forget();
     let build = BUILD.to_owned();
     post(&scope, &Response::Ready { build }, Beside::default());
+}
+
+/// Verifies the unused space one slice per task, so that the page's questions are answered in between.
+fn verify_later(
+    reader: Rc<RefCell<Reader<Worker>>>,
+    worker: Rc<Worker>,
+    is_verifying: Rc<Cell<bool>>,
+) {
+    let slice = move || {
+        if let Err(why) = reader.borrow_mut().verify_slice() {
+            worker.post(&Response::Failed { why }, None);
+        }
+        is_verifying.set(reader.borrow().is_provisional());
+        if is_verifying.get() {
+            verify_later(reader, worker, is_verifying);
+        }
+    };
+    Timeout::new(0, slice).forget();
 }
 
 /// A panic ends this worker. The page is told why, and can go on.
@@ -179,6 +203,10 @@ impl Host for Worker {
 
     fn now(&self) -> i64 {
         js_sys::Date::now() as i64
+    }
+
+    fn has_idle_time(&self) -> bool {
+        true
     }
 
     /// It never shrinks.

@@ -84,8 +84,8 @@ impl Call {
     pub fn scope(&self) -> Scope {
         Scope {
             whole_log: self.full,
-            faster_plans: false,
             now_ms: super::now_ms(),
+            ..Scope::default()
         }
     }
 

@@ -6,15 +6,16 @@ use super::{failed, open, tell_unread, wrong_call};
 use serde_json::{Value as Json, json};
 use std::process::ExitCode;
 use storescope::broker::Asked;
-use storescope::brokers::{self, Opened};
+use storescope::brokers::Opened;
 use storescope::contents::log_pair::LogPair;
 use storescope::language::Language;
 use storescope::recovery::difference::{Difference, difference};
 use storescope::recovery::edit::Edit;
-use storescope::recovery::outcome::{EndKind, Outcome, SCHEMA, UNASKED_BYTES};
+use storescope::recovery::outcome::{EndKind, Outcome, SCHEMA};
 use storescope::store::StorePath;
 use storescope::view_model::{side_by_side, steps, text};
 use storescope::what_if::WhatIf;
+use storescope::what_if::assessment::record_losses;
 use storescope::what_if::logs;
 
 pub fn compare(call: &Call, opened: Opened) -> ExitCode {
@@ -93,11 +94,9 @@ fn recovered(opened: &Opened, asked: &Asked) -> Result<Outcome, String> {
     };
     let recovered = what_if.recover(&opened.store, &mut |_| {});
     let mut recovered = recovered.map_err(|bad| bad.to_string())?;
-    if recovered.outcome.ledger.total.bytes <= UNASKED_BYTES {
-        // The comparison is still useful without the count.
-        if let Err(error) = brokers::count_losses(&opened.store, &mut recovered, asked, &mut drop) {
-            terminal::tell(&error.to_string());
-        }
+    // The comparison is still useful without the count.
+    if let Err(error) = record_losses(&opened.store, &mut recovered, asked) {
+        terminal::tell(&error.to_string());
     }
     let mut outcome = recovered.outcome;
     text::fill_sentences(&mut outcome);

@@ -268,17 +268,11 @@ fn check(call: &Call, opened: Opened) -> ExitCode {
         .outcome
         .findings
         .splice(0..0, opened.findings.clone());
+    let mut scope = call.scope();
+    scope.all_losses = true;
     // The check itself reports what could not be read.
-    let plans = telling(|tell| advise(store, &mut started, asked, call.scope(), &mut drop, tell));
-    let is_partial = plans
-        .iter()
-        .flatten()
-        .any(|plan| plan.expect.unexamined_bytes > 0);
-    checked.losses = match is_partial {
-        true => telling(|tell| brokers::losses(store, &started, asked, &mut drop, tell))
-            .unwrap_or_default(),
-        false => started.outcome.losses,
-    };
+    let _ = telling(|tell| advise(store, &mut started, asked, scope, &mut drop, tell));
+    checked.losses = started.outcome.losses;
     checked.advice = started.outcome.advice;
     checked.findings.splice(0..0, opened.findings);
     text::fill_finding_sentences(&mut checked.findings);

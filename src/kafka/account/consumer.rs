@@ -10,6 +10,7 @@ use crate::kafka::format::record::Fault;
 use crate::kafka::open::replicas::Replicas;
 use crate::kafka::options::Options;
 use crate::kafka::release::Policy;
+use crate::kafka::start::ahead::Ahead;
 use crate::kafka::start::batches::{Batch, Batches, fault_thrown};
 use crate::kafka::start::load_log::Log;
 use crate::kafka::start::segment::Segments;
@@ -158,6 +159,8 @@ struct Consumer {
     given: Given,
     /// The batch that gave nothing last, and from which offset on it does not: it is not opened anew for each offset in it.
     empty: Option<(StorePath, u64, i64)>,
+    /// The crew that decodes the current segment. It is kept from one fetch to the next.
+    ahead: Option<(StorePath, Option<Ahead>)>,
 }
 
 /// Why a consumer comes no further.
@@ -189,6 +192,7 @@ pub(crate) fn consume(
         position: log.start,
         given: Given::default(),
         empty: None,
+        ahead: None,
     };
     let mut in_vain = 0;
     // Offsets that go back lead a consumer to where it was.
@@ -230,6 +234,7 @@ pub(crate) fn first_from(
         position: offset,
         given: Given::default(),
         empty: None,
+        ahead: None,
     };
     while consumer.position < log.end {
         let from = consumer.position;
@@ -305,6 +310,7 @@ pub(crate) fn gets_over(batches: &mut Batches<'_>) -> Result<bool, ReadError> {
         position: i64::MIN,
         given: Given::default(),
         empty: None,
+        ahead: None,
     };
     let decoded = match batches.next() {
         Ok(Some(batch)) => consumer.decode(batches, &batch),
@@ -383,11 +389,22 @@ impl Consumer {
             return Ok(());
         };
         let mut batches = fetched.batches(&broker.policy);
+        batches.ahead = match self.ahead.take() {
+            Some((path, ahead)) if path == fetched.path => ahead,
+            _ if most == FETCH && !batches.is_of_messages() => Ahead::decoding(&*fetched.file),
+            _ => None,
+        };
         let (from, mut last) = (batches.position(), None);
-        while let Some(batch) = batches.next()? {
-            self.decode(&mut batches, &batch)?;
-            last = Some(batch);
-        }
+        let mut decode_all = || -> Result<(), Stopped> {
+            while let Some(batch) = batches.next()? {
+                self.decode(&mut batches, &batch)?;
+                last = Some(batch);
+            }
+            Ok(())
+        };
+        let decoded = decode_all();
+        self.ahead = Some((fetched.path.clone(), batches.ahead.take()));
+        decoded?;
         broker.progress(batches.position().saturating_sub(from));
         if let Some(last) = last {
             self.position = last.last_offset(&fetched.path)?.saturating_add(1);
@@ -420,6 +437,19 @@ impl Consumer {
         if !batch.is_v2() {
             for (offset, is_sound) in batches.messages(batch)? {
                 self.take(offset, is_sound)?;
+            }
+            return Ok(());
+        }
+        if batches.is_known_dense(batch) {
+            let last = batch.last_offset(batches.path())?;
+            if batch.is_control() {
+                self.given.ends.add(batch.offset, last);
+            }
+            if last >= self.position {
+                self.given
+                    .offsets
+                    .add(batch.offset.max(self.position), last);
+                self.position = last.saturating_add(1);
             }
             return Ok(());
         }

@@ -198,7 +198,7 @@ impl Listener {
         let in_file = |error: ReadError| error.in_file(path.as_str());
         let end = end_of_data(&**file, 0).map_err(in_file)?;
         let open = || Batches::new(&**file, path, 0, file.size()).read_as(reading);
-        let (mut batches, mut ahead) = (open().helped(&**file, 0..end), open());
+        let (mut batches, mut ahead) = (open().helped(&**file, 0..file.size()), open());
         let mut search = BehindDamage::new(&**file, path);
         // The file before may end early, and a file between the two may be missing.
         self.has_room = true;

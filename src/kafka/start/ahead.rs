@@ -5,47 +5,84 @@
 
 use crate::decode::num::{u64_of, usize_of};
 use crate::kafka::format::batch::{self, Header};
+use crate::kafka::format::compression::Zstd;
+use crate::kafka::format::record;
 use crate::store::ReadAt;
 use crate::store::stripes::{LONGEST, Look, Noted, Offer, Sight, Stretch, Stripes};
 use std::ops::Range;
 
-pub(super) struct Ahead {
+pub(crate) struct Ahead {
     stripes: Stripes,
     /// It begins with the next batch.
     sound: Stretch,
     /// Where in its notes that of the last one stands.
     note: Range<usize>,
+    /// The position of the last one.
+    last: Option<u64>,
+    is_decoded: bool,
 }
 
 impl Ahead {
     pub fn of(file: &dyn ReadAt, part: Range<u64>) -> Option<Self> {
-        Some(Self {
-            stripes: Stripes::of_part(file, part, SoundBatches)?,
-            sound: Stretch::default(),
-            note: 0..0,
-        })
+        Some(Self::new(
+            Stripes::of_part(file, part, SoundBatches)?,
+            false,
+        ))
     }
 
-    /// Asked from front to back.
+    /// Has the crew also decode the records, for [`Self::is_dense`].
+    pub fn decoding(file: &dyn ReadAt) -> Option<Self> {
+        Some(Self::new(Stripes::of(file, DecodedBatches)?, true))
+    }
+
+    fn new(stripes: Stripes, is_decoded: bool) -> Self {
+        Self {
+            stripes,
+            sound: Stretch::default(),
+            note: 0..0,
+            last: None,
+            is_decoded,
+        }
+    }
+
+    /// Asked from front to back. The last batch may be asked for again.
     pub fn sound_at(&mut self, position: u64) -> Option<Header> {
+        if let Some(note) = self.note_at(position) {
+            return Some(Header::new(note));
+        }
         if self.sound.is_empty() || self.sound.start != position {
             let Offer::Stretch(sound) = self.stripes.offer_at(position) else {
                 return None;
             };
-            (self.sound, self.note) = (sound, 0..0);
+            (self.sound, self.note, self.last) = (sound, 0..0, None);
         }
         let header = Header::new(self.sound.notes.get(self.note.end..)?);
         let size = likely_size(&header)?;
+        let noted = match self.is_decoded {
+            true => batch::HEADER.saturating_add(1),
+            false => noted_of(&header, size),
+        };
         self.sound.start = position.saturating_add(u64_of(size));
-        self.note = self.note.end..self.note.end.saturating_add(noted_of(&header, size));
+        self.note = self.note.end..self.note.end.saturating_add(noted);
+        self.last = Some(position);
         Some(header)
+    }
+
+    fn note_at(&self, position: u64) -> Option<&[u8]> {
+        let note = self.sound.notes.get(self.note.clone());
+        note.filter(|_| self.last == Some(position))
     }
 
     /// Bytes of the file, if they are the last sound batch and it was noted whole.
     pub fn whole(&self, bytes: Range<u64>) -> Option<&[u8]> {
-        let note = self.sound.notes.get(self.note.clone())?;
-        let size = likely_size(&Header::new(note)).filter(|size| *size == note.len())?;
-        (bytes == (self.sound.start.saturating_sub(u64_of(size))..self.sound.start)).then_some(note)
+        let note = self.note_at(bytes.start).filter(|_| !self.is_decoded)?;
+        (bytes.end == self.sound.start && likely_size(&Header::new(note)) == Some(note.len()))
+            .then_some(note)
+    }
+
+    /// Returns true if the last sound batch is at `position` and a client decodes one record for each of its offsets.
+    pub fn is_dense(&self, position: u64) -> bool {
+        self.is_decoded && self.note_at(position).and_then(<[u8]>::last) == Some(&1)
     }
 }
 
@@ -68,29 +105,65 @@ impl Look for SoundBatches {
     }
 
     fn note(&self, sight: Sight<'_>, notes: &mut Vec<u8>) -> Noted {
-        let mut good = 0;
-        let needs = loop {
-            let rest = sight.bytes.get(good..).unwrap_or_default();
-            let Some(head) = rest.get(..batch::HEADER) else {
-                break Some(batch::HEADER);
-            };
-            let header = Header::new(head);
-            let Some(size) = likely_size(&header).filter(|_| good < sight.until) else {
-                break None;
-            };
-            match rest.get(..size) {
-                None => break Some(size),
-                Some(bytes) if header.crc() != Ok(batch::computed_crc(bytes)) => break None,
-                Some(bytes) => notes.extend(bytes.iter().take(noted_of(&header, size))),
-            }
-            good = good.saturating_add(size);
-        };
-        Noted { good, needs }
+        each_sound(sight, |header, bytes| {
+            notes.extend(bytes.iter().take(noted_of(header, bytes.len())));
+        })
     }
 
     fn in_words(&self) -> String {
         "batches".to_owned()
     }
+}
+
+/// The same batches. The note of each is its header and one byte for [`Ahead::is_dense`].
+pub(crate) struct DecodedBatches;
+
+impl Look for DecodedBatches {
+    fn first_in(&self, bytes: &[u8], at: u64) -> Option<usize> {
+        SoundBatches.first_in(bytes, at)
+    }
+
+    fn note(&self, sight: Sight<'_>, notes: &mut Vec<u8>) -> Noted {
+        each_sound(sight, |header, bytes| {
+            notes.extend(bytes.iter().take(batch::HEADER));
+            notes.push(u8::from(is_dense(header, bytes).unwrap_or(false)));
+        })
+    }
+
+    fn in_words(&self) -> String {
+        "decoded batches".to_owned()
+    }
+}
+
+fn is_dense(header: &Header, bytes: &[u8]) -> Option<bool> {
+    let first = header.offset().ok()?;
+    let last = first.checked_add(header.last_offset_delta().ok()?.into())?;
+    // What the stricter zstd decoder accepts, every version accepts.
+    let read = record::streamed(bytes, Zstd::ToTheEnd);
+    let offsets = read.records.iter().map(|record| record.offset);
+    Some(read.fault.is_none() && first <= last && offsets.eq(first..=last))
+}
+
+/// Visits the sound batches at the front of what is in sight.
+fn each_sound(sight: Sight<'_>, mut visit: impl FnMut(&Header, &[u8])) -> Noted {
+    let mut good = 0;
+    let needs = loop {
+        let rest = sight.bytes.get(good..).unwrap_or_default();
+        let Some(head) = rest.get(..batch::HEADER) else {
+            break Some(batch::HEADER);
+        };
+        let header = Header::new(head);
+        let Some(size) = likely_size(&header).filter(|_| good < sight.until) else {
+            break None;
+        };
+        match rest.get(..size) {
+            None => break Some(size),
+            Some(bytes) if header.crc() != Ok(batch::computed_crc(bytes)) => break None,
+            Some(bytes) => visit(&header, bytes),
+        }
+        good = good.saturating_add(size);
+    };
+    Noted { good, needs }
 }
 
 /// Of what looks like a batch that a broker wrote.

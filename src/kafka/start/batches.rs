@@ -42,7 +42,7 @@ pub(crate) struct Batches<'f> {
     reading: Reading,
     /// Bytes that came out of batches so far.
     opened: u64,
-    ahead: Option<Ahead>,
+    pub ahead: Option<Ahead>,
 }
 
 impl<'f> Batches<'f> {
@@ -287,6 +287,12 @@ impl<'f> Batches<'f> {
     /// The records of a batch, unpacked.
     pub fn records(&mut self, batch: &Batch) -> Run<Records> {
         self.records_by(batch, record::records)
+    }
+
+    /// Returns true if a crew has already found that a client gets every offset of the batch that was returned last.
+    pub fn is_known_dense(&self, batch: &Batch) -> bool {
+        let is_dense = |ahead: &Ahead| ahead.is_dense(batch.position);
+        batch.is_sound && self.ahead.as_ref().is_some_and(is_dense) && !self.has_unknown_zstd(batch)
     }
 
     /// What the first record of a control batch is called.

@@ -72,6 +72,24 @@ impl App {
             },
             // It is heard with its words.
             Response::Part(_) => false,
+            Response::Verifying { bytes, of } => {
+                self.verifying = Some((bytes, of));
+                self.work.is_none()
+            }
+            Response::Revised => {
+                self.is_revised = true;
+                false
+            }
+            Response::Verified => {
+                self.verifying = None;
+                self.readers.counted();
+                true
+            }
+            Response::ZeroTails(tails) => {
+                self.readers.know_zero_tails(*tails);
+                false
+            }
+            Response::Recovered { overview, .. } if self.is_revised => self.revised(*overview),
             Response::Recovered { overview, memory } => {
                 if self.recovered(*overview, memory) {
                     // In a task of its own: for thousands of partitions each of the two takes long enough.
@@ -174,9 +192,23 @@ impl App {
         true
     }
 
+    /// Replaces the provisional outcome. The views start again, and so do the other workers, which have learnt the wrong one.
+    fn revised(&mut self, overview: Overview) -> bool {
+        self.is_revised = false;
+        let coming = self.coming.take();
+        self.compare(Compare::Stop);
+        self.readers.bury(Who::Inspect);
+        self.forget_the_unanswerable();
+        self.turn = self.turn.wrapping_add(1);
+        self.learn_more(|provisional| coming.revise(provisional, overview))
+    }
+
     /// The lost messages were counted: the verdict says how many.
     fn counted(&mut self, losses: Option<LossCount>, sentence: String) -> bool {
-        self.readers.counted();
+        // A worker that still verifies stays busy, so new work ends it before it can revise the old outcome.
+        if self.verifying.is_none() {
+            self.readers.counted();
+        }
         self.learn_more(|loaded| {
             let losses = losses.filter(|losses| loaded.outcome.losses != Some(*losses))?;
             Some(loaded.with_losses(losses, sentence))
@@ -323,6 +355,10 @@ impl App {
             | Response::Part(_)
             | Response::Counted { .. }
             | Response::FirstHour { .. }
+            | Response::Verifying { .. }
+            | Response::Revised
+            | Response::Verified
+            | Response::ZeroTails(_)
             | Response::Recovered { .. } => {}
         }
         false

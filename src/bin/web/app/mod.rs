@@ -97,6 +97,10 @@ struct App {
     picture: Option<Shared<Loaded>>,
     /// The store that the workers hold, recovered.
     held: Option<Shared<Loaded>>,
+    /// While the result is provisional: the bytes of unused space that have been verified, and their total.
+    verifying: Option<(u64, u64)>,
+    /// The next outcome replaces the provisional one.
+    is_revised: bool,
     /// Where that is a changed copy: the start of the store as it is.
     as_it_is: Option<Shared<Loaded>>,
     /// What a person dropped before, and what lies on the host of `storescope open`, by name: links and the back button lead there.
@@ -159,6 +163,8 @@ impl Component for App {
             samples: None,
             picture: None,
             held: None,
+            verifying: None,
+            is_revised: false,
             as_it_is: None,
             dropped: dropped
                 .into_iter()

@@ -24,6 +24,7 @@ impl App {
         let is_plain = |held: &Shared<Loaded>| held.asked.is_as_dropped();
         self.as_it_is = self.held.take().filter(is_plain).or(self.as_it_is.take());
         self.trouble = None;
+        (self.verifying, self.is_revised) = (None, false);
         self.last_token = self.last_token.wrapping_add(1);
         let token = self.last_token;
         self.work = Some(Work {

@@ -8,7 +8,7 @@ use super::state::{Loaded, Shared};
 use super::worker_link::{Heard, WorkerLink};
 use std::rc::Rc;
 use storescope::broker::Asked;
-use storescope::protocol::{Knowledge, Question, Request};
+use storescope::protocol::{Knowledge, Question, Request, ZeroTails};
 use storescope::recovery::trace::Image;
 use yew::Callback;
 
@@ -46,6 +46,7 @@ pub struct Readers {
     compare: Option<WorkerLink>,
     /// What came of the last recovery of the files that they have. The others learn it when they are asked something.
     loaded: Option<Shared<Loaded>>,
+    zero_tails: Option<Rc<ZeroTails>>,
     /// The recovering one computes and hears nothing.
     busy: bool,
     last_id: u32,
@@ -59,6 +60,7 @@ impl Readers {
             inspect: None,
             compare: None,
             loaded: None,
+            zero_tails: None,
             busy: false,
             last_id: 0,
         };
@@ -85,6 +87,7 @@ impl Readers {
     pub fn open(&mut self, files: &Rc<Files>) -> Result<(), String> {
         self.cancel();
         self.loaded = None;
+        self.zero_tails = None;
         for who in [Who::Recover, Who::Inspect] {
             self.link(who)?.open(files);
         }
@@ -105,6 +108,10 @@ impl Readers {
         for link in self.inspect.iter_mut().chain(&mut self.compare) {
             link.keep(still_true);
         }
+    }
+
+    pub fn know_zero_tails(&mut self, tails: ZeroTails) {
+        self.zero_tails = Some(tails.into());
     }
 
     /// The first worker is done.
@@ -162,6 +169,11 @@ impl Readers {
         if let Some(loaded) = self.loaded.clone().filter(|_| who != Who::Recover) {
             self.link(who)?
                 .teach(&loaded, &loaded.asked, question.needs());
+            // The comparing worker also makes files that leave the page, so it gets no assumptions.
+            let tails = self.zero_tails.clone();
+            if let Some(tails) = tails.filter(|tails| tails.verified || who == Who::Inspect) {
+                self.link(who)?.share(tails);
+            }
         }
         self.last_id = self.last_id.wrapping_add(1);
         let id = self.last_id;

@@ -115,11 +115,33 @@ impl Coming {
     }
 
     pub fn finish(self, work: &Work, opened: Opened, overview: Overview) -> Option<Loaded> {
+        self.load(work.token, &work.source, &work.asked, opened, overview)
+    }
+
+    /// Finishes an outcome that replaces a provisional one.
+    pub fn revise(self, old: &Loaded, overview: Overview) -> Option<Loaded> {
+        self.load(
+            old.token,
+            &old.source,
+            &old.asked,
+            old.opened.clone(),
+            overview,
+        )
+    }
+
+    fn load(
+        self,
+        token: u32,
+        source: &Source,
+        asked: &Asked,
+        opened: Opened,
+        overview: Overview,
+    ) -> Option<Loaded> {
         Some(Loaded {
-            token: work.token,
+            token,
             opened,
-            source: work.source.clone(),
-            asked: work.asked.clone(),
+            source: source.clone(),
+            asked: asked.clone(),
             told: self.told.into(),
             outcome: self.outcome?,
             replay: self.replay.into(),

@@ -9,7 +9,7 @@ use gloo::timers::callback::Timeout;
 use js_sys::Array;
 use std::rc::Rc;
 use storescope::broker::Asked;
-use storescope::protocol::{BUILD, Knowledge, PART, Part, Request, Response};
+use storescope::protocol::{BUILD, Knowledge, PART, Part, Request, Response, ZeroTails};
 use wasm_bindgen::prelude::*;
 use web_sys::{ErrorEvent, MessageEvent, Url, Worker, WorkerOptions};
 use yew::Callback;
@@ -51,6 +51,7 @@ pub struct WorkerLink {
     worker: Worker,
     outbox: Rc<Outbox>,
     knows: Knowledge,
+    zero_tails: Option<Rc<ZeroTails>>,
     _on_message: Closure<dyn FnMut(MessageEvent)>,
     _on_error: Closure<dyn FnMut(ErrorEvent)>,
 }
@@ -81,6 +82,7 @@ impl WorkerLink {
             outbox: Outbox::to(worker.clone(), failed),
             worker,
             knows: Knowledge::Nothing,
+            zero_tails: None,
             _on_message: on_message,
             _on_error: on_error,
         })
@@ -121,6 +123,14 @@ impl WorkerLink {
         self.knows = needed;
         let (asked, losses) = (asked.clone(), loaded.outcome.losses);
         self.send(Request::Learn { asked, losses });
+    }
+
+    /// Tells it where the unused space of the files starts, unless it has been told.
+    pub fn share(&mut self, tails: Rc<ZeroTails>) {
+        let told = self.zero_tails.replace(tails.clone());
+        if told.is_none_or(|told| !Rc::ptr_eq(&told, &tails)) {
+            self.send(Request::ZeroTails(Box::new(ZeroTails::clone(&tails))));
+        }
     }
 
     /// Whatever it knows beyond that is no longer so.

@@ -1,0 +1,138 @@
+//! One file behind the cache.
+
+use super::Shared;
+use super::extents::{Extents, part};
+use super::scans::Scans;
+use super::tail::{self, Tail};
+use crate::decode::num::u64_of;
+use crate::store::find::end_of_data;
+use crate::store::stripes::{Crew, Task};
+use crate::store::{ReadAt, ReadError};
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+/// Less unused space than this is simply read.
+const MIN_TAIL_BYTES: u64 = 2 << 20;
+/// A smaller file that starts with zeros is probably a table with scattered slots, such as a timer wheel. Probes would miss its data.
+const MAX_TABLE_BYTES: u64 = 64 << 20;
+/// With less memory left, it is not worth probing whether a file's data fits.
+const MIN_FREE_BYTES: u64 = 8 << 20;
+
+pub(super) struct CachedFile {
+    pub inner: Rc<dyn ReadAt>,
+    pub tail: Tail,
+    shared: Rc<Shared>,
+    extents: RefCell<Extents>,
+    scans: Scans,
+    /// Whether its data fits in memory. The first scan decides.
+    fits: Cell<Option<bool>>,
+}
+
+impl CachedFile {
+    pub fn new(inner: Rc<dyn ReadAt>, shared: Rc<Shared>) -> Self {
+        Self {
+            inner,
+            tail: Tail::default(),
+            shared,
+            extents: RefCell::default(),
+            scans: Scans::default(),
+            fits: Cell::new(None),
+        }
+    }
+
+    fn estimated_end(&self) -> u64 {
+        let known_end = self.extents.borrow().data_end();
+        tail::estimate(self, known_end)
+    }
+
+    fn fits_in_memory(&self) -> bool {
+        let fits = self.fits.get().unwrap_or_else(|| {
+            let free = self.shared.data.0.get();
+            let end = || self.tail.start().unwrap_or_else(|| self.estimated_end());
+            self.size() <= free || free >= MIN_FREE_BYTES && end() <= free
+        });
+        self.fits.set(Some(fits));
+        fits
+    }
+
+    fn tail_start(&self) -> u64 {
+        if let Some(start) = self.tail.start() {
+            return start;
+        }
+        let size = self.size();
+        let is_table = || size < MAX_TABLE_BYTES && !tail::has_data_at(self, 0);
+        let ends_in_hole = || self.inner.data_from(size.saturating_sub(1)).is_none();
+        if self.shared.may_assume.get() && !ends_in_hole() && !is_table() {
+            let start = self.estimated_end();
+            if size.saturating_sub(start) >= MIN_TAIL_BYTES {
+                self.tail.assume(start, size);
+                return start;
+            }
+        }
+        // After a read error nothing counts as zeros, so the caller reads the range and meets the error itself.
+        let start = end_of_data(&*self.inner, 0).unwrap_or(size);
+        self.tail.set(start);
+        start
+    }
+}
+
+impl ReadAt for CachedFile {
+    fn size(&self) -> u64 {
+        self.inner.size()
+    }
+
+    fn block(&self) -> usize {
+        /// A read from memory costs nothing extra, so it should stay in the processor's cache.
+        const IN_MEMORY: usize = 1 << 20;
+        match self.fits.get() {
+            Some(true) => self.inner.block().min(IN_MEMORY),
+            _ => self.inner.block(),
+        }
+    }
+
+    /// A crew reads past the cache, so a file whose data fits in memory gets none.
+    fn crew(&self, task: Task) -> Option<Crew> {
+        (!self.fits_in_memory()).then(|| self.scans.crew(&self.inner, task, &self.shared))
+    }
+
+    fn data_from(&self, offset: u64) -> Option<u64> {
+        let offset = self.extents.borrow().skip_zeros(offset);
+        let data = self.inner.data_from(offset)?;
+        (self.size() < MIN_TAIL_BYTES || data < self.tail_start()).then_some(data)
+    }
+
+    fn at_hand(&self, offset: u64) -> u64 {
+        self.inner.at_hand(offset)
+    }
+
+    fn modified(&self) -> Option<i64> {
+        self.inner.modified()
+    }
+
+    fn is_locked(&self) -> bool {
+        self.inner.is_locked()
+    }
+
+    fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        let end = offset.saturating_add(u64_of(buf.len()));
+        if end > self.size() {
+            return self.inner.read_exact_at(offset, buf);
+        }
+        let zeros = self.tail.verified_start().unwrap_or(end).clamp(offset, end);
+        part(buf, offset, &(zeros..end)).fill(0);
+        let mut extents = self.extents.borrow_mut();
+        let gaps = extents.fill(offset, part(buf, offset, &(offset..zeros)));
+        let (Some(first), Some(last)) = (gaps.first(), gaps.last()) else {
+            return Ok(());
+        };
+        // One read covers all gaps, because a browser's cost is per call.
+        let missing = part(buf, offset, &(first.start..last.end));
+        self.inner.read_exact_at(first.start, missing)?;
+        let keep_data = self.fits.get() != Some(false);
+        for gap in &gaps {
+            let bytes = part(buf, offset, gap);
+            extents.insert(gap.start, bytes, keep_data, &self.shared.data);
+        }
+        Ok(())
+    }
+}

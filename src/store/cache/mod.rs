@@ -1,0 +1,233 @@
+//! Keeps what is known about the files of one opened store, so that later passes do not read them again.
+//!
+//! An assessment runs about ten recoveries, and each one scans the log and asks where the data of each file ends. The cache sits below
+//! every overlay, so all versions and plans share it, and an edit hides only the pages that it writes.
+//!
+//! | file | what it keeps |
+//! |---|---|
+//! | [`extents`] | ranges of zeros, and the bytes of files whose data fits in memory |
+//! | [`scans`] | the records that earlier scans validated in larger files |
+//! | [`tail`] | where the unused space at the end of a preallocated file starts |
+//! | [`file`] | the wrapper that puts these three in front of a file |
+
+mod extents;
+mod file;
+mod scans;
+mod tail;
+
+use super::{Store, StorePath};
+use file::CachedFile;
+use std::cell::Cell;
+use std::rc::Rc;
+
+/// Smaller files cost one short read, which the host's own cache serves.
+const MIN_FILE_BYTES: u64 = 64 << 10;
+const DATA_CAPACITY_BYTES: u64 = 64 << 20;
+const SCAN_CAPACITY_BYTES: u64 = 48 << 20;
+
+/// Memory that the files of one store share. Nothing is evicted: the passes are cyclic, so eviction would drop each byte before its next use.
+struct Budget(Cell<u64>);
+
+impl Budget {
+    /// Takes `bytes` from the budget. Returns false, and takes nothing, if less is left.
+    fn take(&self, bytes: u64) -> bool {
+        let left = self.0.get().checked_sub(bytes);
+        left.inspect(|left| self.0.set(*left)).is_some()
+    }
+}
+
+struct Shared {
+    data: Budget,
+    scans: Budget,
+    /// See [`Cache::assume_unused_space`].
+    may_assume: Cell<bool>,
+}
+
+pub(crate) struct Cache {
+    shared: Rc<Shared>,
+    /// In path order.
+    files: Vec<(StorePath, Rc<CachedFile>)>,
+}
+
+impl Default for Cache {
+    fn default() -> Self {
+        Self {
+            shared: Rc::new(Shared {
+                data: Budget(DATA_CAPACITY_BYTES.into()),
+                scans: Budget(SCAN_CAPACITY_BYTES.into()),
+                may_assume: false.into(),
+            }),
+            files: Vec::new(),
+        }
+    }
+}
+
+impl Cache {
+    /// Puts a new cache in front of the files of `store`.
+    pub fn install(store: &mut Store) -> Self {
+        let mut cache = Self::default();
+        for (path, file) in &mut store.files {
+            if file.size() > MIN_FILE_BYTES {
+                let cached = Rc::new(CachedFile::new(file.clone(), cache.shared.clone()));
+                cache.files.push((path.clone(), cached.clone()));
+                *file = cached;
+            }
+        }
+        cache
+    }
+
+    /// While this is on, the unused space of a file is located with a few probes and assumed to be zeros. Every result is then provisional
+    /// until [`Self::verify`] has read that space.
+    pub fn assume_unused_space(&self, on: bool) {
+        self.shared.may_assume.set(on);
+    }
+
+    /// Returns the number of bytes that are assumed to be zeros and have not been read.
+    pub fn unverified_bytes(&self) -> u64 {
+        let files = self.files.iter();
+        files.map(|(_, file)| file.tail.unverified_bytes()).sum()
+    }
+
+    /// Reads up to `limit` of the unverified bytes. Returns false if an assumption was wrong, which invalidates the results so far.
+    pub fn verify(&self, mut limit: u64) -> bool {
+        let mut holds = true;
+        for (_, file) in &self.files {
+            let bytes = file.tail.unverified_bytes().min(limit);
+            if bytes > 0 {
+                holds &= file.tail.verify(&*file.inner, bytes);
+                limit = limit.saturating_sub(bytes);
+            }
+        }
+        holds
+    }
+
+    /// Returns where the unused space starts in each file for which that is known, or assumed if `with_assumed` is set.
+    pub fn zero_tails(&self, with_assumed: bool) -> Vec<(StorePath, u64)> {
+        let start = |file: &CachedFile| match with_assumed {
+            true => file.tail.start(),
+            false => file.tail.verified_start(),
+        };
+        let files = self.files.iter();
+        files
+            .filter_map(|(path, file)| Some((path.clone(), start(file)?)))
+            .collect()
+    }
+
+    /// Takes over the [`Self::zero_tails`] of another cache for the same files.
+    pub fn adopt(&self, tails: &[(StorePath, u64)]) {
+        for (path, start) in tails {
+            let found = self.files.binary_search_by(|(other, _)| other.cmp(path));
+            if let Some((_, file)) = found.ok().and_then(|at| self.files.get(at)) {
+                file.tail.set(*start);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::store::find::{BeforeZeros, end_of_data};
+    use crate::store::stripes::{Offer, Stripes};
+    use crate::store::{ReadAt, ReadError};
+
+    struct Counted(Vec<u8>, Cell<usize>);
+
+    impl ReadAt for Counted {
+        fn size(&self) -> u64 {
+            self.0.size()
+        }
+
+        fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+            self.1.update(|read| read + buf.len());
+            self.0.read_exact_at(offset, buf)
+        }
+    }
+
+    fn cached(bytes: Vec<u8>) -> (Cache, Rc<dyn ReadAt>, Rc<Counted>) {
+        let (file, path) = (Rc::new(Counted(bytes, 0.into())), StorePath::new("log"));
+        let mut store = Store::new("store");
+        store.insert(path.clone(), file.clone());
+        let cache = Cache::install(&mut store);
+        (cache, store.get(&path).unwrap().clone(), file)
+    }
+
+    fn preallocated(data: usize) -> Vec<u8> {
+        let mut bytes = vec![0; 32 << 20];
+        bytes[..data].fill(1);
+        bytes
+    }
+
+    #[test]
+    fn the_zeros_are_read_once_however_often_the_end_is_searched() {
+        let (_, file, host) = cached(preallocated(5001));
+        for _ in 0..10 {
+            assert_eq!(end_of_data(&*file, 0), Ok(5001));
+        }
+        assert!(host.1.get() < 33 << 20, "{} bytes were read", host.1.get());
+    }
+
+    #[test]
+    fn unused_space_is_assumed_after_a_few_probes_and_verified_once() {
+        for data in [1, 16_384, 300_000, 5_000_001] {
+            let (cache, file, host) = cached(preallocated(data));
+            cache.assume_unused_space(true);
+            assert_eq!(end_of_data(&*file, 0), Ok(data as u64));
+            assert!(host.1.get() < 2 << 20, "{} bytes were read", host.1.get());
+            assert_eq!(cache.zero_tails(false), []);
+            while cache.unverified_bytes() > 0 {
+                assert!(cache.verify(5 << 20));
+            }
+            assert_eq!(end_of_data(&*file, 0), Ok(data as u64));
+            assert!(host.1.get() < 34 << 20, "{} bytes were read", host.1.get());
+        }
+    }
+
+    #[test]
+    fn verification_finds_a_byte_that_the_probes_missed() {
+        let mut bytes = preallocated(5001);
+        bytes[20_000_000] = 1;
+        let (cache, file, _) = cached(bytes);
+        cache.assume_unused_space(true);
+        assert_eq!(end_of_data(&*file, 0), Ok(5001));
+        assert!(cache.verify(1 << 20));
+        assert!(!cache.verify(u64::MAX));
+        assert_eq!(cache.unverified_bytes(), 0);
+        assert_eq!(end_of_data(&*file, 0), Ok(20_000_001));
+    }
+
+    #[test]
+    fn overlapping_reads_return_the_bytes_of_the_file_with_any_budget() {
+        let byte = |at: usize| if at % 27_000 < 9000 { 0 } else { at as u8 | 1 };
+        let bytes: Vec<u8> = (0..300_000).map(byte).collect();
+        for budget in [0, 50_000, DATA_CAPACITY_BYTES] {
+            let (cache, file, _) = cached(bytes.clone());
+            cache.shared.data.0.set(budget);
+            for step in 0..2000 {
+                let from = step * 104_729 % bytes.len();
+                let len = (step * 7919 % (1 << (step % 17))).min(bytes.len() - from);
+                let mut buf = vec![9; len];
+                file.read_exact_at(from as u64, &mut buf).unwrap();
+                assert!(buf == bytes[from..from + len], "{len} bytes at {from}");
+            }
+            assert!(file.read_exact_at(299_999, &mut [0; 2]).is_err());
+        }
+    }
+
+    #[test]
+    fn a_scan_is_replayed_as_far_as_it_was_recorded_and_then_resumed() {
+        let (cache, file, host) = cached(vec![1; 4 << 20]);
+        cache.shared.data.0.set(0);
+        let scan_to = |end| {
+            let (mut stripes, mut at) = (Stripes::of(&*file, BeforeZeros).unwrap(), 0);
+            while at < end {
+                let Offer::Stretch(stretch) = stripes.offer_at(at) else {
+                    panic!("nothing is offered at {at}");
+                };
+                at = stretch.stop;
+            }
+        };
+        [1 << 20, 4 << 20, 4 << 20].into_iter().for_each(scan_to);
+        assert_eq!(host.1.get(), 4 << 20);
+    }
+}

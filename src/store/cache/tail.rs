@@ -1,0 +1,117 @@
+//! The unused space at the end of a preallocated file.
+//!
+//! A host that reports no holes, such as a browser, must read up to a gigabyte of zeros to prove where the data of a file ends. A few probes
+//! almost always find the same place, so a first result can rely on them while the proof follows in slices.
+
+use crate::decode::num::usize_of;
+use crate::store::ReadAt;
+use crate::store::find::{end_of_data_in, is_zeros};
+use std::cell::Cell;
+
+const PROBE_BYTES: u64 = 16 << 10;
+
+#[derive(Clone, Copy, Default)]
+enum State {
+    #[default]
+    Unknown,
+    /// The bytes in `start..verified_from` have not been read. All later ones are zeros.
+    Assumed {
+        start: u64,
+        verified_from: u64,
+    },
+    Verified(u64),
+}
+
+#[derive(Default)]
+pub(super) struct Tail(Cell<State>);
+
+impl Tail {
+    /// Returns an offset from which all bytes are zeros, or are assumed to be.
+    pub fn start(&self) -> Option<u64> {
+        match self.0.get() {
+            State::Unknown => None,
+            State::Assumed { start, .. } | State::Verified(start) => Some(start),
+        }
+    }
+
+    pub fn verified_start(&self) -> Option<u64> {
+        self.start().filter(|_| self.unverified_bytes() == 0)
+    }
+
+    pub fn unverified_bytes(&self) -> u64 {
+        match self.0.get() {
+            State::Assumed {
+                start,
+                verified_from,
+            } => verified_from.saturating_sub(start),
+            State::Unknown | State::Verified(_) => 0,
+        }
+    }
+
+    pub fn set(&self, start: u64) {
+        self.0.set(State::Verified(start));
+    }
+
+    pub fn assume(&self, start: u64, file_size: u64) {
+        self.0.set(State::Assumed {
+            start,
+            verified_from: file_size,
+        });
+    }
+
+    /// Reads the last `bytes` unverified bytes. Returns false if they are not all zeros.
+    pub fn verify(&self, file: &dyn ReadAt, bytes: u64) -> bool {
+        let State::Assumed {
+            start,
+            verified_from,
+        } = self.0.get()
+        else {
+            return true;
+        };
+        let from = verified_from.saturating_sub(bytes).max(start);
+        // An unreadable range counts as data, so the next recovery reads it and reports the error.
+        let end = end_of_data_in(file, from..verified_from).unwrap_or(verified_from);
+        self.0.set(match end == from && from > start {
+            true => State::Assumed {
+                start,
+                verified_from: from,
+            },
+            false => State::Verified(end),
+        });
+        end == from
+    }
+}
+
+/// Returns true if the bytes at `offset` are not all zeros, or cannot be read.
+pub(super) fn has_data_at(file: &dyn ReadAt, offset: u64) -> bool {
+    let mut bytes = vec![0; usize_of(file.size().saturating_sub(offset).min(PROBE_BYTES))];
+    file.read_exact_at(offset, &mut bytes).is_err() || !is_zeros(&bytes)
+}
+
+/// Estimates where the data of an append-only file ends, given that it reaches `known_end`.
+///
+/// The probes continue to the end of the file at growing distances, so a zeroed range inside the data rarely misleads them.
+pub(super) fn estimate(file: &dyn ReadAt, known_end: u64) -> u64 {
+    let last = file.size().saturating_sub(PROBE_BYTES);
+    if has_data_at(file, last) {
+        return file.size();
+    }
+    let distances = std::iter::successors(Some(PROBE_BYTES), |step| step.checked_mul(16));
+    let probes = std::iter::once(0).chain(distances);
+    let probes = probes.map(|distance| known_end.saturating_add(distance));
+    let (mut low, mut high) = (known_end, last);
+    for at in probes.take_while(|at| *at < last) {
+        (low, high) = match has_data_at(file, at) {
+            true => (at.saturating_add(PROBE_BYTES), last),
+            false => (low, high.min(at)),
+        };
+    }
+    while high.saturating_sub(low) > PROBE_BYTES {
+        let middle = low.midpoint(high);
+        match has_data_at(file, middle) {
+            true => low = middle.saturating_add(PROBE_BYTES),
+            false => high = middle,
+        }
+    }
+    low.max(high)
+}
