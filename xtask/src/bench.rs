@@ -4,9 +4,11 @@
 //! | file | what it has |
 //! |---|---|
 //! | [`stores`] | the stores: made once and kept, their bytes are always the same |
+//! | [`growth`] | reads and time at one and at ten times the size |
 //! | [`brokers`] | the real brokers on the same stores |
 
 mod brokers;
+mod growth;
 mod stores;
 
 use crate::{Result, program, usage, workspace};
@@ -44,7 +46,7 @@ impl Asked {
             "--only" => {
                 let row = value().and_then(Row::named);
                 self.only = Some(
-                    row.ok_or("--only wants one of native, large, many, browser, frames, lab")?,
+                    row.ok_or("--only wants one of native, growth, incident, large, many, browser, frames, lab")?,
                 );
             }
             _ => self.with_broker = true,
@@ -58,6 +60,10 @@ impl Asked {
 pub enum Row {
     /// The command line on 4 GiB of log.
     Native,
+    /// `check`, `losses` and `plan` on 100 and 1,000 MiB of log.
+    Growth,
+    /// A default-size store of a whole broker, dropped on the page.
+    Incident,
     /// 20 and 64 GiB of log: the first answer, and the memory, on the page too.
     Large,
     /// 2,000 partitions with 38,000 files, and 2,000 queues: the command line, `open`, and the page.
@@ -71,8 +77,10 @@ pub enum Row {
 }
 
 impl Row {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 8] = [
         Self::Native,
+        Self::Growth,
+        Self::Incident,
         Self::Large,
         Self::Many,
         Self::Browser,
@@ -83,6 +91,8 @@ impl Row {
     fn named(name: &str) -> Option<Self> {
         match name {
             "native" => Some(Self::Native),
+            "growth" => Some(Self::Growth),
+            "incident" => Some(Self::Incident),
             "large" => Some(Self::Large),
             "many" => Some(Self::Many),
             "browser" => Some(Self::Browser),
@@ -95,6 +105,12 @@ impl Row {
     fn run(self, storescope: &Path, with_broker: bool) -> Result<()> {
         match self {
             Self::Native => native(storescope, with_broker),
+            Self::Growth => growth::run(storescope),
+            Self::Incident => in_browser(
+                storescope,
+                "bench",
+                &["incident".as_ref(), &stores::incident()?],
+            ),
             Self::Large => large(storescope),
             Self::Many => many(storescope),
             Self::Browser => browser(storescope),

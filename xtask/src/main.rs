@@ -54,7 +54,7 @@ cargo xtask test  [--only SUITE]   everything that must hold; SUITE: fmt, native
 cargo xtask texts                  the page's texts and lessons, into the folder that trunk builds (Trunk.toml calls it)
 cargo xtask samples                the page's sample stores, from the cases of the tests
 cargo xtask pictures               the README's pictures (needs a browser)
-cargo xtask bench [--only ROW]     recovery against a plain read of the same files, as ratios, and other waits; ROW: native, large, many, browser, frames, lab
+cargo xtask bench [--only ROW]     recovery against a plain read of the same files, as ratios, and other waits; ROW: native, growth, incident, large, many, browser, frames, lab
                   [--with-broker]         what the real brokers take for the same (needs Java and Maven)
 cargo xtask oracle --release R     fresh damaged stores, recovered by the real broker and by storescope (needs Java and Maven)
                    [--broker rocketmq|kafka] [--seeds N] [--seed-base S]

@@ -139,6 +139,70 @@ pub fn cut_early() -> Result<Store> {
     Store::of(folder, "commitlog")
 }
 
+/// The first file of a log with so many MiB of messages. One page in the middle is zeroed.
+pub fn rocketmq_killed(mib: u64) -> Result<PathBuf> {
+    made(&format!("rocketmq-killed-{mib}"), |folder| {
+        let first = format!("{:020}", 0);
+        fs::create_dir_all(folder.join("commitlog"))?;
+        let path = folder.join("commitlog").join(&first);
+        let mut log = BufWriter::new(File::create(&path)?);
+        let mut queues = vec![Vec::new(); QUEUES as usize];
+        for number in 0..(mib << 20) / MESSAGE as u64 {
+            let place = Place::of(number, number * MESSAGE as u64);
+            log.write_all(&message(&place, MESSAGE))?;
+            queues[place.queue as usize].extend(unit(&place, MESSAGE));
+        }
+        log.into_inner()?.set_len(LOG_FILE)?;
+        zero_page(&path, mib << 19)?;
+        for (queue, units) in queues.iter().enumerate() {
+            let dir = folder.join(format!("consumequeue/{TOPIC}/{queue}"));
+            preallocated(&dir.join(&first), units, UNITS_A_FILE as u64 * 20)?;
+        }
+        Ok(fs::write(folder.join("abort"), "")?)
+    })
+}
+
+/// One intact segment of so many MiB, whose indexes are still padded with zeros.
+pub fn kafka_killed(mib: u64) -> Result<PathBuf> {
+    const RECORDS: u64 = 16;
+    made(&format!("kafka-killed-{mib}"), |folder| {
+        let file = |kind| folder.join(format!("bench-0/{:020}.{kind}", 0));
+        preallocated(&file("index"), &[], 10_485_760)?;
+        preallocated(&file("timeindex"), &[], 10_485_756)?;
+        let mut log = BufWriter::new(File::create(file("log"))?);
+        let batch = batch(RECORDS as usize, MESSAGE);
+        for number in 0..(mib << 20) / batch.len() as u64 {
+            log.write_all(&(number * RECORDS).to_be_bytes())?;
+            log.write_all(&batch[8..])?;
+        }
+        log.flush()?;
+        Ok(fs::write(folder.join(".lock"), "")?)
+    })
+}
+
+/// The store of a killed RocketMQ 5.3.3: 23 MB of messages in 2.5 GiB of files. One page in the middle of the messages is zeroed.
+pub fn incident() -> Result<PathBuf> {
+    made("incident", |folder| {
+        let archive = workspace::root().join("tests/cases/incidents/rocketmq-5.3.3-killed.tar.zst");
+        let tar = ruzstd::decoding::StreamingDecoder::new(File::open(archive)?)?;
+        tar::Archive::new(tar).unpack(folder)?;
+        zero_page(&folder.join(format!("commitlog/{:020}", 0)), 11 << 20)
+    })
+}
+
+fn zero_page(path: &Path, offset: u64) -> Result<()> {
+    let mut file = File::options().write(true).open(path)?;
+    file.seek(SeekFrom::Start(offset))?;
+    Ok(file.write_all(&[0; 4096])?)
+}
+
+fn preallocated(path: &Path, bytes: &[u8], size: u64) -> Result<()> {
+    fs::create_dir_all(path.parent().ok_or("a file without a folder")?)?;
+    let mut file = File::create(path)?;
+    file.write_all(bytes)?;
+    Ok(file.set_len(size)?)
+}
+
 pub fn as_tar(store: &Path) -> Result<PathBuf> {
     let name = store.file_name().unwrap_or_default().to_string_lossy();
     let folder = made(&format!("{name}-tar"), |folder| {
@@ -233,12 +297,7 @@ pub fn queues(count: u64) -> Result<PathBuf> {
     const MESSAGE: usize = 256;
     made(&format!("queues-{count}"), |folder| {
         let first = format!("{:020}", 0);
-        let file = |dir: PathBuf, bytes: &[u8], size: u64| -> Result<()> {
-            fs::create_dir_all(&dir)?;
-            let mut file = File::create(dir.join(&first))?;
-            file.write_all(bytes)?;
-            Ok(file.set_len(size)?)
-        };
+        let file = |dir: PathBuf, bytes: &[u8], size| preallocated(&dir.join(&first), bytes, size);
         let (mut log, mut queues) = (Vec::new(), vec![Vec::new(); count as usize]);
         for number in 0..100 * count {
             let place = Place::among(count, number, log.len() as u64);

@@ -21,6 +21,21 @@
     bench.longestTask = Math.max(bench.longestTask, ...tasks.getEntries().map((task) => task.duration));
   }).observe({ type: "longtask" });
 
+  // When the workers first sent the outcome, the plans and the end of the verification.
+  const onmessage = Object.getOwnPropertyDescriptor(Worker.prototype, "onmessage").set;
+  const starts = { outcome: '{"Recovered"', plans: '"answer":{"Plans"', verified: '"Verified"' };
+  Object.defineProperty(Worker.prototype, "onmessage", {
+    set(handler) {
+      onmessage.call(this, handler && ((event) => {
+        const head = String(event.data?.message).slice(0, 60);
+        for (const [name, start] of Object.entries(starts)) {
+          if (droppedAt > 0 && head.includes(start)) bench.came[name] ??= performance.now() - droppedAt;
+        }
+        handler(event);
+      }));
+    },
+  });
+
   bench.wasmMiB = () => storescope.wasmBytes() / 2 ** 20;
   // By the fastest way, though it hides some names. Entries take three times as long, and so does an <input webkitdirectory>.
   bench.handOut = () => time(async () => {

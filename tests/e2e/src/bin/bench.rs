@@ -2,7 +2,7 @@
 
 use e2e::{Browser, Page, Result};
 use serde_json::{Value, json};
-use std::{env, path::Path, thread, time::Duration};
+use std::{env, fs, iter, path::Path, thread, time::Duration};
 
 const ROUNDS: usize = 5;
 
@@ -10,12 +10,13 @@ fn main() -> Result<()> {
     let call: Vec<String> = env::args().skip(1).collect();
     match call.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         ["log", name, store, settings] => log(name, Path::new(store), settings),
+        ["incident", store] => incident(Path::new(store)),
         ["large", store, small] => large(Path::new(store), Path::new(small)),
         ["many", store, tar, queues] => {
             many(Path::new(store), Path::new(tar))?;
             many_queues(Path::new(queues))
         }
-        _ => Err("bench log NAME STORE SETTINGS | large STORE STORE | many STORE TAR STORE".into()),
+        _ => Err("bench log NAME STORE SETTINGS | incident STORE | large STORE STORE | many STORE TAR STORE".into()),
     }
 }
 
@@ -33,6 +34,44 @@ fn log(name: &str, store: &Path, settings: &str) -> Result<()> {
     println!("| {name}, dropped: longest task of the main thread | {task:.0} ms | 100 |");
     println!("| {name}, through `open`: times as fast as dropped | {of_open:.1} | |");
     Ok(())
+}
+
+/// A default-size store, most of which is unused space.
+fn incident(store: &Path) -> Result<()> {
+    let [timeline, early_mib, plans, verified, all_mib] = medians(3, || {
+        let visit = Visit::first_screen("")?;
+        let before = mib_read_below(std::process::id());
+        let visit = visit.with(store)?;
+        let timeline = visit.until_polling("outcome", Duration::from_millis(20))?;
+        let early = mib_read_below(std::process::id()) - before;
+        let (plans, verified) = (visit.until("plans")?, visit.until("verified")?);
+        let all = mib_read_below(std::process::id()) - before;
+        Ok([timeline / 1e3, early, plans / 1e3, verified / 1e3, all])
+    })?;
+    let name = "23 MB in 2,516 MiB of files, dropped";
+    println!("| {name}: the timeline | {timeline:.1} s | 3 |");
+    println!("| {name}: read until then | {early_mib:.0} MiB | 200 |");
+    println!("| {name}: the plans | {plans:.1} s | |");
+    println!("| {name}: the verified result | {verified:.1} s | |");
+    println!("| {name}: read in all | {all_mib:.0} MiB | 3,522 |");
+    Ok(())
+}
+
+/// Returns what the running descendants of a process have read, by the count of Linux. That covers all workers of the browser.
+fn mib_read_below(ancestor: u32) -> f64 {
+    let field = |process: u32, file: &str, name: &str| -> Option<u64> {
+        let text = fs::read_to_string(format!("/proc/{process}/{file}")).ok()?;
+        let value = text.lines().find_map(|line| line.strip_prefix(name))?;
+        value.trim().parse().ok()
+    };
+    let parent = |process: &u32| field(*process, "status", "PPid:")?.try_into().ok();
+    let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
+    let bytes: u64 = entries
+        .filter_map(|entry| entry.file_name().to_str()?.parse().ok())
+        .filter(|process| iter::successors(parent(process), parent).any(|above| above == ancestor))
+        .filter_map(|process| field(process, "io", "rchar:"))
+        .sum();
+    bytes as f64 / f64::from(1 << 20)
 }
 
 /// A store that no browser holds in memory.
@@ -160,11 +199,15 @@ impl Visit {
 
     /// Milliseconds until an element came. The page takes the time: asking it often would cost some.
     fn until(&self, id: &str) -> Result<f64> {
-        for _ in 0..1200 {
+        self.until_polling(id, Duration::from_millis(250))
+    }
+
+    fn until_polling(&self, id: &str, interval: Duration) -> Result<f64> {
+        for _ in 0..300_000 / interval.as_millis() {
             if let Some(took) = self.ask(&format!("came.{id}"))?.as_f64() {
                 return Ok(took);
             }
-            thread::sleep(Duration::from_millis(250));
+            thread::sleep(interval);
         }
         Err(format!("waited in vain for #{id}").into())
     }
