@@ -1,0 +1,99 @@
+//! Feeds arbitrary bytes to each of storescope's own parsers. The fuzz targets and the seeded tests in `tests/page/parsers.rs` share this file.
+//!
+//! No input may cause a panic, an endless loop or a huge allocation. A parser of several files gets them as a plain tar, which has no
+//! checksum over its data.
+
+use std::rc::Rc;
+use storescope::broker::Asked;
+use storescope::brokers;
+use storescope::rocksdb::write_ahead::Replay;
+use storescope::rocksdb::{Database, Opened};
+use storescope::store::archive::{self, Limits};
+use storescope::store::{Store, StorePath};
+
+/// A few bytes of a tar can claim a sparse file of any size, which is valid and only slow.
+const MAX_STORE_BYTES: u64 = 8 << 20;
+
+fn unpack(bytes: &[u8]) -> Option<Store> {
+    let limits = Limits {
+        held: MAX_STORE_BYTES,
+        unpacked: MAX_STORE_BYTES,
+    };
+    let unpacked = archive::open("input", Rc::new(bytes.to_vec()), limits, &mut |_, _| {});
+    let store = unpacked.ok()?.store;
+    (store.bytes() <= MAX_STORE_BYTES).then_some(store)
+}
+
+/// Reading a file in two halves must give the same bytes as reading it at once.
+pub fn archive(bytes: &[u8]) {
+    for (path, file) in unpack(bytes).iter().flat_map(Store::files) {
+        let mut whole = vec![1; file.size() as usize];
+        let mut halves = vec![2; whole.len()];
+        let (front, back) = halves.split_at_mut(whole.len() / 2);
+        let back = file.read_exact_at(front.len() as u64, back);
+        let front = file.read_exact_at(0, front);
+        if file
+            .read_exact_at(0, &mut whole)
+            .and(front)
+            .and(back)
+            .is_ok()
+        {
+            assert!(whole == halves, "{path}");
+        }
+    }
+}
+
+pub fn rocksdb(bytes: &[u8]) {
+    let Some(store) = unpack(bytes) else { return };
+    for replay in [Replay::ToTheDamage, Replay::PastDamage] {
+        let families = None;
+        let database = Database::open(&store, &StorePath::new(""), Opened { families, replay });
+        for (_, family) in database.iter().flat_map(Database::families) {
+            let Ok(mut entries) = family.from(&[]) else {
+                continue;
+            };
+            while let Ok(Some((key, _))) = entries.next_entry() {
+                let _ = family.get(&key);
+            }
+        }
+    }
+}
+
+pub fn fastjson(bytes: &[u8]) {
+    use storescope::rocketmq::format::fastjson::{read, salvage};
+    let text = String::from_utf8_lossy(bytes);
+    let _ = (read(&text), salvage(&text));
+}
+
+pub fn properties(bytes: &[u8]) {
+    storescope::decode::properties::properties(bytes);
+}
+
+pub fn rocketmq_log(bytes: &[u8]) {
+    analyse_files(&[("commitlog/00000000000000000000", bytes), ("abort", &[])]);
+}
+
+pub fn kafka_log(bytes: &[u8]) {
+    analyse_files(&[("orders-0/00000000000000000000.log", bytes)]);
+}
+
+pub fn capsule(bytes: &[u8]) {
+    if let Some(files) = unpack(bytes) {
+        analyse(&brokers::open(files).store);
+    }
+}
+
+fn analyse_files(files: &[(&str, &[u8])]) {
+    let mut store = Store::new("input");
+    for (path, bytes) in files {
+        store.insert(StorePath::new(path), Rc::new(bytes.to_vec()));
+    }
+    analyse(&store);
+}
+
+/// `check` includes a recovery and the search for losses.
+fn analyse(store: &Store) {
+    let asked = Asked::default();
+    let _ = brokers::check(store, &asked, &mut |_| {});
+    let _ = brokers::of(store, &asked).dump(store, &asked, &mut |_| {});
+}

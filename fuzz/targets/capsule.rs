@@ -1,0 +1,5 @@
+//! Fuzzes [`parsers::capsule`].
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| parsers::capsule(bytes));
