@@ -3,12 +3,14 @@
 mod dropped;
 pub mod hits;
 mod missing;
+mod server_log;
 
 use crate::broker::Broker;
 use crate::capsule::open::Capsule;
 use crate::capsule::{self, About};
 use crate::contents::positions::Positions;
 use crate::decode::num::usize_of;
+use crate::decode::text;
 use crate::evidence::Evidence;
 use crate::facts;
 use crate::kafka::Kafka;
@@ -86,9 +88,6 @@ impl Opened {
     }
 }
 
-/// Of its own log: the last start is near the end.
-const OWN_LOG_BYTES: u64 = 32 << 20;
-
 impl Brokers {
     /// The one whose release was asked for; else by the files.
     pub fn of(self, store: &Store, asked: &Asked) -> &'static dyn Broker {
@@ -146,7 +145,9 @@ impl Brokers {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(Opened, Cache), BadRequest> {
         let mut tell = |bytes, of| progress(Progress { bytes, of });
-        let (mut dropped, mut findings) = dropped::look_into_archives(dropped, &mut tell);
+        let has_store = |store: &Store| !self.folders(store).is_empty();
+        let (mut dropped, mut findings) =
+            dropped::look_into_archives(dropped, &has_store, &mut tell);
         if let Some(capsule) = capsule::open::open(&dropped) {
             return Ok((from_capsule(capsule, &dropped, findings), Cache::default()));
         }
@@ -162,10 +163,10 @@ impl Brokers {
             // The broker's settings are no part of its store.
             dropped.remove(&conf.file);
         }
-        let own_log = self.own_log(&dropped);
+        let folders = self.folders(&dropped);
+        let own_log = self.own_log(&dropped, &folders);
         let lesson = take_lesson(&mut dropped);
         let asked = asked.with(conf.as_ref());
-        let folders = self.folders(&dropped);
         let mut opened = match &asked.store {
             Some(name) => {
                 let named = |folder: &&StorePath| shown(folder) == shown(&StorePath::new(name));
@@ -189,17 +190,11 @@ impl Brokers {
         Ok((opened, cache))
     }
 
-    /// One that cannot be read tells nothing.
-    fn own_log(self, dropped: &Store) -> Option<String> {
-        let is_one = |path: &StorePath| {
-            let mut all = self.0.iter();
-            all.any(|broker| broker.own_log() == path.name())
-        };
-        let (_, file) = dropped.files().find(|(path, _)| is_one(path))?;
-        let from = file.size().saturating_sub(OWN_LOG_BYTES);
-        let mut end = vec![0; usize_of(file.size().saturating_sub(from))];
-        file.read_exact_at(from, &mut end).ok()?;
-        Some(String::from_utf8_lossy(&end).into_owned())
+    /// Returns the log of the broker that wrote the first store, or else that of any broker.
+    fn own_log(self, dropped: &Store, folders: &[StorePath]) -> Option<String> {
+        let likeliest = folders.first().map(|folder| self.whose(dropped, folder));
+        let mut brokers = likeliest.iter().chain(self.0);
+        brokers.find_map(|broker| server_log::read(dropped, broker.own_log()))
     }
 
     /// The folders that look like a broker's store, the ones nearest to the top first.
@@ -322,7 +317,7 @@ fn take_lesson(dropped: &mut Store) -> Option<Result<Lesson, String>> {
     let mut text = vec![0; usize_of(file.size().min(LESSON_BYTES))];
     let read = file.read_exact_at(0, &mut text);
     Some(match read {
-        Ok(()) => Lesson::read(&String::from_utf8_lossy(&text)),
+        Ok(()) => Lesson::read(&text::decode(&text)),
         Err(error) => Err(error.to_string()),
     })
 }

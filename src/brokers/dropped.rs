@@ -5,29 +5,34 @@
 use crate::decode::num::usize_of;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Place, Severity};
-use crate::store::archive::{self, Kind, LeftOut, Limits, Refused, Unpacked};
+use crate::store::archive::{self, Kind, LeftOut, Refused, Unpacked};
 use crate::store::{ReadAt, ReadError, Store, StorePath, in_page};
 use std::rc::Rc;
 
 /// Archives in archives, such as a ticket's .zip around a .tar.gz: further in looks nobody.
 const DEEPEST: usize = 4;
 
+/// A folder with more archives than this in its subfolders is not one incident.
+const MAX_NESTED: usize = 8;
+
 /// The page itself takes a few MiB, and a capsule in it as many.
 const LARGEST_PAGE: u64 = 64 << 20;
 
 /// Looks into archives that lie at the top. Nothing else there than one archive: its content takes its place, else each becomes a
-/// folder. `tell` hears how much of an archive was read.
+/// folder. Archives in subfolders are opened only if `has_store` finds no store without them. `tell` hears how much of an archive was read.
 pub(super) fn look_into_archives(
     dropped: Store,
+    has_store: &dyn Fn(&Store) -> bool,
     tell: &mut dyn FnMut(u64, u64),
 ) -> (Store, Vec<Finding>) {
     let mut findings = Vec::new();
     let mut alone = take_out_of_pages(dropped);
     for _ in 0..DEEPEST {
+        archive::join_parts(&mut alone);
         let Some((path, file)) = only_file(&alone).filter(|(path, file)| {
             is_archive(path) || Kind::by_content(&**file).is_ok_and(|kind| kind.is_some())
         }) else {
-            return look_into_each(alone, findings, tell);
+            return look_into_each(alone, findings, has_store, tell);
         };
         match open(&path, &file, tell, &mut findings) {
             Ok(mut store) => {
@@ -80,20 +85,26 @@ fn only_file(store: &Store) -> Option<(StorePath, Rc<dyn ReadAt>)> {
 fn look_into_each(
     dropped: Store,
     mut findings: Vec<Finding>,
+    has_store: &dyn Fn(&Store) -> bool,
     tell: &mut dyn FnMut(u64, u64),
 ) -> (Store, Vec<Finding>) {
-    let archives: Vec<(StorePath, Rc<dyn ReadAt>)> = dropped
-        .files()
-        .filter(|(path, _)| path.parent().as_str().is_empty() && is_archive(path))
+    let archives = dropped.files().filter(|(path, _)| is_archive(path));
+    let (at_top, nested): (Vec<_>, Vec<_>) = archives
         .map(|(path, file)| (path.clone(), file.clone()))
-        .collect();
-    let mut opened = dropped;
-    for (path, file) in archives {
-        // One that does not open stays a file among the others.
-        if let Ok(inner) = open(&path, &file, tell, &mut findings) {
-            opened.remove(&path);
-            put_below(&mut opened, &inner);
+        .partition(|(path, _)| path.parent().as_str().is_empty());
+    let mut unpack = |store: &mut Store, archives: Vec<(StorePath, Rc<dyn ReadAt>)>| {
+        for (path, file) in archives {
+            // One that does not open stays a file among the others.
+            if let Ok(inner) = open(&path, &file, tell, &mut findings) {
+                store.remove(&path);
+                put_below(store, &path.parent(), &inner);
+            }
         }
+    };
+    let mut opened = dropped;
+    unpack(&mut opened, at_top);
+    if (1..=MAX_NESTED).contains(&nested.len()) && !has_store(&opened) {
+        unpack(&mut opened, nested);
     }
     (opened, findings)
 }
@@ -116,7 +127,7 @@ fn open(
         len: size.saturating_sub(offset),
         why,
     };
-    match archive::open(path.name(), file.clone(), Limits::default(), tell) {
+    match archive::open_any_size(path.name(), file.clone(), tell) {
         Ok(mut unpacked) => {
             tell_of(path, size, &unpacked, findings);
             if let Some(damage) = unpacked.damage {
@@ -132,16 +143,16 @@ fn open(
     }
 }
 
-fn put_below(store: &mut Store, inner: &Store) {
+fn put_below(store: &mut Store, parent: &StorePath, inner: &Store) {
     let taken = |store: &Store, name: &str| {
-        let path = StorePath::new(name);
+        let path = parent.join(name);
         store.is_dir(&path) || store.get(&path).is_some()
     };
     let mut folder = inner.name().to_owned();
     while taken(store, &folder) {
         folder.push('+');
     }
-    let folder = StorePath::new(&folder);
+    let folder = parent.join(&folder);
     store.insert_dir(folder.clone());
     for dir in inner.dirs() {
         store.insert_dir(folder.join(dir.as_str()));

@@ -78,9 +78,15 @@ impl broker::Broker for Kafka {
         });
         let twice = open::cluster::twice(dropped, folder);
         let ids = open::ids::beside(dropped, folder);
+        let hidden = open::parts::hidden_files_missing(dropped, folder);
         (
             dropped.rooted_at(folder),
-            other.into_iter().chain(twice).chain(ids).collect(),
+            other
+                .into_iter()
+                .chain(twice)
+                .chain(ids)
+                .chain(hidden)
+                .collect(),
         )
     }
 
@@ -89,7 +95,7 @@ impl broker::Broker for Kafka {
     }
 
     fn gather(&self, dropped: &Store) -> Option<(Store, Vec<Finding>)> {
-        open::is_lone_partition(dropped).then(|| (open::as_log_dir(dropped), Vec::new()))
+        open::loose::gather(dropped)
     }
 
     fn find_conf(&self, dropped: &Store) -> Option<BrokerConf> {

@@ -83,9 +83,10 @@ impl broker::Broker for RocketMq {
 
     fn open(&self, dropped: &Store, folder: &StorePath, asked: &Asked) -> (Store, Vec<Finding>) {
         let setting = asked.settings.get(options::LOG_FOLDERS);
-        let (mut store, findings) =
+        let (mut store, mut findings) =
             open::log_roots::join(dropped, folder, setting.map(String::as_str));
         open::client_offsets::bring(dropped, &mut store);
+        findings.extend(open::parts::possibly_linked(&store));
         (store, findings)
     }
 

@@ -1,16 +1,22 @@
 //! Files into a .zip. Not here: reading one ([`super::archive`]).
 
+use rawzip::time::UtcDateTime;
 use rawzip::{CompressionMethod, Error, ZipArchiveWriter};
 use std::io::Write;
 
 /// What every unzip takes, packed well enough.
 const LEVEL: u8 = 6;
 
+/// The earliest valid date. A fixed one keeps the bytes reproducible.
+const YEAR_1980: i64 = 315_532_800;
+
 /// Each by its name in the archive.
 pub fn write_zip(files: &[(&str, &[u8])], to: impl Write) -> Result<(), Error> {
     let mut zip = ZipArchiveWriter::new(to);
     for (name, bytes) in files {
-        let file = zip.new_file(*name);
+        let file = zip
+            .new_file(*name)
+            .last_modified(UtcDateTime::from_unix(YEAR_1980));
         let (mut entry, config) = file
             .compression_method(CompressionMethod::DEFLATE)
             .start()?;

@@ -1,7 +1,7 @@
 //! A folder on disk as a [`Store`]. The only place of the library that opens a path; files are opened read-only, when they are read.
 
 use super::stripes::{Crew, Task, Threads};
-use super::{Disk, ReadAt, ReadError, Store, StorePath};
+use super::{Disk, ReadAt, ReadError, Store, StorePath, archive};
 use crate::decode::num::u64_of;
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::ffi::OsStr;
@@ -55,6 +55,17 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
         listed(store.len());
     });
     Ok(store)
+}
+
+/// Reads a stream, such as an archive on standard input, as a store of one file. A large one is kept in a temporary file.
+pub fn open_stream(name: &str, stream: impl io::Read) -> io::Result<Store> {
+    let mut store = Store::new(name);
+    store.insert(StorePath::new("").join(name), archive::spooled(stream)?);
+    Ok(store)
+}
+
+pub(crate) fn temp_file() -> io::Result<Box<dyn archive::Scratch>> {
+    Ok(Box::new(tempfile::tempfile()?))
 }
 
 /// To ask takes half as long as to try.

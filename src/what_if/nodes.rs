@@ -7,6 +7,7 @@ use crate::contents::node_pair::NodePair;
 use crate::contents::positions::Positions;
 use crate::contents::rows::Why;
 use crate::decode::num::usize_of;
+use crate::decode::text;
 use crate::facts;
 use crate::recovery::outcome::{EndKind, SCHEMA};
 use crate::recovery::{Fact, Progress};
@@ -51,19 +52,20 @@ fn written(dropped: &Store) -> Result<Option<Result<Positions, Why>>, ReadError>
         return Ok(None);
     };
     let in_file = |error: ReadError| error.in_file(path.as_str());
-    let mut first = [0; 1];
+    let mut head = vec![0; usize_of(file.size().min(4096))];
     if file.size() == 0 || file.size() > MOST_BYTES {
         return Ok(None);
     }
-    file.read_exact_at(0, &mut first).map_err(in_file)?;
-    if first != *b"{" {
+    file.read_exact_at(0, &mut head).map_err(in_file)?;
+    if !text::decode(&head).trim_start().starts_with('{') {
         return Ok(None);
     }
     let mut text = vec![0; usize_of(file.size())];
     file.read_exact_at(0, &mut text).map_err(in_file)?;
-    let read = serde_json::from_slice::<Positions>(&text).ok();
+    let text = text::decode(&text);
+    let read = serde_json::from_str::<Positions>(&text).ok();
     let is_ours = |read: &Positions| read.schema == SCHEMA;
-    let brokers_own = || brokers::read_positions(path, &String::from_utf8_lossy(&text));
+    let brokers_own = || brokers::read_positions(path, text.trim_start());
     let other = || Why::new("other-json", facts! { path = path });
     let read = read.filter(is_ours).or_else(brokers_own);
     Ok(Some(read.ok_or_else(other)))

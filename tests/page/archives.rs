@@ -18,9 +18,9 @@ use storescope::store::archive::{self, LeftOut, Limits, Refused};
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 
 /// One entry of an archive in the making.
-type Entry<'e> = (&'e str, Option<&'e [u8]>);
+pub type Entry<'e> = (&'e str, Option<&'e [u8]>);
 
-fn tar_of(entries: &[Entry<'_>]) -> Vec<u8> {
+pub fn tar_of(entries: &[Entry<'_>]) -> Vec<u8> {
     let mut tar = tar::Builder::new(Vec::new());
     for (name, body) in entries {
         let mut header = tar::Header::new_gnu();
@@ -43,7 +43,7 @@ fn tar_of(entries: &[Entry<'_>]) -> Vec<u8> {
     tar.into_inner().unwrap()
 }
 
-fn zip_of(entries: &[Entry<'_>], method: CompressionMethod) -> Vec<u8> {
+pub fn zip_of(entries: &[Entry<'_>], method: CompressionMethod) -> Vec<u8> {
     let mut zip = ZipArchiveWriter::new(Vec::new());
     for (name, body) in entries {
         let Some(body) = body else {
@@ -72,7 +72,7 @@ fn zip_of(entries: &[Entry<'_>], method: CompressionMethod) -> Vec<u8> {
     zip.finish().unwrap()
 }
 
-fn gz(bytes: &[u8]) -> Vec<u8> {
+pub fn gz(bytes: &[u8]) -> Vec<u8> {
     let mut gz = flate2::GzBuilder::new()
         .filename("store.tar")
         .write(Vec::new(), flate2::Compression::fast());
@@ -80,12 +80,16 @@ fn gz(bytes: &[u8]) -> Vec<u8> {
     gz.finish().unwrap()
 }
 
-fn zst(bytes: &[u8]) -> Vec<u8> {
+pub fn zst(bytes: &[u8]) -> Vec<u8> {
     ruzstd::encoding::compress_to_vec(bytes, ruzstd::encoding::CompressionLevel::Fastest)
 }
 
 /// A store's folders and files below `folder/`, as an archiver walks them.
-fn entries_of<'u>(store: &'u Unpacked, names: &'u mut Vec<String>, folder: &str) -> Vec<Entry<'u>> {
+pub fn entries_of<'u>(
+    store: &'u Unpacked,
+    names: &'u mut Vec<String>,
+    folder: &str,
+) -> Vec<Entry<'u>> {
     names.extend(store.dirs.iter().map(|dir| format!("{folder}{dir}")));
     names.extend(store.files.keys().map(|path| format!("{folder}{path}")));
     let bodies = store.files.values().map(|body| Some(body.as_slice()));
@@ -93,7 +97,7 @@ fn entries_of<'u>(store: &'u Unpacked, names: &'u mut Vec<String>, folder: &str)
     names.iter().map(String::as_str).zip(bodies).collect()
 }
 
-fn dropped(files: &[(&str, Vec<u8>)]) -> Store {
+pub fn dropped(files: &[(&str, Vec<u8>)]) -> Store {
     let mut store = Store::new("dropped");
     for (path, bytes) in files {
         store.insert(StorePath::new(path), Rc::new(bytes.clone()));
@@ -101,7 +105,7 @@ fn dropped(files: &[(&str, Vec<u8>)]) -> Store {
     store
 }
 
-fn recovered(opened: &Opened, asked: &Asked) -> Outcome {
+pub fn recovered(opened: &Opened, asked: &Asked) -> Outcome {
     let recovered = brokers::recover(&opened.store, asked, true, &mut |_| {});
     recovered.unwrap().outcome
 }
@@ -110,7 +114,7 @@ fn outcome_of(opened: &Opened, asked: &Asked) -> String {
     recovered(opened, asked).to_json()
 }
 
-fn content(store: &Store) -> Vec<(String, Vec<u8>)> {
+pub fn content(store: &Store) -> Vec<(String, Vec<u8>)> {
     store
         .files()
         .map(|(path, file)| {
@@ -122,7 +126,7 @@ fn content(store: &Store) -> Vec<(String, Vec<u8>)> {
 }
 
 /// The sentences of an opened drop's findings, in English.
-fn told(opened: &Opened) -> Vec<String> {
+pub fn told(opened: &Opened) -> Vec<String> {
     opened
         .findings
         .iter()

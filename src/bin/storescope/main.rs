@@ -14,6 +14,7 @@ mod offsets;
 mod open;
 mod plan;
 mod progress;
+mod stream;
 mod terminal;
 mod written;
 
@@ -95,7 +96,10 @@ fn dropped(path: &Path, listed: &mut dyn FnMut(usize)) -> Result<Store, String> 
 
 /// Finds the store that was asked for; the settings of a broker.conf beside it are put to use.
 fn open(path: &Path, asked: &mut Asked) -> Result<Opened, String> {
-    let dropped = listing(|listed| dropped(path, listed))?;
+    let dropped = match stream::read(path) {
+        Some(read) => read.map_err(|error| format!("{}: {error}", path.display()))?,
+        None => listing(|listed| dropped(path, listed))?,
+    };
     let opened = telling(|tell| brokers::ALL.open(dropped, asked, tell));
     let opened = opened.map_err(|bad| bad.to_string())?;
     *asked = asked.with(opened.conf.as_ref());

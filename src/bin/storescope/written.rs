@@ -36,7 +36,11 @@ impl NewFile {
         };
         // What was read may be a part of a store alone: a broker that finds a strange file in the rest does not start.
         let whole = around(store, is_store).unwrap_or_else(|| store.to_owned());
-        match disk::reaches(&whole, if replaces { path } else { folder }) {
+        let reaches = match super::stream::is_stream(store) {
+            true => Ok(false),
+            false => disk::reaches(&whole, if replaces { path } else { folder }),
+        };
+        match reaches {
             Ok(false) => match around(folder, |above| is_store(above) || is_part(above)) {
                 None => Ok(Self {
                     path: path.to_owned(),

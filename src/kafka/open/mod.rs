@@ -6,6 +6,7 @@
 //! | [`cluster`] | whose it is |
 //! | [`cluster_image`] | what the cluster knows of its partitions |
 //! | [`ids`] | whether a broker starts with it at all |
+//! | `loose` | where segments belong that came without their directory |
 //! | [`narrow`] | which release wrote it, as far as its files show |
 //! | `replicas` | which other nodes have a copy of each partition |
 //! | [`server_properties`] | the settings that somebody gave the broker |
@@ -15,6 +16,7 @@ pub mod bootstrap;
 pub mod cluster;
 pub mod cluster_image;
 pub mod ids;
+pub(crate) mod loose;
 pub mod narrow;
 pub mod parts;
 pub(crate) mod replicas;

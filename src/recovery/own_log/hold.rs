@@ -1,6 +1,7 @@
 //! A broker's own log, held to the start that was worked out here: each line of its last start at its step, and whether both say the same;
 //! and of any time, the lines that tell what was in the store before.
 
+use super::layout::{self, Parsed};
 use super::words::{self, May};
 use crate::recovery::Outcome;
 use crate::recovery::fact::{Fact, Facts};
@@ -64,6 +65,8 @@ struct Expected<'o> {
     step: u32,
     line: &'o LogLine,
     is_met: bool,
+    /// How many of the further lines that `line` stands for have not come yet.
+    more: u64,
 }
 
 /// All lines that are about neither are passed by.
@@ -76,35 +79,46 @@ pub fn hold(outcome: &Outcome, memories: &[Memory], log: &str) -> HeldLog {
         first.get_or_insert(line);
         let alike = by_key.entry(words::key(&line.text)).or_default();
         let is_met = false;
-        alike.push(Expected { step, line, is_met });
+        let more = line.more;
+        alike.push(Expected {
+            step,
+            line,
+            is_met,
+            more,
+        });
     }
-    let lines: Vec<&str> = log.lines().collect();
-    let begins = |line: &&str| {
-        first.is_some_and(|first| words::agree(&first.text, words::message(line), May::Subject))
+    let lines: Vec<(&str, Parsed)> = log
+        .lines()
+        .map(|line| (line, layout::parse(line)))
+        .collect();
+    let begins = |(_, parsed): &(&str, Parsed)| {
+        first.is_some_and(|first| words::agree(&first.text, &parsed.message, May::Subject))
     };
     let begin = lines.iter().rposition(begins);
     let mut held = HeldLog::default();
     // Once the start is over the broker goes on to write such lines.
     let mut alone = Vec::new();
-    for (no, line) in lines.iter().enumerate() {
-        let says = words::message(line);
+    for (no, (line, parsed)) in lines.iter().enumerate() {
+        let says = parsed.message.as_str();
         let is_of_start = begin.is_some_and(|begin| no >= begin) || begin.is_none();
         let alike = by_key.get_mut(&words::key(says)).filter(|_| is_of_start);
         match alike.and_then(|alike| beside(alike, says)) {
-            Some(Says::Alone) => alone.push(*line),
+            Some(Says::Alone) => alone.push((line, parsed)),
             Some(says) => {
-                alone.drain(..).for_each(|line| held.add(line, Says::Alone));
+                alone
+                    .drain(..)
+                    .for_each(|(line, _)| held.add(line, Says::Alone));
                 held.add(line, says);
             }
             None => {
-                if let Some(says) = remember(memories, line) {
+                if let Some(says) = remember(memories, parsed) {
                     held.add(line, says);
                 }
             }
         }
     }
-    for line in alone {
-        if let Some(says) = remember(memories, line) {
+    for (line, parsed) in alone {
+        if let Some(says) = remember(memories, parsed) {
             held.add(line, says);
         }
     }
@@ -138,21 +152,31 @@ fn beside(alike: &mut [Expected<'_>], says: &str) -> Option<Says> {
         let expected = expected.line.text.clone();
         return Some(Says::Other { step, expected });
     }
+    // Only the first lines of a series are kept, so its later ones name other files.
+    let is_of_series = |expected: &&mut Expected<'_>| {
+        expected.is_met
+            && expected.more > 0
+            && words::agree(&expected.line.text, says, May::Subject)
+    };
+    if let Some(expected) = alike.iter_mut().find(is_of_series) {
+        expected.more = expected.more.saturating_sub(1);
+        return Some(Says::Same {
+            step: expected.step,
+        });
+    }
     let mut alike = alike.iter();
     let is_known = alike.any(|expected| words::agree(&expected.line.text, says, May::Subject));
     is_known.then_some(Says::Alone)
 }
 
-fn remember(memories: &[Memory], line: &str) -> Option<Says> {
-    let says = words::message(line);
+fn remember(memories: &[Memory], line: &Parsed) -> Option<Says> {
     memories.iter().find_map(|memory| {
-        let mut facts = words::values(memory.wording, says)?;
+        let mut facts = words::values(memory.wording, &line.message)?;
         // Of what a task counts each time it runs, nothing is no news.
         if facts.get("count").and_then(Fact::as_number) == Some(0) {
             return None;
         }
-        let time = words::time(line).to_owned();
-        facts.insert("time".into(), Fact::text(time));
+        facts.insert("time".into(), Fact::text(line.time.clone()));
         let id = memory.id.to_owned();
         Some(Says::Before { id, facts })
     })

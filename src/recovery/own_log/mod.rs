@@ -7,11 +7,13 @@
 //! | file | tells |
 //! |---|---|
 //! | [`hold`] | a log that somebody has, held to a start line by line |
+//! | [`layout`] | the message of a line, without its time, level and prefixes |
 //! | [`words`] | whether a line is worded so |
 //!
 //! In a wording `{name}` is a value, `$STORE` the folder of the store, `#` a number that hangs on the machine or the hour, and `*` any words.
 
 mod hold;
+mod layout;
 mod words;
 
 pub use hold::{Held, HeldLog, Memory, Says, hold};

@@ -13,32 +13,6 @@ pub enum May {
     Subject,
 }
 
-/// Behind time, level and thread; in front of the class, where it stands at the end: `[time] LEVEL text (class)`.
-pub fn message(line: &str) -> &str {
-    if let Some((_, says)) = line.split_once(" - ") {
-        return says.trim();
-    }
-    let Some((_, behind)) = line
-        .strip_prefix('[')
-        .and_then(|line| line.split_once("] "))
-    else {
-        return line.trim();
-    };
-    let says = behind.split_once(' ').map_or(behind, |(_, says)| says);
-    let class = says
-        .rsplit_once(" (")
-        .filter(|(_, class)| class.ends_with(')'));
-    class.map_or(says, |(says, _)| says).trim()
-}
-
-/// The time at the head of a line, as it stands there.
-pub fn time(line: &str) -> &str {
-    let line = line.trim_start_matches('[');
-    let is_of_time = |c: char| c.is_ascii_digit() || "-: ,.T".contains(c);
-    let end = line.find(|c| !is_of_time(c)).unwrap_or(line.len());
-    line.get(..end).unwrap_or_default().trim()
-}
-
 /// `*` stands for any words, once in a wording.
 fn pair<'w>(
     expected: &'w str,
@@ -166,18 +140,6 @@ mod tests {
         assert!(!agree(expected, &at("orders-0", "13"), May::Nothing));
         assert!(agree(expected, &at("orders-0", "13"), May::Values));
         assert!(!agree(expected, &at("orders-1", "12"), May::Values));
-    }
-
-    #[test]
-    fn what_stands_around_a_message_is_not_part_of_it() {
-        let line = "2023-11-16 02:02:00.277 INFO main - last shutdown normally";
-        assert_eq!(message(line), "last shutdown normally");
-        let line = "[2026-02-03 04:05:06,789] INFO Loaded 4 logs in 12ms (unclean log dirs = []) (kafka.log.LogManager)";
-        assert_eq!(
-            message(line),
-            "Loaded 4 logs in 12ms (unclean log dirs = [])"
-        );
-        assert_eq!(time(line), "2026-02-03 04:05:06,789");
     }
 
     #[test]

@@ -2,7 +2,8 @@
 //!
 //! Not here: what of a verdict hangs on them.
 
-use crate::recovery::Finding;
+use crate::facts;
+use crate::recovery::{Finding, Severity};
 use crate::rocketmq::format::layout;
 use crate::store::{Store, StorePath};
 
@@ -22,6 +23,30 @@ pub fn missing(store: &Store) -> Vec<StorePath> {
     ];
     let is_missing = |part: &StorePath| !store.is_dir(part) && store.get(part).is_none();
     parts.into_iter().filter(is_missing).collect()
+}
+
+/// Reports a missing commit log or queue directory in a store that otherwise came whole. Both are often symbolic links to other disks,
+/// and browsers and some copy tools leave links out.
+pub(crate) fn possibly_linked(store: &Store) -> Option<Finding> {
+    let (log, queues) = (layout::log_dir(store), layout::consume_queue_dir());
+    let has_files = |dir: &StorePath| store.files().any(|(path, _)| path.below(dir).is_some());
+    let is_absent =
+        |dir: &StorePath| !store.is_dir(dir) && store.unlisted().all(|(path, _)| path != dir);
+    let finding = |severity, path: &StorePath| {
+        Finding::new("possibly-linked", severity, None, facts! { path = path })
+    };
+    store.get(&layout::lock_file())?;
+    if is_absent(&log) && has_files(&queues) {
+        return Some(finding(Severity::Warning, &log).limiting());
+    }
+    // Operators also delete the queues on purpose, and queues in RocksDB have another directory.
+    let has_other_queues = || {
+        store
+            .dirs()
+            .any(|dir| dir.as_str().contains("consumequeue"))
+    };
+    (is_absent(&queues) && has_files(&log) && !has_other_queues())
+        .then(|| finding(Severity::Info, &queues))
 }
 
 /// Whether a finding holds whatever is in the queues: what a start costs them cannot be told where they did not come along.

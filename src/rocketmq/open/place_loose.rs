@@ -16,7 +16,13 @@ use std::rc::Rc;
 /// What a loose file is, by its content.
 enum Loose {
     CommitLog,
-    Queue { first: i64 },
+    /// A commit log file under another name, with the offset at which its first message was written.
+    Renamed {
+        start: i64,
+    },
+    Queue {
+        first: i64,
+    },
     Index,
     Named(&'static str),
     Unknown,
@@ -33,6 +39,18 @@ pub fn place(store: &Store) -> (Store, Vec<Finding>) {
             Loose::CommitLog => {
                 placed.insert(layout::commit_log_dir().join(path.name()), file.clone());
                 count = count.saturating_add(1);
+            }
+            Loose::Renamed { start } => {
+                let name = layout::file_name(start);
+                let to = layout::commit_log_dir().join(&name);
+                // A file with the proper name wins over its copy.
+                if store.files().any(|(other, _)| other.name() == name) || placed.get(&to).is_some()
+                {
+                    placed.insert(StorePath::new(path.name()), file.clone());
+                } else {
+                    placed.insert(to, file.clone());
+                    count = count.saturating_add(1);
+                }
             }
             Loose::Index => {
                 placed.insert(layout::index_dir().join(path.name()), file.clone());
@@ -84,7 +102,7 @@ fn recognise(name: &str, file: &dyn ReadAt) -> Loose {
         _ => {}
     }
     if !name.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Loose::Unknown;
+        return first_offset(file).map_or(Loose::Unknown, |start| Loose::Renamed { start });
     }
     let mut window = Window::with_block(file, 64);
     let Ok(bytes) = window.from(0, 20) else {
@@ -110,6 +128,15 @@ fn recognise(name: &str, file: &dyn ReadAt) -> Loose {
         }
         _ => Loose::Unknown,
     }
+}
+
+/// Returns the log offset that the first message of a file names as its own.
+fn first_offset(file: &dyn ReadAt) -> Option<i64> {
+    let mut head = [0; 36];
+    file.read_exact_at(0, &mut head).ok()?;
+    let frame = message::frame(&mut Cursor::whole(&head), &mut ()).ok()?;
+    let offset = i64::from_be_bytes(*head.last_chunk()?);
+    (message::Version::is_message(frame.magic) && offset >= 0).then_some(offset)
 }
 
 /// Topic and queue of the message at a log offset.

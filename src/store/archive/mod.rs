@@ -1,25 +1,34 @@
-//! A .zip, .tar, .tar.gz or .tar.zst as a [`Store`]: opened read-only, unpacked nowhere.
+//! Presents a .zip, .tar, .tar.gz, .tar.zst or .tar.xz as a read-only [`Store`].
 //!
 //! | format | how its files are read |
 //! |---|---|
-//! | .tar, stored .zip entries | where they lie in the archive ([`part`]) |
-//! | deflated .zip entries, .tar.gz | unpacked piece by piece when asked, from the nearest remembered point ([`inflate`]) |
-//! | .tar.zst | unpacked once and held without its zeros ([`zstd`]), for its decoder cannot be remembered |
+//! | .tar, stored .zip entries | in place ([`part`]) |
+//! | deflated .zip entries, .tar.gz | unpacked on demand, from the nearest saved decoder state ([`inflate`]) |
+//! | .tar.zst, .tar.xz, Deflate64 entries | unpacked once ([`streams`]) and kept without their zeros ([`spool`]) |
 //!
-//! An archive is a stranger's: what it claims is bounded by [`Limits`], and a name that leads out of it is left out. Damage is told, and
-//! what comes before it is shown.
+//! An archive is untrusted input. [`Limits`] bound what it can claim, names that lead out of it are left out, and [`links`] resolve only
+//! to its own entries. Damage is reported, and the files before it are listed.
 //!
-//! Not here: other compressions, writing, and archives inside archives, which are opened one after the other.
+//! Not here: writing, and archives inside archives, which are opened one after the other.
 
 mod inflate;
+mod links;
 mod part;
 mod sequential;
+mod split;
+mod spool;
+mod streams;
 mod tar;
 mod zip;
-mod zstd;
+
+pub(crate) use split::join_parts;
+#[cfg(not(target_arch = "wasm32"))]
+pub(crate) use spool::Scratch;
 
 use super::{ReadAt, ReadError, Store, StorePath};
 use crate::decode::num::{u64_of, usize_of};
+use links::Link;
+use spool::{Storage, TempFile};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
@@ -34,11 +43,11 @@ pub struct Limits {
 }
 
 impl Default for Limits {
-    /// A hundred thousand queues take 100 MiB. A page shares its machine with others.
+    /// The names of a hundred thousand queues take 100 MiB of memory. Ten thousand preallocated queue files unpack to 56 GiB.
     fn default() -> Self {
         Self {
             held: 512 << 20,
-            unpacked: 4 << 30,
+            unpacked: 64 << 30,
         }
     }
 }
@@ -53,6 +62,7 @@ pub enum Kind {
     Tar,
     TarGz,
     TarZst,
+    TarXz,
     /// Not read here, by its name.
     Foreign(&'static str),
 }
@@ -66,8 +76,8 @@ const ENDINGS: [(&str, Kind); 14] = [
     (".tar.zst", Kind::TarZst),
     (".tar.zstd", Kind::TarZst),
     (".tzst", Kind::TarZst),
-    (".tar.xz", Kind::Foreign("xz")),
-    (".txz", Kind::Foreign("xz")),
+    (".tar.xz", Kind::TarXz),
+    (".txz", Kind::TarXz),
     (".tar.bz2", Kind::Foreign("bzip2")),
     (".tbz2", Kind::Foreign("bzip2")),
     (".tar.lz4", Kind::Foreign("lz4")),
@@ -92,8 +102,10 @@ impl Kind {
         Ok(match head.as_slice() {
             [b'P', b'K', 3, 4, ..] | [b'P', b'K', 5, 6, ..] => Some(Self::Zip),
             [0x1f, 0x8b, ..] => Some(Self::TarGz),
-            [0x28, 0xb5, 0x2f, 0xfd, ..] => Some(Self::TarZst),
-            [0xfd, b'7', b'z', b'X', b'Z', 0, ..] => Some(Self::Foreign("xz")),
+            [0x28, 0xb5, 0x2f, 0xfd, ..] | [0x50..=0x5f, 0x2a, 0x4d, 0x18, ..] => {
+                Some(Self::TarZst)
+            }
+            [0xfd, b'7', b'z', b'X', b'Z', 0, ..] => Some(Self::TarXz),
             [b'B', b'Z', b'h', b'1'..=b'9', ..] => Some(Self::Foreign("bzip2")),
             [b'7', b'z', 0xbc, 0xaf, 0x27, 0x1c, ..] => Some(Self::Foreign("7-Zip")),
             [b'R', b'a', b'r', b'!', 0x1a, 7, ..] => Some(Self::Foreign("RAR")),
@@ -216,6 +228,11 @@ impl From<ReadError> for Refused {
     }
 }
 
+#[cfg(not(target_arch = "wasm32"))]
+const TEMP_FILE: Option<TempFile> = Some(super::disk::temp_file);
+#[cfg(target_arch = "wasm32")]
+const TEMP_FILE: Option<TempFile> = None;
+
 /// Lists the files of an archive, which has this name. `tell` hears how many of its bytes were read, where all of them have to be.
 pub fn open(
     name: &str,
@@ -223,22 +240,65 @@ pub fn open(
     limits: Limits,
     tell: &mut dyn FnMut(u64, u64),
 ) -> Result<Unpacked, Refused> {
-    let kind = Kind::by_content(&*file)?.ok_or(Refused::NoArchive)?;
+    open_with(name, file, limits, None, tell)
+}
+
+/// Like [`open`] with the default limits, but unpacked data that exceeds the memory goes to a temporary file if the host has one.
+pub(crate) fn open_any_size(
+    name: &str,
+    file: Rc<dyn ReadAt>,
+    tell: &mut dyn FnMut(u64, u64),
+) -> Result<Unpacked, Refused> {
+    open_with(name, file, Limits::default(), TEMP_FILE, tell)
+}
+
+/// Reads a stream to its end, and returns it as a file.
+#[cfg(not(target_arch = "wasm32"))]
+pub(super) fn spooled(mut stream: impl std::io::Read) -> std::io::Result<Rc<dyn ReadAt>> {
+    let limits = Limits {
+        unpacked: u64::MAX,
+        ..Limits::default()
+    };
+    let mut spool = spool::Spool::new(Storage::new(limits, TEMP_FILE));
+    let appended = spool.append(&mut stream, &mut |_, _| {});
+    appended.map_err(|refused| std::io::Error::other(refused.to_string()))??;
+    Ok(Rc::new(spool))
+}
+
+fn open_with(
+    name: &str,
+    file: Rc<dyn ReadAt>,
+    limits: Limits,
+    temp_file: Option<TempFile>,
+    tell: &mut dyn FnMut(u64, u64),
+) -> Result<Unpacked, Refused> {
+    let Some(kind) = Kind::by_content(&*file)? else {
+        return Err(zip::split_part(&*file)?.map_or(Refused::NoArchive, Refused::Damaged));
+    };
     let stem = Kind::by_name(name).map_or(name, |(_, stem)| stem);
     let mut listing = Listing::new(stem, limits);
+    let unpacked = limits
+        .unpacked
+        .saturating_add(file.size().saturating_mul(200));
+    let storage = Storage::new(Limits { unpacked, ..limits }, temp_file);
     let damage = match kind {
-        Kind::Zip => zip::list(file, &mut listing)?,
+        Kind::Zip => zip::list(file, &storage, &mut listing)?,
         Kind::Tar => tar::list(file, &mut listing)?,
         Kind::TarGz => {
             let (plain, damage) = inflate::gunzip(file, tell)?;
             inside(name, Rc::new(plain), damage, &mut listing)?
         }
         Kind::TarZst => {
-            let (plain, damage) = zstd::decode(file, limits, tell)?;
+            let (plain, damage) = streams::zstd(file, storage, tell)?;
+            inside(name, Rc::new(plain), damage, &mut listing)?
+        }
+        Kind::TarXz => {
+            let (plain, damage) = streams::xz(file, storage, tell)?;
             inside(name, Rc::new(plain), damage, &mut listing)?
         }
         Kind::Foreign(packer) => return Err(Refused::Foreign { packer }),
     };
+    listing.resolve_links()?;
     Ok(listing.finish(damage))
 }
 
@@ -269,6 +329,8 @@ struct Listing {
     limits: Limits,
     held: u64,
     left_out: BTreeMap<LeftOut, Left>,
+    /// Symbolic links. Their targets may come later in the archive.
+    links: Vec<Link>,
 }
 
 impl Listing {
@@ -278,6 +340,7 @@ impl Listing {
             limits,
             held: 0,
             left_out: BTreeMap::new(),
+            links: Vec::new(),
         }
     }
 
@@ -343,6 +406,12 @@ impl Listing {
         }
     }
 
+    fn insert_symlink(&mut self, path: StorePath, target: &str) -> Result<(), Refused> {
+        self.hold(target.len())?;
+        self.links.push(Link::new(path, target));
+        Ok(())
+    }
+
     /// What a link leads to was on the host that packed it.
     fn miss_link(&mut self, path: StorePath) {
         self.leave_out(LeftOut::Link, path.as_str());
@@ -350,7 +419,8 @@ impl Listing {
             file: path.as_str().to_owned(),
             offset: 0,
             len: 0,
-            why: "it is a link, and what it leads to is not in the archive".to_owned(),
+            why: "it is a link whose target is not in the archive; pack the store with `tar -h`"
+                .to_owned(),
         };
         self.store.note_unlisted(path, why);
     }

@@ -58,6 +58,50 @@ impl ReadAt for Part {
     }
 }
 
+/// An entry with its modification time, on which retention depends.
+struct Timed {
+    body: Rc<dyn ReadAt>,
+    modified_ms: i64,
+}
+
+/// Adds a time in seconds since 1970. Reproducible archives set every time to 1970 or 1980, which says nothing about the files.
+pub(super) fn with_time(body: Rc<dyn ReadAt>, seconds: Option<i64>) -> Rc<dyn ReadAt> {
+    const YEAR_1981: i64 = 347_155_200;
+    match seconds.filter(|seconds| *seconds >= YEAR_1981) {
+        Some(seconds) => Rc::new(Timed {
+            body,
+            modified_ms: seconds.saturating_mul(1000),
+        }),
+        None => body,
+    }
+}
+
+impl ReadAt for Timed {
+    fn size(&self) -> u64 {
+        self.body.size()
+    }
+
+    fn block(&self) -> usize {
+        self.body.block()
+    }
+
+    fn crew(&self, task: Task) -> Option<Crew> {
+        self.body.crew(task)
+    }
+
+    fn data_from(&self, offset: u64) -> Option<u64> {
+        self.body.data_from(offset)
+    }
+
+    fn modified(&self) -> Option<i64> {
+        Some(self.modified_ms)
+    }
+
+    fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        self.body.read_exact_at(offset, buf)
+    }
+}
+
 /// A file that is there, and gives no byte.
 pub(super) struct Locked {
     pub size: u64,

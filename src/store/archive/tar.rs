@@ -1,12 +1,12 @@
 //! The entries of a .tar, as GNU tar, BSD tar and others write them: long names, PAX headers, sparse files.
-
 //!
 //! Not the crate's own walk: it takes names and maps into memory whole, however long an archive says that they are.
 
-use super::part::{Part, Piece, Sparse};
+use super::part::{Part, Piece, Sparse, with_time};
 use super::sequential::Sequential;
 use super::{Damage, LONGEST_NAME, LeftOut, Listing, Refused, read_up_to};
 use crate::decode::num::{u64_of, usize_of};
+use crate::decode::text;
 use crate::store::find::is_zeros;
 use crate::store::{ReadAt, ReadError};
 use std::ops::Range;
@@ -67,9 +67,11 @@ pub(super) fn list(file: Rc<dyn ReadAt>, listing: &mut Listing) -> Result<Option
         match entry.kind {
             EntryType::XHeader | EntryType::GNULongName | EntryType::GNULongLink => {
                 ahead.read(&file, &entry)?;
+                let map = ahead.sparse.as_ref().map_or(0, |sparse| sparse.map.len());
+                listing.hold(map.saturating_mul(size_of::<Piece>()))?;
                 at = entry.end();
             }
-            EntryType::XGlobalHeader => at = entry.end(),
+            kind if kind == EntryType::XGlobalHeader || is_label(kind) => at = entry.end(),
             _ => match take(&file, entry, std::mem::take(&mut ahead), listing) {
                 Ok(end) => at = end,
                 Err(Taken::Refused(refused)) => return Err(refused),
@@ -80,6 +82,11 @@ pub(super) fn list(file: Rc<dyn ReadAt>, listing: &mut Listing) -> Result<Option
             return damage(file.size(), "the archive ends inside this file");
         }
     }
+}
+
+/// `tar -V` writes a header with a label, and leaves its size empty.
+fn is_label(kind: EntryType) -> bool {
+    kind.as_byte() == b'V'
 }
 
 /// Where the next archive begins behind one's end: two may have been put together by `cat`.
@@ -107,9 +114,10 @@ struct Entry {
 
 impl Entry {
     fn at(at: u64, header: &Header, ahead: &Ahead) -> Result<Self, String> {
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        let text = text::path;
         let len = match ahead.len {
             Some(len) => len,
+            None if is_label(header.entry_type()) => 0,
             None => header.entry_size().map_err(|error| error.to_string())?,
         };
         let name = ahead.name.clone();
@@ -140,14 +148,17 @@ struct Ahead {
     name: Option<String>,
     link: Option<String>,
     len: Option<u64>,
+    modified_s: Option<i64>,
     sparse: Option<PaxSparse>,
 }
 
-/// `GNU.sparse`: in version 1.0 the map stands before the data.
+/// `GNU.sparse`. Version 1.0 puts the map before the data, and versions 0.0 and 0.1 put it in the header.
 #[derive(Default)]
 struct PaxSparse {
     has_map_before_data: bool,
     real_size: u64,
+    /// The offset and the length of each piece, in turn.
+    map: Vec<u64>,
 }
 
 impl Ahead {
@@ -161,7 +172,7 @@ impl Ahead {
         let bytes = read_up_to(&**file, entry.start, usize_of(entry.len).min(most))?;
         let text = |bytes: &[u8]| {
             let bytes = bytes.split(|byte| *byte == 0).next().unwrap_or(&[]);
-            Some(String::from_utf8_lossy(bytes).into_owned())
+            Some(text::path(bytes))
         };
         match entry.kind {
             EntryType::GNULongName => self.name = text(&bytes),
@@ -174,6 +185,19 @@ impl Ahead {
                         "path" if self.sparse.is_none() => self.name = text(value),
                         "linkpath" => self.link = text(value),
                         "size" => self.len = number(),
+                        "mtime" => {
+                            let seconds = extension
+                                .value()
+                                .ok()
+                                .and_then(|time| time.split('.').next());
+                            self.modified_s = seconds.and_then(|seconds| seconds.parse().ok());
+                        }
+                        "GNU.sparse.map" | "GNU.sparse.offset" | "GNU.sparse.numbytes" => {
+                            let numbers = extension.value().unwrap_or_default().split(',');
+                            // A number that does not parse makes the map invalid.
+                            let numbers = numbers.map(|number| number.parse().unwrap_or(u64::MAX));
+                            self.sparse_mut().map.extend(numbers);
+                        }
                         "GNU.sparse.name" => self.name = text(value),
                         "GNU.sparse.major" => {
                             self.sparse_mut().has_map_before_data = number() == Some(1);
@@ -233,6 +257,11 @@ fn take(
                 sparse.real_size,
                 listing,
             )?));
+        } else if !sparse.map.is_empty() {
+            let pairs = sparse.map.as_chunks().0.iter();
+            let map: Vec<(u64, u64)> = pairs.map(|[at, len]| (*at, *len)).collect();
+            let data = entry.start..entry.start.saturating_add(entry.len);
+            body = Some(Rc::new(self::sparse(file, data, &map, sparse.real_size)?));
         }
     } else if is_file {
         body = Some(Rc::new(Part {
@@ -247,9 +276,16 @@ fn take(
     match (entry.kind, body) {
         (EntryType::Directory, _) => listing.insert_dir(path),
         (EntryType::Link, _) => listing.insert_link(path, &entry.link),
-        (EntryType::Symlink, _) => listing.miss_link(path),
+        (EntryType::Symlink, _) => listing.insert_symlink(path, &entry.link)?,
         (_, Some(_)) if end > file.size() => listing.leave_out(LeftOut::Cut, path.as_str()),
-        (_, Some(body)) => listing.insert(path, body),
+        (_, Some(body)) => {
+            let in_header = entry
+                .header
+                .mtime()
+                .ok()
+                .and_then(|time| time.try_into().ok());
+            listing.insert(path, with_time(body, ahead.modified_s.or(in_header)));
+        }
         (_, None) if is_file => {
             let size = ahead.sparse.map_or(0, |sparse| sparse.real_size);
             listing.insert_locked(path, size, LeftOut::Method);

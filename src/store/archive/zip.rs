@@ -1,11 +1,14 @@
-//! The entries of a .zip, by its central directory. Names in UTF-8; older ones in the archiver's code page are read as far as they
-//! are ASCII, which the names of a store are.
+//! Lists the entries of a .zip from its central directory.
 
 use super::inflate::{Inflated, Points, Wrap};
-use super::part::Part;
+use super::part::{Part, with_time};
 use super::sequential::Sequential;
-use super::{Damage, LeftOut, Listing, Refused, is_inside};
-use crate::store::ReadAt;
+use super::spool::Storage;
+use super::streams::Deflate64;
+use super::{Damage, LONGEST_NAME, LeftOut, Listing, Refused, is_inside, read_up_to};
+use crate::decode::text;
+use crate::store::{ReadAt, ReadError};
+use rawzip::time::{UtcDateTime, ZipDateTimeKind};
 use rawzip::{CompressionMethod, ZipArchive, ZipLocator};
 use std::rc::Rc;
 
@@ -24,6 +27,7 @@ struct Found {
     encrypted: bool,
     method: CompressionMethod,
     crc: u32,
+    modified_s: Option<i64>,
     header_at: u64,
     wayfinder: rawzip::ZipArchiveEntryWayfinder,
 }
@@ -34,7 +38,39 @@ impl Found {
     }
 }
 
-pub(super) fn list(file: Rc<dyn ReadAt>, listing: &mut Listing) -> Result<Option<Damage>, Refused> {
+/// Recognises the first and the last volume that `zip -s` writes.
+pub(super) fn split_part(file: &dyn ReadAt) -> Result<Option<Damage>, ReadError> {
+    const END_RECORD_BYTES: u64 = 22;
+    let is_first = read_up_to(file, 0, 4)? == b"PK\x07\x08";
+    let end = read_up_to(file, file.size().saturating_sub(END_RECORD_BYTES), 6)?;
+    let is_last = matches!(end.as_slice(), [b'P', b'K', 5, 6, low, high] if low | high != 0);
+    Ok((is_first || is_last).then(|| Damage {
+        offset: 0,
+        why: "it is one volume of a split zip file, which `zip -s 0 FILE --out whole.zip` joins"
+            .to_owned(),
+    }))
+}
+
+/// Without an extended timestamp, a zip file has only local time of an unknown zone. It is taken as UTC.
+fn unix_seconds(time: &ZipDateTimeKind) -> Option<i64> {
+    let (year, month, day) = (time.year(), time.month(), time.day());
+    let time = UtcDateTime::from_components(
+        year,
+        month,
+        day,
+        time.hour(),
+        time.minute(),
+        time.second(),
+        0,
+    );
+    time.map(|time| time.to_unix())
+}
+
+pub(super) fn list(
+    file: Rc<dyn ReadAt>,
+    storage: &Rc<Storage>,
+    listing: &mut Listing,
+) -> Result<Option<Damage>, Refused> {
     let reader = Sequential::new(file.clone());
     let failed = reader.failed.clone();
     let damaged = |offset: u64, why: String| match failed.borrow_mut().take() {
@@ -52,12 +88,13 @@ pub(super) fn list(file: Rc<dyn ReadAt>, listing: &mut Listing) -> Result<Option
     loop {
         let found = match entries.next_entry() {
             Ok(Some(entry)) => Found {
-                name: String::from_utf8_lossy(entry.file_path().as_bytes()).replace('\\', "/"),
+                name: text::path(entry.file_path().as_bytes()).replace('\\', "/"),
                 is_dir: entry.is_dir(),
                 is_link: entry.mode().is_symlink(),
                 encrypted: entry.flags().is_encrypted(),
                 method: entry.compression_method(),
                 crc: entry.crc32(),
+                modified_s: unix_seconds(&entry.last_modified()),
                 header_at: entry.local_header_offset(),
                 wayfinder: entry.wayfinder(),
             },
@@ -82,14 +119,18 @@ pub(super) fn list(file: Rc<dyn ReadAt>, listing: &mut Listing) -> Result<Option
         if found.is_dir || path.as_str().is_empty() {
             listing.insert_dir(path);
         } else if found.is_link {
-            listing.miss_link(path);
+            let target = body(&archive, &file, &found, &points, storage, false).ok();
+            match target.and_then(|target| read_up_to(&*target, 0, LONGEST_NAME).ok()) {
+                Some(target) => listing.insert_symlink(path, &text::path(&target))?,
+                None => listing.miss_link(path),
+            }
         } else if found.encrypted {
             listing.insert_locked(path, found.size(), LeftOut::Encrypted);
         } else {
             let left = unchecked.checked_sub(found.size());
             unchecked = left.unwrap_or(unchecked);
-            match body(&archive, &file, &found, &points, left.is_some()) {
-                Ok(body) => listing.insert(path, body),
+            match body(&archive, &file, &found, &points, storage, left.is_some()) {
+                Ok(body) => listing.insert(path, with_time(body, found.modified_s)),
                 Err(Body::Unsound(damage)) => listing.insert_damaged(path, found.size(), &damage),
                 Err(Body::LeftOut(why)) => listing.insert_locked(path, found.size(), why),
                 Err(Body::Damaged(why)) => match damaged(found.header_at, why) {
@@ -116,6 +157,7 @@ fn body(
     file: &Rc<dyn ReadAt>,
     found: &Found,
     points: &Rc<Points>,
+    storage: &Rc<Storage>,
     is_checked: bool,
 ) -> Result<Rc<dyn ReadAt>, Body> {
     let entry = archive
@@ -146,6 +188,18 @@ fn body(
                 return Err(Body::Unsound(damage));
             }
             Ok(Rc::new(inflated))
+        }
+        CompressionMethod::DEFLATE64 => {
+            let packed = Part {
+                of: file.clone(),
+                start,
+                size: end.saturating_sub(start),
+            };
+            let entry = Deflate64::new(packed, size, found.crc, storage.clone());
+            if is_checked && let Err(Refused::Damaged(damage)) = entry.unpacked() {
+                return Err(Body::Unsound(damage.clone()));
+            }
+            Ok(Rc::new(entry))
         }
         CompressionMethod::STORE | CompressionMethod::DEFLATE => {
             Err(Body::Damaged("its length cannot be".to_owned()))

@@ -1,0 +1,121 @@
+//! Finds the broker's own log among the input files, with its rotated and gzipped predecessors.
+
+use crate::decode::num::usize_of;
+use crate::decode::text;
+use crate::store::archive::{self, Kind, Limits};
+use crate::store::{ReadAt, Store, StorePath};
+use std::cmp::Reverse;
+use std::rc::Rc;
+
+/// The last startup is near the end, so older lines are left out.
+const MAX_BYTES: u64 = 32 << 20;
+
+/// Returns the end of the log, oldest lines first. `name` is the name of the current file, such as `server.log`.
+pub(super) fn read(dropped: &Store, name: &str) -> Option<String> {
+    let mut files: Vec<_> = dropped
+        .files()
+        .filter_map(|(path, file)| Some((age(path.name(), name)?, path, file)))
+        .collect();
+    files.sort_by_key(|(age, ..)| age.clone());
+    // Several brokers may have been packed together. RocketMQ rotates into a subdirectory.
+    let folder = files.first()?.1.parent();
+    files.retain(|(_, path, _)| {
+        path.parent() == folder || path.parent() == folder.join("otherdays")
+    });
+    let (mut texts, mut left) = (Vec::new(), MAX_BYTES);
+    for (_, path, file) in files {
+        if left == 0 {
+            break;
+        }
+        // The log only confirms the result, so a file that cannot be read is left out.
+        if let Some(file) = unpacked(path, file) {
+            texts.extend(tail(&*file, left));
+            left = left.saturating_sub(file.size());
+        }
+    }
+    texts.reverse();
+    (!texts.is_empty()).then(|| texts.join("\n"))
+}
+
+/// Sorts the newest file first.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Age {
+    Current,
+    /// `store.1.log.gz` or `server.log.2`: a higher number is older.
+    Numbered(u16),
+    /// `server.log.2026-12-17-15`
+    Dated(Reverse<String>),
+}
+
+fn age(file: &str, name: &str) -> Option<Age> {
+    let rest = file.strip_prefix(name.strip_suffix(".log")?)?;
+    let rest = rest.trim_end_matches(".gz").trim_end_matches(".txt");
+    let mark = rest
+        .strip_prefix(".log")
+        .or_else(|| rest.strip_suffix(".log"))?;
+    let mark = mark.trim_start_matches(['.', '-', '_']);
+    let is_date = mark
+        .bytes()
+        .all(|byte| byte.is_ascii_digit() || b".-_".contains(&byte));
+    match mark.parse() {
+        _ if mark.is_empty() => Some(Age::Current),
+        Ok(number) => Some(Age::Numbered(number)),
+        Err(_) => is_date.then(|| Age::Dated(Reverse(mark.to_owned()))),
+    }
+}
+
+fn unpacked(path: &StorePath, file: &Rc<dyn ReadAt>) -> Option<Rc<dyn ReadAt>> {
+    if Kind::by_content(&**file).ok()? != Some(Kind::TarGz) {
+        return Some(file.clone());
+    }
+    let unpacked =
+        archive::open(path.name(), file.clone(), Limits::default(), &mut |_, _| {}).ok()?;
+    unpacked.store.files().next().map(|(_, file)| file.clone())
+}
+
+fn tail(file: &dyn ReadAt, max_bytes: u64) -> Option<String> {
+    let from = file.size().saturating_sub(max_bytes).next_multiple_of(2);
+    let mut head = vec![0; usize_of(file.size().min(3))];
+    let mut tail = vec![0; usize_of(file.size().saturating_sub(from))];
+    file.read_exact_at(0, &mut head).ok()?;
+    file.read_exact_at(from, &mut tail).ok()?;
+    Some(text::decode_tail(&head, &tail))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn log_of(name: &str, paths: &[&str]) -> Option<String> {
+        let mut store = Store::new("dropped");
+        for (number, path) in paths.iter().enumerate() {
+            store.insert(
+                StorePath::new(path),
+                Rc::new(number.to_string().into_bytes()),
+            );
+        }
+        read(&store, name)
+    }
+
+    #[test]
+    fn rotated_files_come_before_the_current_one_oldest_first() {
+        let kafka = [
+            "a/server.log.2026-12-16-23",
+            "a/server.log.2026-12-17-09",
+            "a/server.log",
+            "b/server.log",
+        ];
+        assert_eq!(log_of("server.log", &kafka).unwrap(), "0\n1\n2");
+        let rocketmq = [
+            "otherdays/store.10.log",
+            "otherdays/store.2.log",
+            "store.log",
+            "storeerror.log",
+        ];
+        assert_eq!(log_of("store.log", &rocketmq).unwrap(), "0\n1\n2");
+        assert_eq!(
+            log_of("server.log", &["server.properties", "server-gc.log"]),
+            None
+        );
+    }
+}

@@ -1,0 +1,100 @@
+//! Puts segments that came without their log directory into one: a partition's folder under any name, or single files.
+
+use crate::decode::num::usize_of;
+use crate::facts;
+use crate::kafka::format::batch::{self, Header};
+use crate::kafka::format::layout;
+use crate::kafka::format::legacy::Message;
+use crate::recovery::{Fact, Finding, Severity};
+use crate::store::stripes::LONGEST;
+use crate::store::{ReadAt, Store, StorePath, Window};
+
+/// The folder for segments whose partition is not known.
+const UNKNOWN_PARTITION: &str = "unknown-0";
+
+/// Returns `None` if no file at the top is a segment, by its name or by its content.
+pub(crate) fn gather(dropped: &Store) -> Option<(Store, Vec<Finding>)> {
+    if super::is_lone_partition(dropped) {
+        return Some((super::as_log_dir(dropped), Vec::new()));
+    }
+    let folder = partition_in(dropped.name());
+    let mut partition = Store::new(folder);
+    partition.lie_on(dropped.disk());
+    if let Err(why) = dropped.is_listed() {
+        partition.note_unlisted(StorePath::new(""), why);
+    }
+    for (path, file) in dropped.files() {
+        let is_at_top = path.parent().as_str().is_empty();
+        let renamed = is_at_top
+            .then(|| segment_name(path.name(), &**file))
+            .flatten();
+        let is_free = |name: &StorePath| dropped.get(name).or(partition.get(name)).is_none();
+        let name = renamed.filter(is_free).unwrap_or_else(|| path.clone());
+        partition.insert(name, file.clone());
+    }
+    let facts = facts! { path = Fact::path(dropped.name()), folder = Fact::path(folder) };
+    let finding = Finding::new("k-loose-placed", Severity::Info, None, facts);
+    super::is_lone_partition(&partition).then(|| (super::as_log_dir(&partition), vec![finding]))
+}
+
+/// Finds the partition in the name of a copied folder, such as `orders-0.bak` or `orders-0 (1)`.
+fn partition_in(name: &str) -> &str {
+    let ends = name
+        .char_indices()
+        .rev()
+        .filter(|(_, c)| !c.is_ascii_digit());
+    let mut starts = std::iter::once(name).chain(ends.filter_map(|(end, _)| name.get(..end)));
+    let partition = starts.find(|start| layout::dir_name(start, &[]).is_some());
+    partition.unwrap_or(UNKNOWN_PARTITION)
+}
+
+/// Returns the name that a broker gives a file that starts with a valid batch.
+fn segment_name(name: &str, file: &dyn ReadAt) -> Option<StorePath> {
+    // Snapshots of the metadata log and files that a broker has renamed hold batches too.
+    let number = name
+        .get(..20)
+        .filter(|number| number.bytes().all(|byte| byte.is_ascii_digit()));
+    let brokers_own = [".checkpoint", ".deleted", ".cleaned", ".swap"];
+    if brokers_own.iter().any(|ending| name.ends_with(ending)) {
+        return None;
+    }
+    let first = first_offset(file)?;
+    let base = number.map_or_else(|| format!("{first:020}"), str::to_owned);
+    Some(StorePath::new(&format!("{base}{}", layout::LOG)))
+}
+
+fn first_offset(file: &dyn ReadAt) -> Option<u64> {
+    let mut window = Window::growing(file);
+    let header = Header::new(window.from(0, batch::HEADER).ok()?);
+    let length = u64::try_from(header.length().ok()?).ok()?;
+    let size = usize_of(length.saturating_add(batch::LOG_OVERHEAD));
+    let bytes = window.from(0, size.min(LONGEST)).ok()?.get(..size)?;
+    let is_valid = match header.magic().ok()? {
+        2 => header.crc() == Ok(batch::computed_crc(bytes)),
+        0 | 1 => {
+            length > 4 && header.legacy_crc() == Ok(Message::new(bytes.get(12..)?).computed_crc())
+        }
+        _ => false,
+    };
+    u64::try_from(header.offset().ok()?)
+        .ok()
+        .filter(|_| is_valid)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_partition_is_found_in_the_name_of_a_copy() {
+        for name in [
+            "orders-12.bak",
+            "orders-12 (1)",
+            "orders-12_old",
+            "orders-12 - Copy",
+        ] {
+            assert_eq!(partition_in(name), "orders-12");
+        }
+        assert_eq!(partition_in("segment.bin"), UNKNOWN_PARTITION);
+    }
+}

@@ -1,0 +1,88 @@
+//! Resolves the symbolic links of an archive against its own entries. No link ever leads to a file of the host.
+
+use super::{Listing, Refused};
+use crate::store::StorePath;
+
+/// Links that lead through other links take one round each. Linux gives up after 40, and no store needs as many as this.
+const MAX_ROUNDS: usize = 8;
+
+pub(super) struct Link {
+    pub path: StorePath,
+    /// `None` if it leads above the top of the archive.
+    pub target: Option<StorePath>,
+}
+
+impl Link {
+    /// An absolute target is looked for from the top, because archivers remove the leading slash from names.
+    pub fn new(path: StorePath, target: &str) -> Self {
+        let folder = match target.starts_with('/') {
+            true => StorePath::new(""),
+            false => path.parent(),
+        };
+        let mut parts = target.split('/');
+        let target = parts.try_fold(folder, |at, part| match part {
+            "" | "." => Some(at),
+            ".." => (!at.as_str().is_empty()).then(|| at.parent()),
+            name => Some(at.join(name)),
+        });
+        Self { path, target }
+    }
+}
+
+impl Listing {
+    pub(super) fn resolve_links(&mut self) -> Result<(), Refused> {
+        let mut pending = std::mem::take(&mut self.links);
+        for _ in 0..MAX_ROUNDS {
+            let unresolved: std::collections::BTreeSet<StorePath> =
+                pending.iter().map(|link| link.path.clone()).collect();
+            let mut later = Vec::new();
+            for link in pending {
+                // A folder is copied only when the links inside it are resolved.
+                let is_ready = |target: &&StorePath| {
+                    let first = unresolved.range(target.join("")..).next();
+                    link.path.below(target).is_some()
+                        || first.is_none_or(|path| path.below(target).is_none())
+                };
+                match link.target.as_ref().filter(is_ready) {
+                    Some(target) if self.copy(target, &link.path)? => {}
+                    _ => later.push(link),
+                }
+            }
+            pending = later;
+        }
+        for link in pending {
+            self.miss_link(link.path);
+        }
+        Ok(())
+    }
+
+    /// Gives a file or a folder a second path. Returns false if there is no such entry.
+    fn copy(&mut self, from: &StorePath, to: &StorePath) -> Result<bool, Refused> {
+        if let Some(file) = self.store.get(from).cloned() {
+            self.insert(to.clone(), file);
+            return Ok(true);
+        }
+        // The top of the archive is not the root of the host that packed it.
+        if from.as_str().is_empty() || !self.store.is_dir(from) {
+            return Ok(false);
+        }
+        self.insert_dir(to.clone());
+        // A link to a folder above itself adds nothing new.
+        if to.below(from).is_none() {
+            let inside = self.store.rooted_at(from);
+            for dir in inside.dirs() {
+                let dir = to.join(dir.as_str());
+                self.hold(dir.as_str().len())?;
+                self.insert_dir(dir);
+            }
+            for (path, file) in inside.files() {
+                let path = to.join(path.as_str());
+                self.hold(path.as_str().len())?;
+                self.insert(path, file.clone());
+            }
+        }
+        // Finding the entries of a folder takes a pass over all of them, which counts against the limit too.
+        self.hold(self.store.len())?;
+        Ok(true)
+    }
+}

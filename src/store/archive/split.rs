@@ -1,0 +1,74 @@
+//! Joins the parts that `split` or 7-Zip made of an archive: `store.tar.gz.aa`, `store.tar.gz.00`, `store.zip.001`.
+
+use super::{Kind, out_of_file};
+use crate::decode::num::{u64_of, usize_of};
+use crate::store::{ReadAt, ReadError, Store, StorePath};
+use std::rc::Rc;
+
+/// The suffixes of a first part.
+const FIRST: [&str; 7] = ["aaa", "aa", "0000", "000", "001", "00", "01"];
+
+/// Replaces the parts of each split archive with one file. A missing part shows as damage when the archive is read.
+pub(crate) fn join_parts(store: &mut Store) {
+    let firsts: Vec<_> = store
+        .files()
+        .filter_map(|(path, _)| first_part(path))
+        .collect();
+    for (archive, prefix, suffix_len) in firsts {
+        let is_part = |path: &StorePath| {
+            let suffix = path.as_str().strip_prefix(&prefix);
+            suffix.is_some_and(|suffix| {
+                suffix.len() == suffix_len
+                    && suffix.bytes().all(|byte| byte.is_ascii_alphanumeric())
+            })
+        };
+        let parts = store.files().filter(|(path, _)| is_part(path));
+        let (paths, parts): (Vec<_>, Vec<_>) = parts
+            .map(|(path, file)| (path.clone(), file.clone()))
+            .unzip();
+        if parts.len() > 1 && store.get(&archive).is_none() {
+            paths.iter().for_each(|path| store.remove(path));
+            store.insert(archive, Rc::new(Joined(parts)));
+        }
+    }
+}
+
+/// Returns the path of the whole archive, what the paths of its parts start with, and the length of their suffixes.
+fn first_part(path: &StorePath) -> Option<(StorePath, String, usize)> {
+    FIRST.iter().find_map(|suffix| {
+        let prefix = path.as_str().strip_suffix(suffix)?;
+        let separators = ['.', '-', '_'];
+        let archive = prefix.trim_end_matches(separators).trim_end_matches("part");
+        let archive = StorePath::new(archive.trim_end_matches(separators));
+        Kind::by_name(archive.name())?;
+        Some((archive, prefix.to_owned(), suffix.len()))
+    })
+}
+
+struct Joined(Vec<Rc<dyn ReadAt>>);
+
+impl ReadAt for Joined {
+    fn size(&self) -> u64 {
+        self.0.iter().map(|part| part.size()).sum()
+    }
+
+    fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        let len = buf.len();
+        let (mut skip, mut rest) = (offset, buf);
+        for part in &self.0 {
+            let here = usize_of(part.size().saturating_sub(skip)).min(rest.len());
+            let (now, later) = rest.split_at_mut(here);
+            if here > 0 {
+                part.read_exact_at(skip, now)?;
+            }
+            skip = skip
+                .saturating_add(u64_of(here))
+                .saturating_sub(part.size());
+            rest = later;
+        }
+        match rest.is_empty() {
+            true => Ok(()),
+            false => Err(out_of_file(offset, len, self.size())),
+        }
+    }
+}

@@ -1,0 +1,249 @@
+//! Turns a stream that can only be read forward into a file that can be read anywhere.
+//!
+//! The stream is kept in pages. A page of zeros takes no space, and the others are compressed with lz4, which decodes about as fast as a
+//! disk reads. Pages beyond the memory limit go to a temporary file, where the host has one.
+
+use super::{Limits, Refused, across, out_of_file};
+use crate::decode::num::{u64_of, usize_of};
+use crate::store::find::is_zeros;
+use crate::store::{ReadAt, ReadError};
+use std::borrow::Cow;
+use std::cell::{Cell, RefCell};
+use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::rc::Rc;
+
+const PAGE: usize = 64 << 10;
+/// Where a temporary file is possible, pages take no more memory than this.
+const MEMORY_BEFORE_SPILL: u64 = 128 << 20;
+
+/// Creates a temporary file that has no name and disappears when it is closed.
+pub(crate) type TempFile = fn() -> io::Result<Box<dyn Scratch>>;
+
+pub(crate) trait Scratch: Read + Write + Seek {}
+impl<T: Read + Write + Seek> Scratch for T {}
+
+/// The pages of all spools of one archive.
+pub(super) struct Storage {
+    limits: Limits,
+    temp_file: Option<TempFile>,
+    spill: RefCell<Option<Box<dyn Scratch>>>,
+    in_memory: Cell<u64>,
+    unpacked: Cell<u64>,
+}
+
+enum Page {
+    Zeros,
+    InMemory(Box<[u8]>),
+    Spilled { offset: u64, len: usize },
+}
+
+impl Storage {
+    /// `limits.unpacked` is the limit for all streams together.
+    pub fn new(limits: Limits, temp_file: Option<TempFile>) -> Rc<Self> {
+        Rc::new(Self {
+            limits,
+            temp_file,
+            spill: RefCell::default(),
+            in_memory: Cell::new(0),
+            unpacked: Cell::new(0),
+        })
+    }
+
+    pub fn can_spill(&self) -> bool {
+        self.temp_file.is_some()
+    }
+
+    /// Fails if `bytes` more would exceed the limit. A format that states its size is refused before it is unpacked.
+    pub fn check_room_for(&self, bytes: u64) -> Result<(), Refused> {
+        let limit = self.limits.unpacked;
+        match self.unpacked.get().saturating_add(bytes) > limit {
+            true => Err(Refused::TooLarge { limit }),
+            false => Ok(()),
+        }
+    }
+
+    fn keep(&self, page: &[u8]) -> Result<Page, Refused> {
+        let len = u64_of(page.len());
+        self.check_room_for(len)?;
+        self.unpacked.update(|sum| sum.saturating_add(len));
+        if is_zeros(page) {
+            return Ok(Page::Zeros);
+        }
+        let packed = lz4_flex::block::compress(page);
+        let in_memory = self.in_memory.get().saturating_add(u64_of(packed.len()));
+        let limit = self.limits.held;
+        match self.temp_file {
+            Some(create) if in_memory > limit.min(MEMORY_BEFORE_SPILL) => {
+                let spilled = self.spill(create, &packed);
+                Ok(spilled.map_err(|error| temp_file_error(&error))?)
+            }
+            None if in_memory > limit => Err(Refused::TooMuchToHold { limit }),
+            _ => {
+                self.in_memory.set(in_memory);
+                Ok(Page::InMemory(packed.into()))
+            }
+        }
+    }
+
+    fn spill(&self, create: TempFile, packed: &[u8]) -> io::Result<Page> {
+        let mut spill = self.spill.borrow_mut();
+        let file = match &mut *spill {
+            Some(file) => file,
+            none => none.insert(create()?),
+        };
+        let (offset, len) = (file.seek(SeekFrom::End(0))?, packed.len());
+        file.write_all(packed)?;
+        Ok(Page::Spilled { offset, len })
+    }
+
+    fn unpack(&self, page: &Page) -> io::Result<Vec<u8>> {
+        let packed: Cow<'_, [u8]> = match page {
+            Page::Zeros => return Ok(vec![0; PAGE]),
+            Page::InMemory(packed) => (&**packed).into(),
+            Page::Spilled { offset, len } => {
+                let mut spill = self.spill.borrow_mut();
+                let file = spill.as_mut().ok_or(io::ErrorKind::NotFound)?;
+                let mut packed = vec![0; *len];
+                file.seek(SeekFrom::Start(*offset))?;
+                file.read_exact(&mut packed)?;
+                packed.into()
+            }
+        };
+        lz4_flex::block::decompress(&packed, PAGE).map_err(io::Error::other)
+    }
+}
+
+fn temp_file_error(error: &io::Error) -> ReadError {
+    ReadError {
+        file: String::new(),
+        offset: 0,
+        len: 0,
+        why: format!(
+            "its temporary file failed ({error}); set TMPDIR to a directory with more free space"
+        ),
+    }
+}
+
+pub(super) struct Spool {
+    storage: Rc<Storage>,
+    pages: Vec<Page>,
+    /// The bytes after the last full page.
+    rest: Vec<u8>,
+    /// The page that was read last, with its number.
+    open: RefCell<Option<(usize, Vec<u8>)>>,
+}
+
+impl Spool {
+    pub fn new(storage: Rc<Storage>) -> Self {
+        Self {
+            storage,
+            pages: Vec::new(),
+            rest: Vec::new(),
+            open: RefCell::default(),
+        }
+    }
+
+    /// Appends a stream up to its end, and calls `on_page` after each page. The inner error is the stream's; what came before it is kept.
+    pub fn append<R: Read>(
+        &mut self,
+        stream: &mut R,
+        on_page: &mut dyn FnMut(&mut R, &[u8]),
+    ) -> Result<io::Result<()>, Refused> {
+        loop {
+            let before = self.rest.len();
+            let room = u64_of(PAGE.saturating_sub(before));
+            let read = stream.by_ref().take(room).read_to_end(&mut self.rest);
+            on_page(stream, self.rest.get(before..).unwrap_or_default());
+            let is_full = self.rest.len() == PAGE;
+            if is_full {
+                self.pages.push(self.storage.keep(&self.rest)?);
+                self.rest.clear();
+            }
+            if read.is_err() || !is_full {
+                return Ok(read.map(drop));
+            }
+        }
+    }
+}
+
+impl ReadAt for Spool {
+    fn size(&self) -> u64 {
+        let full = u64_of(self.pages.len()).saturating_mul(u64_of(PAGE));
+        full.saturating_add(u64_of(self.rest.len()))
+    }
+
+    fn data_from(&self, offset: u64) -> Option<u64> {
+        let here = usize_of(offset.checked_div(u64_of(PAGE)).unwrap_or(0));
+        let later = self.pages.get(here..).unwrap_or_default().iter();
+        let next =
+            here.saturating_add(later.take_while(|page| matches!(page, Page::Zeros)).count());
+        let start = u64_of(next).saturating_mul(u64_of(PAGE)).max(offset);
+        (start < self.size()).then_some(start)
+    }
+
+    fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        let len = buf.len();
+        let short = || out_of_file(offset, len, self.size());
+        if offset.saturating_add(u64_of(len)) > self.size() {
+            return Err(short());
+        }
+        across(offset, buf, u64_of(PAGE), |number, skip, into| {
+            let mut open = self.open.borrow_mut();
+            let bytes = match (self.pages.get(number), &mut *open) {
+                (Some(Page::Zeros), _) => {
+                    into.fill(0);
+                    return Ok(());
+                }
+                (None, _) => &self.rest,
+                (Some(_), Some((open, bytes))) if *open == number => &*bytes,
+                (Some(page), open) => {
+                    let bytes = self.storage.unpack(page);
+                    &open
+                        .insert((number, bytes.map_err(|error| temp_file_error(&error))?))
+                        .1
+                }
+            };
+            let found = bytes.get(skip..skip.saturating_add(into.len()));
+            into.copy_from_slice(found.ok_or_else(short)?);
+            Ok(())
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pages_beyond_the_memory_limit_go_to_a_temporary_file() {
+        let byte = |at: usize| {
+            if at / 200_000 == 1 {
+                0
+            } else {
+                (at * at / 7) as u8
+            }
+        };
+        let bytes: Vec<u8> = (0..1_000_000).map(byte).collect();
+        let limits = Limits {
+            held: 1000,
+            ..Limits::default()
+        };
+        let spool = |temp_file| {
+            let mut spool = Spool::new(Storage::new(limits, temp_file));
+            let appended = spool.append(&mut bytes.as_slice(), &mut |_, _| {});
+            appended.map(|read| read.map(|()| spool).unwrap())
+        };
+        assert_eq!(
+            spool(None).err(),
+            Some(Refused::TooMuchToHold { limit: 1000 })
+        );
+        let spool = spool(Some(crate::store::disk::temp_file)).unwrap();
+        assert!(spool.storage.in_memory.get() <= 1000);
+        assert_eq!(spool.data_from(262_144), Some(393_216));
+        for from in [999_000, 0, 65_000, 390_000] {
+            let mut read = vec![1; (bytes.len() - from).min(300_000)];
+            spool.read_exact_at(from as u64, &mut read).unwrap();
+            assert!(read == bytes[from..from + read.len()], "at {from}");
+        }
+    }
+}

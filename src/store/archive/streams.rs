@@ -1,0 +1,183 @@
+//! Zstandard, xz and Deflate64. Their decoders cannot be copied to resume later, so each stream is unpacked once into a [`Spool`].
+
+use super::part::Part;
+use super::sequential::Sequential;
+use super::spool::{Spool, Storage};
+use super::{Damage, Refused};
+use crate::store::{ReadAt, ReadError};
+use ruzstd::decoding::StreamingDecoder;
+use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
+use std::cell::OnceCell;
+use std::io::{self, BufReader, Read, Seek, SeekFrom};
+use std::rc::Rc;
+
+const CORRUPT: &str = "the compressed data is corrupt";
+const BAD_CHECKSUM: &str = "the unpacked data does not match its checksum";
+
+/// Returns the most memory that a decoder may take for its window. `zstd --long=31` needs 2 GiB, which a browser does not have.
+fn max_window_bytes(storage: &Storage) -> u64 {
+    if storage.can_spill() {
+        2 << 30
+    } else {
+        128 << 20
+    }
+}
+
+/// Unpacks all frames. `progress` receives the compressed bytes read and their total.
+pub(super) fn zstd(
+    source: Rc<dyn ReadAt>,
+    storage: Rc<Storage>,
+    progress: &mut dyn FnMut(u64, u64),
+) -> Result<(Spool, Option<Damage>), Refused> {
+    let size = source.size();
+    let (mut input, mut spool) = (Sequential::new(source), Spool::new(storage.clone()));
+    let fault = loop {
+        match StreamingDecoder::new_with_max_window_size(&mut input, max_window_bytes(&storage)) {
+            Ok(mut frame) => {
+                storage.check_room_for(frame.decoder.content_size())?;
+                let read = spool.append(&mut frame, &mut |frame, _| {
+                    progress(frame.get_ref().reached(), size);
+                })?;
+                let stored = frame.decoder.get_checksum_from_data();
+                if read.is_err() {
+                    break Some(CORRUPT);
+                } else if stored.is_some() && stored != frame.decoder.get_calculated_checksum() {
+                    break Some(BAD_CHECKSUM);
+                }
+            }
+            // pzstd writes one before each frame.
+            Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
+                length,
+                ..
+            })) => {
+                if input.seek(SeekFrom::Current(i64::from(length))).is_err() {
+                    break Some(CORRUPT);
+                }
+            }
+            Err(FrameDecoderError::WindowSizeTooBig { .. }) => {
+                let packer = "zstd --long";
+                return Err(Refused::Foreign { packer });
+            }
+            Err(_) => break Some(CORRUPT),
+        }
+        if input.stream_position().unwrap_or(size) >= size {
+            break None;
+        }
+    };
+    Ok((spool, damage(&mut input, size, fault)?))
+}
+
+pub(super) fn xz(
+    source: Rc<dyn ReadAt>,
+    storage: Rc<Storage>,
+    progress: &mut dyn FnMut(u64, u64),
+) -> Result<(Spool, Option<Damage>), Refused> {
+    let size = source.size();
+    let window_kib = u32::try_from(max_window_bytes(&storage) >> 10).unwrap_or(u32::MAX);
+    let (mut input, mut spool) = (Sequential::new(source), Spool::new(storage));
+    let mut stream = lzma_rust2::XzReader::new_mem_limit(&mut input, true, window_kib);
+    let read = spool.append(&mut stream, &mut |stream, _| {
+        progress(stream.inner().reached(), size);
+    })?;
+    drop(stream);
+    if read
+        .as_ref()
+        .is_err_and(|error| error.kind() == io::ErrorKind::OutOfMemory)
+    {
+        let packer = "xz with a large dictionary";
+        return Err(Refused::Foreign { packer });
+    }
+    Ok((
+        spool,
+        damage(&mut input, size, read.err().map(|_| CORRUPT))?,
+    ))
+}
+
+/// Locates a decoder's fault in its input. A failed read of the input is not damage.
+fn damage(
+    input: &mut Sequential,
+    size: u64,
+    fault: Option<&str>,
+) -> Result<Option<Damage>, ReadError> {
+    if let Some(error) = input.failed.take() {
+        return Err(error);
+    }
+    let offset = input.stream_position().unwrap_or(size).min(size);
+    Ok(fault.map(|why| Damage {
+        offset,
+        why: match why {
+            CORRUPT if offset >= size => "the compressed data ends too soon".to_owned(),
+            why => why.to_owned(),
+        },
+    }))
+}
+
+/// An entry of a zip file. It is unpacked when it is first read.
+pub(super) struct Deflate64 {
+    packed: Rc<Part>,
+    size: u64,
+    crc: u32,
+    storage: Rc<Storage>,
+    unpacked: OnceCell<Result<Spool, Refused>>,
+}
+
+impl Deflate64 {
+    pub fn new(packed: Part, size: u64, crc: u32, storage: Rc<Storage>) -> Self {
+        Self {
+            packed: packed.into(),
+            size,
+            crc,
+            storage,
+            unpacked: OnceCell::new(),
+        }
+    }
+
+    pub fn unpacked(&self) -> Result<&Spool, &Refused> {
+        self.unpacked.get_or_init(|| self.unpack()).as_ref()
+    }
+
+    fn unpack(&self) -> Result<Spool, Refused> {
+        self.storage.check_room_for(self.size)?;
+        let mut input = Sequential::new(self.packed.clone());
+        let decoder = deflate64::Deflate64Decoder::with_buffer(BufReader::new(&mut input));
+        // One byte more shows that the entry is longer than it claims.
+        let mut stream = decoder.take(self.size.saturating_add(1));
+        let (mut spool, mut crc) = (Spool::new(self.storage.clone()), crc32fast::Hasher::new());
+        let read = spool.append(&mut stream, &mut |_, bytes| crc.update(bytes))?;
+        drop(stream);
+        let is_intact = spool.size() == self.size && crc.finalize() == self.crc;
+        let fault = read.map_or(Some(CORRUPT), |()| (!is_intact).then_some(BAD_CHECKSUM));
+        match damage(&mut input, self.packed.size, fault)? {
+            Some(Damage { offset, why }) => {
+                let offset = self.packed.start.saturating_add(offset);
+                Err(Refused::Damaged(Damage { offset, why }))
+            }
+            None => Ok(spool),
+        }
+    }
+}
+
+impl ReadAt for Deflate64 {
+    fn size(&self) -> u64 {
+        self.size
+    }
+
+    fn data_from(&self, offset: u64) -> Option<u64> {
+        let unknown = (offset < self.size).then_some(offset);
+        self.unpacked()
+            .map_or(unknown, |spool| spool.data_from(offset))
+    }
+
+    fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        match self.unpacked() {
+            Ok(spool) => spool.read_exact_at(offset, buf),
+            Err(Refused::Damaged(damage)) => Err(damage.reading(offset, buf.len())),
+            Err(refused) => Err(ReadError {
+                file: String::new(),
+                offset,
+                len: 0,
+                why: format!("{refused}; unpack the archive first"),
+            }),
+        }
+    }
+}
