@@ -82,8 +82,8 @@ impl ReadAt for CachedFile {
     }
 
     fn block(&self) -> usize {
-        /// A read from memory costs nothing extra, so it should stay in the processor's cache.
-        const IN_MEMORY: usize = 1 << 20;
+        /// Larger reads would make a browser stream far ahead, into the unused space.
+        const IN_MEMORY: usize = 256 << 10;
         match self.fits.get() {
             Some(true) => self.inner.block().min(IN_MEMORY),
             _ => self.inner.block(),
