@@ -13,6 +13,8 @@
 //! |---|---|
 //! | [`pack`] | which pieces come along; the .zip |
 //! | [`open`] | from a .zip to a store |
+//! | `stored` | the versions of the evidence, and their migrations |
+//! | `names` | the names file, and which capsule it belongs to |
 //!
 //! Without the names that people gave it has no byte of the store's files. Only what decodes could be masked field by field, and the bytes that
 //! decided are mostly those that do not; what is left of them, a checksum too, tells a short text to whoever tries them all.
@@ -21,8 +23,10 @@
 //!
 //! [`Evidence`]: crate::evidence::Evidence
 
+mod names;
 pub mod open;
 pub mod pack;
+mod stored;
 
 use crate::evidence::aliases::Aliases;
 use crate::facts;
@@ -59,7 +63,13 @@ pub fn unread(error: &ReadError, language: Language) -> String {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct About {
+    /// The notice of a capsule that was made from an edited store.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edited: Option<String>,
     pub schema: String,
+    /// The version of the stored evidence.
+    #[serde(default = "first_version")]
+    pub evidence_version: usize,
     /// The version of storescope that made it.
     pub tool: String,
     /// ms
@@ -74,6 +84,11 @@ pub struct About {
     pub name: StorePath,
     pub dirs: Vec<StorePath>,
     pub files: Vec<Kept>,
+}
+
+/// The first released version did not write one.
+fn first_version() -> usize {
+    1
 }
 
 impl About {

@@ -1,11 +1,10 @@
 //! From what was dropped to the store that a capsule is of.
 
-use super::{About, BYTES, EVIDENCE, FILE, NOT_KEPT, SCHEMA, TABLE, UNNAMED};
+use super::{About, BYTES, EVIDENCE, FILE, NOT_KEPT, SCHEMA, UNNAMED, names, stored};
 use crate::broker::BrokerConf;
 use crate::decode::num::usize_of;
 use crate::evidence::Evidence;
-use crate::evidence::aliases::{Aliases, Table};
-use crate::recovery::plan::Remedy;
+use crate::evidence::aliases::Aliases;
 use crate::store::pieces::{Piece, Pieces};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;
@@ -32,7 +31,7 @@ impl Capsule {
     }
 }
 
-/// None where nothing of what was dropped is a capsule. A table of aliases beside it gives the names back.
+/// None where nothing of what was dropped is a capsule. Its own names file, if that is beside it, restores the names.
 pub fn open(dropped: &Store) -> Option<Result<Capsule, ReadError>> {
     let mut files = dropped.files();
     let (path, file) = files.find(|(path, _)| path.name() == FILE)?;
@@ -68,18 +67,19 @@ fn read(
         return Err(bad(path, why));
     }
     let (path, file) = part(EVIDENCE)?;
-    let mut evidence: Evidence = rmp_serde::from_slice(&whole(&file, &path)?)
-        .map_err(|error| bad(&path, format!("the capsule is damaged: {error}")))?;
-    // These repairs forge a clean shutdown of Kafka, after which retention deletes live data. Older versions offered them.
-    let is_withdrawn =
-        |remedy: &Remedy| ["flag-there", "stopped-there"].contains(&remedy.id.as_str());
-    if let Some(plans) = &mut evidence.plans {
-        plans.retain(|plan| !plan.remedies.iter().any(is_withdrawn));
-    }
-    if let Some(table) = table(dropped)? {
-        let mut names = Aliases::back(&table);
-        evidence.rename(&mut names);
-        about.rename(&mut names);
+    let encoded = whole(&file, &path)?;
+    let mut evidence =
+        stored::decode(&encoded, about.evidence_version).map_err(|why| bad(&path, why))?;
+    if !about.with_names {
+        let own = names::fingerprint(about.made, &encoded);
+        match names::find(dropped, &about, &evidence, &own) {
+            Ok(table) => {
+                let mut names = Aliases::back(&table);
+                evidence.rename(&mut names);
+                about.rename(&mut names);
+            }
+            Err(warnings) => evidence.findings.extend(warnings),
+        }
     }
     let (_, bytes) = part(BYTES)?;
     let evidence = Rc::new(evidence);
@@ -126,24 +126,9 @@ fn store(about: &About, bytes: &Rc<dyn ReadAt>) -> Store {
     store
 }
 
-fn whole(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<Vec<u8>, ReadError> {
+pub(super) fn whole(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<Vec<u8>, ReadError> {
     let mut bytes = vec![0; usize_of(file.size().min(LARGEST))];
     let read = file.read_exact_at(0, &mut bytes);
     read.map_err(|error| error.in_file(path.as_str()))?;
     Ok(bytes)
-}
-
-/// The names behind the aliases, where their owner dropped them too.
-fn table(dropped: &Store) -> Result<Option<Table>, ReadError> {
-    let mut files = dropped.files();
-    let Some((path, file)) = files.find(|(path, _)| path.name().ends_with(TABLE)) else {
-        return Ok(None);
-    };
-    let table = serde_json::from_slice(&whole(file, path)?);
-    table.map(Some).map_err(|error| ReadError {
-        file: path.to_string(),
-        offset: 0,
-        len: 0,
-        why: format!("this is no table of names: {error}"),
-    })
 }

@@ -1,14 +1,16 @@
 //! Which bytes come along, and the .zip.
 
-use super::{About, BYTES, EVIDENCE, FILE, Kept, SCHEMA};
+use super::{About, BYTES, EVIDENCE, FILE, Kept, SCHEMA, names, stored};
 use crate::decode::num::usize_of;
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{Aliases, Table};
+use crate::language::Language;
 use crate::recovery::Place;
 use crate::recovery::trace::Image;
 use crate::store::as_zip::write_zip;
 use crate::store::in_page::put_in;
 use crate::store::{ReadError, Store, StorePath};
+use crate::view_model::summary::notice_among;
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::ops::Range;
@@ -38,7 +40,10 @@ pub fn pack(
 ) -> Result<Packed, ReadError> {
     let outcome = &evidence.outcome;
     let mut about = About {
+        edited: notice_among(&evidence.findings, Language::English)
+            .map(|notice| notice.to_string()),
         schema: SCHEMA.to_owned(),
+        evidence_version: stored::VERSION,
         tool: env!("STORESCOPE_VERSION").to_owned(),
         made,
         broker: format!("{} {}", outcome.broker.family, outcome.broker.release),
@@ -97,14 +102,20 @@ pub fn pack(
 }
 
 impl Packed {
+    /// Returns the names file, marked as this capsule's own.
     pub fn table_as_json(&self) -> String {
-        serde_json::to_string_pretty(&self.table).unwrap_or_default()
+        let evidence = stored::encode(&self.evidence).unwrap_or_default();
+        let mut table = self.table.clone();
+        table.insert(
+            names::OWNER.to_owned(),
+            names::fingerprint(self.about.made, &evidence),
+        );
+        serde_json::to_string_pretty(&table).unwrap_or_default()
     }
 
     pub fn write(&self, to: impl Write) -> Result<(), String> {
         let about = serde_json::to_vec_pretty(&self.about).map_err(|error| error.to_string())?;
-        let evidence =
-            rmp_serde::to_vec_named(&self.evidence).map_err(|error| error.to_string())?;
+        let evidence = stored::encode(&self.evidence)?;
         let files = [(FILE, &*about), (EVIDENCE, &evidence), (BYTES, &self.bytes)];
         write_zip(&files, to).map_err(|error| error.to_string())
     }

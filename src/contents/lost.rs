@@ -76,6 +76,9 @@ pub struct LostTopic {
     /// So many of which not even that is known.
     #[serde(default)]
     pub timeless: u64,
+    /// The earliest and the latest time at which one of them was stored, as far as times are known.
+    #[serde(default)]
+    pub stored: Option<(i64, i64)>,
 }
 
 /// Offsets of a queue, from the first that is lost to the last.
@@ -147,7 +150,12 @@ impl LostTopic {
         offsets.first = offsets.first.min(first);
         offsets.last = offsets.last.max(last);
         count(&mut offsets.lost);
-        match stored(loss, clock) {
+        let stored = stored(loss, clock);
+        if let Some((from, to)) = stored {
+            let (first, last) = self.stored.unwrap_or((from, to));
+            self.stored = Some((first.min(from), last.max(to)));
+        }
+        match stored {
             Some((from, to)) if hour_of(from) == hour_of(to) => {
                 count(self.hours.entry(hour_of(from)).or_default());
             }

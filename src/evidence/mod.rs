@@ -13,6 +13,7 @@ pub mod inputs;
 mod unnamed;
 
 use crate::broker::Asked;
+use crate::contents::lost::LostTopic;
 use crate::contents::positions::Positions;
 use crate::recovery::checked::Checked;
 use crate::recovery::losses::Loss;
@@ -37,6 +38,12 @@ pub struct Evidence {
     pub positions: Option<Positions>,
     /// The checksums of its files, for a capsule that is made of this one.
     pub inputs: Option<Vec<Input>>,
+    /// The lost user messages by topic, worst first. Unlike `losses`, it has the times of all of them. `None` in older capsules.
+    #[serde(default)]
+    pub lost_topics: Option<Vec<LostTopic>>,
+    /// Warnings about what retention deletes in the first hour after startup.
+    #[serde(default)]
+    pub first_hour: Vec<Finding>,
 }
 
 impl Evidence {
@@ -51,6 +58,8 @@ impl Evidence {
             checked: None,
             positions: None,
             inputs: None,
+            lost_topics: None,
+            first_hour: Vec::new(),
         }
     }
 

@@ -34,10 +34,15 @@ impl Evidence {
             checked,
             positions,
             inputs: _,
+            lost_topics,
+            first_hour,
         } = self;
         aliases.outcome(outcome);
-        for finding in findings {
+        for finding in findings.iter_mut().chain(first_hour) {
             aliases.finding(finding);
+        }
+        for topic in lost_topics.iter_mut().flatten() {
+            topic.topic = aliases.topic(&topic.topic);
         }
         for loss in losses.iter_mut().flatten() {
             change_loss(loss, aliases);

@@ -11,6 +11,7 @@ use crate::contents::lost::{Again, LossFilter, Lost};
 use crate::contents::positions::Positions;
 use crate::decode::num::usize_of;
 use crate::evidence::{Evidence, inputs};
+use crate::language::{Language, Sentence};
 use crate::protocol::{Answer, Question};
 use crate::recovery::action::AtRisk;
 use crate::recovery::edit::{self, Edit};
@@ -25,9 +26,9 @@ use crate::report::{self, script};
 use crate::store::as_tar::write_tar;
 use crate::store::cache::Cache;
 use crate::store::{ReadError, Store};
-use crate::view_model::{advice, file_rows, text};
+use crate::view_model::{advice, file_rows, summary, text};
 use crate::what_if::assessment::{Scope, count_losses};
-use crate::what_if::evidence::{Assessment, evidence_from};
+use crate::what_if::evidence::{Assessment, count_against, evidence_from};
 use crate::what_if::{self, Gist};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -167,8 +168,14 @@ impl Open {
         let scope = Scope::at(now).for_evidence(&started.outcome);
         let assessment = self.assessment(scope, progress)?;
         let found = &self.findings;
-        evidence_from(&self.store, found, asked, started, &assessment, progress)
-            .map_err(|untried| untried.to_string())
+        let evidence = evidence_from(&self.store, found, asked, started, &assessment, progress);
+        let mut evidence = evidence.map_err(|untried| untried.to_string())?;
+        if !asked.is_as_dropped() {
+            let started = self.start(progress)?;
+            count_against(&mut evidence, &self.found, &started, asked, progress)
+                .map_err(|error| error.to_string())?;
+        }
+        Ok(evidence)
     }
 
     /// What clean-up deletes behind a start at that moment, where a person should hear of it before.
@@ -272,7 +279,7 @@ impl Open {
                     .then(|| self.plans(Scope::at(now), progress).ok())
                     .flatten();
                 outcome.advice = Some(advice::advice(&outcome, plans.as_deref()));
-                Answer::Json(outcome.to_json())
+                Answer::Json(text::json(&outcome))
             }
             Question::Report(wanted) => {
                 let evidence = self.evidence(&self.asked.clone(), now, progress)?;
@@ -347,7 +354,8 @@ impl Open {
                 let files = inputs::all(&self.store, progress).map_err(|error| error.to_string());
                 // Where the store lies on its host no browser tells.
                 let zipped = files.and_then(|files| {
-                    let script = script::script(&plan, &as_it_is, None, &files, language);
+                    let script = script::script(&plan, &as_it_is, None, &files, language)
+                        .with_notice(self.edited_notice(language));
                     let mut zip = F::default();
                     script::zip(&script, &plan, &mut zip).map_err(|error| error.to_string())?;
                     *file = Some(zip);
@@ -408,7 +416,10 @@ impl Open {
         text: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(), String> {
-        let mut written = lines.head().map_or(Ok(()), |head| writeln!(text, "{head}"));
+        let notice = self.edited_notice(Language::English);
+        let notice = notice.map(|notice| lines.notice(&notice.to_string()));
+        let mut top = notice.as_deref().into_iter().chain(lines.head());
+        let mut written = top.try_for_each(|line| writeln!(text, "{line}"));
         let write = &mut |run: Loss| {
             if written.is_ok() {
                 written = run
@@ -434,6 +445,11 @@ impl Open {
         let now_s = now.unsigned_abs() / 1000;
         write_tar(&store, now_s, tar, &mut tell).map_err(|error| error.to_string())?;
         Ok(String::new())
+    }
+
+    /// Returns the notice with which every export of an edited store starts.
+    fn edited_notice(&self, language: Language) -> Option<Sentence> {
+        summary::notice_among(&self.findings, language)
     }
 
     fn capsule(

@@ -1,11 +1,12 @@
 //! What people ask once they know the verdict: which messages are gone, what can be done, and where consumers go on.
 
-use super::{ROWS, grouped};
-use crate::contents::lost::LostTopics;
-use crate::evidence::Evidence;
+use super::Report;
+use super::appendix::ROWS;
+use super::document::{Document, code, count, joined};
+use crate::contents::lost::LostTopic;
 use crate::facts;
-use crate::language::{Language, Sentence, numbers};
-use crate::view_model::{Tone, losses, plans, positions};
+use crate::language::{Language, Sentence};
+use crate::view_model::{losses, plans, positions};
 use serde::{Deserialize, Serialize};
 
 /// What the author of a report has to say, in the order in which it stands there.
@@ -34,94 +35,88 @@ impl Words {
     }
 }
 
-/// A way to start that was tried.
-pub(super) struct Tried {
-    pub to_do: Vec<Sentence>,
-    pub result: Sentence,
-    pub tone: Tone,
-    pub why: Vec<Sentence>,
-    pub is_best: bool,
+/// Adds the lost messages by topic, the affected consumer groups and the plans to the appendix.
+pub(super) fn write(report: &Report<'_>, document: &mut Document) {
+    let rows = report.lost_topics.iter();
+    let rows = rows.map(|topic| topic_row(topic, report.language));
+    let columns = [
+        "report.topic",
+        "#report.lost",
+        "#report.whole",
+        "report.offsets",
+        "report.stored",
+    ];
+    document.section("report.topics", columns, rows, usize::MAX);
+    consumers(report, document);
+    plans(report, document);
 }
 
-pub(super) fn tried(evidence: &Evidence, language: Language) -> Vec<Tried> {
-    let all = evidence.plans.as_deref().unwrap_or_default();
-    let Some(as_it_is) = all.iter().find(|plan| plan.is_as_it_is()) else {
-        return Vec::new();
+fn topic_row(topic: &LostTopic, language: Language) -> [Sentence; 5] {
+    const QUEUES: usize = 8;
+    let span = topic.stored.map(|(from, to)| {
+        let key = if from == to {
+            "report.stored-at"
+        } else {
+            "report.stored-span"
+        };
+        language.sentence(key, &facts! { from = from, to = to })
+    });
+    let timeless = (topic.timeless > 0)
+        .then(|| language.sentence("report.timeless", &facts! { n = topic.timeless }));
+    [
+        code(&topic.topic),
+        count(topic.lost),
+        count(topic.readable),
+        Sentence::plain(&losses::offsets(topic, QUEUES, language)),
+        joined(span.into_iter().chain(timeless)),
+    ]
+}
+
+/// Lists what has happened to consumers, then each group that receives messages again or skips some.
+fn consumers(report: &Report<'_>, document: &mut Document) {
+    let (Some(all), language) = (&report.evidence.positions, report.language) else {
+        return;
     };
-    let as_it_is_starts = Some(as_it_is).filter(|plan| plan.expect.starts);
-    let best = plans::better(all).or(as_it_is_starts);
-    let one = |plan| {
-        let (result, tone) = plans::result(plan, language);
-        let mut why = plans::why(plan, &as_it_is.expect, language);
-        why.extend(plans::price(plan, language));
-        Tried {
-            to_do: plans::to_do(plan, language),
-            result,
-            tone,
-            why,
-            is_best: Some(plan) == best,
-        }
-    };
-    all.iter().map(one).collect()
-}
-
-/// Of each topic how many messages are lost, how many of them are whole on disk, which they are, and in which hours they were stored.
-pub(super) fn lost(evidence: &Evidence, language: Language) -> Vec<[String; 5]> {
-    const HOURS: usize = 6;
-    const QUEUES: usize = 6;
-    let mut lost = LostTopics::default();
-    for loss in evidence.losses.iter().flatten() {
-        lost.add(loss, &evidence.outcome.map.clock);
-    }
-    let topics = lost.worst(ROWS).into_iter();
-    let rows = topics.map(|topic| {
-        let mut hours: Vec<String> = topic
-            .hours
-            .iter()
-            .take(HOURS)
-            .map(|(hour, lost)| {
-                let time = numbers::time(*hour);
-                let hour = time.get(..14).unwrap_or(&time);
-                format!(
-                    "{hour}00–{}59: {}",
-                    hour.get(11..).unwrap_or(""),
-                    grouped(*lost)
-                )
-            })
-            .collect();
-        hours.extend(losses::other_times(&topic, HOURS, language));
-        let (lost, whole) = (grouped(topic.lost), grouped(topic.readable));
-        let offsets = losses::offsets(&topic, QUEUES, language);
-        [topic.topic, lost, whole, offsets, hours.join("; ")]
-    });
-    rows.collect()
-}
-
-/// What happened to consumers; then the groups that get messages again, or never get some: each on its queue, with what comes of it.
-pub(super) fn concerned(evidence: &Evidence, language: Language) -> Vec<(String, Vec<Sentence>)> {
-    let incidents = evidence.positions.iter();
-    let incidents = incidents.flat_map(|all| positions::incidents(all, language).0);
-    let incidents = incidents.map(|one| {
-        let first = one.findings.first();
-        let said = first.map(|finding| language.finding(finding));
-        (one.in_short(language), said.into_iter().collect())
-    });
-    let groups = evidence.positions.iter().flat_map(|all| &all.groups);
-    let concerned = groups.filter(|one| one.next.again.is_some() || one.next.skipped.is_some());
-    let told = concerned.map(|one| {
-        let name = format!("{} · {}/{}", one.group, one.topic, one.queue_id);
-        let next = language.sentence(&format!("next.{}", one.next.why.id), &one.next.why.facts);
-        let more = positions::more(one, language);
-        (name, std::iter::once(next).chain(more).collect())
-    });
-    let mut rows: Vec<_> = incidents.chain(told).take(ROWS).collect();
-    if let (Some(all), true) = (&evidence.positions, rows.is_empty()) {
-        let key = match (evidence.outcome.end.gets_ready(), all.groups.is_empty()) {
+    let (incidents, _) = positions::incidents(all, language);
+    let incidents = incidents.iter().filter_map(|one| one.findings.first());
+    let incidents: Vec<Sentence> = incidents.map(|finding| language.finding(finding)).collect();
+    let groups = all.groups.iter();
+    let affected = groups.filter(|one| one.next.again.is_some() || one.next.skipped.is_some());
+    let rows: Vec<_> = affected
+        .map(|one| {
+            let next = language.sentence(&format!("next.{}", one.next.why.id), &one.next.why.facts);
+            let queue = format!("{}/{}", one.topic, one.queue_id);
+            let effect = [next].into_iter().chain(positions::more(one, language));
+            [code(&one.group), code(&queue), joined(effect)]
+        })
+        .collect();
+    document.heading("report.concerned");
+    if incidents.is_empty() && rows.is_empty() {
+        let key = match (report.outcome.end.gets_ready(), all.groups.is_empty()) {
             (true, true) => "positions.none",
             (true, false) => "report.concerned-none",
             _ => "report.concerned-waiting",
         };
-        rows.push((String::new(), vec![language.sentence(key, &facts! {})]));
+        document.say(key, &facts! {});
     }
-    rows
+    document.list(incidents);
+    document.table(
+        ["report.group", "report.queue", "report.effect"],
+        rows,
+        ROWS,
+    );
+}
+
+fn plans(report: &Report<'_>, document: &mut Document) {
+    let language = report.language;
+    let all = report.evidence.plans.as_deref().unwrap_or_default();
+    let Some(as_it_is) = all.iter().find(|plan| plan.is_as_it_is()) else {
+        return;
+    };
+    let rows = all.iter().map(|plan| {
+        let why = plans::why(plan, &as_it_is.expect, language).into_iter();
+        let result = joined(why.chain(plans::price(plan, language)));
+        [joined(plans::to_do(plan, language)), result]
+    });
+    document.section("report.tried", ["report.plan", "report.fate"], rows, ROWS);
 }

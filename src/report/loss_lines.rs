@@ -26,16 +26,48 @@ impl Lines {
         }
     }
 
+    /// Returns a line that puts a notice above the head.
+    pub fn notice(self, notice: &str) -> String {
+        match self {
+            Self::Json => serde_json::json!({ "edited": notice }).to_string(),
+            Self::Csv => cell(&format!("# {notice}")).into_owned(),
+        }
+    }
+
     pub fn row(self, loss: &Loss) -> String {
         match self {
             Self::Json => serde_json::to_string(loss).unwrap_or_default(),
-            Self::Csv => csv(loss),
+            Self::Csv => csv(loss, cell),
         }
     }
 }
 
-fn csv(loss: &Loss) -> String {
-    let number = |number: Option<String>| Cow::Owned(number.unwrap_or_default());
+/// Returns a CSV row in which a spreadsheet does not take a key for a number or a date, and so does not round or reformat it.
+pub fn spreadsheet_row(loss: &Loss) -> String {
+    csv(loss, spreadsheet_cell)
+}
+
+/// A spreadsheet keeps 15 digits of a number.
+const EXACT_DIGITS: usize = 15;
+
+fn spreadsheet_cell(text: &str) -> Cow<'_, str> {
+    // These characters cannot end the string, so the formula can only be a constant.
+    let is_harmless = |c: char| c.is_ascii_alphanumeric() || " .:/+-_%".contains(c);
+    let starts_like_a_number = text.starts_with(|c: char| c.is_ascii_digit() || ".+-".contains(c));
+    // A string in a formula may have 255 characters.
+    match starts_like_a_number && text.len() <= 255 && text.chars().all(is_harmless) {
+        true => format!("\"=\"\"{text}\"\"\"").into(),
+        false => cell(text),
+    }
+}
+
+fn csv(loss: &Loss, cell: fn(&str) -> Cow<'_, str>) -> String {
+    let number = |number: Option<String>| match number.unwrap_or_default() {
+        long if long.len() > EXACT_DIGITS && !long.starts_with('-') => {
+            Cow::Owned(cell(&long).into_owned())
+        }
+        short => Cow::Owned(short),
+    };
     let text = |text: &Option<String>| Cow::Owned(cell(text.as_deref().unwrap_or("")).into_owned());
     let cells: [Cow<'_, str>; 14] = [
         cell(&loss.topic),

@@ -1,242 +1,72 @@
 //! The document as Markdown, as issue trackers and chats take it. Its picture is a file beside it, where there is one.
 
-use super::html::sign;
-use super::{Report, StepLine};
-use crate::facts;
+use super::Report;
+use super::document::{Block, Column};
 use crate::language::obeyed::is_obeyed;
 use crate::language::{Look, Sentence};
-use std::fmt::Write;
 
 pub(super) fn write(report: &Report<'_>) -> String {
-    let mut out = String::new();
-    // Writing to a String does not fail.
-    let _ = put(report, &mut out);
-    out
+    let mut parts = vec![format!("# {}", report.text("report.title"))];
+    parts.extend(report.blocks().iter().filter_map(|one| block(report, one)));
+    parts.join("\n\n") + "\n"
 }
 
-fn put(report: &Report<'_>, out: &mut String) -> std::fmt::Result {
-    let verdict = &report.verdict;
-    writeln!(out, "# {}\n", report.text("report.title"))?;
-    writeln!(out, "{}\n", report.text("report.lead"))?;
-    writeln!(out, "**{}**\n", plain(&verdict.headline))?;
-    for sentence in &verdict.because {
-        writeln!(out, "- {}", spans(sentence))?;
-    }
-    let next = Sentence::plain(report.text("next.label")).then(verdict.next.clone());
-    writeln!(out, "\n{}\n", spans(&next))?;
-    let heads: Vec<&str> = verdict.tiles.iter().map(|tile| tile.label).collect();
-    let values: Vec<String> = verdict
-        .tiles
-        .iter()
-        .map(|tile| tile.shown.clone())
-        .collect();
-    if !heads.is_empty() {
-        table(out, &heads, std::iter::once(values.as_slice()))?;
-    }
-    let colon = report.text("verdict.colon");
-    for (label, value) in &report.about {
-        writeln!(out, "- {}{colon}{}", text(label), text(value))?;
-    }
-
-    if let Some(picture) = report.picture {
-        writeln!(out, "\n![{}]({picture})", report.text("report.picture"))?;
-    }
-    for (head, words) in &report.words {
-        writeln!(out, "\n## {head}\n")?;
-        for line in words.lines() {
-            writeln!(out, "{}", text(line))?;
+fn block(report: &Report<'_>, block: &Block) -> Option<String> {
+    Some(match block {
+        Block::Notice(notice) => format!("> {}", spans(notice)),
+        Block::About(about) => {
+            let colon = report.text("verdict.colon");
+            lines(
+                about
+                    .iter()
+                    .map(|(label, value)| format!("- {}{colon}{}", text(label), text(value))),
+            )
         }
-    }
-    aftermath(report, out)?;
-    heading(report, out, "report.loud")?;
-    if report.loud.is_empty() {
-        writeln!(out, "{}", report.text("report.loud-none"))?;
-    }
-    steps(out, &report.loud)?;
-    if report.more_loud > 0 {
-        let facts = facts! { n = report.more_loud };
-        let more = report.language.plain("report.more-steps", &facts);
-        writeln!(out, "\n{}", text(&more))?;
-    }
-
-    heading(report, out, "report.ledger")?;
-    of_keys(
-        report,
-        out,
-        &["report.ledger", "report.bytes", "report.messages"],
-        &report.ledger,
-    )?;
-    if !report.marks.is_empty() {
-        heading(report, out, "report.marks")?;
-        of_keys(
-            report,
-            out,
-            &["report.marks", "report.before", "report.after"],
-            &report.marks,
-        )?;
-    }
-    if !report.findings.is_empty() {
-        heading(report, out, "report.findings")?;
-        for (severity, sentence) in &report.findings {
-            writeln!(out, "- {severity}{colon}{}", spans(sentence))?;
+        Block::Headline(_, headline) => format!("**{}**", text(&headline.to_string())),
+        Block::Heading(heading) => format!("## {heading}"),
+        Block::Paragraph(paragraph) => spans(paragraph),
+        Block::Prose(prose) => lines(prose.lines().map(text)),
+        Block::List(items) => lines(items.iter().map(|item| format!("- {}", spans(item)))),
+        Block::Table(columns, rows) => table(columns, rows),
+        Block::Picture => {
+            let file = report.wanted.picture.as_ref()?;
+            format!("![{}]({file})", report.text("report.picture"))
         }
-    }
-    heading(report, out, "report.files")?;
-    of_keys(
-        report,
-        out,
-        &[
-            "report.file",
-            "report.before",
-            "report.after",
-            "report.fate",
-        ],
-        &report.files,
-    )?;
-    more(report, out, report.more_files)?;
-    heading(report, out, "report.settings")?;
-    of_keys(
-        report,
-        out,
-        &["report.setting", "report.value", "report.from"],
-        &report.settings,
-    )?;
-    if report.with_names {
-        inputs(report, out)?;
-    }
-    heading(report, out, "report.steps")?;
-    steps(out, &report.steps)?;
-    more(report, out, report.more_steps)?;
-    let foot = if report.with_names {
-        "report.with-names"
-    } else {
-        "report.without-names"
-    };
-    writeln!(out, "\n---\n{}", report.text(foot))
+        Block::Appendix(heading) => format!("# {heading}"),
+        Block::Footer(footer) => format!("---\n{}", spans(footer)),
+    })
 }
 
-/// What is lost, what can be done, and where consumers go on.
-fn aftermath(report: &Report<'_>, out: &mut String) -> std::fmt::Result {
-    if !report.lost.is_empty() {
-        heading(report, out, "losses.topics")?;
-        let heads = &[
-            "report.topic",
-            "report.lost",
-            "report.whole",
-            "report.offsets",
-            "report.stored",
-        ];
-        of_keys(report, out, heads, &report.lost)?;
-        for meaning in &report.meanings {
-            writeln!(out, "- {}", text(meaning))?;
-        }
-    }
-    let joined = |sentences: &[Sentence]| {
-        let sentences: Vec<String> = sentences.iter().map(spans).collect();
-        sentences.join(" ")
-    };
-    if !report.concerned.is_empty() {
-        heading(report, out, "report.concerned")?;
-        let colon = report.text("verdict.colon");
-        for (name, says) in &report.concerned {
-            let colon = if name.is_empty() { "" } else { colon };
-            writeln!(out, "- {}{colon}{}", text(name), joined(says))?;
-        }
-    }
-    if !report.tried.is_empty() {
-        heading(report, out, "report.tried")?;
-        for way in &report.tried {
-            let best = if way.is_best {
-                report.text("report.best")
-            } else {
-                ""
-            };
-            let (result, to_do) = (spans(&way.result), joined(&way.to_do));
-            writeln!(out, "1. **{result}** {best} {to_do} {}", joined(&way.why))?;
-        }
-        if let Some(how) = &report.how {
-            writeln!(out, "\n{}", spans(how))?;
-        }
-    }
-    Ok(())
+fn lines(lines: impl Iterator<Item = String>) -> String {
+    lines.collect::<Vec<_>>().join("\n")
 }
 
-fn inputs(report: &Report<'_>, out: &mut String) -> std::fmt::Result {
-    heading(report, out, "report.inputs")?;
-    let digest = facts! { digest = &report.digest };
-    let digest = report.language.sentence("report.digest", &digest);
-    writeln!(out, "{}\n", spans(&digest))?;
-    of_keys(
-        report,
-        out,
-        &["report.file", "report.bytes", "report.sha256"],
-        &report.inputs,
-    )?;
-    more(report, out, report.more_inputs)
-}
-
-fn heading(report: &Report<'_>, out: &mut String, key: &'static str) -> std::fmt::Result {
-    writeln!(out, "\n## {}\n", report.text(key))
-}
-
-fn more(report: &Report<'_>, out: &mut String, more: usize) -> std::fmt::Result {
-    if more == 0 {
-        return Ok(());
-    }
-    let more = report.language.plain("report.more", &facts! { n = more });
-    writeln!(out, "\n{}", text(&more))
-}
-
-fn steps(out: &mut String, steps: &[StepLine]) -> std::fmt::Result {
-    for step in steps {
-        let (number, sign) = (step.number, sign(step.tone));
-        writeln!(
-            out,
-            "- `{number:>4} {sign}` {} (`{}`)",
-            spans(&step.sentence),
-            step.rule
-        )?;
-    }
-    Ok(())
-}
-
-fn of_keys<const N: usize>(
-    report: &Report<'_>,
-    out: &mut String,
-    heads: &[&'static str; N],
-    rows: &[[String; N]],
-) -> std::fmt::Result {
-    let heads: Vec<&str> = heads.iter().map(|key| report.text(key)).collect();
-    table(out, &heads, rows.iter().map(|row| row.as_slice()))
-}
-
-fn table<'t>(
-    out: &mut String,
-    heads: &[&str],
-    rows: impl Iterator<Item = &'t [String]>,
-) -> std::fmt::Result {
+fn table(columns: &[Column], rows: &[Vec<Sentence>]) -> String {
     let line = |cells: Vec<String>| format!("| {} |", cells.join(" | "));
-    writeln!(
-        out,
-        "{}",
-        line(heads.iter().map(|head| text(head)).collect())
-    )?;
-    writeln!(
-        out,
-        "{}",
-        line(heads.iter().map(|_| "---".to_owned()).collect())
-    )?;
-    for row in rows {
-        writeln!(out, "{}", line(row.iter().map(|cell| text(cell)).collect()))?;
-    }
-    writeln!(out)
+    let rule = |column: &Column| if column.is_number { "--:" } else { "---" }.to_owned();
+    let head = columns.iter().map(|column| text(column.title)).collect();
+    let rows = rows.iter().map(|row| row.iter().map(spans).collect());
+    lines(
+        [head, columns.iter().map(rule).collect()]
+            .into_iter()
+            .chain(rows)
+            .map(line),
+    )
 }
 
-/// Text as text: what Markdown or the HTML in it would take as its own is set apart.
+/// Escapes what Markdown, or the HTML in it, would take as markup.
 fn text(text: &str) -> String {
-    if is_more_than_text(text) {
-        return code(text);
-    }
+    let word = |word: &str| {
+        let bare = word.trim_end_matches([',', '.']);
+        match is_more_than_text(word) {
+            true => code(bare) + word.get(bare.len()..).unwrap_or_default(),
+            false => escaped(word),
+        }
+    };
+    text.split(' ').map(word).collect::<Vec<_>>().join(" ")
+}
+
+fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match c {
@@ -279,10 +109,6 @@ fn code(text: &str) -> String {
         c => c,
     };
     format!("`{}`", text.chars().map(shown).collect::<String>())
-}
-
-fn plain(sentence: &Sentence) -> String {
-    text(&sentence.to_string())
 }
 
 fn spans(sentence: &Sentence) -> String {

@@ -30,6 +30,16 @@ pub struct Script {
     pub has_names: bool,
 }
 
+impl Script {
+    /// Puts a notice directly after the first line, which names the shell.
+    pub fn with_notice(mut self, notice: Option<Sentence>) -> Self {
+        if let Some(notice) = notice {
+            self.text = self.text.replacen('\n', &format!("\n# {notice}\n"), 1);
+        }
+        self
+    }
+}
+
 /// Its name says nothing of the store.
 pub const FILE: &str = "storescope-plan.sh";
 

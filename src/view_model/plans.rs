@@ -84,10 +84,7 @@ pub fn settings(plan: &Plan, language: Language) -> Vec<Sentence> {
 pub fn why(plan: &Plan, as_it_is: &Expected, language: Language) -> Vec<Sentence> {
     let expect = &plan.expect;
     let count = expect.losses.unwrap_or_default();
-    let saved = as_it_is
-        .user_lost()
-        .unwrap_or(0)
-        .saturating_sub(expect.user_lost().unwrap_or(0));
+    let saved = saved_by(expect, as_it_is);
     let facts = facts! { lost = expect.user_lost().unwrap_or(0), saved = saved, refetched = count.user_refetched() };
     let key = match (expect.starts, expect.user_lost()) {
         (false, _) => "plan.why.no-start",
@@ -209,10 +206,13 @@ pub fn better(plans: &[Plan]) -> Option<&Plan> {
 
 /// Returns how many user messages the better plan saves, if there is one and it saves any.
 pub fn saved(plans: &[Plan]) -> Option<u64> {
-    let lost = |plan: &Plan| plan.expect.user_lost().unwrap_or(0);
     let as_it_is = plans.iter().find(|plan| plan.is_as_it_is())?;
-    let saved = lost(as_it_is).saturating_sub(lost(better(plans)?));
-    Some(saved).filter(|saved| *saved > 0)
+    Some(saved_by(&better(plans)?.expect, &as_it_is.expect)).filter(|saved| *saved > 0)
+}
+
+fn saved_by(repair: &Expected, as_it_is: &Expected) -> u64 {
+    let lost = |expect: &Expected| expect.user_lost().unwrap_or(0);
+    lost(as_it_is).saturating_sub(lost(repair))
 }
 
 /// Says why the better plan should be carried out first, if there is one.

@@ -2,6 +2,7 @@
 //!
 //! Lines, not one text: a name in them may hold a line's end, and only who prints them can see to it that it makes no new line.
 
+use super::summary::edited_notice;
 use super::verdict::{amounts, headline, verdict};
 use super::{Tone, how_long, losses, partitions, side_by_side, steps};
 use crate::facts;
@@ -15,6 +16,23 @@ pub fn fill_sentences(outcome: &mut Outcome) {
     let amounts = amounts(outcome, &last_map(outcome));
     outcome.end.sentence = words(&headline(outcome, &amounts, Language::English));
     fill_finding_sentences(&mut outcome.findings);
+}
+
+/// Returns the outcome's JSON. That of an edited store starts with the member `edited`, which holds the notice.
+pub fn json(outcome: &Outcome) -> String {
+    let json = outcome.to_json();
+    match (
+        edited_notice(outcome, Language::English),
+        json.strip_prefix('{'),
+    ) {
+        (Some(notice), Some(members)) => {
+            format!(
+                "{{\"edited\":{},{members}",
+                serde_json::json!(notice.to_string())
+            )
+        }
+        _ => json,
+    }
 }
 
 pub fn fill_finding_sentences(findings: &mut [Finding]) {
@@ -98,9 +116,6 @@ pub fn whole(outcome: &Outcome, language: Language) -> Vec<String> {
         let release = format!("{} {}", outcome.broker.family, outcome.broker.release);
         line(language.plain("candidates.assumed", &facts! { release = release }));
     }
-    for sentence in side_by_side::candidates(outcome, language) {
-        line(words(&sentence));
-    }
     let advice = outcome.advice.as_ref();
     let next = advice.map_or(verdict.next, |advice| Sentence::plain(&advice.sentence));
     let mut next = Sentence::plain(language.text("next.label")).then(next);
@@ -108,6 +123,18 @@ pub fn whole(outcome: &Outcome, language: Language) -> Vec<String> {
         next = next.then(language.sentence("next.plan", &facts! {}));
     }
     line(words(&next));
+    lines.extend(details(outcome, language));
+    lines
+}
+
+/// What the summary leaves out: other versions, the amounts, the partitions, every finding and every step.
+pub fn details(outcome: &Outcome, language: Language) -> Vec<String> {
+    let verdict = verdict(outcome, &last_map(outcome), language);
+    let mut lines = Vec::new();
+    let mut line = |words: String| lines.push(words);
+    for sentence in side_by_side::candidates(outcome, language) {
+        line(words(&sentence));
+    }
     let (read, rebuilt) = (outcome.ledger.read_bytes(), outcome.counts.rebuilt());
     let how_long = how_long::work(read, rebuilt, how_long::USUAL_SPEED, language);
     line(words(&how_long));

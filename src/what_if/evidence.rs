@@ -4,14 +4,15 @@ use super::assessment::{Scope, assess, record};
 use super::{Untried, candidates};
 use crate::broker::{Asked, Recovered};
 use crate::brokers;
+use crate::contents::lost::{LostTopic, LostTopics};
 use crate::evidence::Evidence;
 use crate::evidence::inputs;
 use crate::recovery::checked::Checked;
 use crate::recovery::losses::Loss;
 use crate::recovery::outcome::{EndKind, UNASKED_BYTES};
 use crate::recovery::plan::Plan;
-use crate::recovery::{Finding, Progress};
-use crate::store::Store;
+use crate::recovery::{Finding, Outcome, Progress};
+use crate::store::{ReadError, Store};
 use crate::view_model::text;
 use std::collections::BTreeMap;
 
@@ -50,7 +51,10 @@ pub(crate) struct Assessment {
     pub plans: Result<Vec<Plan>, Untried>,
     /// The losses of the unrepaired store. After the first [`ONE_BY_ONE`], consecutive ones are merged.
     pub losses: Vec<Loss>,
+    lost_topics: Vec<LostTopic>,
     whole_log: bool,
+    /// The startup time for retention.
+    time_ms: Option<i64>,
 }
 
 impl Assessment {
@@ -61,7 +65,7 @@ impl Assessment {
         scope: Scope,
         progress: &mut dyn FnMut(Progress),
     ) -> Self {
-        let mut lost = Runs::default();
+        let mut lost = Runs::new(&started.outcome);
         let visit = &mut |loss| lost.add(loss);
         let plans = match started.outcome.end.kind {
             EndKind::Unreadable => Ok(Vec::new()),
@@ -69,6 +73,8 @@ impl Assessment {
         };
         Self {
             plans,
+            lost_topics: lost.topics.worst(usize::MAX),
+            time_ms: asked.at.or(scope.now_ms),
             losses: lost.into_rows(),
             whole_log: scope.whole_log,
         }
@@ -106,6 +112,10 @@ pub(crate) fn evidence_from(
     outcome.findings.splice(0..0, found.iter().cloned());
     text::fill_sentences(&mut outcome);
     started.outcome.candidates = candidates(store, asked, &outcome, progress)?;
+    let at = assessment.time_ms;
+    let first_hour = at.and_then(|at| brokers::first_hour(store, &started, asked, at));
+    let mut first_hour = first_hour.unwrap_or_default().findings;
+    first_hour.retain(|finding| finding.hazard.is_some());
     Ok(Evidence {
         // What was changed before is in the files.
         asked: Asked {
@@ -121,21 +131,52 @@ pub(crate) fn evidence_from(
             .then(|| brokers::positions(store, &started, asked).ok())
             .flatten(),
         inputs,
+        first_hour,
+        lost_topics: is_read.then(|| assessment.lost_topics.clone()),
         losses: is_read.then(|| assessment.losses.clone()),
         outcome: started.outcome,
     })
 }
 
+/// Counts the losses of an edited store against `found`, the files before the edits, so that they include what the edits destroyed.
+pub(crate) fn count_against(
+    evidence: &mut Evidence,
+    found: &Store,
+    started: &Recovered,
+    asked: &Asked,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<(), ReadError> {
+    let mut lost = Runs::new(&started.outcome);
+    let visit = &mut |loss| lost.add(loss);
+    evidence.outcome.losses = brokers::losses(found, started, asked, visit, progress)?;
+    evidence.lost_topics = Some(lost.topics.worst(usize::MAX));
+    evidence.losses = Some(lost.into_rows());
+    Ok(())
+}
+
 /// Lost messages: the first as they are, the others as runs of their queues.
 #[derive(Default)]
 struct Runs {
+    /// User messages are summed up before they are joined into runs, which have no times.
+    topics: LostTopics,
+    clock: Vec<(i64, i64)>,
     first: Vec<Loss>,
     /// By topic and queue.
     others: BTreeMap<(String, i32), Vec<Loss>>,
 }
 
 impl Runs {
+    fn new(outcome: &Outcome) -> Self {
+        Self {
+            clock: outcome.map.clock.clone(),
+            ..Self::default()
+        }
+    }
+
     fn add(&mut self, loss: Loss) {
+        if loss.is_user() {
+            self.topics.add(&loss, &self.clock);
+        }
         if self.first.len() < ONE_BY_ONE {
             self.first.push(loss);
             return;

@@ -61,13 +61,21 @@ fn every_relative_link_leads_to_a_file_and_heading_in_the_repository() {
 
 #[test]
 fn every_command_and_option_of_the_help_is_in_the_manual() {
-    let help = String::from_utf8(storescope(&["--help"]).stdout).unwrap();
-    let manual = read_to_string(root().join("docs/commands.md")).unwrap();
-    let words = help.split(|letter: char| !letter.is_ascii_alphabetic() && letter != '-');
-    let options = words.filter(|word| word.starts_with("--"));
-    let commands = help
+    let help = |call: &[&str]| String::from_utf8(storescope(call).stdout).unwrap();
+    let overview = help(&["--help"]);
+    let (_, listed) = overview.split_once("Commands:\n").unwrap();
+    let listed = listed
         .lines()
-        .filter_map(|line| line.strip_prefix("storescope ")?.split(' ').next());
+        .map_while(|line| line.split_whitespace().next());
+    let commands: Vec<&str> = listed.filter(|command| *command != "help").collect();
+    assert!(commands.len() >= 10, "{overview}");
+    let helps: String = commands
+        .iter()
+        .map(|command| help(&[command, "--help"]))
+        .collect();
+    let manual = read_to_string(root().join("docs/commands.md")).unwrap();
+    let words = helps.split(|letter: char| !letter.is_ascii_alphabetic() && letter != '-');
+    let options = words.filter(|word| word.starts_with("--"));
     for word in options.chain(commands) {
         assert!(
             manual.contains(&format!("`{word}")) || manual.contains(&format!(" {word}`")),

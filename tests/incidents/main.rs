@@ -6,3 +6,4 @@ mod advice;
 mod reads;
 mod released;
 mod scratch;
+mod screen;

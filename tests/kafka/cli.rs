@@ -113,7 +113,7 @@ fn a_release_that_does_not_exist_is_a_wrong_call() {
 #[test]
 fn recover_prints_how_the_partitions_end_and_the_worst_of_them_first() {
     let on_disk = OnDisk::of("kafka_partitions", "own-short-batch");
-    let said = on_disk.call("recover", &[]).stdout;
+    let said = on_disk.call("recover", &["--verbose"]).stdout;
     let said = String::from_utf8(said).unwrap();
     let mut lines = said
         .lines()

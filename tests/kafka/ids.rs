@@ -141,11 +141,8 @@ fn a_lock_is_in_the_way_as_long_as_somebody_holds_it() {
     let held = crate::support::program::hold_lock(&store.0.join(".lock"));
     let refused = recover();
     assert_eq!(code(&refused), 2);
-    assert!(
-        refused
-            .stdout
-            .starts_with(b"A second broker does not start")
-    );
+    let said = String::from_utf8(refused.stdout).unwrap();
+    assert!(said.contains("Another broker is running"), "{said}");
     drop(held);
     assert!(code(&recover()) < 2);
 }

@@ -222,6 +222,80 @@ fn a_capsule_without_names_says_the_same_under_aliases() {
     assert_eq!(again.outcome.files, truth.outcome.files);
 }
 
+/// Opens a capsule beside some names files. Returns the IDs of its warnings about them, and whether the real names are back.
+fn beside_names(mut dropped: Store, files: &[(&str, &str)]) -> (Vec<String>, bool) {
+    for (name, text) in files {
+        dropped.insert(StorePath::new(name), Rc::new(text.as_bytes().to_vec()));
+    }
+    let opened = brokers::open(dropped);
+    let ids = opened.findings.iter().map(|finding| finding.id.clone());
+    let has_aliases = opened
+        .store
+        .files()
+        .any(|(path, _)| path.as_str().contains("topic-"));
+    (
+        ids.filter(|id| id.starts_with("names-")).collect(),
+        !has_aliases,
+    )
+}
+
+#[test]
+fn a_names_file_is_applied_only_to_its_own_capsule() {
+    let [own, other] = ["crash-torn-tail-body", "crash-intact"].map(|name| {
+        let case = case(name);
+        packed(&brokers::open(store_of(case.store())), &now(&case), false)
+    });
+    let (names, others) = (own.table_as_json(), other.table_as_json());
+    let open = |files: &[(&str, &str)]| beside_names(dropped(&own), files);
+    assert_eq!(
+        open(&[("case.names.json", &others)]),
+        (vec!["names-of-another".to_owned()], false)
+    );
+    assert_eq!(
+        open(&[("case.names.json", "{")]),
+        (vec!["names-unreadable".to_owned()], false)
+    );
+    let both = [
+        ("case.names.json", &*others),
+        ("case.names (1).json", &*names),
+    ];
+    assert_eq!(open(&both), (vec![], true));
+    let from_notepad = format!("\u{feff}{}", names.replace('\n', "\r\n"));
+    assert_eq!(open(&[("case.names.json", &from_notepad)]), (vec![], true));
+}
+
+/// The first released version did not mark its names files.
+#[test]
+fn an_unmarked_names_file_is_matched_by_its_aliases() {
+    let read = |name: &str| {
+        std::fs::read(
+            support::root()
+                .join("tests/cases/released/7fba2fa")
+                .join(name),
+        )
+        .unwrap()
+    };
+    let mut dropped = Store::new("case");
+    dropped.insert(
+        StorePath::new("case.zip"),
+        Rc::new(read("rocketmq-crc.zip")),
+    );
+    let [own, other] = ["rocketmq-crc.names.json", "kafka-crc.names.json"]
+        .map(|name| String::from_utf8(read(name)).unwrap());
+    let open = |files: &[(&str, &str)]| beside_names(dropped.clone(), files);
+    assert_eq!(
+        open(&[("a.names.json", &other)]),
+        (vec!["names-of-another".to_owned()], false)
+    );
+    assert_eq!(
+        open(&[("a.names.json", &other), ("b.names.json", &own)]),
+        (vec![], true)
+    );
+    let alike = own.replace("TopicA", "TopicZ");
+    let (warnings, has_names) = open(&[("a.names.json", &alike), ("b.names.json", &own)]);
+    assert!(!has_names && warnings == ["names-ambiguous"; 2]);
+}
+
 /// Saved inside the page it is the store again too, also beside the table of its names.
 #[test]
 fn a_page_with_a_capsule_in_it_is_taken_for_the_capsule() {

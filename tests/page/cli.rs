@@ -146,9 +146,9 @@ fn a_wrong_call_is_told_on_standard_error_with_exit_code_3() {
     let path = store.path();
     let nowhere = store.0.join("nowhere");
     for (call, told) in [
-        (vec![], "which command"),
-        (vec!["recover"], "PATH is missing"),
-        (vec!["paint", path], "no such command: paint"),
+        (vec![], "requires a subcommand"),
+        (vec!["recover"], "<PATH>"),
+        (vec!["paint", path], "'paint'"),
         (vec!["recover", path, "--jason"], "--jason"),
         (vec!["recover", path, path], "unexpected"),
         (vec!["recover", path, "--set"], "--set"),
@@ -300,7 +300,7 @@ fn a_report_is_written_where_asked_and_never_into_the_store() {
     let folder = OnDisk::empty("reports");
     for (name, begins) in [
         ("a.html", "<!doctype html>"),
-        ("a.md", "# What the broker"),
+        ("a.md", "# Broker recovery report"),
         ("a.json", "{"),
     ] {
         let file = folder.0.join(name);

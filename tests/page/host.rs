@@ -244,7 +244,7 @@ fn a_part_that_cannot_be_read_is_named_and_the_verdict_hangs_on_it_where_the_bro
             }
             for command in ["recover", "check"] {
                 let done = storescope(&[command, store.path()]);
-                let said = String::from_utf8_lossy(&done.stdout).into_owned();
+                let said = String::from_utf8([&*done.stdout, &done.stderr].concat()).unwrap();
                 assert_eq!(code(&done) == 3, is_read, "{command} {place}: {said}");
                 assert!(said.contains(place), "{command} {place}: {said}");
             }

@@ -4,11 +4,14 @@
 mod support;
 
 mod archives;
+mod arguments;
 mod bad_input;
 mod capsule;
+mod capsule_schema;
 mod claims;
 mod cli;
 mod designs;
+mod exports;
 mod foreseen;
 mod forms;
 mod host;

@@ -14,6 +14,7 @@ use storescope::recovery::{Outcome, own_words};
 use storescope::report::aftermath::Words;
 use storescope::report::{Format, Wanted, report};
 use storescope::store::{Store, StorePath};
+use storescope::what_if::evidence::evidence;
 
 const FORMATS: [Format; 3] = [Format::Html, Format::Markdown, Format::Json];
 
@@ -74,27 +75,34 @@ fn clean(text: &str) -> String {
     text.replace(['\u{202f}', '\u{a0}'], " ")
 }
 
+fn assessed(name: &str) -> Evidence {
+    let case = case(name);
+    evidence(&store_of(case.store()), &[], &asked(&case), &mut drop).unwrap()
+}
+
 #[test]
-fn page_one_says_the_verdict_with_its_reasons_and_amounts() {
-    let html = clean(&html_of("crash-torn-tail-body"));
-    let front = html
-        .find("class=\"behind\"")
-        .expect("parts behind page one");
-    let front = &html[..front];
+fn page_one_has_the_action_the_cause_and_the_impact_and_the_appendix_has_the_source() {
+    let html = |name| {
+        clean(&report(
+            assessed(name),
+            &wanted(Format::Html, Language::English),
+        ))
+    };
+    let damaged = html("crash-crc-last-file");
+    let (front, appendix) = damaged.split_once("class=\"appendix\"").unwrap();
     for words in [
-        "1 message is cut at processOffset <code>70 822</code>; ",
-        "<b>body CRC differs</b> at <code>70 822</code>",
+        "Do not start the broker yet: it would discard 4 messages.",
+        "offset 68869 in <code>commitlog/00000000000000065536</code>",
+        "it loses <b>4 messages</b>",
+        "Repair a copy",
         "RocketMQ 4.9.3",
         "2026-03-02 14:02:11.902 UTC",
         "<svg viewBox=",
-        "processOffset 70 822",
-        "check.body-crc",
-        "<td>37 003</td>", // kept
     ] {
         assert!(front.contains(words), "page one lacks {words}");
     }
-    let refused = clean(&html_of("crash-last-file-empty"));
-    assert!(refused.contains("The broker will not start"));
+    assert!(appendix.contains("CommitLog#checkMessageAndReturnSize"));
+    assert!(html("crash-last-file-empty").contains("startup would fail"));
     let chinese = {
         let (store, outcome) = outcome_of(&case("crash-torn-tail-body"));
         let inputs = inputs_of(&store);

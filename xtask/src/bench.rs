@@ -267,6 +267,7 @@ fn large(storescope: &Path) -> Result<()> {
     let recover = Real::ROCKETMQ.call("recover");
 
     let mut call = program(&recover, &stores::sparse(20)?)
+        .arg("--verbose")
         .stderr(Stdio::piped())
         .spawn()?;
     let start = Instant::now();

@@ -1,65 +1,36 @@
-//! What was called: the command, its stores and options.
+//! Turns the arguments into a [`Call`].
 
+use super::grammar::{COMMANDS, COMPLETIONS, OPTIONS, STORE_OPTIONS, Spec, grammar};
+use super::terminal::{self, Answer, note};
+use super::values;
+use super::written::NewFile;
+use clap::ArgMatches;
+use std::ffi::OsString;
 use std::path::PathBuf;
-use storescope::broker::Asked;
+use std::process::ExitCode;
+use storescope::broker::{Asked, BrokerConf};
 use storescope::brokers;
 use storescope::language::Language;
+use storescope::language::obeyed::spelled;
 use storescope::recovery::edit::{Edit, Hex};
 use storescope::report::aftermath::Words;
 use storescope::store::StorePath;
-use storescope::view_model::{how_long, message_filter};
+use storescope::view_model::how_long;
 use storescope::what_if::assessment::Scope;
 
-pub const USAGE: &str = "\
-storescope recover PATH [STORE OPTIONS] [--json [--state]]   what the broker will do with this store
-storescope dump    PATH [STORE OPTIONS] [--json]             every message, one JSON object a line
-storescope check   PATH [STORE OPTIONS] [--json]             damage and contradictions, also those no broker looks for
-storescope losses  PATH [STORE OPTIONS] [--json|--csv]       every message that consumers will no longer get as it was stored
-storescope plan    PATH [STORE OPTIONS] [--json|--sh]        what to do: ways to start, each tried, the one that saves most first
-                        [--plan N]                           with --sh: the script for plan N instead of the first
-                        [--speed MB/S]                       how fast the disk is that the broker will read, for how long each start takes
-storescope offsets PATH [STORE OPTIONS] [--json]             where consumers go on: ends of every queue, each group's position and lag
-storescope offsets PATH PATH [STORE OPTIONS] [--json]        two nodes: what each would lose if it goes on; each a store, or what --json wrote of one
-storescope report  PATH [STORE OPTIONS] -o FILE.html|.md|.json|.svg [--language en|zh] [--no-redact] [--words FILE.toml]
-                                                             a document to attach to an incident, without the names in the store
-                                                             what you have to say stands in FILE.toml: summary, impact, timeline, next
-                                                             FILE is made whole and then named: an earlier one is replaced, and never a file of the store
-storescope capsule PATH [STORE OPTIONS] -o FILE.zip|.html [--no-redact]
-                                                             the evidence in one small file: given to any command or to the page, it is the store again;
-                                                             as .html it has the page in it, opens from disk and shows the store
-                                                             the names behind its aliases stand in FILE.names.json, for whoever may read them
-storescope open    PATH... [STORE OPTIONS] [--port N]        the page over this store, which stays here: served on this machine alone, read-only;
-                                                             of several nodes each, and what is lost with the one that does not go on
-storescope open    [--port N]                                the start page, with its samples and lessons
-storescope compare PATH [PATH] [STORE OPTIONS] [--with STORE OPTIONS] [--json]
-                                                             two stores, or one store under two releases or settings, side by side
-storescope compare PATH --with [--delete FILE]... [--create FILE]...
-                                                             what if a file or folder were not there, or an empty one were: tried in memory
-storescope --version                                         the version and the commit of this build
+pub use super::grammar::Command;
 
-STORE OPTIONS: [--store FOLDER] [--broker RELEASE] [--set KEY=VALUE]... [--settings JSON] [--conf BROKER.CONF] [--at TIME] [--full]
-PATH is a RocketMQ store, a Kafka log directory or a .zip, .tar, .tar.gz or .tar.zst of one, or a capsule, opened read-only; --store names one of several stores in it.
-The settings of a broker.conf in PATH, or named by --conf, are used; --set goes before them.
-RELEASE: rocketmq-4.4.0 or later, kafka-0.8.2.0 or later; each published one is held to the real broker. Of one that could
-not be run the verdict says that it is not proved, and whose rules it took. Without it the files tell, as far as they can.
---settings gives Kafka's settings per topic: {\"topic\": {\"segment.index.bytes\": \"10240\"}}.
---at is the moment of the start, for what a broker does by the clock: 2026-12-17T15:00Z, or milliseconds since 1970.
-Without it, now; recover --json then uses the clock only for its advice.
-Of a log over 2 GiB, advice and plans cover the files that startup affects. With --full they cover all of it.
-Exit status: 0 the broker starts and nothing was cut or lost; 1 it starts and something was cut, lost or needs a look;
-2 it does not start; 3 the store could not be read, or the call was wrong.
-Exit status of compare: 0 the verdict is the same, and so are the logs of two stores; 1 they differ; 3 as above.
-Exit status of check: 0 no finding above info; 1 there are some; 3 the store could not be read, or the call was wrong.";
-
-/// What was called.
 pub struct Call {
     pub command: Command,
     pub path: PathBuf,
     pub asked: Asked,
+    /// The options that another command needs to analyse the same store in the same way, as they were typed.
+    pub store_options: Vec<String>,
+    pub verbose: bool,
     pub json: bool,
-    /// `losses`: for a spreadsheet.
     pub csv: bool,
-    /// `plan`: as a script.
+    pub excel: bool,
+    /// `plan`: print a script.
     pub sh: bool,
     /// `plan --sh`: which plan, counted from 1.
     pub plan: Option<usize>,
@@ -70,10 +41,12 @@ pub struct Call {
     pub state: bool,
     /// `-o`
     pub output: Option<PathBuf>,
+    /// Where the answer goes instead of standard output.
+    answer_file: Option<NewFile>,
     pub open: ForOpen,
     pub language: Language,
     pub with_names: bool,
-    /// `report`: the author's.
+    /// `report`: the author's own text.
     pub words: Words,
     /// `compare`: the right side, where it is another store, or the same under other options. `offsets`: the other node.
     pub beside: Beside,
@@ -101,6 +74,27 @@ impl Call {
             ..self.asked.clone()
         }
     }
+
+    /// Begins the answer, on standard output or in the file that `-o` names.
+    pub fn answer(&self, status: u8) -> Answer<'_> {
+        Answer::new(self.answer_file.as_ref(), status)
+    }
+
+    /// Prints a whole answer.
+    pub fn print<L: AsRef<str>>(&self, lines: impl IntoIterator<Item = L>, status: u8) -> ExitCode {
+        self.answer(status).all(lines)
+    }
+
+    /// Prints an answer that consists of sentences. They are wrapped on a terminal, and stay on one line each for `grep`.
+    pub fn print_text(&self, lines: Vec<String>, status: u8) -> ExitCode {
+        match terminal::columns().filter(|_| self.output.is_none() && !self.json) {
+            Some(width) => {
+                let wrapped = lines.iter().flat_map(|line| super::wrap::line(line, width));
+                self.print(wrapped, status)
+            }
+            None => self.print(lines, status),
+        }
+    }
 }
 
 #[derive(Default)]
@@ -118,185 +112,240 @@ pub struct ForOpen {
 #[derive(Default)]
 pub struct Beside {
     pub path: Option<PathBuf>,
-    /// What stands behind `--with`, over the options of the left side.
+    /// The options after `--with`, on top of those of the left side.
     pub asked: Option<Asked>,
 }
 
-#[derive(Clone, Copy)]
-pub enum Command {
-    Recover,
-    Dump,
-    Check,
-    Losses,
-    Plan,
-    Offsets,
-    Report,
-    Capsule,
-    Open,
-    Compare,
-    Version,
+pub enum Parsed {
+    Call(Box<Call>),
+    /// The help, the version or a completion script.
+    Text(String),
+    /// A syntax error with its usage lines.
+    Usage(String),
 }
 
-pub fn parse() -> Result<Option<Call>, String> {
-    use lexopt::prelude::*;
-    let mut parser = lexopt::Parser::from_env();
-    let (mut command, mut path) = (None, None);
-    let mut asked = Asked::default();
-    let (mut json, mut state, mut with_names) = (false, false, false);
-    let (mut csv, mut sh, mut full) = (false, false, false);
-    let mut plan = None;
-    let mut speed = how_long::USUAL_SPEED;
-    let mut output = None;
-    let mut open = ForOpen::default();
-    let mut language = Language::English;
-    let mut conf = None;
-    let mut words = Words::default();
-    let mut beside = Beside::default();
-    while let Some(argument) = parser.next().map_err(|error| error.to_string())? {
-        let sided = beside.asked.as_mut().unwrap_or(&mut asked);
-        match argument {
-            Long("json") => json = true,
-            Long("csv") => csv = true,
-            Long("sh") => sh = true,
-            Long("full") => full = true,
-            Long("plan") => {
-                let given = value_of(&mut parser)?;
-                let number = given.parse().ok().filter(|number| *number > 0);
-                plan =
-                    Some(number.ok_or_else(|| {
-                        format!("--plan takes a number from 1 on, and got {given}")
-                    })?);
-            }
-            Long("speed") => {
-                let given = value_of(&mut parser)?;
-                let known = given.parse().ok().filter(|speed| *speed > 0);
-                speed = known.ok_or_else(|| format!("--speed takes MB/s, and got {given}"))?;
-            }
-            Long("port") => {
-                let given = value_of(&mut parser)?;
-                open.port = given
-                    .parse()
-                    .map_err(|_| format!("--port takes a number up to 65535, and got {given}"))?;
-            }
-            Long("reader") => open.is_reader = true,
-            Long("state") => state = true,
-            Long("no-redact") => with_names = true,
-            Long("language") => language = Language::from_tag(&value_of(&mut parser)?),
-            Short('o') | Long("output") => output = Some(PathBuf::from(value_of(&mut parser)?)),
-            // From here on the options are the right side's.
-            Long("with") => beside.asked = Some(asked.clone()),
-            Long("store") => sided.store = Some(value_of(&mut parser)?),
-            Long("at") => sided.at = Some(moment(&value_of(&mut parser)?)?),
-            Long("broker") => sided.release = Some(value_of(&mut parser)?),
-            Long("set") => {
-                let setting = value_of(&mut parser)?;
-                let (key, value) = setting
-                    .split_once('=')
-                    .ok_or_else(|| format!("--set takes KEY=VALUE, and got {setting}"))?;
-                sided.settings.insert(key.to_owned(), value.to_owned());
-            }
-            Long("delete") => {
-                let path = StorePath::new(&value_of(&mut parser)?);
-                sided.edits.push(Edit::Delete { path });
-            }
-            Long("create") => {
-                let path = StorePath::new(&value_of(&mut parser)?);
-                let bytes = Hex::default();
-                sided.edits.push(Edit::Create { path, bytes });
-            }
-            Long("settings") => {
-                sided.topics = serde_json::from_str(&value_of(&mut parser)?).map_err(|error| {
-                    format!("--settings takes JSON, topic → setting → value: {error}")
-                })?;
-            }
-            Long("conf") => {
-                let path = value_of(&mut parser)?;
-                let bytes = std::fs::read(&path).map_err(|error| format!("{path}: {error}"))?;
-                let read = brokers::read_conf(&StorePath::new(&path), &bytes);
-                conf = Some(read.ok_or_else(|| format!("{path} holds no settings of a broker"))?);
-            }
-            Long("words") => {
-                let path = value_of(&mut parser)?;
-                let text = std::fs::read_to_string(&path);
-                let text = text.map_err(|error| format!("{path}: {error}"))?;
-                words = toml::from_str(&text).map_err(|error| format!("{path}: {error}"))?;
-            }
-            Short('V') | Long("version") => command = Some(Command::Version),
-            Short('h') | Long("help") => return Ok(None),
-            Value(word) if command.is_none() => {
-                command = Some(match word.to_str() {
-                    Some("recover") => Command::Recover,
-                    Some("dump") => Command::Dump,
-                    Some("check") => Command::Check,
-                    Some("losses") => Command::Losses,
-                    Some("plan") => Command::Plan,
-                    Some("offsets") => Command::Offsets,
-                    Some("report") => Command::Report,
-                    Some("capsule") => Command::Capsule,
-                    Some("open") => Command::Open,
-                    Some("compare") => Command::Compare,
-                    _ => return Err(format!("no such command: {}", word.to_string_lossy())),
-                });
-            }
-            Value(word) if path.is_none() => path = Some(PathBuf::from(word)),
-            Value(word) if matches!(command, Some(Command::Open)) => {
-                open.others.push(PathBuf::from(word));
-            }
-            Value(word)
-                if beside.path.is_none()
-                    && matches!(command, Some(Command::Compare | Command::Offsets)) =>
-            {
-                beside.path = Some(PathBuf::from(word));
-            }
-            other => return Err(other.unexpected().to_string()),
+pub fn parse() -> Result<Parsed, String> {
+    let arguments = command_first(std::env::args_os().collect());
+    let matches = match grammar().try_get_matches_from(&arguments) {
+        Ok(matches) => matches,
+        Err(error) if !error.use_stderr() => return Ok(Parsed::Text(error.to_string())),
+        Err(error) => {
+            // The message quotes an argument, in which a line break must not start a new line.
+            let escaped = arguments.iter();
+            let escaped = escaped.map(|word| spelled(&word.to_string_lossy()).into_owned());
+            let error = grammar()
+                .try_get_matches_from(escaped)
+                .err()
+                .unwrap_or(error);
+            return Ok(Parsed::Usage(error.to_string()));
         }
+    };
+    let (name, matches) = matches.subcommand().ok_or("a command is missing")?;
+    if let Some(spec) = COMMANDS.iter().find(|spec| spec.name == name) {
+        return call(spec, matches).map(|call| Parsed::Call(Box::new(call)));
     }
-    if beside.asked.is_some() && !matches!(command, Some(Command::Compare)) {
+    let shell: &clap_complete::Shell = matches.get_one("shell").ok_or("a shell is missing")?;
+    let mut script = Vec::new();
+    clap_complete::generate(*shell, &mut grammar(), "storescope", &mut script);
+    Ok(Parsed::Text(String::from_utf8_lossy(&script).into_owned()))
+}
+
+/// Moves the command to the front, because options may also come before it. `--version` wins wherever it is.
+fn command_first(mut arguments: Vec<OsString>) -> Vec<OsString> {
+    let takes_value = |word: &str| {
+        let mut options = OPTIONS.iter();
+        word == "-o"
+            || options.any(|(name, value, _)| value.is_some() && word == format!("--{name}"))
+    };
+    let (mut command, mut index) = (None, 1);
+    while let Some(word) = arguments.get(index).map(|word| word.to_string_lossy()) {
+        match &*word {
+            "--" => break,
+            "-V" | "--version" => return ["storescope", "--version"].map(OsString::from).into(),
+            word if takes_value(word) => index += 1,
+            word if !word.starts_with('-') => command = command.or(Some(index)),
+            _ => {}
+        }
+        index += 1;
+    }
+    let is_command =
+        |word: &OsString| word == COMPLETIONS || COMMANDS.iter().any(|spec| word == spec.name);
+    if let Some(index) = command.filter(|index| is_command(&arguments[*index])) {
+        arguments[1..=index].rotate_right(1);
+    }
+    arguments
+}
+
+/// Returns each use of an option with its value, in the order of the arguments. A flag has an empty value.
+fn options_in_order(matches: &ArgMatches) -> Vec<(&'static str, &str)> {
+    let mut uses = Vec::new();
+    for (name, ..) in OPTIONS {
+        let values = matches.get_many::<String>(name).into_iter().flatten();
+        let positions = matches.indices_of(name).into_iter().flatten();
+        uses.extend(
+            positions
+                .zip(values)
+                .map(|(at, value)| (at, name, value.as_str())),
+        );
+    }
+    uses.sort_by_key(|(at, ..)| *at);
+    uses.into_iter()
+        .map(|(_, name, value)| (name, value))
+        .collect()
+}
+
+fn call(spec: &Spec, matches: &ArgMatches) -> Result<Call, String> {
+    let options = options_in_order(matches);
+    let last = |name| {
+        options
+            .iter()
+            .rev()
+            .find(|(used, _)| *used == name)
+            .map(|(_, value)| *value)
+    };
+    let has = |name| last(name).is_some();
+    if has("with") && spec.command != Command::Compare {
         return Err("--with is for compare".to_owned());
     }
-    if !asked.edits.is_empty() {
-        return Err("--delete and --create are for compare, behind --with".to_owned());
+    let (asked, right) = sides(&options)?;
+    note_ignored(spec, &has);
+    let path = matches.get_one::<PathBuf>("path").cloned();
+    let others = matches.try_get_many::<PathBuf>("others").ok().flatten();
+    let others: Vec<PathBuf> = others.into_iter().flatten().cloned().collect();
+    let output = last("output")
+        .filter(|_| spec.uses("output"))
+        .map(PathBuf::from);
+    let prints = !matches!(spec.command, Command::Report | Command::Capsule);
+    let mut answer_file = None;
+    if let Some(output) = output.as_ref().filter(|_| prints) {
+        for store in path.iter().chain(&others) {
+            answer_file = Some(NewFile::outside(store, output)?);
+        }
     }
-    if path.is_none() && matches!(command, Some(Command::Open | Command::Version)) {
-        open.is_without_store = true;
-        path = Some(PathBuf::new());
-    }
-    match (command, path) {
-        (Some(command), Some(path)) => Ok(Some(Call {
-            command,
-            path,
-            asked: asked.with(conf.as_ref()),
-            json,
-            csv,
-            sh,
-            plan,
-            full,
-            speed,
-            state,
-            output,
-            open,
-            language,
-            with_names,
-            words,
-            beside,
-        })),
-        (None, _) => Err("which command?".to_owned()),
-        (Some(_), None) => Err("which store? A PATH is missing".to_owned()),
-    }
-}
-
-fn moment(text: &str) -> Result<i64, String> {
-    let times = message_filter::times(text);
-    times.map(|times| *times.start()).ok_or_else(|| {
-        format!(
-            "--at takes milliseconds since 1970 or a time like 2026-12-17T15:00Z, and got {text}"
-        )
+    let port = last("port").map(|port| {
+        port.parse()
+            .map_err(|_| format!("--port takes a number up to 65535, and got {port}"))
+    });
+    let speed = last("speed").map(|speed| values::positive("--speed takes MB/s", speed));
+    let plan = last("plan").map(|plan| values::positive("--plan takes a number from 1 on", plan));
+    Ok(Call {
+        command: spec.command,
+        asked,
+        store_options: store_options(&options),
+        verbose: has("verbose"),
+        json: has("json"),
+        csv: has("csv") || has("excel") && spec.uses("excel"),
+        excel: has("excel"),
+        sh: has("sh"),
+        plan: plan.transpose()?,
+        full: has("full"),
+        speed: speed.transpose()?.unwrap_or(how_long::USUAL_SPEED),
+        state: has("state"),
+        output,
+        answer_file,
+        language: last("language").map_or(Language::English, values::language),
+        with_names: has("no-redact"),
+        words: last("words")
+            .map(values::words)
+            .transpose()?
+            .unwrap_or_default(),
+        beside: Beside {
+            path: others
+                .first()
+                .filter(|_| spec.command != Command::Open)
+                .cloned(),
+            asked: right,
+        },
+        open: ForOpen {
+            others,
+            is_without_store: path.is_none(),
+            port: port.transpose()?.unwrap_or(0),
+            is_reader: has("reader"),
+        },
+        path: path.unwrap_or_default(),
     })
 }
 
-fn value_of(parser: &mut lexopt::Parser) -> Result<String, String> {
-    let value = parser.value().map_err(|error| error.to_string())?;
-    value
-        .into_string()
-        .map_err(|_| "an option is not UTF-8".to_owned())
+fn note_ignored(spec: &Spec, has: &dyn Fn(&'static str) -> bool) {
+    for (name, ..) in OPTIONS {
+        if has(name) && !spec.uses(name) {
+            note(&format!("{} ignores --{name}", spec.name));
+        }
+    }
+    for (name, needs) in [("state", "json"), ("plan", "sh")] {
+        if has(name) && spec.uses(name) && !has(needs) {
+            note(&format!("--{name} has no effect without --{needs}"));
+        }
+    }
+}
+
+fn store_options(options: &[(&str, &str)]) -> Vec<String> {
+    let mut words = Vec::new();
+    for (name, value) in options {
+        if STORE_OPTIONS.contains(name) {
+            words.extend([format!("--{name}"), (*value).to_owned()]);
+        }
+    }
+    words
+}
+
+/// Returns the store options before `--with`, and those of the second startup if there is one.
+fn sides(options: &[(&str, &str)]) -> Result<(Asked, Option<Asked>), String> {
+    let mut left = Side::default();
+    let mut right = None;
+    for (name, value) in options {
+        match *name {
+            "with" => right = Some(left.clone()),
+            _ => right.as_mut().unwrap_or(&mut left).apply(name, value)?,
+        }
+    }
+    if !left.asked.edits.is_empty() {
+        return Err("--delete and --create are for compare, after --with".to_owned());
+    }
+    Ok((left.finish(), right.map(Side::finish)))
+}
+
+#[derive(Clone, Default)]
+struct Side {
+    asked: Asked,
+    conf: Option<BrokerConf>,
+}
+
+impl Side {
+    fn apply(&mut self, option: &str, value: &str) -> Result<(), String> {
+        let asked = &mut self.asked;
+        match option {
+            "store" => asked.store = Some(value.to_owned()),
+            "at" => asked.at = Some(values::time(value)?),
+            "broker" => asked.release = Some(values::version(value)),
+            "set" => {
+                let (key, value) = value
+                    .split_once('=')
+                    .ok_or_else(|| format!("--set takes KEY=VALUE, and got {value}"))?;
+                asked.settings.insert(key.to_owned(), value.to_owned());
+            }
+            "delete" => asked.edits.push(Edit::delete(StorePath::new(value))),
+            "create" => asked.edits.push(Edit::Create {
+                path: StorePath::new(value),
+                bytes: Hex::default(),
+            }),
+            "settings" => {
+                asked.topics = serde_json::from_str(value).map_err(|error| {
+                    format!("--settings takes JSON, topic → setting → value: {error}")
+                })?;
+            }
+            "conf" => {
+                let bytes = std::fs::read(value).map_err(|error| format!("{value}: {error}"))?;
+                let read = brokers::read_conf(&StorePath::new(value), &bytes);
+                self.conf =
+                    Some(read.ok_or_else(|| format!("{value} holds no settings of a broker"))?);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn finish(self) -> Asked {
+        self.asked.with(self.conf.as_ref())
+    }
 }

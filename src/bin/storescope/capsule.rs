@@ -40,7 +40,7 @@ pub fn names_of(capsule: &Path) -> PathBuf {
 
 pub fn capsule(call: &Call, opened: &Opened) -> ExitCode {
     let Some(output) = &call.output else {
-        return wrong_call("where to? -o FILE.zip or FILE.html");
+        return wrong_call("capsule needs -o FILE.zip or FILE.html");
     };
     let page = match output.extension().and_then(OsStr::to_str) {
         Some("zip") => None,

@@ -21,7 +21,7 @@ use storescope::what_if::logs;
 pub fn compare(call: &Call, opened: Opened) -> ExitCode {
     tell_unread(&opened);
     if call.beside.path.is_none() && call.beside.asked.is_none() {
-        return wrong_call("with what? Another PATH, or --with and other options");
+        return wrong_call("compare needs another PATH, or --with and other options");
     }
     match sides(call, opened) {
         Ok((left, right, logs)) => {
@@ -29,10 +29,9 @@ pub fn compare(call: &Call, opened: Opened) -> ExitCode {
             let lines = if call.json {
                 vec![as_json(&difference, &left, &right, logs.as_deref()).to_string()]
             } else {
-                let mut lines =
-                    side_by_side::in_words(&difference, &left, &right, Language::English);
+                let mut lines = side_by_side::in_words(&difference, &left, &right, call.language);
                 for log in logs.iter().flatten() {
-                    lines.extend(side_by_side::log_lines(log, Language::English));
+                    lines.extend(side_by_side::log_lines(log, call.language));
                 }
                 lines
             };
@@ -49,7 +48,7 @@ pub fn compare(call: &Call, opened: Opened) -> ExitCode {
             } else {
                 u8::from(!difference.verdict.is_empty() || !same_logs)
             };
-            terminal::answer(lines, status)
+            call.print(lines, status)
         }
         Err(error) => failed(&error),
     }

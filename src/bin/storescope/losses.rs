@@ -1,31 +1,38 @@
 //! `losses`: every message that consumers will not get as it was stored, a line each.
 
 use super::call::Call;
-use super::terminal::{Answer, FAILED};
 use super::{failed, progress, uncounted, wrong_call};
 use std::io::{IsTerminal, stdout};
 use std::process::ExitCode;
 use storescope::broker::Recovered;
 use storescope::brokers::{self, Opened};
-use storescope::language::Language;
 use storescope::recovery::losses::Loss;
 use storescope::recovery::outcome::EndKind;
-use storescope::report::loss_lines::Lines;
+use storescope::report::loss_lines::{Lines, spreadsheet_row};
 use storescope::view_model::losses;
+use storescope::view_model::summary::edited_notice;
 
 pub fn losses(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
     let lines = match (call.json, call.csv) {
         (true, false) => Some(Lines::Json),
         (false, true) => Some(Lines::Csv),
         (false, false) => None,
-        (true, true) => return wrong_call("--json or --csv?"),
+        (true, true) => return wrong_call("give either --json or --csv"),
     };
-    let mut answer = Answer::new(0);
+    let mut answer = call.answer(0);
+    if call.excel {
+        answer.byte_order_mark();
+    }
+    if let Some(notice) = edited_notice(&started.outcome, call.language) {
+        let notice = notice.to_string();
+        answer.line(&lines.map_or(notice.clone(), |lines| lines.notice(&notice)));
+    }
     if let Some(head) = lines.and_then(Lines::head) {
         answer.line(head);
     }
-    let line = losses::lines(Language::English);
+    let line = losses::lines(call.language);
     let mut show = |loss: Loss| match lines {
+        Some(_) if call.excel => answer.line(&spreadsheet_row(&loss)),
         Some(lines) => answer.line(&lines.row(&loss)),
         // What was cleaned up is in the lists for programs, by its fate.
         None if !loss.fate.is_loss() => {}
@@ -35,7 +42,7 @@ pub fn losses(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
     let count = progress::telling(|progress| {
         // Where the lines go to the terminal too, the two would write over each other.
         let silent = &mut |_| {};
-        let progress = if stdout().is_terminal() {
+        let progress = if call.output.is_none() && stdout().is_terminal() {
             silent
         } else {
             progress
@@ -45,18 +52,19 @@ pub fn losses(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
     let count = match count {
         Ok(count) => count,
         Err(error) => {
-            answer.end(FAILED);
+            // The rows so far are still printed, but an incomplete file is not kept.
+            drop(answer);
             return failed(&error.to_string());
         }
     };
     if lines.is_none() {
-        for word in losses::glossary(count.as_ref(), &started.outcome.broker, Language::English) {
+        for word in losses::glossary(count.as_ref(), &started.outcome.broker, call.language) {
             answer.line(&word);
         }
-        for finding in uncounted(&started.outcome) {
+        for finding in uncounted(&started.outcome, call.language) {
             answer.line(&finding);
         }
-        let sum = losses::sum(count.as_ref(), &started.outcome.broker, Language::English);
+        let sum = losses::sum(count.as_ref(), &started.outcome.broker, call.language);
         answer.line(&sum.to_string());
     }
     let end = &started.outcome.end;
@@ -64,7 +72,7 @@ pub fn losses(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
         EndKind::Refused | EndKind::Hangs if end.fails() => 2,
         _ => {
             let lost = count.is_some_and(|count| count.lost() > 0 || count.torn_bytes > 0);
-            let needs_a_look = uncounted(&started.outcome).next().is_some();
+            let needs_a_look = uncounted(&started.outcome, call.language).next().is_some();
             u8::from(lost || needs_a_look || started.outcome.is_limited())
         }
     })

@@ -9,16 +9,20 @@
 mod call;
 mod capsule;
 mod compare;
+mod grammar;
 mod losses;
 mod offsets;
 mod open;
 mod plan;
 mod progress;
+mod screen;
 mod stream;
 mod terminal;
+mod values;
+mod wrap;
 mod written;
 
-use call::{Call, Command, USAGE};
+use call::{Call, Command, Parsed};
 use progress::{listing, telling};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -27,27 +31,34 @@ use storescope::broker::{Asked, BadRequest, Recovered};
 use storescope::brokers::{self, Opened};
 use storescope::language::Language;
 use storescope::recovery::outcome::{EndKind, Outcome};
+use storescope::recovery::plan::Plan;
 use storescope::recovery::{Finding, Severity};
 use storescope::report::{self, Format, Wanted};
 use storescope::store::{Store, disk};
-use storescope::view_model::{foreseen, text};
+use storescope::view_model::summary::{edited_notice, summary};
+use storescope::view_model::{advice, foreseen, text};
 use storescope::what_if::{self, assessment::advise, evidence::evidence_within};
-use terminal::{Answer, FAILED, tell};
+use terminal::{FAILED, note, tell};
 use written::NewFile;
 
 #[global_allocator]
 static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const VERSION: &str = concat!("storescope ", env!("STORESCOPE_VERSION"));
-
 fn main() -> ExitCode {
-    let mut call = match call::parse() {
-        Ok(Some(call)) => call,
-        Ok(None) => {
-            return terminal::answer(USAGE.lines(), 0);
+    let status = match call::parse() {
+        Ok(Parsed::Call(call)) => run(*call),
+        Ok(Parsed::Text(text)) => terminal::answer(text.lines(), 0),
+        Ok(Parsed::Usage(error)) => {
+            error.lines().for_each(terminal::error_line);
+            ExitCode::from(FAILED)
         }
-        Err(error) => return wrong_call(&error),
+        Err(error) => wrong_call(&error),
     };
+    terminal::print_notes();
+    status
+}
+
+fn run(mut call: Call) -> ExitCode {
     if let (Command::Offsets, Some(other)) = (call.command, &call.beside.path) {
         return offsets::of_two(&call, other);
     }
@@ -63,7 +74,6 @@ fn main() -> ExitCode {
         Command::Compare => compare::compare,
         // It reads the store when a page asks.
         Command::Open => return open_page(&call),
-        Command::Version => return terminal::answer([VERSION], 0),
     };
     match open(&call.path, &mut call.asked) {
         Ok(opened) => answer(&call, opened),
@@ -104,13 +114,18 @@ fn open(path: &Path, asked: &mut Asked) -> Result<Opened, String> {
     let opened = opened.map_err(|bad| bad.to_string())?;
     *asked = asked.with(opened.conf.as_ref());
     if let Some(about) = &opened.capsule {
-        tell(&Language::English.plain("capsule.of", &about.facts()));
+        note(&Language::English.plain("capsule.of", &about.facts()));
+        let findings = opened.findings.iter();
+        for unused in findings.filter(|finding| finding.id.starts_with("names-")) {
+            note(&Language::English.finding(unused).to_string());
+        }
+        about.edited.iter().for_each(|notice| note(notice));
     }
     if let [first, others @ ..] = opened.stores.as_slice()
         && !others.is_empty()
         && asked.store.is_none()
     {
-        tell(&format!(
+        note(&format!(
             "there are {} stores here, and {first} is read; for another one: --store {}",
             opened.stores.len(),
             others.join(", --store ")
@@ -134,14 +149,21 @@ fn failed(error: &str) -> ExitCode {
 
 fn wrong_call(error: &str) -> ExitCode {
     tell(error);
-    tell("storescope --help tells what can be called");
+    terminal::error_line("For more information, try 'storescope --help'.");
     ExitCode::from(FAILED)
 }
 
 fn recover(call: &Call, opened: Opened) -> ExitCode {
-    if let Some(foreseen) = brokers::foresee(&opened.store, &call.asked) {
-        let sentences = foreseen::sentences(&foreseen, Language::English);
-        sentences.iter().for_each(|told| tell(&told.to_string()));
+    // A large log takes a while to read, and this much is known before.
+    let preview = call
+        .verbose
+        .then(|| brokers::foresee(&opened.store, &call.asked));
+    for sentence in preview
+        .flatten()
+        .iter()
+        .flat_map(|known| foreseen::sentences(known, call.language))
+    {
+        terminal::error_line(&format!("note: {sentence}"));
     }
     let asked = call.startup();
     let recovered = telling(|tell| brokers::recover(&opened.store, &asked, call.state, tell));
@@ -153,7 +175,7 @@ fn recover(call: &Call, opened: Opened) -> ExitCode {
         .outcome
         .findings
         .splice(0..0, opened.findings.clone());
-    let is_read = assess(call, &opened, &mut recovered, &asked);
+    let plans = assess(call, &opened, &mut recovered, &asked);
     let outcome = &mut recovered.outcome;
     match what_if::candidates(&opened.store, &asked, outcome, &mut |_| {}) {
         Ok(candidates) => outcome.candidates = candidates,
@@ -162,23 +184,43 @@ fn recover(call: &Call, opened: Opened) -> ExitCode {
     brokers::clean_up(&opened.store, &mut recovered, &asked);
     let mut outcome = recovered.outcome;
     text::fill_sentences(&mut outcome);
-    let lines = if call.json {
-        vec![outcome.to_json()]
+    let status = plans.as_ref().map_or(FAILED, |_| status(&outcome));
+    if call.json {
+        return call.print([text::json(&outcome)], status);
+    }
+    let mut lines = screen::lines(call, &outcome, plans.as_deref(), opened.capsule.is_some());
+    if call.verbose {
+        lines.push(String::new());
+        lines.extend(text::details(&outcome, call.language));
     } else {
-        text::whole(&outcome, Language::English)
-    };
-    terminal::answer(lines, if is_read { status(&outcome) } else { FAILED })
+        note_ignored_input(call, &outcome);
+    }
+    call.print_text(lines, status)
 }
 
-/// Writes the count of losses and the advice into the outcome. Returns false if the files could not be read for it.
-fn assess(call: &Call, opened: &Opened, started: &mut Recovered, asked: &Asked) -> bool {
+/// Writes the count of losses and the advice into the outcome. Returns the plans, or `None` if the files could not be read for them.
+fn assess(
+    call: &Call,
+    opened: &Opened,
+    started: &mut Recovered,
+    asked: &Asked,
+) -> Option<Vec<Plan>> {
     let plans =
         telling(|tell| advise(&opened.store, started, asked, call.scope(), &mut drop, tell));
-    plans.inspect_err(|error| tell(&error.to_string())).is_ok()
+    plans.inspect_err(|error| tell(&error.to_string())).ok()
 }
 
-/// What is worked out from a start is worth as much as its verdict: without one there is nothing to say but why, and what limits it comes
-/// first.
+/// A mistyped `--set` key, or an unreadable file that the broker does not use, changes nothing. The answer alone would not show that.
+fn note_ignored_input(call: &Call, outcome: &Outcome) {
+    let findings = outcome.findings.iter();
+    for finding in findings
+        .filter(|finding| ["setting-ignored", "unlisted-aside"].contains(&finding.id.as_str()))
+    {
+        note(&call.language.finding(finding).to_string());
+    }
+}
+
+/// Recovers the store for a command that builds on the result, and notes what limits that result.
 fn with_verdict(
     call: &Call,
     opened: &Opened,
@@ -195,29 +237,43 @@ fn with_verdict(
         Ok(recovered) => recovered,
         Err(bad) => return wrong_call(&bad.to_string()),
     };
-    let outcome = &mut recovered.outcome;
+    let (outcome, language) = (&mut recovered.outcome, call.language);
     outcome.findings.splice(0..0, opened.findings.clone());
-    // Where it starts the answer says what comes of it, and only the reasons are missing.
-    let lines = text::end(outcome, Language::English);
-    match outcome.end.fails() {
-        true => lines.iter().take(1).for_each(|line| tell(line)),
-        false if lines.len() > 1 => tell("if it is started as it is:"),
-        false => {}
-    }
-    for line in lines.iter().skip(1) {
-        tell(line);
-    }
     if outcome.end.kind == EndKind::Unreadable {
+        let result = summary(outcome, None, &[], language);
+        for sentence in [result.headline]
+            .into_iter()
+            .chain(result.cause)
+            .chain(result.fix)
+        {
+            tell(&sentence.to_string());
+        }
         return ExitCode::from(FAILED);
+    }
+    note_ignored_input(call, outcome);
+    // The text of `plan` starts with the summary, which says all of this.
+    if call.command != Command::Plan || call.json || call.sh {
+        if outcome.end.fails() {
+            text::end(outcome, language)
+                .iter()
+                .take(1)
+                .for_each(|line| note(line));
+        }
+        for limit in outcome
+            .limits()
+            .filter(|limit| limit.severity < Severity::Info)
+        {
+            note(&language.finding(limit).to_string());
+        }
     }
     answer(call, opened, &recovered)
 }
 
 /// What no count of lost messages says and no plan mends: an answer about either has it too.
-fn uncounted(outcome: &Outcome) -> impl Iterator<Item = String> {
+fn uncounted(outcome: &Outcome, language: Language) -> impl Iterator<Item = String> {
     let gravest = outcome.hazards();
     let gravest = gravest.filter(|finding| finding.severity == Severity::Error);
-    gravest.map(|finding| Language::English.finding(finding).to_string())
+    gravest.map(move |finding| language.finding(finding).to_string())
 }
 
 fn status(outcome: &Outcome) -> u8 {
@@ -241,7 +297,7 @@ fn status(outcome: &Outcome) -> u8 {
 
 fn dump(call: &Call, opened: Opened) -> ExitCode {
     tell_unread(&opened);
-    let mut answer = Answer::new(0);
+    let mut answer = call.answer(0);
     let broker = brokers::of(&opened.store, &call.asked);
     let read = broker.dump(&opened.store, &call.asked, &mut |line| {
         answer.line(&line.to_string());
@@ -275,26 +331,35 @@ fn check(call: &Call, opened: Opened) -> ExitCode {
     let mut scope = call.scope();
     scope.all_losses = true;
     // The check itself reports what could not be read.
-    let _ = telling(|tell| advise(store, &mut started, asked, scope, &mut drop, tell));
+    let plans = telling(|tell| advise(store, &mut started, asked, scope, &mut drop, tell));
     checked.losses = started.outcome.losses;
-    checked.advice = started.outcome.advice;
+    note_ignored_input(call, &started.outcome);
+    checked.advice = started.outcome.advice.take();
+    if let Some(advice) = checked.advice.as_mut().filter(|_| !call.json) {
+        let plans = plans.as_deref().ok();
+        advice.sentence = advice::sentence(&started.outcome, plans, call.language).to_string();
+    }
     checked.findings.splice(0..0, opened.findings);
     text::fill_finding_sentences(&mut checked.findings);
     let lines = if call.json {
         vec![checked.to_json()]
     } else {
-        text::findings(&checked, Language::English)
+        let notice = edited_notice(&started.outcome, call.language);
+        let notice = notice.iter().map(ToString::to_string);
+        notice
+            .chain(text::findings(&checked, call.language))
+            .collect()
     };
     let status = match checked.unread {
         Some(_) => FAILED,
         None => u8::from(checked.above_info() > 0),
     };
-    terminal::answer(lines, status)
+    call.print_text(lines, status)
 }
 
 fn write_report(call: &Call, opened: Opened) -> ExitCode {
     let Some(output) = &call.output else {
-        return wrong_call("where to? -o FILE.html, FILE.md, FILE.json or FILE.svg");
+        return wrong_call("report needs -o FILE.html, FILE.md, FILE.json or FILE.svg");
     };
     let Some(format) = Format::of(&output.to_string_lossy()) else {
         return wrong_call(&format!(
@@ -317,6 +382,7 @@ fn write_report(call: &Call, opened: Opened) -> ExitCode {
             Err(untried) => return failed(&untried.to_string()),
         };
     let outcome = &evidence.outcome;
+    note_ignored_input(call, outcome);
     let mut status = status(outcome);
     if evidence.losses.is_none() && outcome.end.is_loaded() {
         tell("what is lost could not be counted: the report says why");

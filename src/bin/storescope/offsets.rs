@@ -2,14 +2,12 @@
 
 use super::call::Call;
 use super::progress::{listing, telling};
-use super::terminal::{self, Answer};
 use super::{failed, now_ms};
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::broker::Recovered;
 use storescope::brokers::{self, Opened};
 use storescope::contents::rows::Why;
-use storescope::language::Language;
 use storescope::recovery::Severity;
 use storescope::store::disk;
 use storescope::view_model::{nodes, positions, text};
@@ -25,11 +23,11 @@ pub fn offsets(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
     text::fill_finding_sentences(&mut positions.findings);
     let mut findings = positions.findings.iter();
     let needs_a_look = findings.any(|finding| finding.severity != Severity::Info);
-    let mut answer = Answer::new(0);
+    let mut answer = call.answer(0);
     if call.json {
         answer.line(&positions.to_json());
     } else {
-        for line in positions::lines(&positions, Language::English) {
+        for line in positions::lines(&positions, call.language) {
             answer.line(&line);
         }
     }
@@ -43,7 +41,7 @@ pub fn offsets(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
 pub fn of_two(call: &Call, other: &Path) -> ExitCode {
     let mut asked = call.asked.clone();
     asked.at = asked.at.or_else(now_ms);
-    let say = |why: Why| nodes::refusal(&why, Language::English);
+    let say = |why: Why| nodes::refusal(&why, call.language);
     let positions = |path: &Path| {
         let dropped = listing(|listed| disk::open(path, listed));
         let dropped = dropped.map_err(|error| format!("{}: {error}", path.display()))?;
@@ -61,7 +59,7 @@ pub fn of_two(call: &Call, other: &Path) -> ExitCode {
         vec![pair.to_json()]
     } else {
         let [left, right] = [&call.path, other].map(|path| path.display().to_string());
-        nodes::lines(&pair, [&left, &right], Language::English)
+        nodes::lines(&pair, [&left, &right], call.language)
     };
-    terminal::answer(lines, u8::from(!pair.is_same()))
+    call.print(lines, u8::from(!pair.is_same()))
 }

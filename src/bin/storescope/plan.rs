@@ -2,30 +2,31 @@
 
 use super::call::Call;
 use super::progress::telling;
-use super::terminal::tell;
-use super::{failed, terminal, uncounted, wrong_call};
+use super::terminal::note;
+use super::{failed, uncounted, wrong_call};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use storescope::broker::Recovered;
 use storescope::brokers::Opened;
-use storescope::decode::num::long_of;
 use storescope::evidence::inputs;
-use storescope::language::{Language, Sentence, numbers};
+use storescope::facts;
+use storescope::language::{Language, Sentence};
 use storescope::recovery::advice::{Action, Advice};
 use storescope::recovery::effects::Effects;
 use storescope::recovery::losses::LossCount;
-use storescope::recovery::outcome::End;
+use storescope::recovery::outcome::Outcome;
 use storescope::recovery::plan::{Expected, Plan};
 use storescope::report::script;
 use storescope::store::Store;
 use storescope::store::find::end_of_data;
+use storescope::view_model::summary::{edited_notice, plan_conditions, summary};
 use storescope::view_model::{advice, how_long, plans as words};
 use storescope::what_if::Untried;
 use storescope::what_if::assessment::{Scope, assess};
 
 pub fn plan(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
     if call.json && call.sh {
-        return wrong_call("--json or --sh?");
+        return wrong_call("give either --json or --sh");
     }
     let (asked, scope) = (
         call.startup(),
@@ -44,7 +45,7 @@ pub fn plan(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
     let Some(as_it_is) = as_it_is.map(|plan| plan.expect) else {
         return failed("the store could not be started as it is");
     };
-    let findings: Vec<String> = uncounted(&started.outcome).collect();
+    let findings: Vec<String> = uncounted(&started.outcome, Language::English).collect();
     let advice = advice::advice(&started.outcome, Some(&plans));
     let is_lossless = as_it_is
         .losses
@@ -61,26 +62,36 @@ pub fn plan(call: &Call, opened: &Opened, started: &Recovered) -> ExitCode {
         if !findings.is_empty() {
             answer["findings"] = findings.into();
         }
-        return terminal::answer([answer.to_string()], status);
+        return call.print([answer.to_string()], status);
     }
     if call.sh {
-        return print_script(
-            call,
-            opened,
-            &started.outcome.end,
-            &plans,
-            &as_it_is,
-            &advice,
-        );
+        return print_script(call, opened, &started.outcome, &plans, &as_it_is, &advice);
     }
     let has_script = words::better(&plans).is_some() && why_no_script(call, opened).is_none();
     let copied = has_script.then(|| written_bytes(&opened.store));
-    let mut lines = vec![advice.sentence];
-    lines.extend(text(&plans, &as_it_is, copied, call.speed));
-    let cause = how_long::cause(&started.outcome, Language::English);
-    let shorter = words::shorter(&plans, Language::English);
-    lines.extend(cause.into_iter().chain(shorter).map(|why| why.to_string()));
-    terminal::answer(findings.into_iter().chain(lines), status)
+    let (outcome, language) = (&started.outcome, call.language);
+    let result = summary(outcome, Some(&plans), &[], language);
+    // The numbered plans say how to repair.
+    let fix = result.fix.filter(|_| advice.action != Action::Repair);
+    let with_plan = plans
+        .iter()
+        .take(1)
+        .flat_map(|best| plan_conditions(best, language));
+    let with_plan: Vec<Sentence> = with_plan.collect();
+    let conditions = result
+        .conditions
+        .into_iter()
+        .filter(|one| !with_plan.contains(one));
+    let top = edited_notice(outcome, language)
+        .into_iter()
+        .chain([result.headline]);
+    let top = top.chain(result.cause).chain(fix).chain(conditions);
+    let mut lines: Vec<String> = top.map(|sentence| sentence.to_string()).collect();
+    lines.extend(uncounted(outcome, language));
+    lines.push(String::new());
+    lines.extend(text(call, &plans, &as_it_is, copied));
+    lines.extend(words::shorter(&plans, language).map(|why| why.to_string()));
+    call.print_text(lines, status)
 }
 
 fn json(plans: &[Plan], as_it_is: &Expected) -> serde_json::Value {
@@ -141,8 +152,8 @@ fn written_bytes(store: &Store) -> u64 {
 }
 
 /// Numbers the plans as `--plan` does. `copied` is the size of the copy that a script would make, if there is a script.
-fn text(plans: &[Plan], as_it_is: &Expected, copied: Option<u64>, speed: u64) -> Vec<String> {
-    let language = Language::English;
+fn text(call: &Call, plans: &[Plan], as_it_is: &Expected, copied: Option<u64>) -> Vec<String> {
+    let (language, speed) = (call.language, call.speed);
     let mut lines = Vec::new();
     for (number, plan) in (1..).zip(plans) {
         lines.push(format!(
@@ -158,10 +169,8 @@ fn text(plans: &[Plan], as_it_is: &Expected, copied: Option<u64>, speed: u64) ->
         lines.extend(price.map(|sentence| format!("     {sentence}")));
     }
     if let Some((bytes, index)) = copied.zip(plans.iter().position(|plan| !plan.needs_a_backup())) {
-        let (number, size) = (index + 1, numbers::bytes(long_of(bytes)));
-        lines.push(format!(
-            "To do {number} on a copy ({size} on disk): the same call with --sh > plan.sh, then sh plan.sh STORE COPY"
-        ));
+        let facts = facts! { n = index + 1, bytes = bytes };
+        lines.push(language.plain("screen.script", &facts));
     }
     lines
 }
@@ -170,7 +179,7 @@ fn text(plans: &[Plan], as_it_is: &Expected, copied: Option<u64>, speed: u64) ->
 fn print_script(
     call: &Call,
     opened: &Opened,
-    end: &End,
+    outcome: &Outcome,
     plans: &[Plan],
     as_it_is: &Expected,
     advice: &Advice,
@@ -185,16 +194,16 @@ fn print_script(
     if plan.needs_a_backup() {
         return failed("this plan needs a backup or a replica: there is no script");
     }
-    if advice.action != Action::Repair && !end.fails() {
-        tell(&advice.sentence);
+    if advice.action != Action::Repair && !outcome.end.fails() {
+        note(&advice.sentence);
     }
-    if plan.is_as_it_is() && end.fails() {
-        tell("no change of a copy lets the broker start: there is no script");
-        return terminal::answer([""; 0], 2);
+    if plan.is_as_it_is() && outcome.end.fails() {
+        note("no change of a copy lets the broker start: there is no script");
+        return ExitCode::from(2);
     }
     if plan.is_as_it_is() {
-        tell("this plan changes no file: there is no script");
-        return terminal::answer([""; 0], u8::from(as_it_is.lost() != Some(0)));
+        note("this plan changes no file: there is no script");
+        return ExitCode::from(u8::from(as_it_is.lost() != Some(0)));
     }
     if let Some(why) = why_no_script(call, opened) {
         return failed(&why);
@@ -209,9 +218,10 @@ fn print_script(
         as_it_is,
         store.as_deref().and_then(Path::to_str),
         &files,
-        Language::English,
+        call.language,
     );
-    terminal::answer(script.text.lines(), 0)
+    let script = script.with_notice(edited_notice(outcome, call.language));
+    call.print(script.text.lines(), 0)
 }
 
 /// A script finds every file again, by its name below the store's folder.

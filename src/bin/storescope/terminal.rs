@@ -1,65 +1,153 @@
-//! What is printed: the answer on standard output, all else on standard error. Beside it only `progress` prints, and
-//! numbers alone.
+//! All printing except progress: the answer goes to standard output or a file, and errors and notes go to standard error.
 //!
-//! Names in a store, and the call itself, may be a stranger's. What a terminal would obey is spelled out (`\u001b`), and a line stays one
-//! line, so that no name can clear the screen or add a verdict. In JSON the same spelling is the same text.
+//! Names in a store, and the arguments, may be hostile. Control characters are escaped (`\u001b`), so that no name can clear the screen or
+//! add a line. In JSON that escape is the same text.
 
+use super::written::NewFile;
 use std::io::{self, BufWriter, StdoutLock, Write};
 use std::process::{self, ExitCode};
+use std::sync::Mutex;
 use storescope::language::obeyed::spelled;
+use tempfile::NamedTempFile;
 
-/// What was wrong with the call, or could not be read or written.
+/// The exit status if the arguments are wrong, or something could not be read or written.
 pub const FAILED: u8 = 3;
 
+/// Notes wait for the end of the answer, so that they are not mistaken for errors.
+static NOTES: Mutex<Vec<String>> = Mutex::new(Vec::new());
+
+enum Sink<'f> {
+    Stdout(StdoutLock<'static>),
+    File(&'f NewFile, NamedTempFile),
+}
+
+impl Write for Sink<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        match self {
+            Self::Stdout(out) => out.write(bytes),
+            Self::File(_, file) => file.write(bytes),
+        }
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        match self {
+            Self::Stdout(out) => out.flush(),
+            Self::File(_, file) => file.flush(),
+        }
+    }
+}
+
 /// The answer, a line at a time.
-pub struct Answer {
-    out: BufWriter<StdoutLock<'static>>,
-    /// The exit status if nobody reads to the end.
+pub struct Answer<'f> {
+    /// The first error ends the writing.
+    out: io::Result<BufWriter<Sink<'f>>>,
+    /// The exit status if the reader closes the pipe early.
     status: u8,
 }
 
-impl Answer {
-    pub fn new(status: u8) -> Self {
+impl<'f> Answer<'f> {
+    pub fn new(file: Option<&'f NewFile>, status: u8) -> Self {
+        let sink = match file {
+            Some(file) => file.begin().map(|temporary| Sink::File(file, temporary)),
+            None => Ok(Sink::Stdout(io::stdout().lock())),
+        };
         Self {
-            out: BufWriter::new(io::stdout().lock()),
+            out: sink.map(BufWriter::new),
             status,
         }
     }
 
     pub fn line(&mut self, line: &str) {
-        if let Err(error) = writeln!(self.out, "{}", spelled(line)) {
-            self.stop(&error);
+        self.write(format_args!("{}\n", spelled(line)));
+    }
+
+    /// Tells a spreadsheet that the text is UTF-8.
+    pub fn byte_order_mark(&mut self) {
+        self.write(format_args!("\u{feff}"));
+    }
+
+    fn write(&mut self, text: std::fmt::Arguments<'_>) {
+        if let Ok(out) = &mut self.out
+            && let Err(error) = out.write_fmt(text)
+        {
+            // Dropping the sink removes an unfinished file.
+            self.out = Err(error);
+        }
+        if let Err(error) = &self.out {
+            stop(error, self.status);
         }
     }
 
-    pub fn end(mut self, status: u8) -> ExitCode {
-        self.status = status;
-        match self.out.flush() {
+    pub fn all<L: AsRef<str>>(mut self, lines: impl IntoIterator<Item = L>) -> ExitCode {
+        for line in lines {
+            self.line(line.as_ref());
+        }
+        let status = self.status;
+        self.end(status)
+    }
+
+    pub fn end(self, status: u8) -> ExitCode {
+        let sink = self
+            .out
+            .and_then(|out| out.into_inner().map_err(|error| error.into_error()));
+        let ended = sink.and_then(|sink| match sink {
+            Sink::Stdout(mut out) => out.flush(),
+            Sink::File(file, temporary) => file.finish(temporary),
+        });
+        match ended {
             Ok(()) => ExitCode::from(status),
-            Err(error) => self.stop(&error),
+            Err(error) => stop(&error, status),
         }
-    }
-
-    /// Who reads a part of the answer alone (`| head`) has what he wanted.
-    fn stop(&self, error: &io::Error) -> ! {
-        if error.kind() == io::ErrorKind::BrokenPipe {
-            process::exit(self.status.into());
-        }
-        tell(&format!("the answer could not be written: {error}"));
-        process::exit(FAILED.into());
     }
 }
 
-/// A whole answer at once.
+/// A reader that closes the pipe (`| head`) has what it wanted, so that is no failure.
+fn stop(error: &io::Error, status: u8) -> ! {
+    if error.kind() == io::ErrorKind::BrokenPipe {
+        print_notes();
+        process::exit(status.into());
+    }
+    tell(&format!("the answer could not be written: {error}"));
+    process::exit(FAILED.into());
+}
+
+/// Prints lines on standard output.
 pub fn answer<L: AsRef<str>>(lines: impl IntoIterator<Item = L>, status: u8) -> ExitCode {
-    let mut answer = Answer::new(status);
-    for line in lines {
-        answer.line(line.as_ref());
-    }
-    answer.end(status)
+    Answer::new(None, status).all(lines)
 }
 
-/// One line on standard error. Where that is closed there is nobody to tell.
+/// Prints an error at once.
 pub fn tell(message: &str) {
-    let _ = writeln!(io::stderr(), "storescope: {}", spelled(message));
+    error_line(&format!("storescope: {message}"));
+}
+
+/// Prints a line on standard error. If that is closed, there is nobody to tell.
+pub fn error_line(line: &str) {
+    let _ = writeln!(io::stderr(), "{}", spelled(line));
+}
+
+/// Keeps a note for [`print_notes`]. The same note is kept once.
+pub fn note(message: &str) {
+    if let Ok(mut notes) = NOTES.lock()
+        && !notes.iter().any(|known| known == message)
+    {
+        notes.push(message.to_owned());
+    }
+}
+
+pub fn print_notes() {
+    if let Ok(mut notes) = NOTES.lock() {
+        for note in notes.drain(..) {
+            error_line(&format!("note: {note}"));
+        }
+    }
+}
+
+/// Returns the width of the terminal, or `None` if standard output is not one. `COLUMNS` overrides both.
+pub fn columns() -> Option<usize> {
+    const NARROWEST: usize = 40;
+    let given = std::env::var("COLUMNS").ok();
+    let measured = || Some(terminal_size::terminal_size_of(io::stdout())?.0.0.into());
+    let columns: usize = given.and_then(|text| text.parse().ok()).or_else(measured)?;
+    Some(columns.max(NARROWEST))
 }

@@ -8,6 +8,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use storescope::brokers;
 use storescope::store::{StorePath, disk};
+use tempfile::NamedTempFile;
 
 pub struct NewFile {
     path: PathBuf,
@@ -62,17 +63,27 @@ impl NewFile {
 
     pub fn write(&self, bytes: &[u8]) -> Result<(), String> {
         let write = || {
-            let mut file = unnamed().tempfile_in(&self.folder)?;
+            let mut file = self.begin()?;
             file.write_all(bytes)?;
-            file.as_file().sync_all()?;
-            let named = if self.replaces {
-                file.persist(&self.path)
-            } else {
-                file.persist_noclobber(&self.path)
-            };
-            named.map(drop).map_err(|error| error.error)
+            self.finish(file)
         };
-        write().map_err(|error: io::Error| format!("{}: {error}", self.path.display()))
+        write().map_err(|error| format!("{}: {error}", self.path.display()))
+    }
+
+    /// Creates the temporary file. It is removed if it is dropped.
+    pub fn begin(&self) -> io::Result<NamedTempFile> {
+        unnamed().tempfile_in(&self.folder)
+    }
+
+    /// Gives the complete file its name.
+    pub fn finish(&self, file: NamedTempFile) -> io::Result<()> {
+        file.as_file().sync_all()?;
+        let named = if self.replaces {
+            file.persist(&self.path)
+        } else {
+            file.persist_noclobber(&self.path)
+        };
+        named.map(drop).map_err(|error| error.error)
     }
 }
 

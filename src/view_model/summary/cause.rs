@@ -104,7 +104,7 @@ fn failure(context: &Context<'_>) -> Option<Cause> {
     let rule = outcome.end.rule.as_ref()?;
     let step = steps::step(&outcome.trace, selection::deciding(outcome));
     let step = step.filter(|step| step.rule == *rule);
-    let mut keys = ["end", "headline"].into_iter();
+    let mut keys = ["problem", "end", "headline"].into_iter();
     let template = keys.find_map(|prefix| language.find(&format!("{prefix}.{rule}")));
     let mut sentence = match template {
         Some(template) => capitalized(sentence::fill(
@@ -127,10 +127,13 @@ fn failure(context: &Context<'_>) -> Option<Cause> {
         sentence,
         findings: repeats.map(|finding| finding.id.clone()).collect(),
     };
-    Some(match loss(context) {
-        Some(loss) => cause.then(loss),
-        None => cause,
-    })
+    let has_file = step.is_some_and(|step| step.place.is_some());
+    Some(
+        match loss(context).filter(|_| outcome.end.beside || !has_file) {
+            Some(loss) => cause.then(loss),
+            None => cause,
+        },
+    )
 }
 
 /// Returns the part of "The broker will not start: REASON" after the colon. The headline already has the first part.
@@ -158,6 +161,7 @@ fn capitalized(mut sentence: Sentence) -> Sentence {
 
 fn loss(context: &Context<'_>) -> Option<Cause> {
     let firsts = &context.unrepaired?.first_losses;
+    firsts.first()?;
     let weight = |row: &&Loss| (row.is_user(), context.losses.of(row.fate));
     let mut rows: Vec<&Loss> = firsts.iter().collect();
     rows.sort_by_key(|row| Reverse(weight(row)));
@@ -262,8 +266,8 @@ fn truncation_of(context: &Context<'_>, row: &Loss) -> Option<Cause> {
     let is_cut = row.fate == LossFate::Cut;
     let Some(dir) = folder(row) else {
         let stop = scan_stop(outcome)?;
-        let stop_offset = log_offset(outcome, stop.place.as_ref()?)?;
-        let is_after = row.physical_offset.is_none_or(|at| at >= stop_offset);
+        let stop_offset = stop.facts.get("offset").and_then(Fact::as_number);
+        let is_after = row.physical_offset.is_none_or(|at| Some(at) >= stop_offset);
         return truncation(context, stop, 0).filter(|_| is_cut || is_after);
     };
     let partition = truncated(outcome).find(|partition| partition.name == dir)?;
@@ -307,11 +311,11 @@ fn partition_truncation(context: &Context<'_>, partition: &PartitionFate) -> Opt
 fn metadata_truncation(context: &Context<'_>) -> Option<Cause> {
     let found = finding(context.outcome, "k-metadata-cut")?;
     let dir = found.facts.get("path")?.as_text()?;
-    let in_dir = |place: &&Place| place.file.parent().as_str() == dir;
-    let steps = context.outcome.trace.steps.iter();
-    let mut damaged = steps.filter(|step| step.kind == Kind::Reject);
-    let place = damaged.find_map(|step| step.place.as_ref().filter(in_dir))?;
-    let facts = facts! { path = &place.file, offset = offset(long_of(place.offset)) };
+    let in_dir = |place: &Place| place.file.parent().as_str() == dir;
+    let mut steps = context.outcome.trace.steps.iter();
+    let damage =
+        steps.find(|step| step.kind == Kind::Reject && step.place.as_ref().is_some_and(in_dir));
+    let facts = step_facts(context.outcome, damage?)?;
     Some(Cause::of(found, context.say("cause.metadata", &facts)))
 }
 
@@ -320,14 +324,22 @@ fn scan_stop(outcome: &Outcome) -> Option<&Step> {
     let ledger = outcome.ledger;
     let truncates = ledger.cut_readable.bytes > 0 || ledger.cut_unreadable.bytes > 0;
     let step = steps::step(&outcome.trace, selection::deciding(outcome));
-    step.filter(|step| truncates && step.phase == Phase::Scan && step.kind == Kind::Reject)
+    let invalid = step.filter(|step| step.phase == Phase::Scan && step.kind == Kind::Reject);
+    // Zeros are how every healthy log ends, so the step that meets them rejects nothing.
+    let zeros = || {
+        outcome
+            .trace
+            .steps
+            .iter()
+            .rfind(|step| step.rule == "check.nothing-written")
+    };
+    invalid.or_else(zeros).filter(|_| truncates)
 }
 
 /// Words the step that makes recovery truncate a log. `others` counts the other truncated partitions.
 fn truncation(context: &Context<'_>, step: &Step, others: usize) -> Option<Cause> {
     let (outcome, language) = (context.outcome, context.language);
-    let place = step.place.as_ref()?;
-    let facts = place_facts(outcome, place);
+    let facts = step_facts(outcome, step)?;
     let own = format!("cause.{}", step.rule);
     let what = match language.find(&own) {
         Some(_) => context.say(&own, &facts),
@@ -360,7 +372,13 @@ fn other_problem(context: &Context<'_>) -> Option<Cause> {
             .filter(|_| context.action == Action::Repair)
     };
     match found.or_else(any) {
-        Some(found) => Some(Cause::of(found, context.first_sentence(found))),
+        Some(found) => {
+            let own = context.about("problem", found);
+            Some(Cause::of(
+                found,
+                own.unwrap_or_else(|| context.first_sentence(found)),
+            ))
+        }
         None => repaired_file(context),
     }
 }
@@ -402,6 +420,20 @@ fn position(outcome: &Outcome, row: &Loss) -> Option<Facts> {
         _ => &log_file(outcome, at)?.path,
     };
     Some(facts! { path = path, offset = offset(at) })
+}
+
+/// Locates the record that a step rejects. The step's place is only the field that is wrong.
+fn step_facts(outcome: &Outcome, step: &Step) -> Option<Facts> {
+    let mut facts = place_facts(outcome, step.place.as_ref()?);
+    let name = if outcome.broker.has_records() {
+        "at"
+    } else {
+        "offset"
+    };
+    if let Some(start) = step.facts.get(name).and_then(Fact::as_number) {
+        facts.insert("offset".into(), offset(start));
+    }
+    Some(facts)
 }
 
 /// The `offset` is the physical offset in a commit log, and the byte position in a Kafka segment.

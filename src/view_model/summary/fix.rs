@@ -3,12 +3,11 @@
 use super::cause::UNREACHABLE;
 use super::{Context, joined};
 use crate::facts;
-use crate::language::Sentence;
+use crate::language::{Language, Sentence};
 use crate::recovery::advice::{Action, Reason};
 use crate::recovery::outcome::{Candidate, Differs};
-use crate::recovery::plan::Plan;
+use crate::recovery::plan::{Plan, Prerequisite};
 use crate::recovery::{Fact, Finding, Severity};
-use crate::view_model::advice::prerequisite;
 use crate::view_model::plans;
 use crate::view_model::verdict::{limited, older_files, without_plans};
 
@@ -84,17 +83,8 @@ pub(super) fn conditions(context: &Context<'_>) -> Vec<Sentence> {
     if let Some(plan) = context.advised() {
         if !plan.is_as_it_is() && !plan.needs_a_backup() {
             conditions.extend(before_repair(context, plan));
-            conditions.extend(plans::obstacles(plan, language));
         }
-        let notes = plan.notes.iter();
-        let mut notes: Vec<&Finding> = notes
-            .filter(|note| !OTHER_BRANCH.contains(&note.id.as_str()))
-            .collect();
-        notes.dedup_by_key(|note| note.id.clone());
-        conditions.extend(notes.into_iter().map(|note| {
-            let short = context.about("condition", note);
-            short.unwrap_or_else(|| language.finding(note))
-        }));
+        conditions.extend(plan_conditions(plan, language));
         if plan.expect.unexamined_bytes > 0 {
             let facts = facts! { bytes = plan.expect.unexamined_bytes };
             conditions.push(context.say("advice.unexamined", &facts));
@@ -102,6 +92,28 @@ pub(super) fn conditions(context: &Context<'_>) -> Vec<Sentence> {
     }
     conditions.extend(version_caveat(context));
     conditions.retain(|condition| !condition.is_empty());
+    conditions
+}
+
+/// Returns the conditions of a summary that come from the advised plan itself. The plan's own description has them in full.
+pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
+    // The headline already says what blocks consumers if the store is started as it is.
+    let mut conditions = match plan.is_as_it_is() {
+        true => Vec::new(),
+        false => plans::obstacles(plan, language),
+    };
+    let notes = plan.notes.iter();
+    let mut notes: Vec<&Finding> = notes
+        .filter(|note| !OTHER_BRANCH.contains(&note.id.as_str()))
+        .collect();
+    notes.dedup_by_key(|note| note.id.clone());
+    conditions.extend(notes.into_iter().map(|note| {
+        let short = format!("condition.{}", note.id);
+        match language.find(&short) {
+            Some(_) => language.sentence(&short, &note.facts),
+            None => language.finding(note),
+        }
+    }));
     conditions
 }
 
@@ -115,6 +127,14 @@ fn before_repair(context: &Context<'_>, plan: &Plan) -> Option<Sentence> {
     findings
         .filter(|finding| !REPAIRABLE.contains(&finding.id.as_str()))
         .find_map(|finding| context.about("restore", finding))
+}
+
+fn prerequisite(first: &Prerequisite, language: Language) -> Sentence {
+    let keys = ["restore", "next"].map(|prefix| format!("{prefix}.{}", first.finding.id));
+    match keys.iter().find(|key| language.find(key).is_some()) {
+        Some(key) => language.sentence(key, &first.finding.facts),
+        None => language.finding(&first.finding),
+    }
 }
 
 /// Mentions the version only if it was not tested, or if another version that fits the files changes the advice or the losses.

@@ -6,7 +6,7 @@ use crate::language::Sentence;
 use crate::recovery::advice::{Action, Reason};
 use crate::recovery::outcome::EndKind;
 use crate::recovery::plan::{Expected, Plan};
-use crate::view_model::Tone;
+use crate::view_model::{Tone, plans};
 
 pub(super) fn headline(context: &Context<'_>) -> (Tone, Sentence) {
     let end = &context.outcome.end;
@@ -80,19 +80,23 @@ fn wait(context: &Context<'_>) -> Sentence {
         Action::Configure => effects.deleted_by_retention,
         _ => 0,
     };
+    let internal = match context.user_lost() {
+        0 => expect.permanently_lost().unwrap_or(0),
+        _ => 0,
+    };
+    // A loss that the advised plan does not reduce is not the reason to wait.
+    let is_reason = context.action == Action::Restore || plans::saved(context.plans).is_some();
     let consequences = [
-        (lost, context.user_lost()),
+        (lost, if is_reason { context.user_lost() } else { 0 }),
         ("summary.wait.metadata", effects.metadata_lost),
         ("summary.wait.stuck", stuck(&expect)),
         ("summary.wait.aborted", effects.aborted_delivered),
         ("summary.wait.retention", deleted),
         ("summary.wait.next-crash", expect.lost_by_crash),
-        (
-            "summary.wait.internal",
-            expect.permanently_lost().unwrap_or(0),
-        ),
+        ("summary.wait.internal", internal),
         ("summary.wait.early", effects.delivered_early),
         ("summary.wait.shifts", effects.offsets_shifted),
+        (lost, context.user_lost()),
     ];
     if let Some((key, n)) = consequences.into_iter().find(|(_, n)| *n > 0) {
         return context.count(key, n);

@@ -6,6 +6,8 @@ mod headline;
 mod options;
 mod warnings;
 
+pub use fix::plan_conditions;
+
 use super::Tone;
 use super::words::own;
 use crate::facts;
@@ -47,6 +49,16 @@ pub struct OptionRow {
     pub is_advised: bool,
 }
 
+impl OptionRow {
+    /// Returns the label, marked if this is the advised option.
+    pub fn marked_label(&self, language: Language) -> Sentence {
+        match self.is_advised {
+            true => language.sentence("option.advised", &facts! { label = self.label.to_string() }),
+            false => self.label.clone(),
+        }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub struct Warning {
     pub short: Sentence,
@@ -81,7 +93,13 @@ pub fn summary(
 
 /// Returns the notice that heads every view and export of an edited store, or `None` if the files were recovered as they are.
 pub fn edited_notice(outcome: &Outcome, language: Language) -> Option<Sentence> {
-    is_edited(outcome).then(|| language.sentence("summary.edited", &facts! {}))
+    notice_among(&outcome.findings, language)
+}
+
+/// Returns the same notice from the findings of opening a store.
+pub fn notice_among(findings: &[Finding], language: Language) -> Option<Sentence> {
+    let is_edited = findings.iter().any(marks_an_edit);
+    is_edited.then(|| language.sentence("summary.edited", &facts! {}))
 }
 
 fn is_edited(outcome: &Outcome) -> bool {
@@ -89,7 +107,7 @@ fn is_edited(outcome: &Outcome) -> bool {
 }
 
 /// Returns true if the finding says that the store was edited before the recovery.
-pub(crate) fn marks_an_edit(finding: &Finding) -> bool {
+fn marks_an_edit(finding: &Finding) -> bool {
     ["changed-copy", "lab-copy"].contains(&finding.id.as_str())
 }
 

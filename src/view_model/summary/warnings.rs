@@ -11,7 +11,7 @@ pub(super) fn warnings(
     explained: &[String],
 ) -> Vec<Warning> {
     // Retention is simulated for each plan even if the outcome has no startup time.
-    let prerequisite = context.advised().into_iter().chain(context.unrepaired);
+    let prerequisite = context.advised().or(context.unrepaired).into_iter();
     let prerequisite = prerequisite.filter_map(|plan| Some(&plan.prerequisite.as_ref()?.finding));
     let findings = context.outcome.findings.iter().chain(hazards);
     let findings = findings

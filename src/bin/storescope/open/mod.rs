@@ -59,6 +59,7 @@ pub fn open(call: &Call) -> ExitCode {
             ],
             0,
         );
+        terminal::print_notes();
         server::serve(listener, &token, page::Page::new(page, &names), nodes)
     });
     match served {

@@ -1,0 +1,371 @@
+//! The commands and options, with their help.
+//!
+//! Every command accepts every option, as scripts may rely on that. An option that a command does not use is hidden in its help, and
+//! causes a warning.
+
+use clap::{Arg, ArgAction, value_parser};
+use std::path::PathBuf;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Command {
+    Recover,
+    Dump,
+    Check,
+    Losses,
+    Plan,
+    Offsets,
+    Report,
+    Capsule,
+    Open,
+    Compare,
+}
+
+pub struct Spec {
+    pub command: Command,
+    pub name: &'static str,
+    about: &'static str,
+    /// The positional arguments as the usage line shows them, and how many there may be.
+    paths: (&'static str, usize),
+    /// The options that it uses besides [`STORE_OPTIONS`].
+    options: &'static [&'static str],
+    /// The examples and the exit statuses.
+    details: &'static str,
+}
+
+impl Spec {
+    pub fn uses(&self, option: &str) -> bool {
+        STORE_OPTIONS.contains(&option) || self.options.contains(&option)
+    }
+}
+
+pub const COMPLETIONS: &str = "completions";
+/// The options that select a store and describe its broker.
+pub const STORE_OPTIONS: [&str; 6] = ["store", "broker", "conf", "set", "settings", "at"];
+
+pub const COMMANDS: [Spec; 10] = [
+    Spec {
+        command: Command::Recover,
+        name: "recover",
+        about: "Say whether to start the broker, what it would lose, and why",
+        paths: ("PATH", 1),
+        options: &["verbose", "json", "state", "full", "language", "output"],
+        details: "\
+Examples:
+  storescope recover /data/store
+  storescope recover kafka-logs.tar.gz --broker kafka-3.9.1 --verbose
+
+Exit status: 0 the broker starts and loses nothing; 1 it starts, but something is truncated, lost or
+needs attention; 2 it does not start; 3 the store could not be read, or the arguments are wrong.",
+    },
+    Spec {
+        command: Command::Plan,
+        name: "plan",
+        about: "Compare the ways to start the broker, or write a repair script",
+        paths: ("PATH", 1),
+        options: &["json", "sh", "plan", "speed", "full", "language", "output"],
+        details: "\
+Examples:
+  storescope plan /data/store
+  storescope plan /data/store --sh > plan.sh
+
+Exit status: 0 starting as it is loses nothing; 1 it loses messages or needs attention; 2 the broker
+does not start; 3 the store could not be read, or the arguments are wrong.",
+    },
+    Spec {
+        command: Command::Losses,
+        name: "losses",
+        about: "List every message that consumers would not receive",
+        paths: ("PATH", 1),
+        options: &["json", "csv", "excel", "language", "output"],
+        details: "\
+Examples:
+  storescope losses /data/store
+  storescope losses /data/store --csv --excel -o lost.csv
+
+Exit status: 0 nothing is lost; 1 messages are lost; 2 the broker does not start; 3 the store could
+not be read, or the arguments are wrong.",
+    },
+    Spec {
+        command: Command::Offsets,
+        name: "offsets",
+        about: "Show where each consumer group resumes, or compare two nodes",
+        paths: ("PATH [PATH]", 2),
+        options: &["json", "language", "output"],
+        details: "\
+Examples:
+  storescope offsets /data/store
+  storescope offsets /data/store other-node.json
+
+A node is a store, or the output of `offsets --json` for it.
+
+Exit status: 0 no warning, or the nodes agree; 1 a warning, or they differ; 2 the broker does not
+start; 3 the store could not be read, or the arguments are wrong.",
+    },
+    Spec {
+        command: Command::Check,
+        name: "check",
+        about: "Find damage and inconsistencies, including those that recovery ignores",
+        paths: ("PATH", 1),
+        options: &["json", "full", "language", "output"],
+        details: "\
+Example:
+  storescope check /data/store
+
+Exit status: 0 no warning or error; 1 there are some; 3 the store could not be read, or the arguments
+are wrong.",
+    },
+    Spec {
+        command: Command::Dump,
+        name: "dump",
+        about: "Print every message as one line of JSON",
+        paths: ("PATH", 1),
+        options: &["json", "output"],
+        details: "\
+Example:
+  storescope dump /data/store | head",
+    },
+    Spec {
+        command: Command::Compare,
+        name: "compare",
+        about: "Compare two stores, or one store under two versions or settings",
+        paths: ("PATH [PATH]", 2),
+        options: &["with", "delete", "create", "json", "language", "output"],
+        details: "\
+Examples:
+  storescope compare /data/store /backup/store
+  storescope compare /data/store --broker 4.9.3 --with --broker 5.3.3
+  storescope compare /data/store --with --delete abort
+
+Exit status: 0 the results and the logs are the same; 1 they differ; 3 a store could not be read, or
+the arguments are wrong.",
+    },
+    Spec {
+        command: Command::Report,
+        name: "report",
+        about: "Write an incident report as .html, .md, .json or .svg",
+        paths: ("PATH -o FILE", 1),
+        options: &["output", "language", "no-redact", "words", "full"],
+        details: "\
+Example:
+  storescope report /data/store -o report.html
+
+The exit status is that of `recover`.",
+    },
+    Spec {
+        command: Command::Capsule,
+        name: "capsule",
+        about: "Save the analysis in one small .zip or .html that opens like the store",
+        paths: ("PATH -o FILE", 1),
+        options: &["output", "no-redact", "full"],
+        details: "\
+Example:
+  storescope capsule /data/store -o case.zip
+
+The names behind the aliases are written to case.names.json. The exit status is that of `recover`.",
+    },
+    Spec {
+        command: Command::Open,
+        name: "open",
+        about: "Serve the page on this machine, for one store or several nodes",
+        paths: ("[PATH]...", usize::MAX),
+        options: &["port", "reader"],
+        details: "\
+Examples:
+  storescope open /data/store
+  storescope open",
+    },
+];
+
+/// Each option's name, the name of its value if it takes one, and its help.
+pub const OPTIONS: [(&str, Option<&str>, &str); 24] = [
+    (
+        "verbose",
+        None,
+        "Also print every finding and every recovery step",
+    ),
+    ("json", None, "Print JSON"),
+    (
+        "state",
+        None,
+        "With --json: add the broker's state after each stage",
+    ),
+    ("csv", None, "Print CSV"),
+    (
+        "excel",
+        None,
+        "With --csv: keep long numbers and Chinese intact in a spreadsheet",
+    ),
+    (
+        "sh",
+        None,
+        "Print a script that applies the best plan to a copy of the store",
+    ),
+    ("plan", Some("N"), "With --sh: use plan N"),
+    (
+        "speed",
+        Some("MB/S"),
+        "The disk speed for time estimates [default: 150]",
+    ),
+    (
+        "with",
+        None,
+        "Apply the options after this one to the second startup",
+    ),
+    (
+        "delete",
+        Some("FILE"),
+        "After --with: remove a file or directory, in memory",
+    ),
+    (
+        "create",
+        Some("FILE"),
+        "After --with: add an empty file, in memory",
+    ),
+    (
+        "no-redact",
+        None,
+        "Keep the names of topics, groups and directories",
+    ),
+    (
+        "words",
+        Some("FILE"),
+        "A TOML file with your own summary, impact, timeline and next",
+    ),
+    (
+        "port",
+        Some("N"),
+        "The port to listen on [default: any free port]",
+    ),
+    // `open` starts itself with this option, once for each worker of the page.
+    ("reader", None, ""),
+    (
+        "full",
+        None,
+        "Search all of a log over 2 GiB, not only what startup affects",
+    ),
+    (
+        "language",
+        Some("en|zh"),
+        "The language of the text [default: en]",
+    ),
+    (
+        "output",
+        Some("FILE"),
+        "Write to this file, which must be outside the store",
+    ),
+    (
+        "store",
+        Some("FOLDER"),
+        "The store to read, if PATH holds several",
+    ),
+    (
+        "broker",
+        Some("VERSION"),
+        "Such as rocketmq-4.9.3 or kafka-3.9.1 [default: inferred]",
+    ),
+    (
+        "conf",
+        Some("FILE"),
+        "A broker.conf or server.properties [default: the one in PATH]",
+    ),
+    (
+        "set",
+        Some("KEY=VALUE"),
+        "A broker setting; overrides the file, and can be repeated",
+    ),
+    (
+        "settings",
+        Some("JSON"),
+        "Kafka's topic settings: {\"orders\": {\"retention.ms\": \"-1\"}}",
+    ),
+    (
+        "at",
+        Some("TIME"),
+        "The startup time, such as 2026-12-17T23:00+08:00 [default: now]",
+    ),
+];
+
+const PATH_HELP: &str = "A RocketMQ store, a Kafka log directory, an archive of one, or a capsule";
+
+const EXAMPLES: &str = "\
+Start here:
+  storescope recover PATH    what the next startup will do, and what to do about it
+  storescope open PATH       the same in a browser
+
+PATH is a RocketMQ store, a Kafka log directory, an archive of one, or a capsule. It is only read.
+`storescope COMMAND --help` shows a command's options and examples.";
+
+pub fn grammar() -> clap::Command {
+    let shell = Arg::new("shell").value_name("SHELL").required(true);
+    let completions = clap::Command::new(COMPLETIONS)
+        .about("Print a completion script for a shell")
+        .arg(shell.value_parser(value_parser!(clap_complete::Shell)))
+        .after_help("Example:\n  source <(storescope completions bash)");
+    clap::Command::new("storescope")
+        .bin_name("storescope")
+        .about(
+            "Predicts what a RocketMQ or Kafka broker will do with its files at the next startup",
+        )
+        .version(env!("STORESCOPE_VERSION"))
+        .subcommand_required(true)
+        .subcommands(COMMANDS.iter().map(subcommand))
+        .subcommand(completions)
+        .after_help(EXAMPLES)
+}
+
+fn subcommand(spec: &Spec) -> clap::Command {
+    let (usage, most) = spec.paths;
+    let path = Arg::new("path")
+        .value_name("PATH")
+        .help(PATH_HELP)
+        .value_parser(value_parser!(PathBuf))
+        .required(spec.command != Command::Open);
+    // Options may come between the paths, so a second path is an argument of its own.
+    let others = Arg::new("others")
+        .value_name("PATH")
+        .help("Another node or store")
+        .value_parser(value_parser!(PathBuf))
+        .action(if most > 2 {
+            ArgAction::Append
+        } else {
+            ArgAction::Set
+        });
+    let options = OPTIONS.iter().map(|(name, value, help)| {
+        option(name, *value)
+            .help(help)
+            .hide(help.is_empty() || !spec.uses(name))
+    });
+    clap::Command::new(spec.name)
+        .about(spec.about)
+        .override_usage(format!("storescope {} {usage} [OPTIONS]", spec.name))
+        .arg(path)
+        .args((most > 1).then_some(others))
+        .args(options)
+        .after_help(spec.details)
+}
+
+/// Every option may be repeated, and keeps the position of each use, because `--with` divides the options into two sides.
+fn option(name: &'static str, value: Option<&'static str>) -> Arg {
+    let short = match name {
+        "output" => Some('o'),
+        "verbose" => Some('v'),
+        _ => None,
+    };
+    let option = Arg::new(name)
+        .long(name)
+        .short(short)
+        .action(ArgAction::Append)
+        .help_heading(STORE_OPTIONS.contains(&name).then_some("Store options"));
+    match value {
+        Some(value) => option.value_name(value).allow_hyphen_values(true),
+        None => option.num_args(0).default_missing_value(""),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_grammar_is_consistent() {
+        super::grammar().debug_assert();
+    }
+}

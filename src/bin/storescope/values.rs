@@ -1,0 +1,140 @@
+//! Reads the values of options in the spellings that people copy from other tools.
+
+use super::terminal::note;
+use jiff::Timestamp;
+use jiff::civil::DateTime;
+use jiff::tz::Offset;
+use std::str::FromStr;
+use storescope::language::{Language, numbers};
+use storescope::report::aftermath::Words;
+
+pub fn positive<N: FromStr + Default + PartialOrd>(takes: &str, text: &str) -> Result<N, String> {
+    let number = text.parse().ok().filter(|number| *number > N::default());
+    number.ok_or_else(|| format!("{takes}, and got {text}"))
+}
+
+pub fn language(tag: &str) -> Language {
+    let language = Language::from_tag(tag);
+    if language == Language::English && !tag.to_ascii_lowercase().starts_with("en") {
+        note(&format!(
+            "--language takes en or zh, and got {tag}; English is used"
+        ));
+    }
+    language
+}
+
+pub fn words(path: &str) -> Result<Words, String> {
+    let text = std::fs::read_to_string(path).map_err(|error| format!("{path}: {error}"))?;
+    toml::from_str(&text).map_err(|error| format!("{path}: {error}"))
+}
+
+/// Returns a time in Unix milliseconds. A time without a zone is in UTC, so that a call means the same on every host.
+pub fn time(text: &str) -> Result<i64, String> {
+    let (ms, assumption) = parse_time(text.trim()).map_err(|why| {
+        format!("--at takes a time such as 2026-12-17T23:00+08:00, or Unix seconds or milliseconds, and got {text}: {why}")
+    })?;
+    if let Some(assumption) = assumption {
+        note(&format!("--at {text} {assumption}: {}", numbers::time(ms)));
+    }
+    Ok(ms)
+}
+
+/// Also returns what had to be assumed.
+fn parse_time(text: &str) -> Result<(i64, Option<&'static str>), String> {
+    if text.bytes().all(|byte| byte.is_ascii_digit()) {
+        let number = text.parse::<i64>().map_err(|error| error.to_string())?;
+        // As milliseconds, a number below 10^11 would be a time before 1974.
+        return Ok(match number {
+            ..100_000_000 => (number, Some("is read as Unix milliseconds")),
+            100_000_000..100_000_000_000 => (number * 1000, Some("is read as Unix seconds")),
+            _ => (number, None),
+        });
+    }
+    let text = iso_8601(text);
+    if let Ok(time) = text.parse::<Timestamp>() {
+        return Ok((time.as_millisecond(), None));
+    }
+    if text.contains('[') {
+        return Err("give the zone as an offset from UTC".to_owned());
+    }
+    let (local, assumption) = match text.strip_suffix('Z') {
+        Some(local) => (local, None),
+        None => (text.as_str(), Some("has no zone and is read as UTC")),
+    };
+    let time = local.parse::<DateTime>();
+    let time = time.and_then(|time| Offset::UTC.to_timestamp(time));
+    let time = time.map_err(|error| error.to_string())?;
+    Ok((time.as_millisecond(), assumption))
+}
+
+/// Rewrites `2026/1/5 9:00 +0800` as `2026-01-05 09:00+0800`. Of a range `FROM..TO`, it keeps the start.
+fn iso_8601(text: &str) -> String {
+    let text = text.split("..").next().unwrap_or(text);
+    let text = text
+        .replace(" UTC", "Z")
+        .replace(" +", "+")
+        .replace(" -", "-");
+    let mut iso = String::new();
+    for part in text.split_inclusive(|c: char| !c.is_ascii_digit()) {
+        let digits = part.bytes().take_while(u8::is_ascii_digit).count();
+        if digits == 1 && !iso.ends_with(['.', ',']) {
+            iso.push('0');
+        }
+        iso.push_str(part);
+    }
+    match iso.contains('[') {
+        true => iso,
+        false => iso.replace('/', "-"),
+    }
+}
+
+/// Rewrites a version as packages, images and `mqadmin` spell it into `rocketmq-4.9.4` or `kafka-3.6.1`. Other text is left for the
+/// library to accept or refuse.
+pub fn version(text: &str) -> String {
+    let lower = text.trim().to_ascii_lowercase();
+    if ["confluent", "cp-", "-ccs", "-ce"]
+        .iter()
+        .any(|sign| lower.contains(sign))
+    {
+        let Some(kafka) = first_number(&lower).and_then(kafka_of_confluent) else {
+            return text.to_owned();
+        };
+        note(&format!(
+            "--broker {text} is read as {kafka}, on which that Confluent Platform is based"
+        ));
+        return kafka;
+    }
+    let named = ["rocketmq", "kafka"].into_iter().find_map(|family| {
+        let (_, rest) = lower.split_once(family)?;
+        // In `kafka_2.13-3.6.1`, the first number is Scala's version.
+        let scala = rest
+            .strip_prefix("_2.")
+            .and_then(|rest| rest.split_once('-'));
+        let rest = scala.map_or(rest, |(_, rest)| rest).replace('_', ".");
+        Some(format!("{family}-{}", first_number(&rest)?))
+    });
+    // `mqadmin` prints V4_9_4.
+    let of_mqadmin = || {
+        let number = lower.strip_prefix('v')?.replace('_', ".");
+        let family = if lower.contains('_') { "rocketmq-" } else { "" };
+        Some(format!("{family}{}", first_number(&number)?))
+    };
+    named.or_else(of_mqadmin).unwrap_or_else(|| text.to_owned())
+}
+
+fn first_number(text: &str) -> Option<&str> {
+    let mut runs = text.split(|c: char| !c.is_ascii_digit() && c != '.');
+    runs.find_map(|run| Some(run.trim_matches('.')).filter(|run| run.contains('.')))
+}
+
+fn kafka_of_confluent(version: &str) -> Option<String> {
+    let mut parts = version.split('.').map(|part| part.parse::<u8>().ok());
+    let (major, minor) = match (parts.next()??, parts.next()??) {
+        (5, minor @ 0..=5) => (2, minor),
+        (6, minor @ 0..=2) => (2, minor + 6),
+        (7, minor @ 0..=9) => (3, minor),
+        (8, minor) => (4, minor),
+        _ => return None,
+    };
+    Some(format!("kafka-{major}.{minor}.0"))
+}

@@ -1,0 +1,97 @@
+//! The names file of a redacted capsule, and how it is matched to its own capsule.
+//!
+//! The file is one JSON object from alias to name. Its member [`OWNER`] holds the fingerprint of its capsule. The first released version
+//! wrote no such member, so its files are matched by their aliases.
+
+use super::About;
+use super::open::whole;
+use crate::decode::hex;
+use crate::evidence::Evidence;
+use crate::evidence::aliases::{Aliases, Table};
+use crate::facts;
+use crate::recovery::{Finding, Severity};
+use crate::store::{Store, StorePath};
+use sha2::{Digest, Sha256};
+use std::collections::BTreeSet;
+
+/// No alias starts with a dollar sign.
+pub(super) const OWNER: &str = "$capsule";
+
+/// Identifies a capsule by what it holds. That is redacted, so the fingerprint reveals no name.
+pub(super) fn fingerprint(made: i64, evidence: &[u8]) -> String {
+    hex(&Sha256::new()
+        .chain_update(made.to_be_bytes())
+        .chain_update(evidence)
+        .finalize())
+}
+
+/// Browsers save a second download as `case.names (1).json`.
+fn is_names_file(path: &StorePath) -> bool {
+    path.name().contains(".names") && path.name().ends_with(".json")
+}
+
+/// Returns the capsule's own table if it is among the files. Otherwise it returns a warning for each names file that is there.
+pub(super) fn find(
+    dropped: &Store,
+    about: &About,
+    evidence: &Evidence,
+    own: &str,
+) -> Result<Table, Vec<Finding>> {
+    let (mut warnings, mut unmarked) = (Vec::new(), Vec::new());
+    let warning = |id, path: &StorePath, why: String| {
+        Finding::new(
+            id,
+            Severity::Warning,
+            None,
+            facts! { path = path, why = why },
+        )
+    };
+    for (path, file) in dropped.files().filter(|(path, _)| is_names_file(path)) {
+        let table = whole(file, path)
+            .map_err(|error| error.why)
+            .and_then(|bytes| {
+                let json = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes);
+                serde_json::from_slice::<Table>(json).map_err(|error| error.to_string())
+            });
+        match table {
+            Err(why) => warnings.push(warning("names-unreadable", path, why)),
+            Ok(table) => match table.get(OWNER) {
+                Some(owner) if owner == own => return Ok(table),
+                None if about.evidence_version == 1 && fits(&table, about, evidence) => {
+                    unmarked.push((path, table));
+                }
+                _ => warnings.push(warning("names-of-another", path, String::new())),
+            },
+        }
+    }
+    unmarked.dedup_by(|(_, one), (_, other)| one == other);
+    if unmarked.len() > 1 {
+        let ambiguous = unmarked.iter();
+        return Err(ambiguous
+            .map(|(path, _)| warning("names-ambiguous", path, String::new()))
+            .collect());
+    }
+    unmarked.pop().map(|(_, table)| table).ok_or(warnings)
+}
+
+/// Returns true if a table has exactly the topics and groups that the capsule has, and a name for each of its other aliases.
+fn fits(table: &Table, about: &About, evidence: &Evidence) -> bool {
+    // Redacting the capsule again collects the aliases in it.
+    let mut collector = Aliases::default();
+    evidence.clone().rename(&mut collector);
+    about.clone().rename(&mut collector);
+    let used = collector.table();
+    let numbered = |names: &mut dyn Iterator<Item = &String>, prefix: &str| -> BTreeSet<u32> {
+        names
+            .filter_map(|name| name.strip_prefix(prefix)?.parse().ok())
+            .collect()
+    };
+    let both = |prefix| {
+        (
+            numbered(&mut used.values(), prefix),
+            numbered(&mut table.keys(), prefix),
+        )
+    };
+    let [topics, groups, others] = ["topic-", "group-", "name-"].map(both);
+    topics.0 == topics.1 && groups.0 == groups.1 && others.0.is_subset(&others.1)
+}

@@ -1,0 +1,65 @@
+//! The stored form of the evidence, and the migrations that bring older forms up to date.
+//!
+//! The evidence is MessagePack with named fields. `tests/page/evidence-schema.txt` lists every field of the current version with
+//! its type, and a test fails if one of them is no longer written. A new field needs only `#[serde(default)]`. Any other change needs a
+//! migration at the end of [`MIGRATIONS`], which also raises [`VERSION`].
+
+use crate::evidence::Evidence;
+use rmpv::Value;
+
+/// The migration at index `n` turns version `n + 1` into version `n + 2`.
+const MIGRATIONS: [fn(&mut Value); 1] = [drop_withdrawn_plans];
+
+pub(super) const VERSION: usize = MIGRATIONS.len().saturating_add(1);
+
+pub(super) fn encode(evidence: &Evidence) -> Result<Vec<u8>, String> {
+    rmp_serde::to_vec_named(evidence).map_err(|error| error.to_string())
+}
+
+pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, String> {
+    let damaged = |error: &dyn std::fmt::Display| format!("the capsule is damaged: {error}");
+    let Some(migrations) = version
+        .checked_sub(1)
+        .and_then(|done| MIGRATIONS.get(done..))
+    else {
+        return Err(format!(
+            "its evidence has version {version}, and this storescope reads versions up to {VERSION}; use a newer storescope"
+        ));
+    };
+    if migrations.is_empty() {
+        return rmp_serde::from_slice(bytes).map_err(|error| damaged(&error));
+    }
+    let mut value = rmpv::decode::read_value_with_max_depth(&mut bytes, MAX_DEPTH)
+        .map_err(|error| damaged(&error))?;
+    migrations.iter().for_each(|migrate| migrate(&mut value));
+    let mut migrated = Vec::new();
+    rmpv::encode::write_value(&mut migrated, &value).map_err(|error| damaged(&error))?;
+    rmp_serde::from_slice(&migrated).map_err(|error| damaged(&error))
+}
+
+/// Real evidence is far shallower. The limit keeps a hostile capsule from exhausting the stack.
+const MAX_DEPTH: usize = 128;
+
+fn field<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
+    let mut fields = map.as_map()?.iter();
+    fields.find_map(|(key, value)| (key.as_str() == Some(name)).then_some(value))
+}
+
+/// Version 1 could hold repairs that forge a clean shutdown of Kafka, after which retention deletes live data.
+fn drop_withdrawn_plans(evidence: &mut Value) {
+    let is_withdrawn = |remedy: &Value| {
+        let id = field(remedy, "id").and_then(Value::as_str);
+        matches!(id, Some("flag-there" | "stopped-there"))
+    };
+    let Value::Map(fields) = evidence else {
+        return;
+    };
+    for (name, value) in fields {
+        if let (Some("plans"), Value::Array(plans)) = (name.as_str(), value) {
+            plans.retain(|plan| {
+                let remedies = field(plan, "remedies").and_then(Value::as_array);
+                !remedies.into_iter().flatten().any(is_withdrawn)
+            });
+        }
+    }
+}

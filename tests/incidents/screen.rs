@@ -1,0 +1,108 @@
+//! The result and the report of stores that whole brokers wrote.
+
+use crate::scratch::{STARTUP_TIME, Scratch, cases, stdout};
+use std::fs;
+use std::process::Command;
+use textwrap::core::display_width;
+
+#[test]
+fn the_result_of_every_store_fits_one_screen_and_says_what_to_type_next() {
+    let archives = fs::read_dir(cases().join("incidents")).unwrap();
+    let names = archives.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    let names: Vec<String> = names
+        .filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned()))
+        .collect();
+    assert!(names.len() >= 12);
+    for name in names {
+        let store = Scratch::unpack(&format!("incidents/{name}"));
+        for language in ["en", "zh"] {
+            let mut command = Command::new(env!("CARGO_BIN_EXE_storescope"));
+            command
+                .current_dir(store.folder.path())
+                .env_remove("COLUMNS");
+            let output = command.args([
+                "recover",
+                "store",
+                "--at",
+                STARTUP_TIME,
+                "--language",
+                language,
+            ]);
+            let output = output.output().unwrap();
+            let text = stdout(&output);
+            let fits =
+                text.lines().count() <= 30 && text.lines().all(|line| display_width(line) <= 100);
+            assert!(fits && text.contains("\n  storescope "), "{name}:\n{text}");
+            assert!(
+                !String::from_utf8_lossy(&output.stderr).contains("storescope:"),
+                "{name}: {output:?}"
+            );
+            if text.starts_with("Do not start") || text.contains("expect to lose") {
+                let (_, cause) = text
+                    .split_once("\nCause")
+                    .unwrap_or_else(|| panic!("{name}:\n{text}"));
+                let (cause, _) = cause.split_once("\nFix").unwrap();
+                let is_file =
+                    |word: &str| store.store.join(word.trim_end_matches([',', '.'])).exists();
+                assert!(cause.split_whitespace().any(is_file), "{name}:\n{text}");
+            }
+        }
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_check() {
+    let store = Scratch::unpack("incidents/rocketmq-5.3.3-killed").with("--broker rocketmq-5.3.3");
+    let store = crate::advice::zero_middle_page(store);
+    let file = store.folder.path().join("report.md");
+    store.run(&format!(
+        "report --no-redact --at 2027-01-25T23:30Z -o {}",
+        file.display()
+    ));
+    let report = fs::read_to_string(file).unwrap();
+    let (summary, appendix) = report.split_once("\n# Appendix").unwrap();
+    let headings: Vec<&str> = summary
+        .lines()
+        .filter_map(|line| line.strip_prefix("## "))
+        .collect();
+    assert_eq!(headings, ["What happened", "Cause", "Impact", "Action"]);
+    assert!(summary.split_whitespace().count() < 450, "{summary}");
+    assert!(
+        summary.contains("commitlog/00000000000000000000"),
+        "{summary}"
+    );
+
+    // More than 10,000 messages are lost, and only a destroyed one may lack its time.
+    let topics = appendix.split("\n## ").nth(1).unwrap();
+    let rows: Vec<&str> = topics
+        .lines()
+        .filter(|line| line.starts_with("| `"))
+        .collect();
+    assert!(
+        rows.len() > 3 && rows.iter().all(|row| row.contains(" UTC")),
+        "{topics}"
+    );
+    assert!(appendix.contains("`CommitLog#checkMessageAndReturnSize`"));
+    let checked: serde_json::Value =
+        serde_json::from_slice(&store.run("check --json").stdout).unwrap();
+    let findings = checked["findings"].as_array().unwrap().iter();
+    let errors = findings
+        .filter(|finding| finding["severity"] == "error")
+        .count();
+    assert!(errors > 0 && appendix.matches("\n| error |").count() >= errors);
+}
+
+#[test]
+fn a_report_warns_of_retention() {
+    let store = Scratch::unpack("incidents/kafka-healthy");
+    let file = store.folder.path().join("report.md");
+    store.run(&format!(
+        "report --at 2027-06-01T00:00Z -o {}",
+        file.display()
+    ));
+    let report = fs::read_to_string(file).unwrap();
+    let (summary, appendix) = report.split_once("\n# Appendix").unwrap();
+    assert!(summary.to_lowercase().contains("retention"), "{summary}");
+    assert!(appendix.contains("log.retention.ms=-1"), "{appendix}");
+}
