@@ -105,4 +105,5 @@ fn a_report_warns_of_retention() {
     let (summary, appendix) = report.split_once("\n# Appendix").unwrap();
     assert!(summary.to_lowercase().contains("retention"), "{summary}");
     assert!(appendix.contains("log.retention.ms=-1"), "{appendix}");
+    assert!(!report.contains('{'), "a slot is empty: {report}");
 }

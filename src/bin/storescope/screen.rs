@@ -59,7 +59,11 @@ pub fn lines(
     };
     let sections = before.into_iter().chain([warnings]).chain(after);
     let sections: Vec<_> = sections.filter(|lines| !lines.is_empty()).collect();
-    sections.join(&String::new())
+    let spaced = sections.join(&String::new());
+    match spaced.len() > LINES {
+        true => sections.concat(),
+        false => spaced,
+    }
 }
 
 struct Screen {

@@ -30,8 +30,12 @@ pub(super) fn fix(context: &Context<'_>) -> Option<Sentence> {
         Reason::Limited => {
             let limits = outcome.limits();
             let serious = limits.filter(|finding| finding.severity < Severity::Info);
-            joined(serious.filter_map(|finding| context.about("restore", finding)))
-                .or_else(|| Some(context.text("fix.limited")))
+            joined(serious.filter_map(|finding| {
+                context
+                    .about("fix", finding)
+                    .or_else(|| context.about("restore", finding))
+            }))
+            .or_else(|| Some(context.text("fix.limited")))
         }
         Reason::Follow(plan) if plan.needs_a_backup() => joined(plans::to_do(plan, language)),
         Reason::Follow(plan) if plan.is_as_it_is() => joined(without_repair(context, plan)),
