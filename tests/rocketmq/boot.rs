@@ -36,7 +36,7 @@ fn no_command_says_to_start_a_second_broker_on_the_files_of_one_that_runs() {
     for command in ["plan", "losses", "offsets"] {
         let ours = storescope(&[command, store.path(), "--broker", "4.9.3"]);
         assert_eq!(code(&ours), 2, "{command}");
-        let told = String::from_utf8_lossy(&ours.stderr);
-        assert!(told.contains("A second broker does not start"), "{told}");
+        let told = String::from_utf8([ours.stdout, ours.stderr].concat()).unwrap();
+        assert!(told.contains("is running on these files"), "{told}");
     }
 }
