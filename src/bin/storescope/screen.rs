@@ -179,7 +179,11 @@ impl Screen {
             _ if has_options => ("screen.next.plan", "plan", &[]),
             _ => ("screen.next.again", "recover", &[]),
         };
-        let path = call.path.to_string_lossy();
+        // A stream cannot be read a second time.
+        let path = match super::stream::is_stream(&call.path) {
+            true => "STORE".into(),
+            false => call.path.to_string_lossy(),
+        };
         let full =
             (call.full && ["plan", "check", "recover"].contains(&command)).then_some("--full");
         let options = call.store_options.chunks(2);
