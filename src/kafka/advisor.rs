@@ -2,7 +2,7 @@
 
 use super::account::consumer::{Loaded, Served};
 use super::account::losses::{self, Committed, Defects};
-use super::account::{hanging, retention};
+use super::account::{aside, hanging, retention};
 use super::format::layout::{self, DirMark};
 use super::{positions, remedies};
 use crate::broker::advisor::{Advisor, Impact, Trial};
@@ -37,7 +37,7 @@ const PREREQUISITES: &[(&str, Action)] = &[
     ("k-position-behind-log", Action::Start),
     ("k-positions-expire", Action::Start),
     ("k-transaction-hangs", Action::Start),
-    ("k-strays", Action::Start),
+    (aside::ALREADY_STRAY, Action::Start),
 ];
 
 pub(super) struct KafkaAdvisor;
@@ -206,6 +206,7 @@ impl Advisor for KafkaAdvisor {
             PREREQUISITES,
             findings.filter(|finding| !is_resent(finding)),
         );
+        let prerequisite = forgotten_topics(trial, loaded).or(prerequisite);
         let unread = unread_expire(&clean_up, &logs, &scanned.committed);
         let is_urgent = prerequisite
             .as_ref()
@@ -298,6 +299,19 @@ fn filled_partitions(trial: &Trial<'_>) -> BTreeSet<StorePath> {
     writes
         .filter_map(|edit| Some(edit.path()?.parent()))
         .collect()
+}
+
+/// Advises to restore the metadata if an earlier startup has renamed every partition to `-stray` for lack of it.
+fn forgotten_topics(trial: &Trial<'_>, loaded: &Loaded) -> Option<Prerequisite> {
+    let mut findings = trial.started.outcome.findings.iter();
+    let strays = findings.find(|finding| finding.id == aside::ALREADY_STRAY)?;
+    aside::has_forgotten_topics(trial.edited, loaded).then(|| Prerequisite {
+        action: Action::Restore,
+        finding: Finding {
+            id: "k-topics-forgotten".to_owned(),
+            ..strays.clone()
+        },
+    })
 }
 
 /// Advises to change retention first if it deletes records that a group has not consumed yet.

@@ -132,6 +132,9 @@ impl broker::Broker for RocketMq {
         let _ = timer::follow(store, &mut recovered, asked, &release);
         let _ = redelivery::add_findings(store, &mut recovered, &release);
         let findings = &mut recovered.outcome.findings;
+        if open::replication::is_fixed_slave(store, asked, &options_of(store, asked)) {
+            findings.retain(|finding| !redelivery::ONLY_ON_MASTERS.contains(&finding.id.as_str()));
+        }
         if open::parts::missing(store).contains(&format::layout::consume_queue_dir()) {
             findings.retain(open::parts::holds_without_queues);
         }

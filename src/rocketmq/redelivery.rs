@@ -23,6 +23,15 @@ use std::ops::Range;
 pub(crate) const DELAYED_TWICE: &str = "hazard-delayed-twice";
 pub(crate) const COMMITTED_TWICE: &str = "hazard-committed-twice";
 
+/// Findings about staged messages that are stored again. Only a master stores them.
+pub(crate) const ONLY_ON_MASTERS: [&str; 5] = [
+    DELAYED_TWICE,
+    COMMITTED_TWICE,
+    "hazard-timer-twice",
+    "hazard-delivered-again",
+    "hazard-delivery-time",
+];
+
 /// At most this many staged messages of one queue are read. A crash leaves a few seconds of them.
 const MOST_READ: i64 = 200_000;
 

@@ -4,7 +4,7 @@ use crate::scratch::{Scratch, json_lines, stdout};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::os::unix::fs::FileExt;
+use std::os::unix::fs::{FileExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -14,24 +14,24 @@ pub fn incident(name: &str) -> Scratch {
     Scratch::unpack(&format!("incidents/{name}"))
 }
 
-fn json(store: &Scratch, command: &str) -> Value {
+pub fn json(store: &Scratch, command: &str) -> Value {
     serde_json::from_slice(&store.run(&format!("{command} --json")).stdout).unwrap()
 }
 
 /// Returns the action, on which all commands must agree.
-fn action(store: &Scratch) -> Value {
+pub fn action(store: &Scratch) -> Value {
     let [recover, check, plan] =
         ["recover", "check", "plan"].map(|command| json(store, command)["advice"]["action"].take());
     assert_eq!((&recover, &recover), (&check, &plan));
     recover
 }
 
-fn steps(plan: &Value) -> impl Iterator<Item = &Value> {
+pub fn steps(plan: &Value) -> impl Iterator<Item = &Value> {
     plan["steps"].as_array().unwrap().iter()
 }
 
 /// Returns the plans that need no file from elsewhere, best first.
-fn local_plans(store: &Scratch) -> Vec<Value> {
+pub fn local_plans(store: &Scratch) -> Vec<Value> {
     let mut plans = json(store, "plan")["plans"].as_array().unwrap().clone();
     plans.retain(|plan| steps(plan).all(|step| step["do"] != "restore"));
     assert!(!plans.is_empty());
@@ -39,7 +39,7 @@ fn local_plans(store: &Scratch) -> Vec<Value> {
 }
 
 /// Returns the warnings and errors of `check`.
-fn problems(store: &Scratch) -> Vec<String> {
+pub fn problems(store: &Scratch) -> Vec<String> {
     let checked = json(store, "check");
     let findings = checked["findings"].as_array().unwrap().iter();
     let problems = findings.filter(|finding| finding["severity"] != "info");
@@ -47,7 +47,7 @@ fn problems(store: &Scratch) -> Vec<String> {
 }
 
 /// Runs the script of the first plan. Returns the repaired copy and what the script printed.
-fn repair(store: &Scratch) -> (PathBuf, String) {
+pub fn repair(store: &Scratch) -> (PathBuf, String) {
     let [script, copy] = ["plan.sh", "copy"].map(|name| store.store.with_file_name(name));
     fs::write(&script, store.run("plan --sh").stdout).unwrap();
     let arguments = [&script, &store.store, &copy];
@@ -57,7 +57,7 @@ fn repair(store: &Scratch) -> (PathBuf, String) {
     (copy, printed)
 }
 
-fn read<const N: usize>(path: &Path, offset: u64) -> [u8; N] {
+pub fn read<const N: usize>(path: &Path, offset: u64) -> [u8; N] {
     let mut bytes = [0; N];
     let file = File::open(path).unwrap();
     file.read_exact_at(&mut bytes, offset).unwrap();
@@ -140,6 +140,44 @@ fn stray_partitions_are_reported_and_a_full_disk_is_not() {
     let text = problems + stdout(&store.run("recover"));
     let mut words = text.split(|letter: char| !letter.is_alphabetic());
     assert!(!words.any(|word| word == "full"), "{text}");
+    assert_eq!(action(&store), "restore");
+}
+
+/// Returns the base offsets of the ABORT markers in a segment. A control batch has one record, whose key ends in the type.
+fn abort_markers(segment: &Path) -> Vec<u64> {
+    let log = fs::read(segment).unwrap();
+    let is_marker =
+        |batch: &&[u8]| batch[8..12] == [0, 0, 0, 66] && batch[16] == 2 && batch[22] == 0x30;
+    let aborts = log
+        .windows(78)
+        .filter(is_marker)
+        .filter(|batch| batch[69] == 0);
+    aborts
+        .map(|batch| u64::from_be_bytes(batch[..8].try_into().unwrap()))
+        .collect()
+}
+
+/// With an empty batch in place of an ABORT marker, `read_committed` consumers received aborted records.
+#[test]
+fn a_repair_writes_destroyed_abort_markers_again() {
+    let mut store = incident("kafka-abort-markers-zeroed");
+    let expect = local_plans(&store)[0]["expect"].take();
+    assert_eq!(expect["abortedDelivered"], 0);
+    assert_eq!(expect["transactionsAffected"], 0);
+    let (copy, _) = repair(&store);
+    for partition in ["payments-0", "payments-1"] {
+        let segment = format!("{partition}/00000000000000000000.log");
+        let [before, after] = [&store.store, &copy].map(|root| abort_markers(&root.join(&segment)));
+        assert!(
+            !before.is_empty() && after.len() > before.len(),
+            "{partition}"
+        );
+        assert!(before.iter().all(|offset| after.contains(offset)));
+    }
+    store.store = copy;
+    let problems = problems(&store).join("\n");
+    assert!(!problems.contains("k-transaction-hangs"), "{problems}");
+    assert_eq!(action(&store), "start");
 }
 
 /// The 4.4.0 loader throws "Unexpected aborted transaction version".
@@ -211,6 +249,22 @@ fn the_script_prints_every_path_setting() {
     let (copy, printed) = repair(&zero_middle_page(store));
     let setting = format!("storePathCommitLog={}/commitlog", copy.display());
     assert!(printed.contains(&setting), "{printed}");
+}
+
+/// A broker that runs as another user cannot open a file that the script creates with the modes of whoever runs it.
+#[test]
+fn the_script_keeps_modes_and_gives_a_new_file_those_of_its_folder() {
+    let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
+    let store = incident("kafka-healthy");
+    let (partition, segment) = ("orders-0", "orders-0/00000000000000000000.log");
+    let created = "orders-0/partition.metadata";
+    fs::remove_file(store.store.join(created)).unwrap();
+    for (path, mode) in [(partition, 0o770), (segment, 0o604)] {
+        fs::set_permissions(store.store.join(path), fs::Permissions::from_mode(mode)).unwrap();
+    }
+    let (copy, _) = repair(&store);
+    let modes = [partition, segment, created].map(|path| mode(&copy.join(path)));
+    assert_eq!(modes, [0o770, 0o604, 0o660]);
 }
 
 /// The store is intact. `compaction/` holds two empty checkpoints and no topic.

@@ -4,6 +4,8 @@
 mod advice;
 #[cfg(unix)]
 mod reads;
+#[cfg(unix)]
+mod live;
 mod released;
 mod scratch;
 mod screen;

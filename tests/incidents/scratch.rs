@@ -16,11 +16,12 @@ pub fn cases() -> PathBuf {
 
 /// Runs storescope on a store or a capsule. `call` is the command and its flags, separated by spaces.
 pub fn run(call: &str, path: &Path, options: &[String]) -> Output {
+    let has_time = options.iter().any(|option| option == "--at");
     let mut words = call.split(' ');
     let output = Command::new(env!("CARGO_BIN_EXE_storescope"))
         .args(words.next())
         .arg(path)
-        .args(["--at", STARTUP_TIME])
+        .args(["--at", STARTUP_TIME].iter().filter(|_| !has_time))
         .args(options)
         .args(words)
         .output()

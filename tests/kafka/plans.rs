@@ -115,6 +115,17 @@ fn an_index_that_the_start_builds_itself_is_mended_in_the_log() {
     assert_eq!((best.expect.starts, best.expect.lost()), (true, Some(0)));
 }
 
+#[test]
+fn a_lowered_message_limit_is_raised_for_a_version_that_truncates_at_it() {
+    for release in ["0.8.2.2", "0.10.2.2"] {
+        let case = case(release, "max-message-lowered");
+        let (best, plain) = best_and_plain(&case.store(), &case.asked());
+        assert!(plain.expect.lost() > Some(0), "{release}");
+        assert_eq!(remedies(&best), ["message-limit-raised"]);
+        assert_eq!(best.expect.lost(), Some(0));
+    }
+}
+
 /// Nothing to save, nothing to do.
 #[test]
 fn a_directory_whose_broker_stopped_in_order_is_started_as_it_is() {
@@ -200,7 +211,7 @@ fn a_wrong_offset_in_a_compacted_log_invents_no_record_and_costs_none() {
 #[test]
 fn the_best_plans_save_almost_all_intact_records_that_the_plain_start_loses() {
     let mut cases = cases_of_each_time();
-    // These need a topic id or a topic setting from the cluster, which no edit of the files provides.
+    // These need a topic id from the cluster or a setting, which no edit of the files provides.
     let needs_the_cluster = [
         "topic-id-garbage",
         "topic-id-missing",

@@ -1,7 +1,7 @@
 //! Partitions that a broker without ZooKeeper loads and then does not serve, because the cluster's metadata does not have them here.
 //! `LogManager#isStrayKraftReplica`; from 3.6.1 on their folders are renamed, before, they are deleted.
 
-use super::consumer::Served;
+use super::consumer::{Loaded, Served};
 use crate::facts;
 use crate::kafka::format::layout::{self, DirMark};
 use crate::kafka::open::cluster::{is_of_kraft, node};
@@ -9,7 +9,7 @@ use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::start::Starting;
 use crate::kafka::start::load_log::Log;
 use crate::recovery::{Finding, Hazard, Place, Severity};
-use crate::store::StorePath;
+use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
 /// Why one is not served: the finding that tells it.
@@ -52,6 +52,23 @@ pub(crate) fn set_aside(
     aside.collect()
 }
 
+pub(crate) const ALREADY_STRAY: &str = "k-strays";
+
+/// Returns true if the broker serves no user partition although it is the only controller.
+///
+/// No reassignment or deletion can happen while that node is down, so its stray partitions mean that metadata was lost.
+pub(crate) fn has_forgotten_topics(store: &Store, loaded: &Loaded) -> bool {
+    let is_served = |log: &Served| {
+        log.name.mark == DirMark::None
+            && log.end > log.start
+            && log.dir.as_str() != layout::METADATA_DIR
+            && !layout::INTERNAL_TOPICS.contains(&log.name.topic.as_str())
+    };
+    store.is_dir(&StorePath::new(layout::METADATA_DIR))
+        && !loaded.has_other_controllers
+        && !loaded.partitions.iter().any(is_served)
+}
+
 /// Reports the partitions that an earlier startup has renamed to `-stray` and that hold records.
 pub(crate) fn already_stray(partitions: &[Served]) -> Option<Finding> {
     let strays = partitions
@@ -66,7 +83,7 @@ pub(crate) fn already_stray(partitions: &[Served]) -> Option<Finding> {
     });
     let facts = facts! { path = &first.dir, partitions = strays.count(), records = records };
     let mut finding = Finding::new(
-        "k-strays",
+        ALREADY_STRAY,
         Severity::Warning,
         Some(Place::whole(&first.dir, 0)),
         facts,

@@ -8,7 +8,7 @@
 //! The repair is offered only if no remaining record refers to a lost one, because the controller fails on replaying such a record.
 
 use super::filler::{Hole, padded_to};
-use super::mend;
+use super::segments;
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::kafka::account::losses::dropped;
 use crate::kafka::account::retention::compacted;
@@ -37,9 +37,9 @@ pub(super) fn repair(
     reading: Reading,
     replicas: &Replicas,
 ) -> Result<Option<Remedy>, ReadError> {
-    let mended = mend::mend(store, reading, &StorePath::new(layout::METADATA_DIR))?;
-    let mut edits = mended.edits;
-    let holes: Vec<&Hole> = mended
+    let repaired = segments::repair(store, reading, &StorePath::new(layout::METADATA_DIR))?;
+    let mut edits = repaired.edits;
+    let holes: Vec<&Hole> = repaired
         .holes
         .iter()
         .filter(|hole| hole.size.is_some())

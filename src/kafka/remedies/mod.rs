@@ -4,10 +4,11 @@
 //! edited copy tells. Not here: what needs a backup or a replica.
 
 mod filler;
-mod mend;
+mod message_limit;
 mod metadata;
 mod partition;
 mod refetch;
+mod segments;
 
 pub(super) use refetch::folder_of;
 
@@ -60,7 +61,7 @@ pub(super) fn against_refusal(
         return Ok(refetch::whole_segment(store, &path));
     }
     if (is_segment || is_built)
-        && let Some(remedy) = mended(store, policy, &replicas, &[])?.remedy
+        && let Some(remedy) = repair_partitions(store, policy, &replicas, &[])?.remedy
     {
         return Ok(Some(remedy));
     }
@@ -70,7 +71,7 @@ pub(super) fn against_refusal(
         _ if store.get(&path).is_none() => return Ok(None),
         "segment" if is_segment => {
             // Its checksum holds, and the broker cannot read it all the same.
-            let edits = mend::empty(store, policy.reading, &path, place.offset)?;
+            let edits = segments::empty(store, policy.reading, &path, place.offset)?;
             if edits.is_empty() {
                 return Ok(None);
             }
@@ -117,7 +118,7 @@ pub(super) fn remedies(
 ) -> Result<Vec<Remedy>, ReadError> {
     let replicas = Replicas::read(store, asked);
     let is_follower = |dir: &StorePath| replicas.replication(dir) == Replication::Follower;
-    let mut remedies = Vec::new();
+    let mut remedies = Vec::from_iter(message_limit::raise(store, asked, policy)?);
     if !replicas.has_other_controllers {
         remedies.extend(metadata::repair(store, policy.reading, &replicas)?);
     }
@@ -125,20 +126,20 @@ pub(super) fn remedies(
         .iter()
         .filter(|loss| !loss.refetched && is_follower(&folder_of(loss)));
     remedies.extend(refetch::from_first_damage(store, of_followers));
-    let mended = mended(store, policy, &replicas, damaged)?;
-    remedies.extend(mended.remedy);
+    let repaired = repair_partitions(store, policy, &replicas, damaged)?;
+    remedies.extend(repaired.remedy);
     remedies.extend(topic_ids(store, policy)?);
     let mut emptied = Vec::new();
     for (path, at) in places(damaged)
         .into_iter()
         .filter(|(path, _)| !is_follower(&path.parent()))
     {
-        emptied.extend(mend::empty_undecoded(store, policy.reading, path, at)?);
+        emptied.extend(segments::empty_undecoded(store, policy.reading, path, at)?);
     }
     if !emptied.is_empty() {
         remedies.push(Remedy::new("batch-emptied", emptied));
     }
-    if let Some(edit) = log_starts(store, &mended.ends)? {
+    if let Some(edit) = log_starts(store, &repaired.ends)? {
         remedies.push(Remedy::new("log-start-right", vec![edit]));
     }
     let read: BTreeSet<StorePath> = partitions(store, policy).collect();
@@ -173,7 +174,7 @@ pub(super) fn blocking(ready: &Store, policy: &Policy, damaged: &[Loss]) -> Resu
     let mut blocking = 0u64;
     for (path, places) in by_file {
         if let Some(file) = ready.get(path) {
-            let stops = mend::stops(&**file, path, &places, policy.reading)?;
+            let stops = segments::stops(&**file, path, &places, policy.reading)?;
             blocking = blocking.saturating_add(stops);
         }
     }
@@ -208,19 +209,19 @@ fn partitions(store: &Store, policy: &Policy) -> impl Iterator<Item = StorePath>
     names.map(|name| StorePath::new(&name))
 }
 
-struct AllMended {
+struct PartitionRepairs {
     remedy: Option<Remedy>,
     /// The offset behind the last record, by the folder's name.
     ends: BTreeMap<String, i64>,
 }
 
 /// Repairs every partition that no other replica can resend.
-fn mended(
+fn repair_partitions(
     store: &Store,
     policy: &Policy,
     replicas: &Replicas,
     damaged: &[Loss],
-) -> Result<AllMended, ReadError> {
+) -> Result<PartitionRepairs, ReadError> {
     let (mut edits, mut ends, mut has_lost) = (Vec::new(), BTreeMap::new(), false);
     let mut restored = BTreeMap::new();
     let coordinator = CoordinatorLog::of(store);
@@ -229,22 +230,22 @@ fn mended(
         if replication == Replication::Follower {
             continue;
         }
-        let mended = partition::repair(
+        let repaired = partition::repair(
             store,
             policy.reading,
             &dir,
             &coordinator,
             replication == Replication::OnlyCopy,
         )?;
-        if mended.holes.is_empty() {
+        if repaired.holes.is_empty() {
             // It has no segment, or none that is examined.
             continue;
         }
-        edits.extend(mended.edits);
-        has_lost |= mended.has_lost;
+        edits.extend(repaired.edits);
+        has_lost |= repaired.has_lost;
         let name = dir.as_str().to_owned();
-        restored.insert(name.clone(), mended.restored);
-        ends.insert(name, mended.end);
+        restored.insert(name.clone(), repaired.restored);
+        ends.insert(name, repaired.end);
     }
     let is_restored = |loss: &&Loss| {
         let offsets = restored.get(folder_of(loss).as_str());
@@ -259,7 +260,7 @@ fn mended(
         restores: u64_of(damaged.iter().filter(is_restored).count()),
         ..Remedy::new(id, edits)
     });
-    Ok(AllMended { remedy, ends })
+    Ok(PartitionRepairs { remedy, ends })
 }
 
 /// Writes `partition.metadata` where it is missing, because a KRaft broker does not serve such a partition.
@@ -292,7 +293,7 @@ fn topic_ids(store: &Store, policy: &Policy) -> Result<Option<Remedy>, ReadError
 fn name_right(store: &Store, policy: &Policy, path: &StorePath) -> Result<Option<Edit>, ReadError> {
     let base = match layout::offset_of(path.name()) {
         Ok(base) => Some(base),
-        Err(_) => mend::first_offset(store, policy.reading, path)?,
+        Err(_) => segments::first_offset(store, policy.reading, path)?,
     };
     let to = base.map(|base| layout::file(&path.parent(), base, layout::LOG, ""));
     Ok(to

@@ -1,7 +1,7 @@
 //! Repairs the log of a partition that has no other in-sync replica.
 
 use super::filler;
-use super::mend::{self, Mended};
+use super::segments::{self, Repair};
 use crate::kafka::account::coordinator_log::CoordinatorLog;
 use crate::kafka::account::losses::dropped;
 use crate::kafka::account::told::listen;
@@ -21,14 +21,14 @@ pub(super) fn repair(
     dir: &StorePath,
     coordinator: &CoordinatorLog<'_>,
     appends_markers: bool,
-) -> Result<Mended, ReadError> {
-    let mut mended = mend::mend(store, reading, dir)?;
+) -> Result<Repair, ReadError> {
+    let mut repaired = segments::repair(store, reading, dir)?;
     let is_damaged =
-        !mended.edits.is_empty() || mended.holes.iter().any(|hole| hole.size.is_some());
+        !repaired.edits.is_empty() || repaired.holes.iter().any(|hole| hole.size.is_some());
     let history =
         match layout::dir_name(dir.as_str(), &[]).filter(|_| is_damaged || appends_markers) {
             Some(name) => {
-                let restored = edit::apply(store, &mended.edits)?;
+                let restored = edit::apply(store, &repaired.edits)?;
                 let segments = dropped(&restored, reading, dir)?;
                 let runs = listen(&segments, reading, &mut drop)?;
                 History::read(store, &name, &segments, &runs, reading, coordinator)?
@@ -38,7 +38,7 @@ pub(super) fn repair(
     let has_transactions = history.spans().next().is_some();
     let mut markers = history.missing;
     let mut changed = BTreeSet::new();
-    for hole in &mended.holes {
+    for hole in &repaired.holes {
         let belongs = |offset: i64| !hole.offsets.is_empty() && offset < hole.offsets.end;
         let here: Vec<_> = markers
             .extract_if(.., |marker| belongs(marker.offset))
@@ -46,20 +46,20 @@ pub(super) fn repair(
         let edits = filler::fill(store, reading, hole, &here)?;
         if !edits.is_empty() {
             changed.insert(&hole.path);
-            mended.has_lost = true;
+            repaired.has_lost = true;
         }
-        mended.edits.extend(edits);
+        repaired.edits.extend(edits);
     }
     // Without its offset index the broker recovers a segment, and so rebuilds the transaction index to match the markers.
     for segment in changed.into_iter().filter(|_| has_transactions) {
         let index = layout::offset_of(segment.name())
             .map(|base| layout::file(dir, base, layout::INDEX, ""));
-        mended.edits.extend(
+        repaired.edits.extend(
             index
                 .ok()
                 .filter(|index| store.get(index).is_some())
                 .map(Edit::delete),
         );
     }
-    Ok(mended)
+    Ok(repaired)
 }

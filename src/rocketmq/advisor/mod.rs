@@ -20,7 +20,7 @@ use crate::facts;
 use crate::recovery::advice::Action;
 use crate::recovery::clean_up::CleanUp;
 use crate::recovery::effects::{Effects, Replication};
-use crate::recovery::losses::{Loss, LossCount};
+use crate::recovery::losses::{Loss, LossCount, LossFate};
 use crate::recovery::plan::Prerequisite;
 use crate::recovery::{Finding, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
@@ -33,13 +33,17 @@ const MISSING_DATA: &[(&str, Action)] = &[
     ("dledger-short", Action::Restore),
 ];
 
-/// Other findings that call for something that no plan does, the most urgent first.
-const PREREQUISITES: &[(&str, Action)] = &[
+/// Findings about the node's own files that call for something that no plan does, the most urgent first.
+const LOCAL_PREREQUISITES: &[(&str, Action)] = &[
     ("compaction-cut", Action::Restore),
     ("compaction-passed-by", Action::Restore),
     ("clean-up-forced", Action::Configure),
     ("clean-up-disk", Action::Configure),
     ("positions-disk-was-full", Action::Configure),
+];
+
+/// Less urgent findings of that kind, most of them about `config/`. A slave copies those files from its master.
+const CONSUMER_PREREQUISITES: &[(&str, Action)] = &[
     ("positions-unread-goes", Action::Configure),
     ("positions-none", Action::Restore),
     ("positions-topics-gone", Action::Restore),
@@ -82,8 +86,13 @@ impl Advisor for RocketMqAdvisor {
         };
         let release = Release::chosen(asked.release.as_deref(), edited, narrow);
         let (mut count, mut undecided) = (LossCount::default(), 0u64);
+        let mut log_lacks_messages = false;
         let visit = &mut |loss: Loss| {
             count.add(&loss);
+            log_lacks_messages |= matches!(
+                loss.fate,
+                LossFate::Cut | LossFate::Gone | LossFate::Damaged
+            );
             if loss.topic == topics::HALF
                 && loss.is_user()
                 && loss.fate.is_loss()
@@ -104,12 +113,21 @@ impl Advisor for RocketMqAdvisor {
             }
             None => CleanUp::default(),
         };
-        let replication = replication::of(edited, asked, &options_of(edited, asked));
+        let options = options_of(edited, asked);
+        let replication = replication::of(edited, asked, &options);
+        let is_slave = replication::is_fixed_slave(edited, asked, &options);
         let outcome = &started.outcome;
         // A follower delivers nothing from its staging topics, and its queues grow back.
-        let delivers = replication != Replication::Follower || count.refetched == 0;
+        let delivers = !is_slave && (replication != Replication::Follower || count.refetched == 0);
         let truncates =
             outcome.ledger.cut_readable.bytes > 0 || outcome.ledger.cut_unreadable.bytes > 0;
+        let has_filler = trial
+            .remedies
+            .iter()
+            .any(|remedy| remedy.id == remedies::BRIDGE);
+        // A slave never truncates or fetches again what it has, so it keeps whatever the master loses. Nothing shows whether an
+        // asynchronous master has a slave.
+        let may_have_slaves = matches!(replication, Replication::Source | Replication::Unknown);
         let early = outcome
             .hazards()
             .find(|hazard| hazard.id == "hazard-delivery-time");
@@ -128,9 +146,8 @@ impl Advisor for RocketMqAdvisor {
             internal_offsets_shifted: defects.internal_shifted,
             fillers: defects.fillers,
             deleted_by_retention: clean_up.log_files_deleted(),
-            // A slave that is ahead of its master never truncates, so the two differ from there on.
             replicas_diverge: u64::from(
-                replication == Replication::Source && truncates && count.lost() > 0,
+                may_have_slaves && (truncates || has_filler || log_lacks_messages),
             ),
             ..Effects::default()
         };
@@ -144,10 +161,6 @@ impl Advisor for RocketMqAdvisor {
         let is_short = missing.is_some();
         let missing = missing
             .filter(|_| replication != Replication::Follower || count.lost() > count.refetched);
-        let has_filler = trial
-            .remedies
-            .iter()
-            .any(|remedy| remedy.id == remedies::BRIDGE);
         let note = match replication {
             Replication::Follower if count.refetched > 0 || is_short || truncates => {
                 Some("plan-needs-master")
@@ -170,7 +183,11 @@ impl Advisor for RocketMqAdvisor {
                 .map(|id| Finding::new(id, Severity::Warning, None, facts! {}))
                 .into_iter()
                 .collect(),
-            prerequisite: missing.or_else(|| Prerequisite::first(PREREQUISITES, findings)),
+            prerequisite: missing
+                .or_else(|| Prerequisite::first(LOCAL_PREREQUISITES, findings.clone()))
+                .or_else(|| {
+                    Prerequisite::first(CONSUMER_PREREQUISITES, findings).filter(|_| !is_slave)
+                }),
             retention: hours
                 .map(|hours| ("fileReservedTime".to_owned(), hours.to_string()))
                 .into_iter()

@@ -7,7 +7,7 @@ use crate::rocketmq::options::{Options, ROLE};
 use crate::store::Store;
 
 pub(crate) fn of(store: &Store, asked: &Asked, options: &Options) -> Replication {
-    let [role, id, peers] = ROLE.map(|key| asked.settings.get(key).map(|value| value.trim()));
+    let [role, _, peers] = ROLE.map(|key| asked.settings.get(key).map(|value| value.trim()));
     if layout::dledger_dir(store).is_some() {
         let has_one_node = peers.is_some_and(|peers| !peers.trim_end_matches(';').contains(';'));
         return if has_one_node {
@@ -16,15 +16,19 @@ pub(crate) fn of(store: &Store, asked: &Asked, options: &Options) -> Replication
             Replication::Follower
         };
     }
-    let is_slave = role == Some("SLAVE")
-        || id
-            .and_then(|id| id.parse::<i64>().ok())
-            .is_some_and(|id| id > 0)
-            && role.is_none();
+    // `brokerId` says nothing: `BrokerStartup` resets it to 0 unless the role is SLAVE.
     match role {
-        _ if options.controller_mode || is_slave => Replication::Follower,
+        _ if options.controller_mode => Replication::Follower,
+        Some("SLAVE") => Replication::Follower,
         Some("SYNC_MASTER") => Replication::Source,
         // The default role, ASYNC_MASTER, is the same with and without slaves.
         _ => Replication::Unknown,
     }
+}
+
+/// Returns true for a node that is never elected master. It delivers no staged messages, and copies `config/` from its master.
+pub(crate) fn is_fixed_slave(store: &Store, asked: &Asked, options: &Options) -> bool {
+    of(store, asked, options) == Replication::Follower
+        && !options.controller_mode
+        && layout::dledger_dir(store).is_none()
 }

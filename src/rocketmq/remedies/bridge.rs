@@ -1,13 +1,13 @@
 //! Bridges over damage in the commit log, so that the next start's scan gets to the whole messages behind it.
 //!
-//! A record of which only a length, the magic code or a checksum is damaged is restored (see [`super::mend`]). Every other message that
+//! A record of which only a length, the magic code or a checksum is damaged is restored (see [`super::record`]). Every other message that
 //! is known to have been there gets a filler (see [`super::filler`]), because a consumer's decoder gives up on a whole pull at the first
 //! thing that it cannot decode. Where nothing intact follows in a file, a blank sends the scan to the next one. A file that is missing
 //! between others is created and filled in the same way, because 4.9 may wait forever in such a gap.
 
 use super::filler::{self, Filler};
-use super::mend;
 use super::neighbours::{Commits, Unplaced};
+use super::record;
 use crate::decode::num::{long_len, long_of, pos_of, usize_of};
 use crate::recovery::Place;
 use crate::recovery::edit::{self, Edit, Hex};
@@ -126,7 +126,7 @@ fn back_in_queue(store: &Store, with_property_crc: bool) -> Result<Vec<Edit>, Re
         data.read_exact_at(*offset, &mut bytes)
             .map_err(|error| error.in_file(file.as_str()))?;
         let queue = (one.queue.topic.as_str(), one.queue.id, one.queue_offset);
-        if let Some(now) = mend::in_queue(&bytes, one.offset, queue, with_property_crc) {
+        if let Some(now) = record::in_queue(&bytes, one.offset, queue, with_property_crc) {
             edits.extend(Edit::write_over(file, *offset, &bytes, &now));
         }
     }
@@ -176,12 +176,14 @@ fn holes(
     let (mut holes, mut sure) = (Vec::<Hole>::new(), 0);
     let mut store_timestamp = 0;
     records::each_piece(store, Needs::Bytes, &mut |piece| {
-        let (mut can_be_mended, mut is_readable) = (false, false);
+        let (mut is_restorable, mut is_readable) = (false, false);
         let damaged = match piece {
+            // The broker's own readers stop at such a record. An application can still use its body.
+            Piece::Record(record) if is_unroutable(&record) => record.offset..record.end(),
             Piece::Record(record)
                 if record.is_sound
                     && record.has_its_body
-                    && !mend::is_given_up(&record, with_property_crc) =>
+                    && !record::is_given_up(&record, with_property_crc) =>
             {
                 intact(&record);
                 sure = holes.len();
@@ -189,9 +191,9 @@ fn holes(
                 return Ok(());
             }
             Piece::Record(record) => {
-                let mended = mend::mended(record.bytes, record.offset, with_property_crc);
-                can_be_mended = mended.is_some();
-                if can_be_mended {
+                let restored = record::restored(record.bytes, record.offset, with_property_crc);
+                is_restorable = restored.is_some();
+                if is_restorable {
                     intact(&record);
                 }
                 is_readable = record.is_sound && record.has_its_body;
@@ -222,13 +224,21 @@ fn holes(
                 is_readable,
             }),
         }
-        if can_be_mended {
+        if is_restorable {
             sure = holes.len();
         }
         Ok(())
     })?;
     holes.truncate(sure);
     Ok(holes)
+}
+
+fn is_unroutable(record: &Record<'_>) -> bool {
+    let is_in = |topic| record.is_in_topic(topic);
+    record.has_lost_identity()
+        && [topics::SCHEDULE, topics::TIMER, topics::OP]
+            .into_iter()
+            .any(is_in)
 }
 
 struct Bridge<'h, 'l> {
@@ -254,7 +264,7 @@ impl Bridge<'_, '_> {
         let mut known = known.peekable();
         let first = known.peek().copied();
         let first = first.filter(|loss| loss.physical_offset == Some(at));
-        if self.mend(at, end.saturating_sub(at), first)? {
+        if self.restore(at, end.saturating_sub(at), first)? {
             return Ok(());
         }
         for loss in known {
@@ -344,13 +354,19 @@ impl Bridge<'_, '_> {
 
     /// The record that was here, or a filler of its size.
     fn record(&mut self, at: i64, size: i64, was: Option<&Loss>) -> Result<(), ReadError> {
-        if self.mend(at, size, was)? {
+        if self.restore(at, size, was)? {
             return Ok(());
         }
         self.write_filler(at, size, was)
     }
 
-    fn mend(&mut self, at: i64, size: i64, was: Option<&Loss>) -> Result<bool, ReadError> {
+    fn restore(&mut self, at: i64, size: i64, was: Option<&Loss>) -> Result<bool, ReadError> {
+        let (file, start) = (&self.hole.file, self.hole.file_start);
+        if records::at(&mut self.window, file, start, at)?
+            .is_some_and(|record| is_unroutable(&record))
+        {
+            return Ok(false);
+        }
         let len = usize_of(pos_of(size.min(LONGEST)));
         let in_file = pos_of(at.saturating_sub(self.hole.file_start));
         let bytes = self.window.from(in_file, len)?;
@@ -360,12 +376,12 @@ impl Bridge<'_, '_> {
             .filter(|was| was.evidence == Evidence::Unit)
             .and_then(|unit| {
                 let queue = (unit.topic.as_str(), unit.slot.of(), unit.slot.offset());
-                mend::in_queue(damaged, at, queue, crc)
+                record::in_queue(damaged, at, queue, crc)
             });
-        let Some(mended) = queued.or_else(|| mend::mended(damaged, at, crc)) else {
+        let Some(restored) = queued.or_else(|| record::restored(damaged, at, crc)) else {
             return Ok(false);
         };
-        let writes = Edit::write_over(&self.hole.file, in_file, damaged, &mended);
+        let writes = Edit::write_over(&self.hole.file, in_file, damaged, &restored);
         self.remedy.edits.extend(writes);
         let restores = u64::from(!self.hole.is_readable);
         self.remedy.restores = self.remedy.restores.saturating_add(restores);

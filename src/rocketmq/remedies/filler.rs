@@ -13,7 +13,7 @@
 //!
 //! Space that belongs to no known message gets a rolled-back record, which is not dispatched.
 
-use super::mend::{self, PROPERTY_CRC};
+use super::record::{self, PROPERTY_CRC};
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_len, pos_of, usize_of};
 use crate::recovery::losses::Loss;
@@ -123,7 +123,7 @@ impl Filler<'_> {
         let mut front = self.header(magic, message, &body);
         if self.with_property_crc {
             let covered = [front.as_slice(), &body, &back].concat();
-            back.extend(mend::property_crc(rocketmq_crc32(&covered)));
+            back.extend(record::property_crc(rocketmq_crc32(&covered)));
         }
         front.extend(new_bytes);
         Patch { front, back }

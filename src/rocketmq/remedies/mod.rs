@@ -6,10 +6,10 @@
 mod bridge;
 mod dledger;
 mod filler;
-mod mend;
 mod needed;
 mod neighbours;
 mod queues;
+mod record;
 mod refetch;
 
 pub(crate) use bridge::BRIDGE;

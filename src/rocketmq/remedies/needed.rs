@@ -1,6 +1,6 @@
 //! What has to be done before a broker serves at all, one thing after the other: by the rule that ended its start.
 
-use super::{bridge, dledger, mend, setting};
+use super::{bridge, dledger, record, setting};
 use crate::decode::num::usize_of;
 use crate::recovery::edit::Edit;
 use crate::recovery::plan::Remedy;
@@ -171,7 +171,7 @@ fn queue_offsets_right(store: &Store, with_property_crc: bool) -> Result<Vec<Edi
             field
                 .zip(next.to_be_bytes())
                 .for_each(|(byte, to)| *byte = to);
-            if let Some(now) = mend::mended(&now, record.offset, with_property_crc) {
+            if let Some(now) = record::restored(&now, record.offset, with_property_crc) {
                 let Place { file, offset, .. } = &record.place;
                 edits.extend(Edit::write_over(file, *offset, record.bytes, &now));
             }

@@ -310,7 +310,8 @@ impl<'s> Account<'_, 's> {
         let is_before_end = record.end() <= self.log_end;
         let undelivered = self.undelivered;
         let is_delivered = undelivered.is_none_or(|lost| !lost.contains(&record.offset));
-        if is_reached && is_before_end && is_delivered && self.served.has(record)? {
+        let has_identity = !record.has_lost_identity();
+        if is_reached && is_before_end && is_delivered && has_identity && self.served.has(record)? {
             if let Some(number) = number.filter(|_| record.is_sound && record.has_ports) {
                 queue.fits(number, record.size)?;
             }
@@ -336,7 +337,7 @@ impl<'s> Account<'_, 's> {
                 (true, true) => LossFate::Damaged,
             },
             evidence: Evidence::Record,
-            readable: record.is_sound && record.has_its_body,
+            readable: record.is_sound && record.has_its_body && has_identity,
             physical_offset: Some(record.offset),
             size: Some(pos_of(record.size)),
             store_timestamp: record.store_timestamp,

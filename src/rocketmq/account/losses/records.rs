@@ -13,9 +13,9 @@ use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
 use crate::decode::{Cursor, Stop};
 use crate::recovery::Place;
-use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout::{Layout, Role};
 use crate::rocketmq::format::message::{self, Broken, Frame, Head, Tail, Transaction, Version};
+use crate::rocketmq::format::{dledger, topics};
 use crate::store::stripes::{Offer, Stripes};
 use crate::store::{ReadError, Store, StorePath, Window};
 use std::ops::Range;
@@ -69,6 +69,24 @@ impl Record<'_> {
 
     pub(crate) fn is_in_topic(&self, topic: &str) -> bool {
         self.topic == Some(topic.as_bytes())
+    }
+
+    /// Returns true if zeros have replaced the properties by which an application finds the message or the broker routes it.
+    ///
+    /// The body checksum does not cover the properties, so recovery accepts such a record.
+    pub(crate) fn has_lost_identity(&self) -> bool {
+        if !self.properties.ends_with(&[0]) {
+            return false;
+        }
+        let needed: &[&str] = match self.topic.map(message::text).as_deref() {
+            Some(topics::SCHEDULE | topics::HALF) => &["REAL_TOPIC", "REAL_QID"],
+            Some(topics::TIMER) => &["REAL_TOPIC", "REAL_QID", "TIMER_OUT_MS"],
+            Some(topics::OP) => &["TAGS"],
+            _ => &["KEYS"],
+        };
+        needed.iter().any(|name| {
+            message::property_value(self.properties, name).is_none_or(|value| value.contains(&0))
+        })
     }
 
     /// Prepared and rolled-back transactions are in no queue, and have no offset in one.

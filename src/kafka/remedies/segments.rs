@@ -1,4 +1,4 @@
-//! Mends a partition's segments, so that the next start's walk, and consumers, get over what is damaged in them.
+//! Repairs the segments of a partition, so that recovery and consumers get past the damage.
 //!
 //! | what is there | what is written |
 //! |---|---|
@@ -24,7 +24,7 @@ use crate::recovery::edit::{Edit, Hex};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath, Window};
 
-pub(super) struct Mended {
+pub(super) struct Repair {
     pub edits: Vec<Edit>,
     /// The destroyed ranges, and the end of each segment, in log order.
     pub holes: Vec<Hole>,
@@ -43,59 +43,63 @@ const MAGIC: usize = 16;
 const CRC: usize = 17;
 const LAST_OFFSET_DELTA: usize = 23;
 
-pub(super) fn mend(store: &Store, reading: Reading, dir: &StorePath) -> Result<Mended, ReadError> {
+pub(super) fn repair(
+    store: &Store,
+    reading: Reading,
+    dir: &StorePath,
+) -> Result<Repair, ReadError> {
     let segments = dropped(store, reading, dir)?;
     let runs = listen(&segments, reading, &mut drop)?;
     let mut unread = None;
     let told = runs.iter().flat_map(|run| run.each(&segments, reading));
     let told = told.map_while(|told| told.map_err(|error| unread = Some(error)).ok());
-    let mended = mend_around(told.filter_map(Whole::of), &segments, reading);
-    unread.map_or(mended, Err)
+    let repaired = repair_around(told.filter_map(Whole::of), &segments, reading);
+    unread.map_or(repaired, Err)
 }
 
-fn mend_around(
+fn repair_around(
     whole: impl Iterator<Item = Whole>,
     segments: &[Dropped],
     reading: Reading,
-) -> Result<Mended, ReadError> {
+) -> Result<Repair, ReadError> {
     let mut whole = whole.peekable();
-    let mut mender = Mender::new(reading, segments.first().map_or(0, |first| first.base));
+    let mut repairer = Repairer::new(reading, segments.first().map_or(0, |first| first.base));
     for (number, segment) in segments.iter().enumerate() {
         let later = segments.get(number.saturating_add(1));
-        mender.next = mender.next.max(segment.base);
+        repairer.next = repairer.next.max(segment.base);
         let mut at = 0;
         while let Some(found) = whole.next_if(|found| found.path == segment.path) {
             let following = whole.peek().map(|found| found.first);
             let following = following.or(later.map(|later| later.base));
-            if !found.is_in_place(mender.next, following) {
+            if !found.is_in_place(repairer.next, following) {
                 continue;
             }
-            mender.hole(segment, at..found.position, Some(found.first))?;
+            repairer.hole(segment, at..found.position, Some(found.first))?;
             let mut last = found.last;
             if found.is_moved {
-                mender.move_back(segment, &found)?;
+                repairer.move_back(segment, &found)?;
             } else if let Some(following) = following.filter(|following| *following <= last)
-                && mender.end_before(segment, &found, following)?
+                && repairer.end_before(segment, &found, following)?
             {
                 last = following.saturating_sub(1);
             }
             at = found.end;
-            mender.next = last.saturating_add(1);
+            repairer.next = last.saturating_add(1);
         }
-        let end = mender.hole(segment, at..segment.file.size(), None)?;
-        mender.holes.push(Hole {
+        let end = repairer.hole(segment, at..segment.file.size(), None)?;
+        repairer.holes.push(Hole {
             path: segment.path.clone(),
             position: end,
             size: None,
-            offsets: mender.next..later.map_or(i64::MAX, |later| later.base),
+            offsets: repairer.next..later.map_or(i64::MAX, |later| later.base),
         });
     }
-    Ok(Mended {
-        edits: mender.edits,
-        holes: mender.holes,
-        restored: mender.restored,
-        has_lost: mender.has_lost,
-        end: mender.next,
+    Ok(Repair {
+        edits: repairer.edits,
+        holes: repairer.holes,
+        restored: repairer.restored,
+        has_lost: repairer.has_lost,
+        end: repairer.next,
     })
 }
 
@@ -133,7 +137,7 @@ impl Whole {
     }
 }
 
-struct Mender {
+struct Repairer {
     reading: Reading,
     edits: Vec<Edit>,
     holes: Vec<Hole>,
@@ -143,7 +147,7 @@ struct Mender {
     next: i64,
 }
 
-impl Mender {
+impl Repairer {
     fn new(reading: Reading, next: i64) -> Self {
         Self {
             reading,

@@ -36,7 +36,7 @@ fn check(record: &[u8], property_crc: bool) -> Option<Checked> {
 }
 
 /// `bytes` are all of the record, which stands at this offset of the log.
-pub(super) fn mended(bytes: &[u8], offset: i64, with_property_crc: bool) -> Option<Vec<u8>> {
+pub(super) fn restored(bytes: &[u8], offset: i64, with_property_crc: bool) -> Option<Vec<u8>> {
     let sys_flag = i32::from_be_bytes(field(bytes, usize_of(message::SYS_FLAG_AT))?);
     let born_host = usize::try_from(message::born_host_len(sys_flag)).ok()?;
     let hosts = usize::try_from(message::store_host_len(sys_flag))
@@ -114,7 +114,7 @@ pub(super) fn in_queue(
     {
         put(&mut record, says.topic.start, topic.as_bytes());
     }
-    let mut record = mended(&record, offset, with_property_crc)?;
+    let mut record = restored(&record, offset, with_property_crc)?;
     let Some(Checked::Message(says)) = check(&record, with_property_crc) else {
         return None;
     };
@@ -124,7 +124,7 @@ pub(super) fn in_queue(
     let queue_offset_at = usize_of(message::QUEUE_OFFSET_AT);
     put(&mut record, QUEUE_ID, &queue_id.to_be_bytes());
     put(&mut record, queue_offset_at, &queue_offset.to_be_bytes());
-    mended(&record, offset, with_property_crc)
+    restored(&record, offset, with_property_crc)
 }
 
 fn put(record: &mut [u8], at: usize, bytes: &[u8]) {
@@ -283,14 +283,14 @@ mod tests {
     #[test]
     fn a_length_a_magic_code_or_an_offset_is_worked_out_from_the_rest() {
         let whole = record();
-        assert_eq!(mended(&whole, OFFSET, false).as_ref(), Some(&whole));
+        assert_eq!(restored(&whole, OFFSET, false).as_ref(), Some(&whole));
         let body_len = 84..88;
         let (topic_len, properties_len) = (101..102, 108..110);
         for field in [0..4, 4..8, 28..36, body_len, topic_len, properties_len] {
             for byte in [0, 0xff] {
                 let mut damaged = whole.clone();
                 damaged[field.clone()].fill(byte);
-                let now = mended(&damaged, OFFSET, false);
+                let now = restored(&damaged, OFFSET, false);
                 assert_eq!(now.as_ref(), Some(&whole), "{field:?} of {byte}");
             }
         }
@@ -300,7 +300,7 @@ mod tests {
     fn a_port_that_there_is_not_becomes_none() {
         let mut damaged = record();
         damaged[52..56].fill(0x7f);
-        assert_eq!(mended(&damaged, OFFSET, false), Some(record()));
+        assert_eq!(restored(&damaged, OFFSET, false), Some(record()));
     }
 
     #[test]
@@ -309,7 +309,7 @@ mod tests {
         let zeros_up_to = |end: usize| {
             let mut damaged = whole.clone();
             damaged[..end].fill(0);
-            mended(&damaged, OFFSET, false)
+            restored(&damaged, OFFSET, false)
         };
         assert_eq!(zeros_up_to(11).as_ref(), Some(&whole));
         assert_eq!(zeros_up_to(12), None);
@@ -332,7 +332,7 @@ mod tests {
     fn a_damaged_body_stays_one() {
         let mut damaged = record();
         damaged[90] ^= 3;
-        assert_eq!(mended(&damaged, OFFSET, false), None);
-        assert_eq!(mended(&[0; 300], OFFSET, false), None);
+        assert_eq!(restored(&damaged, OFFSET, false), None);
+        assert_eq!(restored(&[0; 300], OFFSET, false), None);
     }
 }
