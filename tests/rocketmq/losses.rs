@@ -94,7 +94,15 @@ fn stands(log: &BTreeMap<usize, &[u8]>, message: &Message) -> Stands {
     let is_whole = record.len() >= message.size
         && int(message.body - 4) == Some(message.body_len)
         && body.is_some_and(|body| body.is_empty() || rocketmq_crc32(body) == message.body_crc);
-    if is_whole {
+    // Recovery accepts zeroed properties. Unless the keys survive, no application finds the message.
+    let rest = record
+        .get(message.body + message.body_len..message.size)
+        .unwrap_or(&[]);
+    let properties = rest.get(3 + message.name.0.len()..).unwrap_or(&[]);
+    let is_keys = |pair: &[u8]| pair.starts_with(b"KEYS\x01") && !pair.contains(&0);
+    let has_lost_keys =
+        properties.ends_with(&[0]) && !properties.split(|byte| *byte == 2).any(is_keys);
+    if is_whole && !has_lost_keys {
         Stands::AsStored
     } else {
         Stands::Head
