@@ -65,6 +65,11 @@ pub trait Broker: Sync {
         true
     }
 
+    /// Returns true for a file that the broker opens for writing during startup.
+    fn is_written(&self, _path: &StorePath) -> bool {
+        false
+    }
+
     /// Files that no folder shows to be a store, put where they belong.
     fn gather(&self, _dropped: &Store) -> Option<(Store, Vec<Finding>)> {
         None
@@ -460,6 +465,10 @@ pub struct Asked {
     /// What then happens to it in the lab ([`crate::what_if::lab::after`]).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub actions: Vec<Action>,
+    /// The keys of `settings` that come from the broker's settings file, or `None` without such a file. Their values are read as the
+    /// broker reads them, whereas a bad value from the user is an error.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file_settings: Option<BTreeSet<String>>,
 }
 
 impl Asked {
@@ -468,17 +477,37 @@ impl Asked {
         self.edits.is_empty() && self.actions.is_empty()
     }
 
-    /// With the settings of a broker's own file, where nobody asked for others.
+    pub(crate) fn is_from_file(&self, key: &str) -> bool {
+        self.file_settings
+            .as_ref()
+            .is_some_and(|keys| keys.contains(key))
+    }
+
+    /// Adds the settings of the broker's file, except those that are already given. A broker reads one file, so the first one wins.
     pub fn with(&self, conf: Option<&BrokerConf>) -> Self {
         let mut asked = self.clone();
         let Some(conf) = conf else {
             return asked;
         };
         for (key, value) in &conf.settings {
-            asked
-                .settings
-                .entry(key.clone())
-                .or_insert_with(|| value.clone());
+            let is_from_file = conf
+                .file_settings
+                .as_ref()
+                .is_some_and(|keys| keys.contains(key));
+            if !is_from_file || self.file_settings.is_none() {
+                asked
+                    .settings
+                    .entry(key.clone())
+                    .or_insert_with(|| value.clone());
+            }
+        }
+        if let Some(keys) = conf
+            .file_settings
+            .as_ref()
+            .filter(|_| self.file_settings.is_none())
+        {
+            let taken = keys.iter().filter(|key| !self.settings.contains_key(*key));
+            asked.file_settings = Some(taken.cloned().collect());
         }
         if asked.topics.is_empty() {
             asked.topics.clone_from(&conf.topics);
@@ -551,6 +580,9 @@ pub struct BrokerConf {
     pub release: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<i64>,
+    /// See [`Asked::file_settings`]. In a capsule, the other settings were given by the user.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file_settings: Option<BTreeSet<String>>,
 }
 
 impl BrokerConf {
@@ -568,6 +600,7 @@ impl BrokerConf {
     pub fn new(file: StorePath, settings: BTreeMap<String, String>) -> Self {
         Self {
             file,
+            file_settings: Some(settings.keys().cloned().collect()),
             settings,
             topics: BTreeMap::new(),
             release: None,

@@ -3,6 +3,7 @@
 mod dropped;
 pub mod hits;
 mod missing;
+mod owners;
 mod server_log;
 
 use crate::broker::Broker;
@@ -151,19 +152,19 @@ impl Brokers {
         if let Some(capsule) = capsule::open::open(&dropped) {
             return Ok((from_capsule(capsule, &dropped, findings), Cache::default()));
         }
-        let conf = self.0.iter().find_map(|broker| broker.find_conf(&dropped));
+        let folders = self.folders(&dropped);
+        let conf = self.nearest_conf(&dropped, &folders, asked);
         if let Some(conf) = &conf {
             let names: Vec<&str> = conf.settings.keys().map(String::as_str).collect();
-            findings.push(Finding::new(
-                "conf-used",
-                Severity::Info,
-                None,
-                facts! { path = &conf.file, count = names.len(), names = Fact::word(names.join(", ")) },
-            ));
+            let facts = facts! { path = &conf.file, count = names.len(), names = Fact::word(names.join(", ")) };
+            let id = match asked.file_settings {
+                Some(_) => "conf-replaced",
+                None => "conf-used",
+            };
+            findings.push(Finding::new(id, Severity::Info, None, facts));
             // The broker's settings are no part of its store.
             dropped.remove(&conf.file);
         }
-        let folders = self.folders(&dropped);
         let own_log = self.own_log(&dropped, &folders);
         let lesson = take_lesson(&mut dropped);
         let asked = asked.with(conf.as_ref());
@@ -188,6 +189,37 @@ impl Brokers {
             ..opened
         };
         Ok((opened, cache))
+    }
+
+    /// Finds the settings file in the store's folder, or else in the nearest folder above it. Each node can so have its own.
+    fn nearest_conf(
+        self,
+        dropped: &Store,
+        folders: &[StorePath],
+        asked: &Asked,
+    ) -> Option<BrokerConf> {
+        let whole = || {
+            self.0
+                .iter()
+                .find_map(|broker| broker.whole(dropped, folders))
+        };
+        let store = match &asked.store {
+            Some(name) => StorePath::new(name),
+            None => whole()
+                .or(folders.first())
+                .cloned()
+                .unwrap_or_else(|| StorePath::new("")),
+        };
+        let above = |folder: &StorePath| (!folder.as_str().is_empty()).then(|| folder.parent());
+        std::iter::successors(Some(store), above).find_map(|folder| {
+            let inner = (!folder.as_str().is_empty()).then(|| dropped.rooted_at(&folder));
+            let inner = inner.as_ref().unwrap_or(dropped);
+            let conf = self.0.iter().find_map(|broker| broker.find_conf(inner))?;
+            Some(BrokerConf {
+                file: folder.join(conf.file.as_str()),
+                ..conf
+            })
+        })
     }
 
     /// Returns the log of the broker that wrote the first store, or else that of any broker.
@@ -259,6 +291,7 @@ impl Brokers {
         let broker = self.whose(dropped, folder);
         let (mut store, told) = broker.open(dropped, folder, asked);
         findings.extend(told);
+        findings.extend(owners::finding(broker, dropped, folder));
         findings.extend(dropped::tell_unlisted(&mut store, |path| {
             broker.is_read(path)
         }));

@@ -26,6 +26,7 @@ impl Capsule {
             topics: asked.topics.clone(),
             release: asked.release.clone(),
             at: asked.at,
+            file_settings: asked.file_settings.clone(),
             ..BrokerConf::new(StorePath::new(FILE), asked.settings.clone())
         }
     }

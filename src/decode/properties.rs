@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
     let mut found = BTreeMap::new();
     let text: String = bytes.iter().map(|byte| char::from(*byte)).collect();
+    let text = text.replace("\r\n", "\n");
     let mut lines = text.split(['\n', '\r']);
     while let Some(line) = lines.next() {
         let mut line = line.trim_start_matches(BLANKS).to_owned();
@@ -93,5 +94,10 @@ mod tests {
         assert_eq!(of("latin"), Some("\u{e9}"));
         assert_eq!(of("end"), Some(""));
         assert_eq!(found.len(), 10);
+    }
+
+    #[test]
+    fn a_line_continues_across_a_windows_line_end() {
+        assert_eq!(properties(b"levels=1s \\\r\n  5s\r\n")["levels"], "1s 5s");
     }
 }

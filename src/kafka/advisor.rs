@@ -13,6 +13,7 @@ use crate::recovery::advice::Action;
 use crate::recovery::clean_up::{Because, CleanUp};
 use crate::recovery::edit::Edit;
 use crate::recovery::effects::{Effects, Replication};
+use crate::recovery::finding::MIXED_OWNERS;
 use crate::recovery::losses::Loss;
 use crate::recovery::plan::Prerequisite;
 use crate::recovery::{Finding, Progress, Severity};
@@ -26,6 +27,8 @@ const RETENTION: &str = "k-retention";
 
 /// Findings that call for something that no plan does, the most urgent first.
 const PREREQUISITES: &[(&str, Action)] = &[
+    ("k-not-migrated", Action::Configure),
+    (MIXED_OWNERS, Action::Configure),
     (METADATA_TRUNCATED, Action::Restore),
     ("k-not-here", Action::Restore),
     ("k-not-here-deleted", Action::Restore),

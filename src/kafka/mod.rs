@@ -94,6 +94,13 @@ impl broker::Broker for Kafka {
         format::layout::is_read(path)
     }
 
+    fn is_written(&self, path: &StorePath) -> bool {
+        let is_of_segment = |ending: &&str| path.name().ends_with(*ending);
+        let in_partition = || format::layout::dir_name(path.parent().as_str(), &[]).is_some();
+        path.as_str() == format::layout::LOCK
+            || format::layout::OF_A_SEGMENT.iter().any(is_of_segment) && in_partition()
+    }
+
     fn gather(&self, dropped: &Store) -> Option<(Store, Vec<Finding>)> {
         open::loose::gather(dropped)
     }
@@ -129,6 +136,10 @@ impl broker::Broker for Kafka {
         let mut recovered =
             account::recover_without(store, asked, release, with_state, None, progress)?;
         recovered.outcome.findings.splice(0..0, signs);
+        if let Some(at) = asked.at.filter(|_| recovered.outcome.end.is_loaded()) {
+            let blocked = account::retention::blocked(store, &recovered, at);
+            recovered.outcome.findings.extend(blocked);
+        }
         Ok(recovered)
     }
 

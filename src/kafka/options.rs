@@ -1,5 +1,7 @@
 //! The topic settings that recovery reads, by Kafka's own names, and what is assumed where nobody gave them.
 
+pub(crate) mod file;
+
 use super::format::layout;
 use super::release::Policy;
 use crate::broker::Asked;
@@ -116,16 +118,16 @@ impl Settings {
                 .ok_or_else(|| bad("a whole number from 0 to 2147483647"))
         };
         let time = |unit: i64| {
-            let number = java::parse_long(value.trim()).filter(|number| *number >= -1);
+            let number = java::parse_long(value.trim());
             let number = number.ok_or_else(|| bad("a whole number, or -1 for no limit"))?;
             Ok(match number {
-                -1 => -1,
+                ..0 => -1,
                 number => number.saturating_mul(unit),
             })
         };
         match key {
             // They say whose the directory is: see [`super::open::ids`].
-            "process.roles" | "node.id" | "broker.id" => {}
+            "process.roles" | "node.id" | "broker.id" | file::VOTERS | file::ZOOKEEPER => {}
             "segment.bytes" | "internal.segment.bytes" | "log.segment.bytes" => {
                 self.segment_bytes = size()?.into();
             }
@@ -145,7 +147,7 @@ impl Settings {
             }
             "max.message.bytes" | "message.max.bytes" => self.max_message_bytes = size()?,
             "preallocate" | "log.preallocate" => {
-                self.preallocate = match value.trim() {
+                self.preallocate = match value.trim().to_ascii_lowercase().as_str() {
                     "true" => true,
                     "false" => false,
                     _ => return Err(bad("true or false")),
@@ -265,6 +267,10 @@ pub(super) fn choose(asked: &Asked, store: &Store) -> Result<Chosen, BadSetting>
     let (mut ignored, mut offsets_retention) = (Vec::new(), None);
     let mut expirations = BTreeMap::new();
     for (key, value) in &asked.settings {
+        // The broker exits at such a line. The outcome shows how it would start without it.
+        if asked.is_from_file(key) && file::rejected(key, value).is_some() {
+            continue;
+        }
         if key == OFFSETS_RETENTION {
             offsets_retention = Some(positive(key, value)?);
             continue;

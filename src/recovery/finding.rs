@@ -1,8 +1,12 @@
 //! Something a person should know about a store, whether the broker looks at it or not.
 
-use super::fact::Facts;
+use super::fact::{Fact, Facts};
 use super::trace::{Place, RuleId};
+use crate::facts;
 use serde::{Deserialize, Serialize};
+
+/// The broker's user may not write some files of the store.
+pub(crate) const MIXED_OWNERS: &str = "owners-mixed";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -96,6 +100,21 @@ impl Finding {
             }),
             ..Self::new(id, Severity::Warning, place, facts)
         }
+    }
+
+    /// The broker exits because the value of `key` is not of the form `takes`.
+    pub(crate) fn invalid_setting(key: &str, takes: String) -> Self {
+        let facts = facts! { key = Fact::word(key.to_owned()), takes = Fact::word(takes) };
+        Self::beside("setting-invalid", None, facts)
+    }
+
+    /// The broker exits because `given` requires `needs`. Both are in the notation of a settings file.
+    pub(crate) fn unmet_setting(given: &'static str, needs: &'static str) -> Self {
+        Self::beside(
+            "setting-unmet",
+            None,
+            facts! { given = given, needs = needs },
+        )
     }
 
     pub fn limiting(mut self) -> Self {

@@ -15,6 +15,7 @@
 //! | [`timer`] | the timer wheel behind a start, and the messages that wait in it |
 //! | [`positions`] | where consumers go on |
 //! | [`redelivery`] | delayed and transactional messages that are delivered twice after a crash |
+//! | [`delay_offsets`] | whether `delayOffset.json` agrees with the log |
 //! | [`check`] | what is wrong with a store, whether a start looks there or not |
 //! | [`remedies`] | what a person may do before a start, so that fewer messages are lost |
 //! | [`advisor`] | what applications receive after a startup |
@@ -26,6 +27,7 @@ pub mod account;
 mod advisor;
 pub mod check;
 pub mod contents;
+mod delay_offsets;
 pub mod format;
 pub mod open;
 pub mod options;
@@ -98,6 +100,13 @@ impl broker::Broker for RocketMq {
         format::layout::is_read(path)
     }
 
+    fn is_written(&self, path: &StorePath) -> bool {
+        let name = path.name();
+        name.bytes().all(|byte| byte.is_ascii_digit())
+            || ["checkpoint", "lock", "timerwheel", "timercheck"].contains(&name)
+            || path.parent() == format::layout::config_dir() && name.contains(".json")
+    }
+
     fn gather(&self, dropped: &Store) -> Option<(Store, Vec<Finding>)> {
         Some(open::place_loose::place(dropped))
     }
@@ -126,13 +135,18 @@ impl broker::Broker for RocketMq {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Recovered, BadRequest> {
         let (release, signs) = Release::choose(asked.release.as_deref(), store, narrow)?;
+        let asked = &*options::file::for_release(asked, &release);
         let mut recovered =
             account::recover_without(store, asked, release.clone(), with_state, None, progress)?;
         // Where its files cannot be read there is a verdict all the same.
         let _ = timer::follow(store, &mut recovered, asked, &release);
         let _ = redelivery::add_findings(store, &mut recovered, &release);
+        let is_slave = open::replication::is_fixed_slave(store, asked, &options_of(store, asked));
+        if !is_slave {
+            let _ = delay_offsets::add_findings(store, &mut recovered, &release);
+        }
         let findings = &mut recovered.outcome.findings;
-        if open::replication::is_fixed_slave(store, asked, &options_of(store, asked)) {
+        if is_slave {
             findings.retain(|finding| !redelivery::ONLY_ON_MASTERS.contains(&finding.id.as_str()));
         }
         if open::parts::missing(store).contains(&format::layout::consume_queue_dir()) {
@@ -144,11 +158,13 @@ impl broker::Broker for RocketMq {
 
     fn foresee(&self, store: &Store, asked: &Asked) -> Result<Foreseen, BadRequest> {
         let (release, _) = Release::choose(asked.release.as_deref(), store, narrow)?;
+        let asked = &*options::file::for_release(asked, &release);
         Ok(account::foresee(store, asked, &release)?)
     }
 
     fn glance(&self, listed: &Store, asked: &Asked) -> Result<Foreseen, BadRequest> {
         let (release, _) = Release::choose(asked.release.as_deref(), listed, narrow)?;
+        let asked = &*options::file::for_release(asked, &release);
         Ok(account::glance(listed, asked, &release)?)
     }
 
@@ -161,6 +177,7 @@ impl broker::Broker for RocketMq {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Moments, BadRequest> {
         let (release, _) = Release::choose(asked.release.as_deref(), store, narrow)?;
+        let asked = &*options::file::for_release(asked, &release);
         Ok(account::moments(
             store, asked, &release, stretch, most, progress,
         )?)
@@ -184,6 +201,9 @@ impl broker::Broker for RocketMq {
         if let Err(unread) = store.is_listed() {
             return Ok(Checked::of_a_part(&outcome.broker, unread));
         }
+        let release =
+            Release::parse(&outcome.broker.release).unwrap_or_else(|_| Release::assumed());
+        let asked = &*options::file::for_release(asked, &release);
         Ok(check::validate(store, asked, outcome, progress)?)
     }
 
@@ -239,7 +259,17 @@ impl broker::Broker for RocketMq {
     }
 
     fn needed(&self, store: &Store, asked: &Asked, outcome: &Outcome) -> Option<Remedy> {
-        remedies::needed(store, outcome, &options_of(store, asked)).ok()?
+        let needed = remedies::needed(store, outcome, &options_of(store, asked)).ok()?;
+        let release = Release::parse(&outcome.broker.release).ok()?;
+        let mut remedy = needed.or_else(|| delay_offsets::remedy(store, outcome, release.known))?;
+        for edit in &mut remedy.edits {
+            if let Edit::Set { setting, .. } = edit
+                && let Some(old) = options::file::old_spelling(setting, &release)
+            {
+                old.clone_into(setting);
+            }
+        }
+        Some(remedy)
     }
 
     fn shortcuts(&self, store: &Store, asked: &Asked) -> Result<Vec<Remedy>, ReadError> {

@@ -1,5 +1,7 @@
 //! The settings of `MessageStoreConfig` that recovery reads, by the broker's own names, and what is assumed where nobody gave them.
 
+pub(crate) mod file;
+
 use super::format::layout::{self, EPOCHS, IDENTITY, Layout, Role};
 use super::format::{beside, index_geometry};
 use super::format::{consume_queue, index_file};
@@ -8,9 +10,9 @@ use super::rules;
 use crate::broker::Asked;
 pub use crate::broker::BadSetting;
 use crate::decode::{java, num};
-use crate::recovery::Fact;
 use crate::recovery::outcome::{OptionsUsed, Source};
 use crate::recovery::release::InForce;
+use crate::recovery::{Fact, Finding};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -245,6 +247,8 @@ pub const CLEAN_UP: [&str; 5] = [
 /// Where a broker listens: its store knows nothing of them.
 pub const PORTS: [&str; 2] = ["listenPort", "haListenPort"];
 
+pub(crate) const NAME_SERVERS: &str = "namesrvAddr";
+
 /// Settings that say whether a node has other replicas. They affect the advice and not the startup.
 pub(crate) const ROLE: [&str; 3] = ["brokerRole", "brokerId", "dLegerPeers"];
 
@@ -353,7 +357,7 @@ impl Options {
                 .filter(|size| *size > 0)
                 .ok_or_else(|| bad("a whole number from 1 to 2147483647"))
         };
-        let flag = || match value.trim() {
+        let flag = || match value.trim().to_ascii_lowercase().as_str() {
             "true" => Ok(true),
             "false" => Ok(false),
             _ => Err(bad("true or false")),
@@ -412,7 +416,7 @@ impl Options {
                 self.file_reserved_time =
                     java::parse_int(value.trim()).ok_or_else(|| bad("a number of hours"))?;
             }
-            "deleteWhen" => value.trim().clone_into(&mut self.delete_when),
+            "deleteWhen" => value.clone_into(&mut self.delete_when),
             "diskMaxUsedSpaceRatio" => self.disk_max_used_space_ratio = size()?,
             "diskSpaceCleanForciblyRatio" => self.disk_space_clean_forcibly_ratio = size()?,
             "cleanFileForciblyEnable" => self.clean_file_forcibly_enable = flag()?,
@@ -420,7 +424,7 @@ impl Options {
             "timerPrecisionMs" => self.timer.precision_ms = precision(size()?),
             "timerRollWindowSlot" => self.timer.roll_window_slot = i64::from(size()?),
             "mappedFileSizeTimerLog" => self.timer.mapped_file_size_timer_log = size()?,
-            _ => return Ok(PORTS.contains(&key) || ROLE.contains(&key)),
+            _ => return Ok(PORTS.contains(&key) || ROLE.contains(&key) || key == NAME_SERVERS),
         }
         Ok(true)
     }
@@ -457,6 +461,15 @@ impl Options {
     }
 }
 
+/// Returns false if `UtilAll#isItTimeToDo` throws at the first hour of `deleteWhen`. Retention then never runs.
+pub(crate) fn is_hour_list(delete_when: &str) -> bool {
+    delete_when
+        .split(';')
+        .next()
+        .and_then(java::parse_int)
+        .is_some()
+}
+
 /// `getMappedFileSizeConsumeQueue` rounds up to whole units.
 fn whole_units(size: i32) -> i32 {
     let units = num::java_div(i64::from(size).saturating_add(19), 20);
@@ -474,6 +487,8 @@ pub struct Chosen {
     pub options: Options,
     pub used: OptionsUsed,
     pub ignored: Vec<String>,
+    /// About lines of `broker.conf` that do not do what they say.
+    pub findings: Vec<Finding>,
 }
 
 /// Takes what was asked; reads file sizes off the files; takes the broker's defaults for the rest, and says so.
@@ -492,7 +507,9 @@ pub fn choose(asked: &Asked, store: &Store, layout: &Layout) -> Result<Chosen, B
     }
     // Who writes both forms and has no files of units has lost them.
     let twice = asked.settings.get(DOUBLE_WRITE);
-    if beside::queues_are_in_rocksdb(layout) && twice.is_none_or(|on| on.trim() != "true") {
+    if beside::queues_are_in_rocksdb(layout)
+        && twice.is_none_or(|on| !on.trim().eq_ignore_ascii_case("true"))
+    {
         "defaultRocksDB".clone_into(&mut options.store_type);
         assumed.insert("storeType".to_owned(), Source::Files);
     }
@@ -532,9 +549,12 @@ pub fn choose(asked: &Asked, store: &Store, layout: &Layout) -> Result<Chosen, B
         assumed.insert("maxIndexNum".to_owned(), Source::Files);
     }
     let mut ignored = Vec::new();
-    for (key, value) in &asked.settings {
+    let resolved = file::resolve(asked, &options);
+    for (key, value) in &resolved.settings {
         if options.set(key, value)? {
-            assumed.remove(key);
+            if assumed.remove(key).is_some() && resolved.defaulted.contains(&key.as_str()) {
+                assumed.insert(key.clone(), Source::Default);
+            }
         } else if !NOT_FOLLOWED.contains(&key.as_str()) || value.trim() == "true" {
             ignored.push(key.clone());
         }
@@ -552,6 +572,7 @@ pub fn choose(asked: &Asked, store: &Store, layout: &Layout) -> Result<Chosen, B
             at: None,
         },
         ignored,
+        findings: resolved.findings,
     })
 }
 

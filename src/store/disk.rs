@@ -42,8 +42,18 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
     }
     fs::read_dir(root)?;
     store.lie_on(space(root));
+    #[cfg(unix)]
+    store.accesses.note(&StorePath::new(""), &meta);
+    #[cfg(target_os = "linux")]
+    if rustix::fs::access(root, rustix::fs::Access::WRITE_OK).is_err() {
+        store.accesses.is_read_only_here = true;
+    }
     walk(root, |path, met| {
         let inner = inside(root, path);
+        #[cfg(unix)]
+        if let Met::Folder(meta) | Met::File(meta) = &met {
+            store.accesses.note(&inner, meta);
+        }
         match met {
             Met::Folder(_) => store.insert_dir(inner),
             Met::File(meta) => match file(path, &meta) {

@@ -2,6 +2,7 @@
 //!
 //! Not here: what a path means (that is each broker's `role`), and writes (see [`overlay`]).
 
+pub(crate) mod access;
 pub mod archive;
 pub mod as_tar;
 pub mod as_zip;
@@ -135,6 +136,8 @@ pub struct Store {
     /// What was worked out from exactly these files, when more of their bytes were at hand.
     told: Option<Rc<dyn Any>>,
     disk: Option<Disk>,
+    /// Known only for a folder as it was opened on disk.
+    pub(crate) accesses: access::Accesses,
 }
 
 /// How full the disk is on which a store lies.

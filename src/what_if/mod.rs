@@ -147,6 +147,9 @@ fn with_settings(asked: &Asked, edits: &[Edit]) -> Asked {
     for edit in edits {
         if let Edit::Set { setting, value } = edit {
             asked.settings.insert(setting.clone(), value.clone());
+            if let Some(keys) = &mut asked.file_settings {
+                keys.remove(setting);
+            }
             for topic in asked.topics.values_mut() {
                 if let Some(own) = topic.get_mut(setting) {
                     own.clone_from(value);

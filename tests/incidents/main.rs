@@ -3,9 +3,13 @@
 #[cfg(unix)]
 mod advice;
 #[cfg(unix)]
-mod reads;
-#[cfg(unix)]
 mod live;
+#[cfg(unix)]
+mod reads;
 mod released;
 mod scratch;
 mod screen;
+#[cfg(unix)]
+mod settings;
+#[cfg(unix)]
+mod startup;

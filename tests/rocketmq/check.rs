@@ -454,6 +454,7 @@ fn every_kind_has_a_made_case() {
             "clean-up-",
             "compaction-",
             "conf-",
+            "delay-offset-",
             "dledger-",
             "hazard-",
             "lock-",
@@ -484,8 +485,14 @@ fn every_kind_has_a_made_case() {
                 "empty",
                 "losses-unread",
                 "not-a-store",
+                "owners-mixed",
                 "parts-missing",
+                "retention-blocked",
+                "setting-invalid",
+                "setting-topic-unknown",
+                "setting-unmet",
                 "several-stores",
+                "store-read-only",
             ]
             .contains(&id)
             || ["log-copy", "log-elsewhere", "log-root-missing", "log-roots"].contains(&id)

@@ -213,9 +213,8 @@ fn assess(
 /// A mistyped `--set` key, or an unreadable file that the broker does not use, changes nothing. The answer alone would not show that.
 fn note_ignored_input(call: &Call, outcome: &Outcome) {
     let findings = outcome.findings.iter();
-    for finding in findings
-        .filter(|finding| ["setting-ignored", "unlisted-aside"].contains(&finding.id.as_str()))
-    {
+    let ignored = ["setting-ignored", "setting-topic-unknown", "unlisted-aside"];
+    for finding in findings.filter(|finding| ignored.contains(&finding.id.as_str())) {
         note(&call.language.finding(finding).to_string());
     }
 }

@@ -2,9 +2,11 @@
 //! `LogManager#isStrayKraftReplica`; from 3.6.1 on their folders are renamed, before, they are deleted.
 
 use super::consumer::{Loaded, Served};
+use crate::broker::Asked;
 use crate::facts;
 use crate::kafka::format::layout::{self, DirMark};
-use crate::kafka::open::cluster::{is_of_kraft, node};
+use crate::kafka::open::boot;
+use crate::kafka::open::cluster::{is_of_kraft, node, property};
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::start::Starting;
 use crate::kafka::start::load_log::Log;
@@ -19,16 +21,26 @@ pub(crate) enum Why {
     NoTopicId,
     /// Its topic is unknown, or other brokers have the partition.
     Stray,
+    /// The directory was written under ZooKeeper, and no migration has brought its topics into KRaft's metadata.
+    NotMigrated,
 }
 
 pub(crate) fn set_aside(
     broker: &Starting<'_>,
+    asked: &Asked,
     image: Option<&ClusterImage>,
 ) -> BTreeMap<StorePath, Why> {
     let store = broker.store;
-    if !is_of_kraft(store, &StorePath::new(layout::META_PROPERTIES)) {
+    let meta = StorePath::new(layout::META_PROPERTIES);
+    let is_of_zookeeper = property(store, &meta, "version").as_deref() == Some("0");
+    if !(is_of_kraft(store, &meta) || is_of_zookeeper && boot::runs_kraft(asked)) {
         return BTreeMap::new();
     }
+    // A migration uses separate controllers, and leaves the topics in the broker's copy of the metadata.
+    let is_not_migrated = is_of_zookeeper
+        && image.map_or(boot::has_role(asked, "controller"), |image| {
+            image.topic_ids().is_empty()
+        });
     let node = node(store);
     let is_stray = |log: &Log| {
         let image = image.zip(node).zip(log.topic_id.as_deref());
@@ -43,6 +55,7 @@ pub(crate) fn set_aside(
             .get(&log.dir.join(layout::PARTITION_METADATA))
             .is_none();
         let why = match has_no_id {
+            _ if is_not_migrated && log.dir.as_str() != layout::METADATA_DIR => Why::NotMigrated,
             true if broker.policy.sets_strays_aside => Why::NoTopicId,
             false if is_stray(log) => Why::Stray,
             _ => return None,
@@ -93,16 +106,26 @@ pub(crate) fn already_stray(partitions: &[Served]) -> Option<Finding> {
 }
 
 /// What tells of such partitions.
-pub(crate) const TOLD_BY: [&str; 3] = ["k-no-topic-id", "k-not-here", "k-not-here-deleted"];
+pub(crate) const TOLD_BY: [&str; 4] = [
+    "k-no-topic-id",
+    "k-not-here",
+    "k-not-here-deleted",
+    "k-not-migrated",
+];
 
 /// One for each reason.
 pub(crate) fn findings(broker: &Starting<'_>, aside: &BTreeMap<StorePath, Why>) -> Vec<Finding> {
-    let [no_topic_id, stray, deleted] = TOLD_BY;
+    let [no_topic_id, stray, deleted, not_migrated] = TOLD_BY;
     let strays = match broker.policy.knows_stray {
         true => stray,
         false => deleted,
     };
-    let told = [(Why::NoTopicId, no_topic_id), (Why::Stray, strays)].map(|(why, id)| {
+    let told = [
+        (Why::NoTopicId, no_topic_id),
+        (Why::Stray, strays),
+        (Why::NotMigrated, not_migrated),
+    ]
+    .map(|(why, id)| {
         let logs = broker.logs.iter();
         let logs: Vec<&Log> = logs
             .filter(|log| aside.get(&log.dir) == Some(&why))

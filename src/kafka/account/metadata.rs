@@ -5,10 +5,11 @@ use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::open::cluster::property;
 use crate::kafka::open::cluster_image::ClusterImage;
+use crate::kafka::open::narrow::release_line;
 use crate::kafka::release::Release;
 use crate::kafka::start::Starting;
 use crate::recovery::partition::PartitionFate;
-use crate::recovery::{Finding, Hazard, Outcome, Place, Severity};
+use crate::recovery::{Fact, Finding, Hazard, Outcome, Place, Severity};
 use crate::store::{Store, StorePath};
 
 const HOLE: &str = "k-metadata-hole";
@@ -73,6 +74,21 @@ pub(crate) fn cut(partitions: &[PartitionFate]) -> Option<Finding> {
     let mut finding = Finding::new("k-metadata-cut", Severity::Error, place, facts);
     finding.hazard = Some(Hazard::default());
     (end < was).then_some(finding)
+}
+
+/// A node exits when it replays a `metadata.version` that a later version introduced, or that 4.0 no longer supports.
+pub(crate) fn unsupported_version(image: &ClusterImage, release: &Release) -> Option<Finding> {
+    /// 3.3-IV3
+    const OLDEST_SINCE_4: i64 = 7;
+    let level = image.version_level?;
+    let needs = match release_line(level) {
+        Some(line) if !release.is_since(line) => format!(">= {line}"),
+        _ if level < OLDEST_SINCE_4 && release.is_since("4.0") => "<= 3.9".to_owned(),
+        _ => return None,
+    };
+    let facts = facts! { level = level, release = Fact::word(release.asked.clone()), needs = Fact::word(needs) };
+    let place = Place::whole(&StorePath::new(layout::METADATA_DIR), 0);
+    Some(Finding::beside("k-metadata-version", Some(place), facts))
 }
 
 /// The log opens all the same. Whether the node gets over it shows when it replays the records, which waits for the other nodes.

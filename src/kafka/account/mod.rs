@@ -40,7 +40,7 @@ use super::format::layout;
 use super::open::cluster::{locked, node};
 use super::open::cluster_image::ClusterImage;
 use super::open::replicas::Replicas;
-use super::open::{bootstrap, ids};
+use super::open::{boot, bootstrap, ids};
 use super::release::{FAMILY, Release};
 use super::start::{Failure, Run, Starting, Thrown, seen};
 use super::{options, rules};
@@ -124,7 +124,11 @@ pub fn recover_without(
         Ok(sums) => (sums, end),
         Err(error) => (Default::default(), end_of(&Err(error.into()), None)),
     };
-    let aside = aside::set_aside(&broker, image.as_ref().filter(|_| !refetches_metadata));
+    let aside = aside::set_aside(
+        &broker,
+        asked,
+        image.as_ref().filter(|_| !refetches_metadata),
+    );
     let partitions = broker.partitions(&sums);
     let marks = broker.marks();
     let files = broker.file_fates(&end);
@@ -142,7 +146,14 @@ pub fn recover_without(
     findings.extend(absent(&broker));
     findings.extend(forgotten(&broker));
     findings.extend(locked(store));
+    findings.extend(boot::findings(store, asked, &release));
     findings.extend(ids::finding(store, asked));
+    findings.extend(
+        image
+            .as_ref()
+            .and_then(|image| metadata::unsupported_version(image, &release)),
+    );
+    findings.extend(unknown_topics(store, asked));
     findings.extend(bootstrap::finding(store, &release));
     let log_starts = broker.seen.log_starts.offsets.as_ref();
     findings.extend(full_disk::half_written(store, log_starts));
@@ -221,6 +232,24 @@ pub fn foresee(store: &Store, asked: &Asked, release: &Release) -> Result<Forese
         .flatten()
         .map(|bytes| bytes.saturating_add(before));
     Ok(Foreseen::of(&trace, reads, is_refused))
+}
+
+/// Reports topics that the user gave settings for and that have no partition here. The name is probably mistyped.
+fn unknown_topics(store: &Store, asked: &Asked) -> impl Iterator<Item = Finding> {
+    let has_partition = |topic: &str| {
+        let mut names = store
+            .dirs()
+            .filter_map(|dir| layout::dir_name(dir.as_str(), &layout::DirMark::ALL));
+        names.any(|name| name.topic == topic)
+    };
+    let unknown = asked
+        .topics
+        .keys()
+        .filter(move |topic| !has_partition(topic));
+    unknown.map(|topic| {
+        let facts = facts! { topic = Fact::topic(topic.as_str()) };
+        Finding::new("setting-topic-unknown", Severity::Info, None, facts)
+    })
 }
 
 fn end_of(loaded: &Run, offline: Option<&Failure>) -> End {

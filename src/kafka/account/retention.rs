@@ -18,7 +18,7 @@ use crate::kafka::start::batches::small_file;
 use crate::kafka::start::segment::Segment;
 use crate::recovery::clean_up::{Because, CleanUp, Goes};
 use crate::recovery::outcome::StageName;
-use crate::recovery::{Finding, Place, Severity};
+use crate::recovery::{Fact, Finding, Hazard, Place, Severity};
 use crate::store::{Store, StorePath};
 
 /// A segment that goes.
@@ -90,6 +90,50 @@ pub(crate) fn clean_up(found: &Store, started: &Recovered, at: i64) -> CleanUp {
         clean_up.tell(finding, sum.emptied.is_some());
     }
     clean_up
+}
+
+/// Reports partitions in which retention by time stops at a segment with a timestamp in the future, and so keeps all later ones too.
+pub(crate) fn blocked(found: &Store, started: &Recovered, at: i64) -> Option<Finding> {
+    const DAY: i64 = 86_400_000;
+    let loaded = started.memory.downcast_ref::<Loaded>()?;
+    let ready = started
+        .stages
+        .iter()
+        .find(|stage| stage.name == StageName::Load)?;
+    let progress = &mut |_| {};
+    let mut broker = loaded.broker(found, &ready.after, progress);
+    let served = loaded
+        .partitions
+        .iter()
+        .filter(|log| !log.is_aside && log.name.mark == DirMark::None);
+    let mut blocked = served
+        .filter(|log| log.segments.len() > 1)
+        .filter_map(|log| {
+            let retention = loaded.options.retention(&log.name.topic);
+            if !retention.deletes || retention.ms < 0 {
+                return None;
+            }
+            let old = old_segments(&mut broker, log, retention, at).len();
+            let first_kept = log.segments.values().nth(old)?;
+            let time = newest_record(&mut broker, first_kept)?;
+            let written = found
+                .get(&first_kept.path())
+                .and_then(|file| file.modified());
+            let now = at.max(written.unwrap_or(at));
+            (time.saturating_sub(now) > DAY).then(|| (first_kept.path(), time))
+        });
+    let (path, time) = blocked.next()?;
+    let partitions = blocked.count().saturating_add(1);
+    let facts =
+        facts! { path = &path, timestamp = Fact::word(time.to_string()), partitions = partitions };
+    let mut finding = Finding::new(
+        "k-retention-blocked",
+        Severity::Warning,
+        Some(Place::whole(&path, 0)),
+        facts,
+    );
+    finding.hazard = Some(Hazard::default());
+    Some(finding)
 }
 
 impl Sum {

@@ -2,6 +2,7 @@
 //!
 //! | file | tells |
 //! |---|---|
+//! | `boot` | whether a broker starts with its settings |
 //! | [`bootstrap`] | whether a broker starts with what `kafka-storage.sh` left there |
 //! | [`cluster`] | whose it is |
 //! | [`cluster_image`] | what the cluster knows of its partitions |
@@ -12,6 +13,7 @@
 //! | [`server_properties`] | the settings that somebody gave the broker |
 //! | [`parts`] | which files of a directory did not come along with its partitions |
 
+pub(crate) mod boot;
 pub mod bootstrap;
 pub mod cluster;
 pub mod cluster_image;

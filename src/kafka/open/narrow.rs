@@ -56,7 +56,7 @@ pub fn narrow(store: &Store) -> Result<Narrowed<Known>, ReadError> {
 }
 
 /// Returns the release line that introduced a level of `metadata.version`. Source: `MetadataVersion` (4.4).
-fn release_line(level: i64) -> Option<&'static str> {
+pub(crate) fn release_line(level: i64) -> Option<&'static str> {
     const FIRST_LEVELS: [(i64, &str); 12] = [
         (4, "3.3"),
         (8, "3.4"),

@@ -5,6 +5,7 @@ use super::cluster::is_of_kraft;
 use crate::broker::BrokerConf;
 use crate::kafka::format::layout::META_PROPERTIES;
 use crate::kafka::options::SETTINGS;
+use crate::kafka::options::file::{VOTERS, ZOOKEEPER, rejected};
 use crate::store::{ReadAt, Store, StorePath};
 
 /// Keys of which one at least stands in every broker's file.
@@ -46,7 +47,11 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     let all = BrokerConf::all_in(bytes)?;
     let is_brokers = all.keys().any(|key| USUAL.contains(&key.as_str()));
     let settings = all.into_iter();
-    let settings = settings.filter(|(key, _)| SETTINGS.contains(&key.as_str()));
+    let settings = settings.filter(|(key, value)| {
+        SETTINGS.contains(&key.as_str())
+            || [VOTERS, ZOOKEEPER].contains(&key.as_str())
+            || rejected(key, value).is_some()
+    });
     is_brokers.then(|| BrokerConf::new(file, settings.collect()))
 }
 

@@ -23,7 +23,7 @@ use crate::rocketmq::contents::running::Running;
 use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::index_file::header_of;
 use crate::rocketmq::format::layout;
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::{Options, is_hour_list};
 use crate::rocketmq::release::Release;
 use crate::store::{Disk, ReadAt, ReadError, Store};
 use std::collections::BTreeMap;
@@ -121,6 +121,7 @@ pub(crate) fn after_startup(
     // A broker that never becomes ready deletes nothing. DLedger has its own retention, which is not simulated.
     match Running::of(started, release)
         .filter(|running| running.serves && !options.dledger_commit_log)
+        .filter(|_| is_hour_list(&options.delete_when))
     {
         Some(running) => clean_up(found, started, running, &options, at),
         None => Ok(CleanUp::default()),
@@ -168,6 +169,22 @@ fn clean_up(
     if old > at_once {
         let finding = cleaning.finding("clean-up-old", at_once, old, 0)?;
         cleaning.clean_up.tell(finding, was_away);
+    }
+    let first_kept = running.memory.log.files.get(old);
+    let written = cleaning.ages.written(old)?;
+    // If the last file is as new, the startup time that was given is in the past.
+    let last = cleaning
+        .ages
+        .by_host(running.memory.log.files.len().saturating_sub(1));
+    let now = at.max(last.unwrap_or(at));
+    if let Some((file, time)) =
+        first_kept.zip(written.filter(|time| time.saturating_sub(now) > 24 * HOUR))
+    {
+        let path = running.disk.path(file.file);
+        let facts = facts! { path = &path, time = time };
+        let place = Some(Place::whole(&path, 0));
+        let finding = Finding::new("retention-blocked", Severity::Warning, place, facts);
+        cleaning.clean_up.tell(finding, false);
     }
     let by_messages = cleaning.ages.too_old_by_messages(at);
     if by_messages > all {

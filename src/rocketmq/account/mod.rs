@@ -91,6 +91,7 @@ pub fn recover_without(
         index_entries_lost: index_lost.entries,
     };
     let mut findings = findings(store, &layout, &chosen.ignored);
+    findings.append(&mut chosen.findings);
     findings.extend(beside::findings(store, &layout, &chosen.options));
     findings.extend(boot::findings(store, asked, &release));
     if broker.followed_dledger().is_some() {

@@ -20,6 +20,7 @@ use crate::facts;
 use crate::recovery::advice::Action;
 use crate::recovery::clean_up::CleanUp;
 use crate::recovery::effects::{Effects, Replication};
+use crate::recovery::finding::MIXED_OWNERS;
 use crate::recovery::losses::{Loss, LossCount, LossFate};
 use crate::recovery::plan::Prerequisite;
 use crate::recovery::{Finding, Progress, Severity};
@@ -35,6 +36,7 @@ const MISSING_DATA: &[(&str, Action)] = &[
 
 /// Findings about the node's own files that call for something that no plan does, the most urgent first.
 const LOCAL_PREREQUISITES: &[(&str, Action)] = &[
+    (MIXED_OWNERS, Action::Configure),
     ("compaction-cut", Action::Restore),
     ("compaction-passed-by", Action::Restore),
     ("clean-up-forced", Action::Configure),
@@ -52,7 +54,9 @@ const CONSUMER_PREREQUISITES: &[(&str, Action)] = &[
     ("positions-old", Action::Restore),
     ("positions-delayed-twice", Action::Start),
     ("hazard-delivered-again", Action::Restore),
+    ("delay-offset-stuck", Action::Start),
     ("positions-topic-gone", Action::Start),
+    ("positions-queues-hidden", Action::Start),
     ("positions-unconfirmed", Action::Start),
     ("positions-beyond-again", Action::Start),
     ("positions-beyond", Action::Start),

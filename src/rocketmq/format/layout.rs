@@ -137,6 +137,7 @@ pub const CONSUMER_OFFSETS: &str = "consumerOffset.json";
 pub const GROUPS: &str = "subscriptionGroup.json";
 pub const FILTERS: &str = "consumerFilter.json";
 pub const ORDER_INFO: &str = "consumerOrderInfo.json";
+pub(crate) const TIMER_METRICS: &str = "timermetrics";
 pub const DELAY_OFFSETS: &str = "delayOffset.json";
 
 /// Where clients that broadcast keep their positions, in the home folder of each: `.rocketmq_offsets/CLIENT/GROUP/offsets.json`.

@@ -1,4 +1,4 @@
-//! What ends a start though the store is sound: its `lock`, and the ports that `broker.conf` names.
+//! What ends a start though the store is sound: its `lock`, and the ports, role and name servers in `broker.conf`.
 //!
 //! Source: `BrokerStartup`, `BrokerController#initialize`, `DefaultMessageStore#start`. Not here: ports that another program has taken,
 //! of which no file tells.
@@ -8,15 +8,54 @@ use crate::decode::java;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Place};
 use crate::rocketmq::format::layout;
-use crate::rocketmq::options::PORTS;
+use crate::rocketmq::options::{NAME_SERVERS, Options, PORTS, file};
 use crate::rocketmq::release::Release;
 use crate::store::Store;
 
 pub fn findings(store: &Store, asked: &Asked, release: &Release) -> Vec<Finding> {
     lock(store)
         .into_iter()
+        .chain(settings(asked, release))
         .chain(ports(asked, release))
         .collect()
+}
+
+/// The checks that `BrokerStartup` makes before it creates the broker.
+fn settings(asked: &Asked, release: &Release) -> Option<Finding> {
+    let settings = file::resolve(asked, &Options::default());
+    let is_on = |key| settings.get(key) == Some("true");
+    let is_address = |address: &str| {
+        let port = address
+            .rsplit_once(':')
+            .and_then(|(_, port)| java::parse_int(port));
+        port.is_some_and(|port| u16::try_from(port).is_ok())
+    };
+    let is_checked = |servers: &&str| !servers.trim().is_empty() || !release.is_since("5.0.0");
+    let servers = settings.get(NAME_SERVERS).filter(is_checked);
+    // Without a file, a missing id is unknown and not 0.
+    let id = settings.get("brokerId").and_then(java::parse_long);
+    let has_master_id = id.map_or(asked.is_from_file("brokerRole"), |id| id <= 0);
+    if servers.is_some_and(|servers| !servers.trim_end_matches(';').split(';').all(is_address)) {
+        Some(Finding::invalid_setting(
+            NAME_SERVERS,
+            "HOST:PORT;HOST:PORT".to_owned(),
+        ))
+    } else if settings.get("brokerRole") == Some("SLAVE")
+        && has_master_id
+        && !is_on("enableControllerMode")
+    {
+        Some(Finding::unmet_setting("brokerRole=SLAVE", "brokerId > 0"))
+    } else if is_on("enableControllerMode")
+        && is_on("enableDLegerCommitLog")
+        && release.is_since("5.1.1")
+    {
+        Some(Finding::unmet_setting(
+            "enableControllerMode=true",
+            "enableDLegerCommitLog=false",
+        ))
+    } else {
+        None
+    }
 }
 
 /// One that was left behind is in nobody's way.

@@ -2,9 +2,7 @@
 //! what the files cannot.
 
 use crate::broker::BrokerConf;
-use crate::rocketmq::options::{
-    CLEAN_UP, COMPACTION, FORMS, NOT_FOLLOWED, OF_QUEUES, PORTS, ROLE, SETTINGS, TIMER,
-};
+use crate::rocketmq::options::{NOT_FOLLOWED, file};
 use crate::store::{ReadAt, Store, StorePath};
 
 /// Keys of which one at least stands in every broker's file: it tells such a file from any other.
@@ -36,18 +34,7 @@ fn has_conf_name(name: &str) -> bool {
 /// None where it is no broker's file of settings, or cannot be read.
 pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     let all = BrokerConf::all_in(bytes)?;
-    let lists: [&[&str]; 9] = [
-        &ROLE,
-        &PORTS,
-        &SETTINGS,
-        &FORMS,
-        &OF_QUEUES,
-        &CLEAN_UP,
-        &TIMER,
-        &COMPACTION,
-        &NOT_FOLLOWED,
-    ];
-    let is_known = |key: &str| lists.iter().any(|list| list.contains(&key));
+    let is_known = |key: &str| file::meant_by(key).is_some();
     let is_brokers = all
         .keys()
         .any(|key| is_known(key) || USUAL.contains(&key.as_str()));
@@ -60,7 +47,7 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
 
 /// What is not followed limits a verdict only where it is on.
 fn decides(key: &str, value: &str) -> bool {
-    !NOT_FOLLOWED.contains(&key) || value.trim() == "true"
+    !NOT_FOLLOWED.contains(&key) || !value.trim().eq_ignore_ascii_case("false")
 }
 
 #[cfg(test)]

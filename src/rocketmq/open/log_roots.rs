@@ -147,7 +147,7 @@ fn named<'f>(folders: &'f [Folder], setting: &str, findings: &mut Vec<Finding>) 
     let mut chosen: Vec<&Folder> = Vec::new();
     for path in setting.split(',').map(str::trim) {
         let parts_in_common = |folder: &Folder| {
-            let asked = path.rsplit('/').filter(|part| !part.is_empty());
+            let asked = path.rsplit(['/', '\\']).filter(|part| !part.is_empty());
             let there = folder.path.as_str().rsplit('/');
             asked.zip(there).take_while(|(a, b)| a == b).count()
         };

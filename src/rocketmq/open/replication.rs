@@ -3,11 +3,12 @@
 use crate::broker::Asked;
 use crate::recovery::effects::Replication;
 use crate::rocketmq::format::layout;
-use crate::rocketmq::options::{Options, ROLE};
+use crate::rocketmq::options::{Options, ROLE, file};
 use crate::store::Store;
 
 pub(crate) fn of(store: &Store, asked: &Asked, options: &Options) -> Replication {
-    let [role, _, peers] = ROLE.map(|key| asked.settings.get(key).map(|value| value.trim()));
+    let settings = file::resolve(asked, options);
+    let [role, _, peers] = ROLE.map(|key| settings.get(key));
     if layout::dledger_dir(store).is_some() {
         let has_one_node = peers.is_some_and(|peers| !peers.trim_end_matches(';').contains(';'));
         return if has_one_node {

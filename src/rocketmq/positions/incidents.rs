@@ -48,6 +48,7 @@ pub fn find(
         // Every broker writes both files: where neither is, they did not come along.
         if has(found, layout::TOPICS) || has(found, layout::GROUPS) {
             topics_gone(loaded, tables, &positions.topics, &mut notes);
+            queues_hidden(tables, &positions.topics, &mut notes);
         }
         if found.get(&layout::abort_file()).is_some() && !tables.positions.is_empty() {
             let facts = facts! { path = &place.file };
@@ -219,6 +220,38 @@ fn topics_gone(loaded: &[Loaded], tables: &Tables, queues: &[QueueEnds], notes: 
             Place::whole(&layout::consume_queue_dir().join(topic), 0),
             facts,
         );
+    }
+}
+
+/// Reports unconsumed messages in queues that consumers do not read, because the topic's `readQueueNums` is too low.
+fn queues_hidden(tables: &Tables, queues: &[QueueEnds], notes: &mut Notes) {
+    for of_topic in queues.chunk_by(|a, b| a.topic == b.topic) {
+        let topic = of_topic.first().map(|queue| &queue.topic);
+        let topic = topic.filter(|topic| !OWN_TOPICS.iter().any(|own| topic.starts_with(own)));
+        let Some((topic, config)) = topic.and_then(|topic| tables.topics.get_key_value(topic))
+        else {
+            continue;
+        };
+        let (mut messages, mut needed) = (0u64, 0);
+        for queue in of_topic
+            .iter()
+            .filter(|queue| queue.queue_id >= config.read)
+        {
+            let groups = tables.positions.iter().filter(|((_, of), _)| of == topic);
+            let slowest = groups
+                .filter_map(|(_, offsets)| offsets.get(&queue.queue_id))
+                .min();
+            let from = slowest.copied().unwrap_or(0).max(queue.min_offset);
+            if from < queue.max_offset {
+                messages = messages.saturating_add(pos_of(queue.max_offset.saturating_sub(from)));
+                needed = queue.queue_id.saturating_add(1);
+            }
+        }
+        if messages > 0 {
+            let facts = facts! { topic = Fact::topic(topic.as_str()), read = config.read, queues = needed, messages = messages };
+            let place = Place::whole(&layout::consume_queue_dir().join(topic), 0);
+            notes.add("positions-queues-hidden", Severity::Warning, place, facts);
+        }
     }
 }
 

@@ -34,7 +34,20 @@ impl Starting<'_> {
             ..finding
         });
         self.facts.findings.extend(told);
-        let refused = loaded.last().filter(|file| file.refused);
+        self.refuse_unreadable(loaded.last())
+    }
+
+    /// `TimerMessageStore#load` (5.x) runs after the store has recovered. The file holds only statistics, but it can stop the startup.
+    pub(crate) fn read_timer_metrics(&mut self) -> Run {
+        if !self.options.timer.wheel_enable {
+            return Ok(());
+        }
+        let metrics = load_one(self.store, self.options.release, layout::TIMER_METRICS)?;
+        self.refuse_unreadable(Some(&metrics))
+    }
+
+    fn refuse_unreadable(&mut self, file: Option<&Loaded>) -> Run {
+        let refused = file.filter(|file| file.refused);
         let place = refused.and_then(|file| file.unreadable.last());
         match place.filter(|_| self.has(&rules::CONFIG)) {
             Some(place) => {

@@ -51,7 +51,10 @@ impl Starting<'_> {
         self.refuse_for_index()?;
         match delay_levels {
             // The broker does it there, when its store is loaded.
-            DelayLevelsRead::BeforeLoad => self.load_delay_service().map(drop),
+            DelayLevelsRead::BeforeLoad => {
+                self.read_timer_metrics()?;
+                self.load_delay_service().map(drop)
+            }
             DelayLevelsRead::AfterRecovery => self.load_schedule(),
             DelayLevelsRead::BeforeLog => Ok(()),
         }

@@ -1,0 +1,104 @@
+//! Settings that stop a broker before it opens a log: invalid values, and values that contradict each other or the directory.
+//!
+//! Source: `KafkaConfig#validateValues`, `KafkaServer#startup`, `QuorumState#initialize` (3.7, 3.8).
+
+use super::cluster::is_of_kraft;
+use crate::broker::Asked;
+use crate::decode::java;
+use crate::facts;
+use crate::kafka::format::layout;
+use crate::kafka::format::quorum_state::QuorumState;
+use crate::kafka::options::file::{self, VOTERS, ZOOKEEPER};
+use crate::kafka::release::Release;
+use crate::kafka::start::batches::small_file;
+use crate::recovery::{Fact, Finding, Place};
+use crate::store::{Store, StorePath};
+use std::collections::BTreeSet;
+
+pub(crate) fn findings(store: &Store, asked: &Asked, release: &Release) -> Vec<Finding> {
+    let invalid = asked.settings.iter().filter_map(|(key, value)| {
+        let takes = file::rejected(key, value).filter(|_| asked.is_from_file(key))?;
+        Some(Finding::invalid_setting(key, takes))
+    });
+    let invalid: Vec<Finding> = invalid.collect();
+    if !invalid.is_empty() {
+        return invalid;
+    }
+    let conflict =
+        conflict(store, asked).map(|(given, needs)| Finding::unmet_setting(given, needs));
+    Vec::from_iter(conflict.or_else(|| voters_changed(store, asked, release)))
+}
+
+/// Returns true if the settings give the node this KRaft role.
+pub(crate) fn has_role(asked: &Asked, role: &str) -> bool {
+    let roles = asked.settings.get("process.roles");
+    roles.is_some_and(|roles| file::list(roles).any(|own| own == role))
+}
+
+pub(crate) fn runs_kraft(asked: &Asked) -> bool {
+    has_role(asked, "broker") || has_role(asked, "controller")
+}
+
+fn configured_voters(asked: &Asked) -> BTreeSet<i64> {
+    let voters = asked
+        .settings
+        .get(VOTERS)
+        .and_then(|voters| file::voters(voters));
+    voters.into_iter().flatten().collect()
+}
+
+/// Returns something that is given, and what the broker then requires in vain.
+fn conflict(store: &Store, asked: &Asked) -> Option<(&'static str, &'static str)> {
+    let number = |key: &str| java::parse_long(asked.settings.get(key)?.trim());
+    let [node, broker] = ["node.id", "broker.id"].map(number);
+    let id = node.or(broker).filter(|id| *id >= 0);
+    let voters = configured_voters(asked);
+    let is_voter = id
+        .filter(|_| !voters.is_empty())
+        .map(|id| voters.contains(&id));
+    let retention = [
+        "log.retention.ms",
+        "log.retention.minutes",
+        "log.retention.hours",
+    ];
+    let retention = retention.into_iter().find(|key| number(key).is_some());
+    if node
+        .zip(broker)
+        .is_some_and(|(node, broker)| node != broker)
+    {
+        Some(("node.id", "broker.id = node.id"))
+    } else if runs_kraft(asked) && asked.is_from_file("process.roles") && id.is_none() {
+        Some(("process.roles", "node.id >= 0"))
+    } else if has_role(asked, "controller") && is_voter == Some(false) {
+        Some((
+            "process.roles=controller",
+            "node.id ∈ controller.quorum.voters",
+        ))
+    } else if runs_kraft(asked) && !has_role(asked, "controller") && is_voter == Some(true) {
+        Some(("process.roles=broker", "node.id ∉ controller.quorum.voters"))
+    } else if !runs_kraft(asked)
+        && asked.settings.contains_key(ZOOKEEPER)
+        && is_of_kraft(store, &StorePath::new(layout::META_PROPERTIES))
+    {
+        Some(("meta.properties: version=1", "process.roles"))
+    } else {
+        let zero = retention.filter(|key| asked.is_from_file(key) && number(key) == Some(0));
+        zero.map(|key| (key, ">= 1 | -1"))
+    }
+}
+
+/// Up to 3.7, a node exits if `quorum-state` lists other controllers than its settings do.
+fn voters_changed(store: &Store, asked: &Asked, release: &Release) -> Option<Finding> {
+    let path = StorePath::new(layout::METADATA_DIR).join(layout::QUORUM_STATE);
+    let configured = configured_voters(asked);
+    if configured.is_empty() || release.is_since("3.8") {
+        return None;
+    }
+    let state = QuorumState::read(&small_file(&**store.get(&path)?).ok()?)?;
+    let stored = BTreeSet::from_iter(state.voters());
+    (!stored.is_empty() && stored != configured).then(|| {
+        let [stored, configured] = [stored, configured].map(|ids| Fact::word(format!("{ids:?}")));
+        let facts = facts! { path = &path, stored = stored, configured = configured };
+        Finding::beside("k-voters-changed", Some(Place::whole(&path, 0)), facts)
+    })
+}

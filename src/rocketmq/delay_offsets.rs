@@ -1,0 +1,162 @@
+//! Compares `delayOffset.json` with the deliveries that the commit log proves, and writes the right file.
+//!
+//! The broker delivers each delay level in order, and stores a delivered message again under its real topic with the same `UNIQ_KEY`.
+//! The right offset of a level is therefore the one after the last message that has such a copy. Finding it takes a scan of the log, so
+//! that is done only for a level whose offset cannot be right.
+//!
+//! Source: `ScheduleMessageService#executeOnTimeUp`, `#correctDelayOffset` (since 4.9.2).
+
+use super::account::losses::records::{self, Needs, Piece};
+use super::contents::running::Running;
+use super::format::message::property_value;
+use super::format::{layout, topics};
+use super::release::{Known, Release};
+use super::start::config;
+use crate::broker::Recovered;
+use crate::decode::num::pos_of;
+use crate::facts;
+use crate::recovery::edit::{Edit, Hex};
+use crate::recovery::plan::Remedy;
+use crate::recovery::{Fact, Finding, Outcome, Place, Severity};
+use crate::store::{ReadError, Store};
+use std::collections::BTreeMap;
+
+/// The broker writes the file every 10 seconds. A much larger difference is not the work of a crash.
+const TOLERANCE_MS: i64 = 60_000;
+
+/// Adds a finding to the outcome for each level whose offset is wrong.
+pub(super) fn add_findings(
+    found: &Store,
+    started: &mut Recovered,
+    release: &Release,
+) -> Result<(), ReadError> {
+    let running = Running::of(started, release).filter(|running| running.serves);
+    let Some(running) = running.filter(|_| found.is_dir(&layout::config_dir())) else {
+        return Ok(());
+    };
+    let outcome = &started.outcome;
+    let stored = config::delay_offsets(found, release.known)?;
+    let offset = |queue: i32| stored.get(&queue).copied().unwrap_or(0);
+    let last_write = outcome.map.clock.last().map(|(_, time)| *time);
+    // Truncation removes deliveries and shortens queues, so the file cannot be judged until the log is repaired.
+    let is_truncated =
+        outcome.ledger.cut_readable.bytes > 0 || outcome.counts.queue_entries_cut > 0;
+    let queues = running
+        .queues()
+        .filter(|queue| queue.topic == topics::SCHEDULE);
+    let is_file_lost = outcome
+        .hazards()
+        .any(|hazard| hazard.id == "hazard-delivered-again");
+    let mut proved = BTreeMap::new();
+    for queue in queues.map(|queue| queue.id).filter(|_| !is_truncated) {
+        if is_file_lost || is_implausible(&running, queue, offset(queue), last_write)? {
+            proved.insert(queue, None);
+        }
+    }
+    if !proved.is_empty() {
+        scan_deliveries(found, &mut proved)?;
+    }
+    let path = layout::delay_offset_file();
+    let mut findings = Vec::new();
+    let unproved = stored.keys().filter(|queue| !proved.contains_key(queue));
+    for queue in proved.keys().chain(unproved).copied() {
+        let (offset, ends) = (offset(queue), running.ends(topics::SCHEDULE, queue));
+        let right = proved
+            .get(&queue)
+            .map(|right| right.unwrap_or(ends.max_offset));
+        let resumes_at = offset.min(ends.max_offset).max(ends.min_offset);
+        let (id, severity) = match right {
+            _ if offset > ends.max_offset && !release.is_since("4.9.2") => {
+                ("delay-offset-stuck", Severity::Warning)
+            }
+            Some(right) if right < resumes_at => ("delay-offset-ahead", Severity::Warning),
+            // Another finding counts the messages that are delivered twice.
+            Some(right) if right > resumes_at && right > offset => {
+                ("delay-offset-behind", Severity::Info)
+            }
+            _ => continue,
+        };
+        let mut facts = facts! {
+            path = &path,
+            level = queue.saturating_add(1),
+            offset = offset,
+            end = ends.max_offset,
+            messages = pos_of(resumes_at.saturating_sub(right.unwrap_or(resumes_at))),
+        };
+        facts.extend(right.into_iter().flat_map(|right| facts! { right = right }));
+        let place = Place::whole(&path, found.get(&path).map_or(0, |file| file.size()));
+        findings.push(Finding::new(id, severity, Some(place), facts));
+    }
+    started.outcome.findings.extend(findings);
+    Ok(())
+}
+
+/// Returns true if the offset is after the end of its queue, after a message that was not yet due, or at one that was long overdue.
+fn is_implausible(
+    running: &Running<'_>,
+    queue: i32,
+    offset: i64,
+    last_write: Option<i64>,
+) -> Result<bool, ReadError> {
+    let ends = running.ends(topics::SCHEDULE, queue);
+    // In these queues the tag hash of an entry is the time at which its message is due.
+    let due_after_last_write = |offset: i64| {
+        let entry = running.unit(topics::SCHEDULE, queue, offset)?;
+        let both = entry.zip(last_write).filter(|_| offset >= ends.min_offset);
+        Ok::<_, ReadError>(both.map_or(0, |(entry, time)| entry.tags_code.saturating_sub(time)))
+    };
+    Ok(offset > ends.max_offset
+        || offset > 0 && due_after_last_write(offset.saturating_sub(1))? > TOLERANCE_MS
+        || due_after_last_write(offset.max(ends.min_offset))?.saturating_add(TOLERANCE_MS) < 0)
+}
+
+/// Sets the right offset of each of these queues that has a message in the log.
+fn scan_deliveries(
+    found: &Store,
+    proved: &mut BTreeMap<i32, Option<i64>>,
+) -> Result<(), ReadError> {
+    let mut waiting: BTreeMap<Vec<u8>, (i32, i64)> = BTreeMap::new();
+    records::each_piece(found, Needs::Fields, &mut |piece| {
+        let Piece::Record(record) = piece else {
+            return Ok(());
+        };
+        let key = property_value(record.properties, "UNIQ_KEY");
+        let (queue, offset) = (record.says.queue_id, record.says.queue_offset);
+        if !record.is_in_topic(topics::SCHEDULE) {
+            if let Some((queue, offset)) = key.and_then(|key| waiting.remove(key)) {
+                let next = proved.entry(queue).or_default();
+                *next = (*next).max(Some(offset.saturating_add(1)));
+            }
+        } else if let Some(next) = proved.get_mut(&queue) {
+            next.get_or_insert(offset);
+            waiting.extend(key.map(|key| (key.to_vec(), (queue, offset))));
+        }
+        Ok(())
+    })
+}
+
+/// Returns the repair that writes `delayOffset.json` with the offsets that [`add_findings`] has proved.
+pub(super) fn remedy(store: &Store, outcome: &Outcome, release: Known) -> Option<Remedy> {
+    let findings = outcome.findings.iter();
+    let findings = findings.filter(|finding| finding.id.starts_with("delay-offset-"));
+    let corrections = findings.filter_map(|finding| {
+        let [level, offset, right] = ["level", "offset", "right"]
+            .map(|name| finding.facts.get(name).and_then(Fact::as_number));
+        level.zip(right).filter(|_| right != offset)
+    });
+    let corrections: Vec<(i64, i64)> = corrections.collect();
+    corrections.first()?;
+    let stored = config::delay_offsets(store, release).ok()?.into_iter();
+    let stored = stored.map(|(queue, offset)| (i64::from(queue).saturating_add(1), offset));
+    let levels: BTreeMap<i64, i64> = stored.chain(corrections).collect();
+    let entries: Vec<String> = levels
+        .iter()
+        .map(|(level, offset)| format!("{level}:{offset}"))
+        .collect();
+    let text = format!("{{\n\t\"offsetTable\":{{{}\n\t}}\n}}", entries.join(","));
+    let edit = Edit::Create {
+        path: layout::delay_offset_file(),
+        bytes: Hex(text.into_bytes()),
+    };
+    Some(Remedy::new("delay-offsets-corrected", vec![edit]))
+}

@@ -1,0 +1,301 @@
+//! Interprets the lines of `broker.conf` as a given version of the broker does.
+//!
+//! The broker reports nothing about a line that it cannot use, and keeps its default. It trims neither numbers nor booleans, and it
+//! trims strings only since 5.2.
+//!
+//! Source: `MixAll#properties2Object`, and the setters of `MessageStoreConfig` and `BrokerConfig` (4.4 to 5.3).
+
+use super::{
+    CLEAN_UP, COMPACTION, EXTENSION_SIZE, FORMS, LOG_FOLDERS, NAME_SERVERS, NOT_FOLLOWED,
+    OF_QUEUES, Options, PORTS, PREFERRED_QUEUES, ROLE, SETTINGS, TIMER,
+};
+use crate::broker::Asked;
+use crate::decode::java;
+use crate::facts;
+use crate::recovery::{Fact, Finding, Severity};
+use crate::rocketmq::release::Release;
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+/// The names of two settings up to 4.5.1, and their names since.
+const RENAMED: [(&str, &str); 2] = [
+    ("mapedFileSizeCommitLog", "mappedFileSizeCommitLog"),
+    ("mapedFileSizeConsumeQueue", "mappedFileSizeConsumeQueue"),
+];
+const RENAMED_IN: &str = "4.5.2";
+
+/// Settings that older versions do not know, by the version that introduced them.
+const INTRODUCED: [(&str, &[&str]); 7] = [
+    ("4.5.0", &["enableDLegerCommitLog", "dLegerPeers"]),
+    ("4.9.3", &["enableLmq", "enableMultiDispatch"]),
+    (
+        "5.0.0",
+        &["enableControllerMode", "diskSpaceCleanForciblyRatio"],
+    ),
+    ("5.0.0", &TIMER),
+    ("5.1.0", &COMPACTION),
+    ("5.2.0", &["enabledAppendPropCRC", "forceVerifyPropCRC"]),
+    ("5.3.1", &[super::DOUBLE_WRITE]),
+];
+
+const STRINGS: [&str; 10] = [
+    "messageDelayLevel",
+    "storeType",
+    "deleteWhen",
+    "brokerRole",
+    "dLegerPeers",
+    "combineCQLoadingCQTypes",
+    "combineAssignOffsetCQType",
+    PREFERRED_QUEUES,
+    LOG_FOLDERS,
+    NAME_SERVERS,
+];
+const ROLES: [&str; 3] = ["ASYNC_MASTER", "SYNC_MASTER", "SLAVE"];
+
+/// A UTF-8 byte order mark, read as ISO-8859-1. Java makes it part of the first key.
+const BYTE_ORDER_MARK: &str = "\u{ef}\u{bb}\u{bf}";
+
+/// Returns the setting that a key names or is meant to name, if it is one that storescope uses.
+pub(crate) fn meant_by(key: &str) -> Option<&'static str> {
+    let lists: [&[&'static str]; 10] = [
+        &ROLE,
+        &PORTS,
+        &SETTINGS,
+        &FORMS,
+        &OF_QUEUES,
+        &CLEAN_UP,
+        &TIMER,
+        &COMPACTION,
+        &NOT_FOLLOWED,
+        &[NAME_SERVERS],
+    ];
+    let current = lists.into_iter().flatten().map(|name| (*name, *name));
+    let key = key.strip_prefix(BYTE_ORDER_MARK).unwrap_or(key);
+    let mut names = current.chain(RENAMED);
+    let (_, setting) = names.find(|(name, _)| name.eq_ignore_ascii_case(key))?;
+    Some(setting)
+}
+
+/// Returns the key of a setting in a version that still spells it differently.
+pub(crate) fn old_spelling(setting: &str, release: &Release) -> Option<&'static str> {
+    let (old, _) = RENAMED.into_iter().find(|(_, new)| *new == setting)?;
+    (!release.is_since(RENAMED_IN)).then_some(old)
+}
+
+/// Returns `asked` with the version that the files suggest, so that its settings file is read as that version reads it.
+pub(crate) fn for_release<'a>(asked: &'a Asked, release: &Release) -> Cow<'a, Asked> {
+    match asked.release.is_none() && asked.file_settings.is_some() {
+        true => Cow::Owned(Asked {
+            release: Some(release.asked.clone()),
+            ..asked.clone()
+        }),
+        false => Cow::Borrowed(asked),
+    }
+}
+
+/// The settings that are in force, and a finding for each line that does not do what it says.
+#[derive(Default)]
+pub(crate) struct Resolved {
+    pub settings: BTreeMap<String, String>,
+    /// Settings that have the broker's default because their line is ignored, whatever size the files have.
+    pub defaulted: Vec<&'static str>,
+    pub findings: Vec<Finding>,
+}
+
+impl Resolved {
+    pub fn get(&self, key: &str) -> Option<&str> {
+        self.settings.get(key).map(String::as_str)
+    }
+}
+
+/// `inferred` has the sizes of the store's files. Settings that come from no file are passed on unchanged, to be validated.
+pub(crate) fn resolve(asked: &Asked, inferred: &Options) -> Resolved {
+    let release = asked
+        .release
+        .as_deref()
+        .and_then(|name| Release::parse(name).ok());
+    let mut reader = Reader {
+        release: release.unwrap_or_else(Release::assumed),
+        inferred,
+        resolved: Resolved::default(),
+    };
+    let (mut unknown, mut given) = (Vec::new(), BTreeMap::new());
+    for (key, value) in &asked.settings {
+        match meant_by(key).filter(|_| asked.is_from_file(key)) {
+            Some(setting) if reader.spelling(setting) == Some(key) => reader.line(setting, value),
+            Some(setting) => unknown.push((key, setting, value)),
+            None => {
+                // The old spelling sorts first. It wins, because a plan for an old version uses it.
+                let renamed = RENAMED.iter().find(|(old, _)| old == key);
+                let key = renamed.map_or(key.as_str(), |(_, new)| new);
+                given
+                    .entry(key.to_owned())
+                    .or_insert_with(|| value.trim().to_owned());
+            }
+        }
+    }
+    reader.resolved.settings.extend(given);
+    for (key, setting, value) in unknown {
+        if reader.resolved.get(setting).is_none() {
+            reader.unknown_key(key, setting, value);
+        }
+    }
+    reader.resolved
+}
+
+struct Reader<'o> {
+    release: Release,
+    inferred: &'o Options,
+    resolved: Resolved,
+}
+
+impl Reader<'_> {
+    /// Returns the key under which this version knows a setting, if it does.
+    fn spelling(&self, setting: &'static str) -> Option<&'static str> {
+        let mut later = INTRODUCED
+            .iter()
+            .filter(|(since, _)| !self.release.is_since(since));
+        if later.any(|(_, settings)| settings.contains(&setting)) {
+            return None;
+        }
+        Some(old_spelling(setting, &self.release).unwrap_or(setting))
+    }
+
+    fn line(&mut self, setting: &'static str, value: &str) {
+        if let Some(default) = number(&Options::default(), setting) {
+            self.number_line(setting, value, default);
+        } else if STRINGS.contains(&setting) {
+            self.string_line(setting, value);
+        } else {
+            let is_true = value.eq_ignore_ascii_case("true");
+            if !is_true && !value.eq_ignore_ascii_case("false") {
+                let is_meant = value.trim().eq_ignore_ascii_case("false");
+                self.report("conf-read-as-false", !is_meant, facts! { key = setting });
+            }
+            self.set(setting, &is_true);
+        }
+    }
+
+    fn number_line(&mut self, setting: &'static str, value: &str, default: i64) {
+        let parsed = match setting {
+            "brokerId" => java::parse_long(value),
+            _ => java::parse_int(value).map(i64::from),
+        };
+        match parsed {
+            // The broker raises these to their minimum.
+            Some(..=0) if setting.ends_with("Ratio") || setting == "timerPrecisionMs" => {
+                self.set(setting, &1);
+            }
+            Some(..=0) if is_size(setting) => {
+                let facts = facts! { key = setting };
+                let finding = Finding::new("setting-not-followed", Severity::Warning, None, facts);
+                self.resolved.findings.push(finding.limiting());
+            }
+            Some(number) => self.set(setting, &number),
+            None => {
+                self.use_default(setting, default);
+                let differs = java::parse_long(value.trim()) != Some(default);
+                self.report_bad_value(setting, default.to_string(), differs);
+            }
+        }
+    }
+
+    fn string_line(&mut self, setting: &'static str, value: &str) {
+        let value = match self.release.is_since("5.2.0") {
+            true => value.trim_matches(|letter| letter <= ' '),
+            false => value,
+        };
+        if setting == "brokerRole" && !ROLES.contains(&value) {
+            let [default, ..] = ROLES;
+            return self.report_bad_value(setting, default.to_owned(), value.trim() != default);
+        }
+        if setting == "deleteWhen" && !super::is_hour_list(value) {
+            self.report("conf-retention-fails", true, facts! {});
+        }
+        self.set(setting, &value);
+    }
+
+    /// A file size in such a line was in force when the store was written if the files have it. Now the default replaces it.
+    fn unknown_key(&mut self, key: &str, setting: &'static str, value: &str) {
+        let default = number(&Options::default(), setting);
+        let on_disk = number(self.inferred, setting).filter(|size| Some(*size) != default);
+        let was_in_force = on_disk.is_some() && java::parse_long(value.trim()) == on_disk;
+        let key = key.strip_prefix(BYTE_ORDER_MARK).unwrap_or(key);
+        let release = Fact::word(self.release.asked.clone());
+        let Some(spelling) = self.spelling(setting) else {
+            let facts = facts! { key = setting, release = release };
+            return self.report("conf-key-too-new", false, facts);
+        };
+        if let Some(default) = default.filter(|_| was_in_force) {
+            self.use_default(setting, default);
+        }
+        let matters = was_in_force || key.eq_ignore_ascii_case(spelling);
+        let facts =
+            facts! { key = Fact::word(key.to_owned()), spelling = spelling, release = release };
+        let id = match key == spelling {
+            true => "conf-key-after-bom",
+            false => "conf-key-unknown",
+        };
+        self.report(id, matters, facts);
+    }
+
+    fn set(&mut self, setting: &str, value: &dyn ToString) {
+        self.resolved
+            .settings
+            .insert(setting.to_owned(), value.to_string());
+    }
+
+    fn use_default(&mut self, setting: &'static str, default: i64) {
+        if is_size(setting) {
+            self.set(setting, &default);
+            self.resolved.defaulted.push(setting);
+        }
+    }
+
+    fn report_bad_value(&mut self, setting: &'static str, default: String, matters: bool) {
+        let facts = facts! { key = setting, default = Fact::word(default) };
+        self.report("conf-value-ignored", matters, facts);
+    }
+
+    fn report(&mut self, id: &str, matters: bool, facts: crate::recovery::Facts) {
+        let severity = if matters {
+            Severity::Warning
+        } else {
+            Severity::Info
+        };
+        self.resolved
+            .findings
+            .push(Finding::new(id, severity, None, facts));
+    }
+}
+
+/// Returns true for a number that must be positive, and that may otherwise be inferred from the files.
+fn is_size(setting: &str) -> bool {
+    setting.contains("FileSize")
+        || ["maxHashSlotNum", "maxIndexNum", "timerRollWindowSlot"].contains(&setting)
+}
+
+/// Returns the value of a numeric setting, or `None` for a setting of another type.
+fn number(options: &Options, setting: &str) -> Option<i64> {
+    Some(match setting {
+        "mappedFileSizeCommitLog" => options.mapped_file_size_commit_log.into(),
+        "mappedFileSizeConsumeQueue" => options.mapped_file_size_consume_queue.into(),
+        EXTENSION_SIZE => options.mapped_file_size_consume_queue_ext.into(),
+        "maxHashSlotNum" => options.max_hash_slot_num.into(),
+        "maxIndexNum" => options.max_index_num.into(),
+        "commitLogRecoverMaxNum" => options.commit_log_recover_max_num.into(),
+        "combineCQMaxExtraSearchCommitLogFiles" => options.double_write.extra_files.into(),
+        "compactionMappedFileSize" => options.compaction.mapped_file_size.into(),
+        "compactionCqMappedFileSize" => options.compaction.cq_mapped_file_size.into(),
+        "fileReservedTime" => options.file_reserved_time.into(),
+        "diskMaxUsedSpaceRatio" => options.disk_max_used_space_ratio.into(),
+        "diskSpaceCleanForciblyRatio" => options.disk_space_clean_forcibly_ratio.into(),
+        "timerPrecisionMs" => options.timer.precision_ms,
+        "timerRollWindowSlot" => options.timer.roll_window_slot,
+        "mappedFileSizeTimerLog" => options.timer.mapped_file_size_timer_log.into(),
+        "listenPort" => 10911,
+        "haListenPort" => 10912,
+        "brokerId" => 0,
+        _ => return None,
+    })
+}

@@ -1,0 +1,60 @@
+//! The owners and modes of files and folders, where the host tells them.
+
+use super::StorePath;
+use std::collections::BTreeMap;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Access {
+    pub uid: u32,
+    pub gid: u32,
+    /// The read and write bits only, so that a file and its folder are usually equal.
+    pub mode: u32,
+}
+
+impl Access {
+    /// Returns true if a user who is not root may read and write the file.
+    pub fn allows(self, uid: u32, gid: u32) -> bool {
+        let needed = match self {
+            _ if self.uid == uid => 0o600,
+            _ if self.gid == gid => 0o060,
+            _ => 0o006,
+        };
+        self.mode & needed == needed
+    }
+}
+
+/// Holds an entry only for a path that differs from its folder. Most stores need one entry.
+#[derive(Clone, Default)]
+pub(crate) struct Accesses {
+    differing: BTreeMap<StorePath, Access>,
+    /// The user who runs storescope may not write to the top folder.
+    pub is_read_only_here: bool,
+}
+
+impl Accesses {
+    /// Must be called for a folder before anything in it.
+    #[cfg(unix)]
+    pub fn note(&mut self, path: &StorePath, meta: &impl std::os::unix::prelude::MetadataExt) {
+        let access = Access {
+            uid: meta.uid(),
+            gid: meta.gid(),
+            mode: meta.mode() & 0o666,
+        };
+        if self.of(path) != Some(access) {
+            self.differing.insert(path.clone(), access);
+        }
+    }
+
+    pub fn is_uniform(&self) -> bool {
+        self.differing.len() <= 1
+    }
+
+    pub fn of(&self, path: &StorePath) -> Option<Access> {
+        if self.is_uniform() {
+            return self.differing.values().next().copied();
+        }
+        let folder = |path: &StorePath| (!path.as_str().is_empty()).then(|| path.parent());
+        let mut upwards = std::iter::successors(Some(path.clone()), folder);
+        upwards.find_map(|path| self.differing.get(&path).copied())
+    }
+}

@@ -1,0 +1,153 @@
+//! What stops a startup, or goes wrong after it, outside the log itself. Each comment says what the real broker did.
+
+use crate::advice::{action, incident, json, problems, repair};
+use crate::scratch::Scratch;
+use crate::settings::{assert_refused, assert_starts, finding, kafka};
+use std::fs::{self, File, Permissions};
+use std::os::unix::fs::PermissionsExt;
+use std::time::{Duration, UNIX_EPOCH};
+
+const DELAY_OFFSETS: &str = "config/delayOffset.json";
+
+/// Returns an incident without the `broker.conf` beside its store, so that a script can copy the store.
+fn store_of(name: &str, release: &str) -> Scratch {
+    let mut store = incident(name).with(&format!("--broker rocketmq-{release}"));
+    store.store.push("store");
+    store
+}
+
+/// `config/timermetrics` is gone and its backup is torn. 5.3.1 exited, and started once the file was removed.
+#[test]
+fn torn_timer_metrics_stop_the_startup_until_they_are_removed() {
+    let mut store = store_of("rocketmq-timermetrics-torn-stops-start", "5.3.1");
+    assert_refused(&store, "timermetrics");
+    assert_eq!(action(&store), "repair");
+    store.store = repair(&store).0;
+    assert_eq!(assert_starts(&store)["losses"]["cut"], 0);
+}
+
+/// The file says 25477 for a queue that ends at 12. 4.5.2 delivered nothing more of that level, and 4.9.7 skipped 7 messages.
+#[test]
+fn a_delay_offset_after_its_queue_is_set_to_the_last_delivery() {
+    for (release, id) in [
+        ("4.5.2", "delay-offset-stuck"),
+        ("4.9.7", "delay-offset-ahead"),
+    ] {
+        let mut store = store_of("rocketmq-delay-offset-beyond-its-queue", release);
+        assert_eq!(
+            finding(&json(&store, "check"), id).unwrap()["facts"]["messages"],
+            7
+        );
+        assert_eq!(action(&store), "repair");
+        store.store = repair(&store).0;
+        let written = fs::read_to_string(store.store.join(DELAY_OFFSETS)).unwrap();
+        assert!(written.contains("{1:5\n"), "{written}");
+        assert_eq!(action(&store), "start");
+    }
+}
+
+/// Without the file, the broker delivers every delayed message again.
+#[test]
+fn lost_delay_offsets_are_written_from_the_log() {
+    let mut store = incident("rocketmq-4.9.7-killed").with("--broker rocketmq-4.9.7");
+    let redelivered = |store: &Scratch| finding(&json(store, "recover"), "hazard-delayed-twice");
+    assert_eq!(action(&store), "start");
+    for name in [DELAY_OFFSETS, "config/delayOffset.json.bak"] {
+        fs::write(store.store.join(name), "").unwrap();
+    }
+    assert_eq!(action(&store), "repair");
+    store.store = repair(&store).0;
+    assert_eq!(redelivered(&store), None);
+    assert!(!problems(&store).join("\n").contains("delay-offset"));
+}
+
+#[test]
+fn unconsumed_messages_above_the_read_queues_are_reported() {
+    let store = incident("rocketmq-4.9.7-killed").with("--broker rocketmq-4.9.7");
+    let hidden = |store: &Scratch| finding(&json(store, "offsets"), "positions-queues-hidden");
+    assert_eq!(hidden(&store), None);
+    let path = store.store.join("config/topics.json");
+    let topics = fs::read_to_string(&path).unwrap();
+    fs::write(
+        path,
+        topics.replace("\"readQueueNums\":", "\"readQueueNums\":1,\"was\":"),
+    )
+    .unwrap();
+    assert!(hidden(&store).unwrap()["facts"]["messages"].as_u64() > Some(0));
+}
+
+#[test]
+fn a_commit_log_file_from_the_future_blocks_retention() {
+    let store = incident("rocketmq-three-gib-no-queues");
+    let blocked = |store: &Scratch| finding(&json(store, "recover"), "retention-blocked");
+    assert_eq!(blocked(&store), None);
+    let first = File::open(store.store.join("commitlog/00000000000000000000")).unwrap();
+    first
+        .set_modified(UNIX_EPOCH + Duration::from_secs(2_000_000_000))
+        .unwrap();
+    assert!(blocked(&store).is_some());
+}
+
+/// The metadata log of a 3.8.0 node has level 20. 3.7.0 exited, with or without `bootstrap.checkpoint`.
+#[test]
+fn kafka_exits_at_a_metadata_version_of_a_later_release() {
+    let store = kafka("3.7.0", "");
+    fs::remove_file(store.store.join("data/bootstrap.checkpoint")).unwrap();
+    assert_refused(&store, "metadata.version");
+    assert_starts(&kafka("3.8.0", ""));
+}
+
+/// 3.9.2 renamed every partition to `-stray`.
+#[test]
+fn a_zookeeper_directory_under_kraft_loses_every_partition() {
+    let store = incident("kafka-zookeeper-directory-started-as-kraft").with("--broker kafka-3.9.2");
+    let result = assert_starts(&store);
+    assert_eq!(
+        finding(&result, "k-not-migrated").unwrap()["facts"]["partitions"],
+        2
+    );
+    assert!(
+        result["losses"]["unreachable"].as_u64() >= Some(30),
+        "{}",
+        result["losses"]
+    );
+    assert_eq!(action(&store), "configure");
+}
+
+/// The first record of clicks-0 has its time in microseconds. Retention emptied control-0 and left clicks-0 as it was.
+#[test]
+fn a_future_timestamp_blocks_retention() {
+    let checked = json(
+        &incident("kafka-future-timestamp-blocks-retention"),
+        "check",
+    );
+    let facts = finding(&checked, "k-retention-blocked").unwrap()["facts"].take();
+    assert_eq!(facts["path"], "clicks-0/00000000000000000000.log");
+    assert_eq!(facts["partitions"], 1);
+}
+
+/// A broker that may not write one segment takes the directory offline and exits.
+#[test]
+fn one_read_only_segment_is_a_warning_and_a_read_only_copy_is_a_note() {
+    let store = kafka("3.8.0", "");
+    let read_only = Permissions::from_mode(0o444);
+    let data = store.store.join("data");
+    fs::set_permissions(
+        data.join("orders-0/00000000000000000000.log"),
+        read_only.clone(),
+    )
+    .unwrap();
+    let mixed = finding(&json(&store, "check"), "owners-mixed").unwrap();
+    assert_eq!(mixed["facts"]["path"], "orders-0/00000000000000000000.log");
+    assert_eq!(action(&store), "configure");
+
+    let files = walkdir::WalkDir::new(&data).into_iter().map(Result::unwrap);
+    for file in files.filter(|entry| entry.file_type().is_file()) {
+        fs::set_permissions(file.path(), read_only.clone()).unwrap();
+    }
+    assert_eq!(
+        finding(&json(&store, "check"), "store-read-only").unwrap()["severity"],
+        "info"
+    );
+    assert_eq!(action(&store), "start");
+}
