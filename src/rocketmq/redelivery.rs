@@ -23,11 +23,12 @@ use std::ops::Range;
 pub(crate) const DELAYED_TWICE: &str = "hazard-delayed-twice";
 pub(crate) const COMMITTED_TWICE: &str = "hazard-committed-twice";
 
-/// Findings about staged messages that are stored again. Only a master stores them.
-pub(crate) const ONLY_ON_MASTERS: [&str; 5] = [
+/// Findings about the delivery of staged messages. Only a master delivers them.
+pub(crate) const ONLY_ON_MASTERS: [&str; 6] = [
     DELAYED_TWICE,
     COMMITTED_TWICE,
     "hazard-timer-twice",
+    "hazard-timer-lost",
     "hazard-delivered-again",
     "hazard-delivery-time",
 ];

@@ -3,7 +3,7 @@
 //! Each archive holds `store/`, the node's `broker.conf` if it has replicas, and `observed.tsv`. That file has one line for each
 //! acknowledged plain message: its queue, its offset, and `served` or `missing`.
 
-use crate::advice::{action, json, local_plans, overwrite, read, steps, zero_middle_page};
+use crate::advice::{LOG, action, json, local_plans, overwrite, read, steps, zero_middle_page};
 use crate::scratch::{Scratch, json_lines};
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -110,6 +110,26 @@ fn a_damaged_slave_truncates_and_fetches_from_its_master() {
     let expect = local_plans(&store)[0]["expect"].take();
     assert_eq!(expect["userLost"], 0);
     assert!(expect["refetched"].as_u64() > Some(1000), "{expect}");
+}
+
+/// Started as it is, a slave kept a record with zeroed properties, and its log differed from the master's from then on.
+#[test]
+fn a_slave_also_fetches_the_damaged_record_that_recovery_accepts() {
+    let store = recording("rocketmq-5.3.3-slave", "rocketmq-5.3.3");
+    let queue = store
+        .store
+        .join("consumequeue/Orders/0/00000000000000000000");
+    let offset = u64::from_be_bytes(read(&queue, 100 * 20));
+    let size = u32::from_be_bytes(read(&queue, 100 * 20 + 8));
+    overwrite(
+        &store.store.join(LOG),
+        offset + u64::from(size) - 120,
+        &[0; 4096],
+    );
+    assert_eq!(action(&store), "repair");
+    let first = &local_plans(&store)[0];
+    assert_eq!(first["steps"][0]["length"], offset);
+    assert_eq!(first["expect"]["userLost"], 0);
 }
 
 /// With a bit flipped in a transaction marker, one node of three truncated, fetched again, and ended identical to the others.

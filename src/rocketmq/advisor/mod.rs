@@ -253,7 +253,12 @@ pub(super) fn annotated_losses(
     }
     let is_follower = replication::of(found, asked, &options) == Replication::Follower;
     let follower = Running::of(started, &release).filter(|_| is_follower);
+    let is_slave = replication::is_fixed_slave(found, asked, &options);
     let annotate = &mut |mut loss: Loss| {
+        // The master's timer wheel delivers these messages, whatever becomes of the slave's.
+        if is_slave && loss.fate == LossFate::Undelivered {
+            return;
+        }
         loss.refetched = follower.is_some_and(|running| match loss.physical_offset {
             Some(offset) => offset >= running.memory.log.max_offset(),
             None => loss.slot.offset() >= running.ends(&loss.topic, loss.slot.of()).max_offset,
