@@ -130,6 +130,8 @@ fn a_slave_also_fetches_the_damaged_record_that_recovery_accepts() {
     let first = &local_plans(&store)[0];
     assert_eq!(first["steps"][0]["length"], offset);
     assert_eq!(first["expect"]["userLost"], 0);
+    assert_eq!(first["expect"]["replicasDiverge"], 0);
+    assert_eq!(local_plans(&store)[1]["expect"]["replicasDiverge"], 1);
 }
 
 /// With a bit flipped in a transaction marker, one node of three truncated, fetched again, and ended identical to the others.

@@ -93,10 +93,11 @@ impl Advisor for RocketMqAdvisor {
         let mut log_lacks_messages = false;
         let visit = &mut |loss: Loss| {
             count.add(&loss);
-            log_lacks_messages |= matches!(
-                loss.fate,
-                LossFate::Cut | LossFate::Gone | LossFate::Damaged
-            );
+            log_lacks_messages |= !loss.refetched
+                && matches!(
+                    loss.fate,
+                    LossFate::Cut | LossFate::Gone | LossFate::Damaged
+                );
             if loss.topic == topics::HALF
                 && loss.is_user()
                 && loss.fate.is_loss()
@@ -151,7 +152,8 @@ impl Advisor for RocketMqAdvisor {
             fillers: defects.fillers,
             deleted_by_retention: clean_up.log_files_deleted(),
             replicas_diverge: u64::from(
-                may_have_slaves && (truncates || has_filler || log_lacks_messages),
+                may_have_slaves && (truncates || has_filler)
+                    || replication != Replication::OnlyCopy && log_lacks_messages,
             ),
             ..Effects::default()
         };
