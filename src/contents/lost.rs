@@ -3,6 +3,7 @@
 mod shelf;
 
 use super::filter::Filter;
+use super::loss_map::LossMap;
 use crate::recovery::losses::{Loss, LossFate};
 use crate::store::ReadError;
 use serde::{Deserialize, Serialize};
@@ -175,6 +176,7 @@ pub type Again<'a> = &'a mut dyn FnMut(&mut dyn FnMut(Loss)) -> Result<(), ReadE
 /// others the log is read again.
 pub struct Lost {
     pub topics: LostTopics,
+    pub(crate) map: LossMap,
     /// Without a filter.
     all: Shelf,
     filtered: Option<(LossFilter, Shelf)>,
@@ -193,6 +195,7 @@ impl Lost {
     fn within(room: usize) -> Self {
         Self {
             topics: LostTopics::default(),
+            map: LossMap::default(),
             all: Shelf::around(0..0, room),
             filtered: None,
             room,
@@ -201,6 +204,7 @@ impl Lost {
 
     pub fn add(&mut self, loss: &Loss, clock: &[(i64, i64)]) {
         self.topics.add(loss, clock);
+        self.map.add(loss);
         if loss.fate.is_loss() {
             self.all.add(loss);
         }

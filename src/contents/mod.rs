@@ -3,6 +3,7 @@
 pub mod epochs;
 pub mod filter;
 pub mod log_pair;
+pub mod loss_map;
 pub mod lost;
 pub mod node_pair;
 pub mod positions;

@@ -3,7 +3,7 @@
 use super::Report;
 use super::document::{Block, Column};
 use super::markup::{STYLE, escaped};
-use super::picture::{self, LEGEND};
+use super::picture;
 use crate::language::{Look, Sentence, Span};
 
 pub(super) fn write(report: &Report<'_>) -> String {
@@ -67,20 +67,9 @@ fn prose(text: &str) -> String {
 }
 
 fn picture(report: &Report<'_>) -> String {
-    let legend: Vec<String> = LEGEND
-        .iter()
-        .map(|(tone, key)| {
-            format!(
-                "<li>{}{}</li>",
-                picture::swatch(*tone),
-                escaped(report.text(key))
-            )
-        })
-        .collect();
     let heading = escaped(report.text("report.picture"));
     format!(
-        "<section class=\"picture\"><h2>{heading}</h2><ul class=\"legend\">{}</ul>\n{}</section>",
-        legend.concat(),
+        "<section class=\"picture\"><h2>{heading}</h2>{}</section>",
         picture::draw(report)
     )
 }

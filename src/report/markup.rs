@@ -3,7 +3,7 @@
 use crate::language::obeyed::is_obeyed;
 use std::borrow::Cow;
 
-pub(super) const STYLE: &str = include_str!("style.css");
+pub(super) const STYLE: &str = concat!(include_str!("style.css"), include_str!("picture.css"));
 
 /// Text as text, in an element or an attribute, whatever it holds. Characters that would turn the line around or not show at all are
 /// shown as a box.

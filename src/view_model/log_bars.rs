@@ -181,6 +181,16 @@ impl Log {
         self.files.get(first..end).unwrap_or_default()
     }
 
+    /// Returns the pieces of all files between two offsets, in order.
+    pub(crate) fn pieces_between(&self, now: &MapNow, from: i64, to: i64) -> Vec<Piece> {
+        let read = ReadSoFar::of(now);
+        let files = self.between(from, to).iter();
+        let files = files.filter_map(|span| now.files.get(span.file));
+        files
+            .flat_map(|file| pieces(file, &read, &self.dropped))
+            .collect()
+    }
+
     /// One colour for files that cannot be told apart: that something is lost is seen first, then that something was read.
     fn in_sum(&self, now: &MapNow, read: &ReadSoFar<'_>, from: i64, to: i64) -> Option<Piece> {
         let tone_at = |offset: i64| {

@@ -15,6 +15,8 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_perc
 use std::collections::BTreeMap;
 
 /// A view of a recovered store. Its word is its name in addresses and style sheets; its title is `nav.<word>`.
+///
+/// A link without a view opens [`View::Recovery`], as released links do. A store that was just dropped opens in [`View::Result`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum View {
     #[default]
@@ -33,10 +35,11 @@ pub enum View {
     Check,
     Releases,
     Report,
+    Result,
 }
 
 impl View {
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 16] = [
         Self::Recovery,
         Self::Lesson,
         Self::Lab,
@@ -52,6 +55,7 @@ impl View {
         Self::Check,
         Self::Releases,
         Self::Report,
+        Self::Result,
     ];
 
     pub fn word(self) -> &'static str {
@@ -71,6 +75,7 @@ impl View {
             Self::Check => "check",
             Self::Releases => "releases",
             Self::Report => "report",
+            Self::Result => "result",
         }
     }
 
@@ -92,6 +97,7 @@ impl View {
             Self::Check => "nav.check",
             Self::Releases => "nav.releases",
             Self::Report => "nav.report",
+            Self::Result => "nav.result",
         }
     }
 

@@ -1,11 +1,33 @@
 //! Log offsets ↔ pixels. Offsets are subtracted as integers first: far out on the axis a float no longer tells neighbours apart.
 
-/// A straight scale. `to` is greater than `from`.
+/// The largest number of breaks in a scale.
+pub(crate) const MAX_BREAKS: usize = 4;
+/// The width of a break in pixels, which is enough for its label.
+const BREAK_WIDTH: f64 = 76.0;
+
+/// A scale that is linear except in its breaks. A break is a long range that is compressed to a fixed width. `to` is greater than `from`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Scale {
     pub from: i64,
     pub to: i64,
     pub width: f64,
+    breaks: [Option<(i64, i64)>; MAX_BREAKS],
+}
+
+/// A part of a scale in which offsets are proportional to pixels.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Segment {
+    pub from: i64,
+    pub to: i64,
+    pub x: f64,
+    pub width: f64,
+    pub is_break: bool,
+}
+
+impl Segment {
+    fn length(&self) -> f64 {
+        float(self.to.saturating_sub(self.from))
+    }
 }
 
 impl Scale {
@@ -14,22 +36,67 @@ impl Scale {
             from,
             to: to.max(from.saturating_add(1)),
             width: width.max(1.0),
+            breaks: [None; MAX_BREAKS],
         }
     }
 
-    fn length(&self) -> f64 {
-        float(self.to.saturating_sub(self.from))
+    /// Compresses `breaks`, which must be in order, inside the scale, and leave some of it uncovered.
+    pub(crate) fn with_breaks(mut self, breaks: &[(i64, i64)]) -> Self {
+        for (slot, range) in self.breaks.iter_mut().zip(breaks) {
+            *slot = Some(*range);
+        }
+        self
+    }
+
+    /// Returns the linear parts and the breaks from left to right.
+    pub(crate) fn segments(&self) -> impl Iterator<Item = Segment> {
+        let breaks = self.breaks.into_iter().flatten();
+        let (count, hidden) = breaks
+            .clone()
+            .fold((0.0, 0i64), |(count, sum), (from, to)| {
+                (count + 1.0, sum.saturating_add(to.saturating_sub(from)))
+            });
+        let break_width = BREAK_WIDTH.min(self.width / (2.0 * count + 1.0));
+        let linear_width = self.width - count * break_width;
+        let linear_length = float(self.to.saturating_sub(self.from).saturating_sub(hidden));
+        let ends = breaks.flat_map(|(from, to)| [(from, false), (to, true)]);
+        let ends = ends.chain([(self.to, false)]);
+        let segments = ends.scan((self.from, 0.0), move |(from, x), (to, is_break)| {
+            let width = match is_break {
+                true => break_width,
+                false => float(to.saturating_sub(*from)) / linear_length.max(1.0) * linear_width,
+            };
+            let segment = Segment {
+                from: *from,
+                to,
+                x: *x,
+                width,
+                is_break,
+            };
+            (*from, *x) = (to, *x + width);
+            Some(segment)
+        });
+        segments.filter(|segment| segment.from < segment.to)
     }
 
     /// Offsets beyond the ends fall on the ends.
     pub fn x(&self, offset: i64) -> f64 {
-        let from_start = offset.clamp(self.from, self.to).saturating_sub(self.from);
-        float(from_start) / self.length() * self.width
+        let offset = offset.clamp(self.from, self.to);
+        let segment = self.segments().find(|segment| offset <= segment.to);
+        segment.map_or(0.0, |segment| {
+            segment.x
+                + float(offset.saturating_sub(segment.from)) / segment.length() * segment.width
+        })
     }
 
     pub fn offset(&self, x: f64) -> i64 {
-        let part = (x / self.width).clamp(0.0, 1.0);
-        self.from.saturating_add(whole(part * self.length()))
+        let segment = self
+            .segments()
+            .find(|segment| x <= segment.x + segment.width);
+        segment.map_or(self.to, |segment| {
+            let part = ((x - segment.x) / segment.width).clamp(0.0, 1.0);
+            segment.from.saturating_add(whole(part * segment.length()))
+        })
     }
 
     /// A stretch as x and width, at least `least` pixels wide so that a lost kilobyte on a terabyte's axis is seen, and kept inside.
@@ -125,20 +192,29 @@ pub struct Tick {
     pub offset: i64,
 }
 
-/// The starts of files as ticks, as many as fit without touching; between few of them, round offsets.
+/// Returns the ticks that fit without touching: the starts of files, or round offsets where there are few files. Breaks get none.
 pub fn ticks(scale: &Scale, starts: &[i64]) -> Vec<Tick> {
-    let seen = starts.iter().filter(|start| scale.contains(**start));
-    if seen.count() >= FEW {
-        return fitting(scale, starts.iter().copied());
+    let linear = scale.segments().filter(|segment| !segment.is_break);
+    fitting(
+        scale,
+        linear.flat_map(|segment| tick_offsets(&segment, starts)),
+    )
+}
+
+fn tick_offsets(segment: &Segment, starts: &[i64]) -> Vec<i64> {
+    let range = segment.from..=segment.to;
+    let seen = starts.iter().copied().filter(|start| range.contains(start));
+    if seen.clone().count() >= FEW {
+        return seen.collect();
     }
     let step = round_step(
-        scale.to.saturating_sub(scale.from),
-        scale.width / TICK_SPACE,
+        segment.to.saturating_sub(segment.from),
+        segment.width / TICK_SPACE,
     );
-    let first = scale.from.div_euclid(step).saturating_mul(step);
-    let round = std::iter::successors(Some(first), |at| at.checked_add(step))
-        .take_while(|at| *at <= scale.to);
-    fitting(scale, round)
+    let first = segment.from.div_euclid(step).saturating_mul(step);
+    let round = std::iter::successors(Some(first), |at| at.checked_add(step));
+    let round = round.take_while(|at| *at <= segment.to);
+    round.filter(|at| range.contains(at)).collect()
 }
 
 /// Fewer starts of files than this tell too little of where one is.
@@ -246,6 +322,22 @@ mod tests {
         assert_eq!(around((0, 1000), (100, 200)), Some((75, 225)));
         assert_eq!(around((0, 1000), (990, 991)), Some((976, 1000)));
         assert_eq!(around((0, 20), (3, 4)), None);
+    }
+
+    #[test]
+    fn breaks_leave_the_rest_of_the_width_to_the_data() {
+        let (start, end) = (500 << 30, (500 << 30) + 20_000_000);
+        let scale = Scale::new(0, 502 << 30, 852.0).with_breaks(&[(0, start), (end, 502 << 30)]);
+        assert_eq!((scale.x(start), scale.x(end)), (76.0, 776.0));
+        assert_eq!(scale.offset(426.0), start + 10_000_000);
+        assert_eq!(scale.x(i64::MAX), 852.0);
+        let ticks = ticks(&scale, &[0, 1 << 30, 2 << 30]);
+        assert!(
+            ticks.len() > 2
+                && ticks
+                    .iter()
+                    .all(|tick| (start..=end).contains(&tick.offset))
+        );
     }
 
     #[test]

@@ -29,7 +29,7 @@ pub struct Ground {
     pub cut: Option<(i64, u32)>,
     /// What becomes of each file that the table shows, by its number in the map.
     pub fates: Vec<Option<Fate>>,
-    log: Log,
+    pub(crate) log: Log,
     /// By their numbers in the map.
     index_lanes: Vec<usize>,
     index_files: Vec<usize>,
@@ -233,7 +233,15 @@ pub struct Wanted<'w> {
     pub language: Language,
 }
 
+/// Lays out the map on a linear scale.
 pub fn timeline(wanted: &Wanted<'_>) -> Timeline {
+    let ground = wanted.ground;
+    let (from, to) = wanted.window.unwrap_or((ground.from, ground.to));
+    on_scale(wanted, Scale::new(from, to, wanted.width), None)
+}
+
+/// `later` is a log offset with its store time. It extends the clock if recovery stopped reading before it.
+pub(crate) fn on_scale(wanted: &Wanted<'_>, scale: Scale, later: Option<(i64, i64)>) -> Timeline {
     let Wanted {
         outcome,
         ground,
@@ -242,12 +250,19 @@ pub fn timeline(wanted: &Wanted<'_>) -> Timeline {
         ..
     } = wanted;
     let language = *language;
-    let (from, to) = wanted.window.unwrap_or((ground.from, ground.to));
-    let scale = Scale::new(from, to, wanted.width);
-    let seen = ground.log.between(from, to.saturating_add(1));
+    let seen = ground.log.between(scale.from, scale.to.saturating_add(1));
     let some = seen.iter().step_by(seen.len().div_ceil(TICKS_AMONG).max(1));
     let starts: Vec<i64> = some.map(|span| span.from).chain([ground.to]).collect();
     let lane = wanted.chosen.lane;
+    let is_later = |(offset, time): &(i64, i64)| {
+        ground
+            .rising
+            .last()
+            .is_none_or(|last| last.0 < *offset && last.1 <= *time)
+    };
+    let later = later.filter(is_later);
+    let [clock, rising] = [&outcome.map.clock, &ground.rising]
+        .map(|known| known.iter().copied().chain(later).collect::<Vec<_>>());
     let lane_title =
         |lane: &LaneNow, tone: Tone, entries: i64| lane_title(language, lane, tone, entries);
     let shown = shown_queues(wanted.queues, wanted.queue_rows, lane);
@@ -290,11 +305,11 @@ pub fn timeline(wanted: &Wanted<'_>) -> Timeline {
         process_offset: process_offset(now)
             .filter(|offset| scale.contains(*offset))
             .map(|offset| line(&scale, offset, PROCESS_OFFSET, numbers::grouped(offset))),
-        times: times(&ground.rising, now, &scale),
+        times: times(&rising, now, &scale),
         spot: wanted.chosen.in_log.and_then(spot_of),
         lane,
         changed: joined(now.log.since(&wanted.before.log).filter_map(spot_of)),
-        clock: clock_ticks(&outcome.map.clock, &ground.rising, &scale),
+        clock: clock_ticks(&clock, &rising, &scale),
         words: Words::of(outcome, language),
         scale,
     }

@@ -11,6 +11,7 @@ mod capsule_schema;
 mod claims;
 mod cli;
 mod designs;
+mod diagram;
 mod exports;
 mod foreseen;
 mod forms;

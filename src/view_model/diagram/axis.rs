@@ -1,0 +1,102 @@
+//! Chooses the ranges of the commit log that collapse into breaks, so that the part that recovery works on fills the width.
+
+use crate::contents::loss_map::LossMap;
+use crate::recovery::Outcome;
+use crate::recovery::map::MapNow;
+use crate::recovery::trace::LaneMove;
+use crate::view_model::scale::MAX_BREAKS;
+use crate::view_model::timeline::{self, Ground};
+use std::cmp::Reverse;
+
+/// A shorter gap only collapses if it is [`SMALL_GAP_FACTOR`] times as long as the data, so that small stores keep a linear axis.
+const LARGE_GAP_BYTES: i64 = 1 << 20;
+const SMALL_GAP_FACTOR: i64 = 10;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Axis {
+    pub breaks: Vec<(i64, i64)>,
+    /// The range from the first to the last offset that recovery works on.
+    pub active: Option<(i64, i64)>,
+}
+
+impl Axis {
+    pub fn of(outcome: &Outcome, ground: &Ground, last: &MapNow, losses: &LossMap) -> Self {
+        let verified = last.log.iter().filter(|range| !range.filler);
+        let stretches = last.lanes.iter().flat_map(|lane| &lane.stretches);
+        let truncated = stretches.filter(|stretch| stretch.how == LaneMove::Cut);
+        let lost = losses.log.classes.values().flat_map(|class| class.ranges());
+        let end = timeline::process_offset(last);
+        let ranges = verified
+            .map(|range| (range.from, range.to))
+            .chain(outcome.map.dirty.iter().copied())
+            .chain(truncated.map(|stretch| (stretch.from.max(end.unwrap_or(0)), stretch.to)))
+            .chain(lost.map(|range| (range.from, range.to)))
+            .chain(end.map(|end| (end, end)));
+        Self::around((ground.from, ground.to), ranges.collect())
+    }
+
+    fn around((start, end): (i64, i64), mut ranges: Vec<(i64, i64)>) -> Self {
+        ranges.retain(|(from, to)| from <= to && *to >= start && *from <= end);
+        ranges.sort_unstable();
+        let active = ranges.iter().copied().reduce(|a, b| (a.0, a.1.max(b.1)));
+        let mut gaps = Vec::new();
+        let mut covered_to = start;
+        for (from, to) in ranges.into_iter().chain([(end, end)]) {
+            if from > covered_to {
+                gaps.push((covered_to, from));
+            }
+            covered_to = covered_to.max(to);
+        }
+        let length = |(from, to): &(i64, i64)| to.saturating_sub(*from);
+        let all_gaps = gaps.iter().map(length).fold(0, i64::saturating_add);
+        let data = length(&(start, end)).saturating_sub(all_gaps);
+        if data <= 0 {
+            return Self::default();
+        }
+        gaps.retain(|gap| match length(gap) {
+            gap @ LARGE_GAP_BYTES.. => gap > data / 2,
+            gap => gap > data.saturating_mul(SMALL_GAP_FACTOR),
+        });
+        gaps.sort_unstable_by_key(|gap| Reverse(length(gap)));
+        gaps.truncate(MAX_BREAKS);
+        gaps.sort_unstable();
+        Self {
+            active: active.map(|(from, to)| (from.max(start), to.min(end))),
+            breaks: gaps,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const GIB: i64 = 1 << 30;
+
+    #[test]
+    fn the_unused_space_of_a_young_store_collapses() {
+        let axis = Axis::around(
+            (0, 2 * GIB),
+            vec![(0, 11_000_000), (11_000_000, 23_000_000)],
+        );
+        assert_eq!(axis.breaks, [(23_000_000, 2 * GIB)]);
+    }
+
+    #[test]
+    fn the_files_that_recovery_skips_collapse() {
+        let scanned = (498 * GIB, 498 * GIB + 5_000_000);
+        let axis = Axis::around((0, 500 * GIB), vec![scanned]);
+        assert_eq!(axis.breaks, [(0, scanned.0), (scanned.1, 500 * GIB)]);
+        assert_eq!(axis.active, Some(scanned));
+    }
+
+    #[test]
+    fn a_small_or_unread_store_keeps_a_linear_axis() {
+        assert!(
+            Axis::around((0, 81_920), vec![(49_152, 70_000)])
+                .breaks
+                .is_empty()
+        );
+        assert!(Axis::around((0, 2 * GIB), vec![(0, 0)]).breaks.is_empty());
+    }
+}

@@ -1,0 +1,204 @@
+//! The result diagram of a broker with one commit log: the log, its topics and its index on one offset axis.
+
+use super::frame::{self, LOG};
+use super::log_row::{CloseUp, READABLE_WIDTH, Span, Track, bytes_label, log_spans};
+use super::paint::Paint;
+use super::rows::{BAR_HEIGHT, PITCH, Row, names_width};
+use super::svg::{Band, Element, group, text, text_ending_at};
+use super::{Diagram, OpenFolds, Subject, Table};
+use crate::contents::loss_map::LossClass;
+use crate::decode::num::{long_len, long_of};
+use crate::facts;
+use crate::language::numbers;
+use crate::recovery::map::LaneNow;
+use crate::view_model::timeline::{self, Chosen, ClockTick, Timeline, Wanted};
+
+const USER_ROWS: usize = 6;
+/// The width of the column with the numbers of lost messages.
+const COUNTS_WIDTH: f64 = 64.0;
+const TICK_SPACING: f64 = 190.0;
+
+pub(super) fn draw(subject: &Subject<'_>, folds: OpenFolds, width: f64) -> Diagram {
+    let Subject {
+        outcome,
+        ground,
+        last,
+        data,
+        language,
+    } = *subject;
+    let rows = Row::all(data, folds, USER_ROWS);
+    let left = names_width(subject, &rows, width);
+    let has_counts = data.losses.log.user > 0;
+    let scale = data.scale(
+        ground,
+        None,
+        width - left - if has_counts { COUNTS_WIDTH } else { 0.0 },
+    );
+    let wanted = Wanted {
+        outcome,
+        ground,
+        before: last,
+        now: last,
+        chosen: Chosen::default(),
+        width: scale.width,
+        window: None,
+        queues: &[],
+        queue_rows: 0,
+        language,
+    };
+    let timeline = timeline::on_scale(&wanted, scale, data.losses.last_time);
+    let log = Track {
+        left,
+        scale,
+        band: LOG,
+    };
+    let spans = log_spans(subject, &scale);
+
+    let mut elements = vec![frame::offsets(&timeline, &log, TICK_SPACING)];
+    elements.extend(frame::clock(
+        &timeline,
+        &first_and_last_time(subject, &log),
+        &log,
+    ));
+    let name = frame::row_name(timeline.words.log, left, LOG);
+    elements.push(
+        group("log", [name])
+            .containing(log.labelled_bars(&spans, &|span| bytes_label(subject, span))),
+    );
+    elements.extend(frame::breaks(subject, &log));
+
+    let heading = Band {
+        y: LOG.bottom() + 8.0,
+        height: 14.0,
+    };
+    elements.push(frame::row_name(timeline.words.queues, left, heading));
+    if rows.is_empty() {
+        elements.push(text(
+            "count",
+            left,
+            heading.baseline(),
+            timeline.words.no_queues,
+        ));
+    }
+    if has_counts {
+        elements.push(text_ending_at(
+            "count",
+            width,
+            heading.baseline(),
+            language.text("diagram.lost"),
+        ));
+    }
+    let mut y = heading.bottom() + 4.0;
+    for row in &rows {
+        let track = log.in_band(y, BAR_HEIGHT);
+        let element = group(
+            "queue",
+            [row.label(subject, folds, false, left, track.band)],
+        )
+        .with("data-row", row.name(subject))
+        .containing(row.topic_bars(subject, last, &track, true))
+        .containing(row.lost(width, track.band));
+        elements.push(element);
+        y += PITCH;
+    }
+    if let Some(index) = index(&timeline, &log.in_band(y + 4.0, BAR_HEIGHT)) {
+        elements.push(index);
+        y += PITCH + 4.0;
+    }
+    elements.extend(frame::process_offset(subject, &timeline, &log, y));
+    if let Some(checkpoint) = frame::checkpoint(&timeline, &log, y, language) {
+        elements.push(checkpoint);
+        y += 16.0;
+    }
+    if let Some(close_up) = close_up(subject, &log, &spans) {
+        let spans = log_spans(subject, &close_up.scale(scale.width));
+        elements.push(close_up.draw(&log, y, &spans, &|span| bytes_label(subject, span)));
+        y += CloseUp::HEIGHT;
+    }
+    let facts = facts! { files = ground.log.files.len(), queues = ground.queues.len() };
+    Diagram {
+        width,
+        height: y,
+        label: language.plain("diagram.label", &facts),
+        elements,
+    }
+}
+
+/// Returns the store times of the first and last known message. Times between them could only be estimated.
+fn first_and_last_time(subject: &Subject<'_>, log: &Track) -> Vec<ClockTick> {
+    let clock = &subject.outcome.map.clock;
+    let last = clock.last().max(subject.data.losses.last_time.as_ref());
+    let ends = clock.first().into_iter().chain(last);
+    let ticks = ends.map(|&(offset, time_ms)| ClockTick {
+        x: log.scale.x(offset),
+        time_ms: time_ms.saturating_sub(time_ms.rem_euclid(1000)),
+    });
+    let mut ticks: Vec<ClockTick> = ticks.collect();
+    ticks.dedup_by(|next, last| next.x - last.x < TICK_SPACING / 2.0);
+    ticks
+}
+
+pub(super) fn index(timeline: &Timeline, track: &Track) -> Option<Element> {
+    let name = frame::row_name(timeline.words.index?, track.left, track.band);
+    let bars = timeline.index.iter().map(|bar| {
+        let extent = (track.left + bar.x, bar.width);
+        Paint::of_entries(bar.tone)
+            .bar(extent, track.band)
+            .titled(&bar.title)
+    });
+    Some(group("index", [name]).containing(bars))
+}
+
+/// Chooses what to magnify: the first run of losses if it is narrow, or else the damage in it.
+fn close_up(subject: &Subject<'_>, log: &Track, spans: &[Span]) -> Option<CloseUp> {
+    let is_narrow = |(from, to): &(i64, i64)| log.x(*to) - log.x(*from) < READABLE_WIDTH;
+    let mut losses = spans.iter().filter(|span| span.paint.is_loss());
+    let first = losses.clone().next()?;
+    let run = losses
+        .clone()
+        .fold((first.from, first.to), |(from, to), span| {
+            (from, if span.from == to { span.to } else { to })
+        });
+    let damage = losses.find(|span| span.paint == Paint::Loss(LossClass::Destroyed));
+    let candidates = [Some(run), damage.map(|span| (span.from, span.to))];
+    let range = candidates.into_iter().flatten().find(is_narrow)?;
+    let file = timeline::place_at(subject.outcome, range.0);
+    Some(CloseUp {
+        name: subject.language.text("diagram.close-up").to_owned(),
+        caption: file.map(|place| place.file.as_str().to_owned()),
+        range,
+    })
+}
+
+pub(super) fn table(subject: &Subject<'_>) -> Table {
+    let headings = [
+        "diagram.column.topic",
+        "diagram.column.queues",
+        "diagram.column.rebuilt",
+        "diagram.column.truncated",
+        "diagram.column.lost",
+    ];
+    let members = subject.data.user.iter().chain(&subject.data.internal);
+    let rows = members.map(|member| {
+        let lanes = member
+            .lanes
+            .iter()
+            .filter_map(|lane| subject.last.lanes.get(*lane));
+        let sum =
+            |count: fn(&LaneNow) -> i64| lanes.clone().map(count).fold(0, i64::saturating_add);
+        let counts = [
+            long_len(member.lanes.len()),
+            sum(|lane| lane.rebuilt),
+            sum(|lane| lane.cut),
+            long_of(member.lost),
+        ];
+        [member.name.clone()]
+            .into_iter()
+            .chain(counts.map(numbers::grouped))
+            .collect()
+    });
+    Table {
+        headings: headings.map(|key| subject.language.text(key)).into(),
+        rows: rows.collect(),
+    }
+}

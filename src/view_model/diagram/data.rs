@@ -1,0 +1,108 @@
+//! What the diagrams need to know about a recovery. It takes a pass over all queues or partitions, so it is computed once.
+
+use super::axis::Axis;
+use crate::contents::loss_map::LossMap;
+use crate::recovery::Outcome;
+use crate::recovery::lane::is_internal;
+use crate::recovery::map::MapNow;
+use crate::recovery::partition::Verdict;
+use crate::view_model::scale::Scale;
+use crate::view_model::timeline::Ground;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct DiagramData {
+    pub(super) losses: LossMap,
+    pub(super) axis: Axis,
+    /// The topics of RocketMQ or the partitions of Kafka that get a row first, the most affected at the top.
+    pub(super) user: Vec<Member>,
+    pub(super) internal: Vec<Member>,
+}
+
+/// A topic or a partition.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Member {
+    pub name: String,
+    /// The numbers of a topic's queues in the map.
+    pub lanes: Vec<usize>,
+    /// The index of a partition in the outcome. It is `None` if only the lost records show that the partition existed.
+    pub partition: Option<usize>,
+    /// The number of lost user messages.
+    pub lost: u64,
+}
+
+impl DiagramData {
+    /// `last` is the map after the last step. `losses` may be empty until they have been counted.
+    pub fn of(outcome: &Outcome, ground: &Ground, last: &MapNow, losses: LossMap) -> Self {
+        let has_partitions = outcome.broker.has_records();
+        let mut members: BTreeMap<&str, Member> = BTreeMap::new();
+        if has_partitions {
+            for (index, partition) in outcome.partitions.iter().enumerate() {
+                members.entry(&partition.name).or_default().partition = Some(index);
+            }
+        } else {
+            for (lane, name) in &ground.queues {
+                let topic = name
+                    .rsplit_once('/')
+                    .map_or(name.as_str(), |(topic, _)| topic);
+                members.entry(topic).or_default().lanes.push(*lane);
+            }
+        }
+        for (name, row) in &losses.rows {
+            members.entry(name).or_default().lost = row.user;
+        }
+        let named = |(name, member): (&str, Member)| Member {
+            name: name.to_owned(),
+            ..member
+        };
+        let mut members: Vec<Member> = members.into_iter().map(named).collect();
+        let is_affected = |member: &Member| {
+            let fate = member
+                .partition
+                .and_then(|index| outcome.partitions.get(index));
+            losses.rows.contains_key(&member.name)
+                || fate.is_some_and(|fate| fate.verdict <= Verdict::Cut)
+        };
+        members.sort_by_cached_key(|member| {
+            let lanes = member.lanes.iter().filter_map(|lane| last.lanes.get(*lane));
+            let (changed, entries) = lanes.fold((0i64, 0i64), |(changed, entries), lane| {
+                let changed = changed
+                    .saturating_add(lane.cut)
+                    .saturating_add(lane.rebuilt);
+                (changed, entries.saturating_add(lane.end.entries))
+            });
+            let fate = member
+                .partition
+                .and_then(|index| outcome.partitions.get(index));
+            let size = fate.map(|fate| (Reverse(fate.verdict), fate.bytes));
+            Reverse((member.lost, is_affected(member), changed, entries, size))
+        });
+        // Damage in one of Kafka's own partitions is as serious as any other, so such a partition is not folded away.
+        let is_folded =
+            |member: &Member| is_internal(&member.name) && !(has_partitions && is_affected(member));
+        let (internal, user) = members.into_iter().partition(is_folded);
+        Self {
+            axis: match has_partitions {
+                true => Axis::default(),
+                false => Axis::of(outcome, ground, last, &losses),
+            },
+            losses,
+            user,
+            internal,
+        }
+    }
+
+    /// Returns the scale for a window of the log, or the scale with breaks for the whole log.
+    pub fn scale(&self, ground: &Ground, window: Option<(i64, i64)>, width: f64) -> Scale {
+        match window {
+            Some((from, to)) => Scale::new(from, to, width),
+            None => Scale::new(ground.from, ground.to, width).with_breaks(&self.axis.breaks),
+        }
+    }
+
+    /// Returns the range that fills the width if the axis has breaks. Zooming in starts from it.
+    pub fn active_range(&self) -> Option<(i64, i64)> {
+        self.axis.active.filter(|_| !self.axis.breaks.is_empty())
+    }
+}

@@ -1,0 +1,174 @@
+//! The axes, breaks and marks around the commit log.
+
+use super::Subject;
+use super::log_row::Track;
+use super::paint::Paint;
+use super::svg::{Band, Element, centred_text, group, path, rect, shortened, text};
+use crate::facts;
+use crate::language::{Language, numbers};
+use crate::view_model::Tone;
+use crate::view_model::scale::Segment;
+use crate::view_model::timeline::{ClockTick, Timeline};
+
+const OFFSETS_BASELINE: f64 = 11.0;
+const CLOCK_BASELINE: f64 = 25.0;
+/// The band of the commit log. The label of processOffset is directly above it.
+pub(super) const LOG: Band = Band {
+    y: 50.0,
+    height: 32.0,
+};
+
+/// Draws the bold name of a row in a column that is `room` pixels wide.
+pub(super) fn row_name(name: &str, room: f64, band: Band) -> Element {
+    text("name", 0.0, band.baseline(), shortened(name, room - 8.0))
+}
+
+/// Draws the offset axis. Ticks that are closer than `spacing` pixels to the previous one are left out.
+pub(super) fn offsets(timeline: &Timeline, track: &Track, spacing: f64) -> Element {
+    let mut previous = f64::NEG_INFINITY;
+    let ticks = timeline.ticks.iter().filter(|tick| {
+        let is_free = tick.x - previous >= spacing;
+        previous = if is_free { tick.x } else { previous };
+        is_free
+    });
+    let limits = (track.left, track.right());
+    let ticks = ticks.flat_map(|tick| {
+        let x = track.left + tick.x;
+        [
+            centred_text("mono", x, OFFSETS_BASELINE, limits, tick.offset.to_string()),
+            path("line", format_args!("M{x:.1} {}v-4", LOG.y)),
+        ]
+    });
+    group(
+        "axis",
+        [text("count", 0.0, OFFSETS_BASELINE, timeline.words.axis)],
+    )
+    .containing(ticks)
+}
+
+/// Draws the store times below the offsets.
+pub(super) fn clock(timeline: &Timeline, ticks: &[ClockTick], track: &Track) -> Option<Element> {
+    let name = timeline.words.clock.filter(|_| !ticks.is_empty())?;
+    let ticks = ticks.iter().map(|tick| {
+        let time = numbers::clock(tick.time_ms);
+        let time = time.strip_suffix(".000").unwrap_or(&time).to_owned();
+        let limits = (track.left, track.right());
+        centred_text("mono", track.left + tick.x, CLOCK_BASELINE, limits, time)
+            .titled(numbers::time(tick.time_ms))
+    });
+    Some(group("axis clock", [text("count", 0.0, CLOCK_BASELINE, name)]).containing(ticks))
+}
+
+/// Draws each break as a label on the log, with slanted cuts where it meets the rest of the axis.
+pub(super) fn breaks(subject: &Subject<'_>, track: &Track) -> Vec<Element> {
+    let segments = track.scale.segments().filter(|segment| segment.is_break);
+    segments
+        .map(|segment| one_break(subject, track, &segment))
+        .collect()
+}
+
+fn one_break(subject: &Subject<'_>, track: &Track, segment: &Segment) -> Element {
+    let Segment { from, to, .. } = *segment;
+    let language = subject.language;
+    let middle = from.midpoint(to);
+    let pieces = subject
+        .ground
+        .log
+        .pieces_between(subject.last, middle, middle.saturating_add(1));
+    let piece = pieces.iter().find(|piece| piece.to > middle);
+    let paint = piece.map(|piece| match piece.tone {
+        Tone::Blank => Paint::Unused,
+        _ => Paint::Skipped,
+    });
+    let state = paint.map_or("loss.gone", Paint::legend);
+    let (x, width) = (track.left + segment.x, segment.width);
+    let label = |line: f64, content: String| {
+        text("", x + width / 2.0, LOG.y + line, content).with("text-anchor", "middle")
+    };
+    let inner_edges = [
+        (from > track.scale.from).then_some(x + 5.0),
+        (to < track.scale.to).then_some(x + width - 5.0),
+    ];
+    let cuts = inner_edges.into_iter().flatten().map(|x| {
+        path(
+            "break-cut",
+            format_args!(
+                "M{:.1} {}l4 -{h}h4l-4 {h}z",
+                x - 4.0,
+                LOG.bottom() + 3.0,
+                h = LOG.height + 6.0
+            ),
+        )
+    });
+    let files = subject.ground.log.between(from, to).len();
+    group("break", [rect("break-box", (x, width), LOG)])
+        .with("data-names", paint.map_or("", Paint::word))
+        .titled(language.plain(
+            "diagram.break",
+            &facts! { from = from, to = to, files = files },
+        ))
+        .containing(cuts)
+        .containing([
+            label(14.0, numbers::bytes(to.saturating_sub(from))),
+            label(27.0, language.text(state).to_owned()),
+        ])
+}
+
+/// Draws processOffset with its value, down to `bottom`. Before the step that sets it, the line is dotted and names that step.
+pub(super) fn process_offset(
+    subject: &Subject<'_>,
+    timeline: &Timeline,
+    track: &Track,
+    bottom: f64,
+) -> Option<Element> {
+    let (line, step) = match (&timeline.process_offset, &timeline.coming) {
+        (Some(line), _) => (line, None),
+        (None, Some((line, step))) => (line, Some(*step)),
+        (None, None) => return None,
+    };
+    let name = format!("{} {}", line.name, line.value);
+    let label = match step {
+        Some(step) => subject
+            .language
+            .plain("map.coming", &facts! { name = name, step = step }),
+        None => name,
+    };
+    let classes = [
+        Some("process-offset"),
+        step.map(|_| "coming"),
+        (!subject.outcome.map.dirty.is_empty()).then_some("truncates"),
+    ];
+    let class = classes.into_iter().flatten().collect::<Vec<_>>().join(" ");
+    let x = track.left + line.x;
+    let parts = [
+        path("", format_args!("M{x:.1} {}V{bottom:.1}", LOG.y - 6.0)),
+        centred_text("", x, LOG.y - 10.0, (0.0, track.right()), label),
+    ];
+    Some(group(&class, parts).with("data-value", line.value))
+}
+
+/// Draws the checkpoint's times as dashed lines down to `bottom`, with one label below them.
+pub(super) fn checkpoint(
+    timeline: &Timeline,
+    track: &Track,
+    bottom: f64,
+    language: Language,
+) -> Option<Element> {
+    let last = timeline.times.last()?;
+    let lines = timeline.times.iter().map(|line| {
+        path(
+            "",
+            format_args!("M{:.1} {}V{bottom:.1}", track.left + line.x, LOG.bottom()),
+        )
+        .titled(&line.title)
+    });
+    let label = language.text("diagram.checkpoint").to_owned();
+    let label = centred_text(
+        "",
+        track.left + last.x,
+        bottom + 12.0,
+        (0.0, track.right()),
+        label,
+    );
+    Some(group("times", lines).containing([label]))
+}

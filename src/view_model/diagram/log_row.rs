@@ -1,0 +1,284 @@
+//! Rows of painted ranges, such as the commit log with its losses, and the close-up of a range that is too narrow to see.
+
+use super::paint::Paint;
+use super::svg::{
+    Band, Element, centred_text, group, path, rect, text, text_ending_at, text_width,
+};
+use super::{Subject, frame};
+use crate::contents::loss_map::{LossClass, LossRange, RowLosses};
+use crate::language::numbers;
+use crate::view_model::scale::Scale;
+
+/// A loss is drawn at least this wide.
+pub(super) const MIN_LOSS_WIDTH: f64 = 5.0;
+/// A narrower loss gets a close-up.
+pub(super) const READABLE_WIDTH: f64 = 100.0;
+
+/// A half-open range of offsets with one paint.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Span {
+    pub from: i64,
+    pub to: i64,
+    pub paint: Paint,
+}
+
+impl Span {
+    pub fn length(&self) -> i64 {
+        self.to.saturating_sub(self.from)
+    }
+}
+
+/// Replaces whatever `spans` has in the range of `top`.
+pub(super) fn paint_over(spans: &mut Vec<Span>, top: Span) {
+    let before = spans.iter().map(|span| Span {
+        to: span.to.min(top.from),
+        ..*span
+    });
+    let after = spans.iter().map(|span| Span {
+        from: span.from.max(top.to),
+        ..*span
+    });
+    let all = before.chain([top]).chain(after);
+    *spans = all.filter(|span| span.from < span.to).collect();
+}
+
+/// Returns the ranges of a row's losses on the commit log, in drawing order.
+///
+/// A message that is only known from a gap in its queue has no offset. It is drawn where the log has losses of the same class.
+pub(super) fn loss_ranges(
+    subject: &Subject<'_>,
+    losses: &RowLosses,
+) -> Vec<(LossClass, LossRange)> {
+    let mut ranges = Vec::new();
+    for (class, lost) in &losses.classes {
+        ranges.extend(lost.ranges().into_iter().map(|range| (*class, range)));
+        if lost.unplaced > 0 {
+            let (from, to) = likely_range(subject, *class);
+            let messages = lost.unplaced;
+            ranges.push((*class, LossRange { from, to, messages }));
+        }
+    }
+    ranges
+}
+
+fn likely_range(subject: &Subject<'_>, class: LossClass) -> (i64, i64) {
+    let Subject {
+        outcome,
+        ground,
+        data,
+        ..
+    } = subject;
+    let hull = |a: (i64, i64), b: (i64, i64)| (a.0.min(b.0), a.1.max(b.1));
+    let placed = data
+        .losses
+        .log
+        .classes
+        .get(&class)
+        .map(|lost| lost.ranges());
+    let placed = placed
+        .into_iter()
+        .flatten()
+        .map(|range| (range.from, range.to));
+    let truncated = outcome.map.dirty.iter().copied().reduce(hull);
+    let files = &ground.log.files;
+    let mut between_files = files
+        .iter()
+        .zip(files.iter().skip(1))
+        .map(|(a, b)| (a.to, b.from));
+    let missing_file = between_files.find(|(from, to)| from < to);
+    let likely = match class {
+        LossClass::Truncated => truncated.or(placed.reduce(hull)),
+        LossClass::Destroyed => missing_file.or(placed.reduce(hull)).or(truncated),
+        LossClass::Unreachable | LossClass::Undelivered => placed.reduce(hull),
+    };
+    let end = ground.cut.map_or(ground.to, |(offset, _)| offset);
+    likely.unwrap_or((end, end.saturating_add(1)))
+}
+
+/// Returns the losses that are painted on the commit log itself. Undelivered messages are scattered among others that are fine,
+/// so they only appear in the rows of their topics.
+pub(super) fn log_losses(subject: &Subject<'_>) -> impl Iterator<Item = Span> + use<> {
+    let ranges = loss_ranges(subject, &subject.data.losses.log).into_iter();
+    let ranges = ranges.filter(|(class, _)| *class != LossClass::Undelivered);
+    ranges.map(|(class, range)| Span {
+        from: range.from,
+        to: range.to,
+        paint: Paint::Loss(class),
+    })
+}
+
+/// Returns the commit log after recovery, for the range of `scale`.
+pub(super) fn log_spans(subject: &Subject<'_>, scale: &Scale) -> Vec<Span> {
+    let pieces = subject
+        .ground
+        .log
+        .pieces_between(subject.last, scale.from, scale.to);
+    let mut spans: Vec<Span> = Vec::new();
+    for piece in pieces {
+        let paint = Paint::of(piece.tone);
+        // The filler at the end of a file is too narrow to see, and would only split the label of its neighbours.
+        let is_invisible = paint == Paint::Unused && scale.x(piece.to) - scale.x(piece.from) < 1.0;
+        match spans.last_mut() {
+            Some(last) if last.to == piece.from && (last.paint == paint || is_invisible) => {
+                last.to = piece.to
+            }
+            _ => spans.push(Span {
+                from: piece.from,
+                to: piece.to,
+                paint,
+            }),
+        }
+    }
+    log_losses(subject).for_each(|loss| paint_over(&mut spans, loss));
+    spans.dedup_by(|next, last| {
+        let is_continued = (last.to, last.paint) == (next.from, next.paint);
+        if is_continued {
+            last.to = next.to;
+        }
+        is_continued
+    });
+    spans
+}
+
+/// Returns `12 MiB truncated`.
+pub(super) fn bytes_label(subject: &Subject<'_>, span: &Span) -> String {
+    let state = subject.language.text(span.paint.legend());
+    format!("{} {state}", numbers::bytes(span.length()))
+}
+
+/// Where a row of spans is drawn.
+#[derive(Clone, Copy)]
+pub(super) struct Track {
+    /// The x coordinate of the scale's origin.
+    pub left: f64,
+    pub scale: Scale,
+    pub band: Band,
+}
+
+impl Track {
+    pub fn x(&self, offset: i64) -> f64 {
+        self.left + self.scale.x(offset)
+    }
+
+    pub fn right(&self) -> f64 {
+        self.left + self.scale.width
+    }
+
+    pub fn in_band(self, y: f64, height: f64) -> Self {
+        Self {
+            band: Band { y, height },
+            ..self
+        }
+    }
+
+    /// Returns x and width. A loss outside the scale is drawn at the nearest end, so that none goes unmarked.
+    pub fn extent(&self, span: &Span) -> (f64, f64) {
+        let least = match span.paint {
+            Paint::Loss(_) | Paint::Rebuilt => MIN_LOSS_WIDTH,
+            _ => 0.0,
+        };
+        let (x, width) = self.scale.stretch(span.from, span.to, least);
+        (self.left + x, width)
+    }
+
+    pub fn bar(&self, span: &Span) -> Element {
+        span.paint.bar(self.extent(span), self.band)
+    }
+
+    /// Draws spans with the losses on top. Each gets `label` as its tooltip, and as its text where that fits.
+    pub fn labelled_bars(&self, spans: &[Span], label: &dyn Fn(&Span) -> String) -> Vec<Element> {
+        let mut spans = spans.to_vec();
+        spans.sort_by_key(|span| match span.paint {
+            Paint::Loss(class) => Some(class),
+            _ => None,
+        });
+        let bars = spans.iter().map(|span| self.bar(span).titled(label(span)));
+        let texts = spans.iter().filter_map(|span| {
+            let ((x, width), label) = (self.extent(span), label(span));
+            let is_whole = self.scale.contains(span.from) && self.scale.contains(span.to);
+            let label_width = text_width(&label) + 8.0;
+            (is_whole && label_width + 8.0 <= width).then(|| {
+                let band = Band {
+                    y: self.band.baseline() - 12.0,
+                    height: 16.0,
+                };
+                let centre = x + width / 2.0;
+                let plate = rect("", (centre - label_width / 2.0, label_width), band).with("rx", 3);
+                let label =
+                    text("", centre, self.band.baseline(), label).with("text-anchor", "middle");
+                group("bar-label", [plate, label]).with("data-names", span.paint.word())
+            })
+        });
+        bars.chain(texts).collect()
+    }
+}
+
+/// A magnified view of one range of a row.
+pub(super) struct CloseUp {
+    pub name: String,
+    /// A second line below the bar, such as the name of the file.
+    pub caption: Option<String>,
+    pub range: (i64, i64),
+}
+
+impl CloseUp {
+    pub const HEIGHT: f64 = 54.0;
+
+    /// Returns a scale on which the range takes about three fifths of the width.
+    pub fn scale(&self, width: f64) -> Scale {
+        let (from, to) = self.range;
+        let margin = (to.saturating_sub(from) / 3).max(1);
+        Scale::new(
+            from.saturating_sub(margin),
+            to.saturating_add(margin),
+            width,
+        )
+    }
+
+    /// Draws `spans` from `top` down, across the same width as `row`.
+    pub fn draw(
+        &self,
+        row: &Track,
+        top: f64,
+        spans: &[Span],
+        label: &dyn Fn(&Span) -> String,
+    ) -> Element {
+        let scale = self.scale(row.scale.width);
+        let track = Track {
+            scale,
+            ..row.in_band(top + 10.0, 26.0)
+        };
+        let (from, to) = self.range;
+        let seen = spans
+            .iter()
+            .filter(|span| span.to > scale.from && span.from < scale.to);
+        let seen: Vec<Span> = seen.copied().collect();
+        let below = track.band.bottom() + 13.0;
+        let edges = [from, to].map(|offset| {
+            path(
+                "line",
+                format_args!("M{:.1} {:.1}v5", track.x(offset), track.band.bottom()),
+            )
+        });
+        let offsets = [
+            text_ending_at("mono", track.x(from) - 3.0, below, from.to_string()),
+            text("mono", track.x(to) + 3.0, below, to.to_string()),
+        ];
+        let limits = (track.x(from), track.x(to));
+        let caption = self
+            .caption
+            .clone()
+            .filter(|caption| text_width(caption) <= limits.1 - limits.0);
+        let caption = caption.map(|caption| {
+            centred_text("mono", limits.0.midpoint(limits.1), below, limits, caption)
+        });
+        group(
+            "close-up",
+            [frame::row_name(&self.name, row.left, track.band)],
+        )
+        .containing(track.labelled_bars(&seen, label))
+        .containing(edges)
+        .containing(offsets)
+        .containing(caption)
+    }
+}

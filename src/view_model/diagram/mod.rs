@@ -1,0 +1,130 @@
+//! The diagrams of a recovery as SVG element trees. The page and the report render the same trees.
+//!
+//! | file | job |
+//! |---|---|
+//! | [`data`] | what the diagrams need to know about a store, computed once |
+//! | `axis` | which ranges of the commit log collapse into breaks |
+//! | `frame` | the axes and marks around the commit log |
+//! | `log_row` | the commit log as painted ranges |
+//! | `rows` | the rows of queues, topics and partitions |
+//! | [`steps`] | the log and its queues at any step of recovery |
+//! | `commit_log` | the result for RocketMQ |
+//! | [`partitions`] | the result for Kafka |
+//! | [`paint`] | colours and patterns |
+//! | [`svg`] | the element tree |
+
+mod axis;
+mod commit_log;
+pub mod data;
+mod frame;
+mod log_row;
+pub mod paint;
+pub mod partitions;
+mod rows;
+pub mod steps;
+pub mod svg;
+
+use super::timeline::Ground;
+use crate::language::Language;
+use crate::recovery::Outcome;
+use crate::recovery::map::MapNow;
+use data::DiagramData;
+use paint::Paint;
+use svg::Element;
+
+/// A laid-out diagram. All lengths are in pixels.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Diagram {
+    pub width: f64,
+    pub height: f64,
+    /// The description for screen readers.
+    pub label: String,
+    pub elements: Vec<Element>,
+}
+
+impl Diagram {
+    /// Returns the paints that need a legend: the diagram uses them, and no label in it names them.
+    pub fn paints(&self) -> Vec<Paint> {
+        let has = |attribute: &str, paint: &Paint| {
+            let mut all = self.elements.iter().flat_map(Element::descendants);
+            all.any(|element| element.attribute(attribute) == Some(paint.word()))
+        };
+        let needs_legend = |paint: &Paint| has("data-paint", paint) && !has("data-names", paint);
+        Paint::ALL.into_iter().filter(needs_legend).collect()
+    }
+}
+
+/// The recovery that a diagram shows.
+#[derive(Clone, Copy)]
+pub struct Subject<'s> {
+    pub outcome: &'s Outcome,
+    pub ground: &'s Ground,
+    /// The map after the last step.
+    pub last: &'s MapNow,
+    pub data: &'s DiagramData,
+    pub language: Language,
+}
+
+/// A group of rows that a diagram folds into one row.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fold {
+    /// The user topics or partitions for which there is no room.
+    More,
+    Internal,
+}
+
+/// The folds that the user has opened.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct OpenFolds {
+    more: bool,
+    internal: bool,
+}
+
+impl OpenFolds {
+    pub fn is_open(self, fold: Fold) -> bool {
+        match fold {
+            Fold::More => self.more,
+            Fold::Internal => self.internal,
+        }
+    }
+
+    pub fn toggled(self, fold: Fold) -> Self {
+        Self {
+            more: self.more ^ (fold == Fold::More),
+            internal: self.internal ^ (fold == Fold::Internal),
+        }
+    }
+}
+
+/// What a part of a diagram does when the user activates it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Command {
+    Toggle(Fold),
+    /// Pins or unpins the queue with this name.
+    Pin(String),
+    /// Shows the queues of a topic, or the steps of a partition.
+    Open(String),
+}
+
+/// Draws the store after recovery, with every loss where it happens.
+pub fn result(subject: &Subject<'_>, folds: OpenFolds, width: f64) -> Diagram {
+    match subject.outcome.broker.has_records() {
+        true => partitions::draw(subject, folds, None, width),
+        false => commit_log::draw(subject, folds, width),
+    }
+}
+
+/// The numbers of a result diagram as a table.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Table {
+    pub headings: Vec<&'static str>,
+    pub rows: Vec<Vec<String>>,
+}
+
+/// Returns the table that belongs to [`result`].
+pub fn table(subject: &Subject<'_>) -> Table {
+    match subject.outcome.broker.has_records() {
+        true => partitions::table(subject),
+        false => commit_log::table(subject),
+    }
+}

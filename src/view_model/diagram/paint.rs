@@ -1,0 +1,131 @@
+//! The fills of the diagrams. Each has a pattern and a word, so that colour is never the only cue.
+
+use super::svg::{Band, Element, path, rect};
+use crate::contents::loss_map::LossClass;
+use crate::view_model::Tone;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Paint {
+    Verified,
+    /// Recovery keeps the range without reading it.
+    Skipped,
+    /// Recovery has not reached the range at the step that is shown.
+    NotReached,
+    /// The entries of a queue or an index that were already on disk.
+    Entries,
+    Rebuilt,
+    Loss(LossClass),
+    Unused,
+}
+
+impl Paint {
+    pub const ALL: [Self; 10] = [
+        Self::Verified,
+        Self::Skipped,
+        Self::NotReached,
+        Self::Entries,
+        Self::Rebuilt,
+        Self::Loss(LossClass::Truncated),
+        Self::Loss(LossClass::Destroyed),
+        Self::Loss(LossClass::Unreachable),
+        Self::Loss(LossClass::Undelivered),
+        Self::Unused,
+    ];
+
+    pub fn of(tone: Tone) -> Self {
+        match tone {
+            Tone::Verified => Self::Verified,
+            Tone::Trusted => Self::Skipped,
+            Tone::Unread => Self::NotReached,
+            Tone::Lost => Self::Loss(LossClass::Truncated),
+            Tone::Rebuilt => Self::Rebuilt,
+            Tone::Blank | Tone::Plain | Tone::Warn => Self::Unused,
+        }
+    }
+
+    /// Returns the paint for a queue or an index. Their entries are plain, so that the hatching always means unread log data.
+    pub(super) fn of_entries(tone: Tone) -> Self {
+        match tone {
+            Tone::Trusted => Self::Entries,
+            tone => Self::of(tone),
+        }
+    }
+
+    /// Returns the name of the pattern and of its CSS classes.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Verified => "verified",
+            Self::Skipped => "trusted",
+            Self::NotReached => "unread",
+            Self::Entries => "entries",
+            Self::Rebuilt => "rebuilt",
+            Self::Loss(LossClass::Truncated) => "lost",
+            Self::Loss(LossClass::Destroyed) => "destroyed",
+            Self::Loss(LossClass::Unreachable) => "unreachable",
+            Self::Loss(LossClass::Undelivered) => "undelivered",
+            Self::Unused => "blank",
+        }
+    }
+
+    /// Returns the key of the text in the legend.
+    pub fn legend(self) -> &'static str {
+        match self {
+            Self::Verified => "legend.verified",
+            Self::Skipped => "legend.trusted",
+            Self::NotReached => "legend.unread",
+            Self::Entries => "legend.entries",
+            Self::Rebuilt => "legend.rebuilt",
+            Self::Loss(LossClass::Truncated) => "legend.dropped",
+            Self::Loss(LossClass::Destroyed) => "legend.destroyed",
+            Self::Loss(LossClass::Unreachable) => "loss.unreachable",
+            Self::Loss(LossClass::Undelivered) => "loss.undelivered",
+            Self::Unused => "legend.blank",
+        }
+    }
+
+    /// Returns the value of the `fill` attribute. The document must contain [`patterns`].
+    pub fn fill(self) -> String {
+        format!("url(#fill-{})", self.word())
+    }
+
+    pub(super) fn is_loss(self) -> bool {
+        matches!(self, Self::Loss(_))
+    }
+
+    pub(super) fn bar(self, extent: (f64, f64), band: Band) -> Element {
+        let class = if self.is_loss() { "bar loss" } else { "bar" };
+        let bar = rect(class, extent, band).with("fill", self.fill());
+        bar.with("data-paint", self.word())
+    }
+
+    fn pattern(self) -> Element {
+        let (lines, angle) = match self {
+            Self::Verified | Self::Entries | Self::Unused => ("", 0),
+            Self::Skipped => ("M3 0V6", 45),
+            Self::NotReached => ("M2 3h2", 0),
+            Self::Rebuilt => ("M0 3H6", 0),
+            Self::Loss(LossClass::Truncated) => ("M3 0V6", -45),
+            Self::Loss(LossClass::Destroyed) => ("M3 0V6M0 3H6", 45),
+            Self::Loss(LossClass::Unreachable) => ("M3 0V6", 0),
+            Self::Loss(LossClass::Undelivered) => ("M0 3H6", 0),
+        };
+        let word = self.word();
+        let tile = Band {
+            y: 0.0,
+            height: 6.0,
+        };
+        Element::new("pattern", "")
+            .with("id", format_args!("fill-{word}"))
+            .with("width", 6)
+            .with("height", 6)
+            .with("patternUnits", "userSpaceOnUse")
+            .with("patternTransform", format_args!("rotate({angle})"))
+            .containing([rect(&format!("ground-{word}"), (0.0, 6.0), tile)])
+            .containing((!lines.is_empty()).then(|| path(&format!("hatch-{word}"), lines)))
+    }
+}
+
+/// Returns the `defs` element with all patterns.
+pub fn patterns() -> Element {
+    Element::new("defs", "").containing(Paint::ALL.map(Paint::pattern))
+}

@@ -1,0 +1,530 @@
+//! The diagram of a broker with one log per partition. Each partition has a row with its own offset axis.
+
+use super::data::Member;
+use super::log_row::{CloseUp, READABLE_WIDTH, Span, Track, paint_over};
+use super::paint::Paint;
+use super::rows::{BAR_HEIGHT, Row, names_width};
+use super::svg::{Band, Element, group, path, text, text_ending_at, text_width};
+use super::{Diagram, OpenFolds, Subject, Table, frame};
+use crate::contents::loss_map::{LossClass, RowLosses};
+use crate::decode::num::long_of;
+use crate::facts;
+use crate::language::numbers;
+use crate::recovery::amount::Moved;
+use crate::recovery::partition::{PartitionFate, Verdict};
+use crate::view_model::scale::Scale;
+use crate::view_model::words::own_text;
+
+const RESULT_ROWS: usize = 9;
+const STEP_ROWS: usize = 5;
+/// The rows are further apart than those of topics, because they have marks above and below.
+const PITCH: f64 = 23.0;
+const COUNTS_WIDTH: f64 = 60.0;
+const HEADING: Band = Band {
+    y: 0.0,
+    height: 16.0,
+};
+
+/// A partition with its losses.
+struct Partition<'p> {
+    name: &'p str,
+    fate: Option<&'p PartitionFate>,
+    losses: Option<&'p RowLosses>,
+}
+
+/// Returns the value in the files, or the one that recovery computes if the files have none.
+fn found(offset: Moved) -> Option<i64> {
+    offset.before.or(offset.after)
+}
+
+/// Returns the value after recovery, or the one in the files if recovery does not reach the partition.
+fn recovered(offset: Moved) -> Option<i64> {
+    offset.after.or(offset.before)
+}
+
+impl<'p> Partition<'p> {
+    fn of(subject: &Subject<'p>, member: &'p Member) -> Self {
+        Self {
+            name: &member.name,
+            fate: member
+                .partition
+                .and_then(|index| subject.outcome.partitions.get(index)),
+            losses: subject.data.losses.rows.get(&member.name),
+        }
+    }
+
+    fn start(&self) -> Option<i64> {
+        recovered(self.fate?.log_start)
+    }
+
+    fn end(&self) -> Option<i64> {
+        recovered(self.fate?.log_end)
+    }
+
+    fn is_reached_by(&self, step: u32) -> bool {
+        self.fate
+            .and_then(|fate| fate.steps)
+            .is_none_or(|(first, _)| first <= step)
+    }
+
+    fn is_loading_at(&self, step: u32) -> bool {
+        let steps = self.fate.and_then(|fate| fate.steps);
+        steps.is_some_and(|(first, last)| (first..=last).contains(&step))
+    }
+
+    /// Returns the torn bytes at the end of the log if no record is known to be in them. They take the place of one offset.
+    fn torn_tail(&self) -> Option<Span> {
+        let (fate, end) = (self.fate?, self.end()?);
+        let is_torn = fate.cut_unreadable.bytes > 0
+            && self.losses.is_none()
+            && found(fate.log_end) <= Some(end);
+        is_torn.then(|| Span {
+            from: end,
+            to: end.saturating_add(1),
+            paint: Paint::Loss(LossClass::Destroyed),
+        })
+    }
+
+    /// Returns the partition after recovery, in order of offset.
+    fn spans(&self) -> Vec<Span> {
+        let mut spans = Vec::new();
+        let mut add = |from: i64, to: i64, paint: Paint| {
+            if from < to {
+                paint_over(&mut spans, Span { from, to, paint });
+            }
+        };
+        if let (Some(fate), Some(end)) = (self.fate, self.end()) {
+            let start = self.start().unwrap_or(0);
+            let verified_from = match fate.walked_bytes {
+                0 => end,
+                bytes if bytes >= fate.bytes => start,
+                _ => found(fate.recovery_point).unwrap_or(start).max(start),
+            };
+            let unread = if fate.verdict == Verdict::NotLoaded {
+                Paint::NotReached
+            } else {
+                Paint::Skipped
+            };
+            add(start, end, unread);
+            add(verified_from, end, Paint::Verified);
+            if fate.cut_bytes() > 0 {
+                add(
+                    end,
+                    found(fate.log_end).unwrap_or(end),
+                    Paint::Loss(LossClass::Truncated),
+                );
+            }
+        }
+        for (class, lost) in self.losses.iter().flat_map(|losses| &losses.classes) {
+            for range in lost.ranges() {
+                add(
+                    range.from,
+                    range.to.max(range.from.saturating_add(1)),
+                    Paint::Loss(*class),
+                );
+            }
+        }
+        if let Some(tail) = self.torn_tail() {
+            add(tail.from, tail.to, tail.paint);
+        }
+        spans
+    }
+
+    /// Returns a scale that includes all spans and the high watermark, which may be after the end of the log.
+    fn scale(&self, spans: &[Span], width: f64) -> Scale {
+        let watermark = self.fate.and_then(|fate| found(fate.high_watermark));
+        let from = spans
+            .first()
+            .map(|span| span.from)
+            .or(self.start())
+            .unwrap_or(0);
+        let to = spans
+            .last()
+            .map(|span| span.to)
+            .max(watermark)
+            .unwrap_or(from);
+        Scale::new(from, to, width)
+    }
+
+    fn label(&self, subject: &Subject<'_>, span: &Span) -> String {
+        let state = subject.language.text(span.paint.legend());
+        match self.fate {
+            Some(fate) if self.torn_tail() == Some(*span) => {
+                let facts = facts! { bytes = fate.cut_unreadable.bytes };
+                subject.language.plain("diagram.torn-batch", &facts)
+            }
+            _ => subject.language.plain(
+                "diagram.offsets",
+                &facts! { n = span.length(), state = state },
+            ),
+        }
+    }
+
+    /// Returns the segment that holds an offset, or should hold it.
+    fn segment_at(&self, subject: &Subject<'_>, offset: i64) -> Option<String> {
+        let paths = subject.outcome.map.files.iter().map(|file| &file.path);
+        let segments = paths.filter(|path| path.parent().as_str() == self.name);
+        let bases = segments.filter_map(|path| {
+            Some((path.name().strip_suffix(".log")?.parse::<i64>().ok()?, path))
+        });
+        let (base, path) = bases
+            .filter(|(base, _)| *base <= offset)
+            .max_by_key(|(base, _)| *base)?;
+        // Offsets that no file knows about may belong to a missing segment, and not to the one before them.
+        let has_bytes = self.losses.is_some_and(|losses| losses.file.is_some())
+            || self.fate.is_some_and(|fate| fate.cut_bytes() > 0);
+        (base == offset || has_bytes).then(|| path.name().to_owned())
+    }
+}
+
+/// The two offsets that Kafka keeps in checkpoint files.
+#[derive(Clone, Copy)]
+enum Checkpoint {
+    RecoveryPoint,
+    HighWatermark,
+}
+
+impl Checkpoint {
+    const ALL: [Self; 2] = [Self::RecoveryPoint, Self::HighWatermark];
+
+    fn key(self) -> &'static str {
+        match self {
+            Self::RecoveryPoint => "diagram.column.recovery-point",
+            Self::HighWatermark => "diagram.column.high-watermark",
+        }
+    }
+
+    fn offset(self, fate: &PartitionFate) -> Option<i64> {
+        found(match self {
+            Self::RecoveryPoint => fate.recovery_point,
+            Self::HighWatermark => fate.high_watermark,
+        })
+    }
+
+    /// Draws a triangle that points at the band: from below for the recovery point, and from above for the high watermark.
+    fn mark(self, x: f64, band: Band) -> Element {
+        match self {
+            Self::RecoveryPoint => path(
+                "recovery-point",
+                format_args!("M{x:.1} {:.1}l4 6h-8z", band.bottom() - 1.0),
+            ),
+            Self::HighWatermark => path(
+                "high-watermark",
+                format_args!("M{x:.1} {:.1}l4 -6h-8z", band.y + 1.0),
+            ),
+        }
+    }
+}
+
+/// Draws the partitions after recovery. With `step`, it marks the partition that is loaded at that step and greys out the later ones.
+pub fn draw(subject: &Subject<'_>, folds: OpenFolds, step: Option<u32>, width: f64) -> Diagram {
+    let Subject {
+        outcome,
+        data,
+        language,
+        ..
+    } = *subject;
+    let mut rows = Row::all(
+        data,
+        folds,
+        if step.is_some() {
+            STEP_ROWS
+        } else {
+            RESULT_ROWS
+        },
+    );
+    let is_loading = |member: &Member| {
+        step.is_some_and(|step| Partition::of(subject, member).is_loading_at(step))
+    };
+    let loading = data
+        .user
+        .iter()
+        .chain(&data.internal)
+        .find(|member| is_loading(member));
+    if let Some(member) = loading.filter(|_| !rows.iter().filter_map(Row::single).any(is_loading)) {
+        let members = std::slice::from_ref(member);
+        rows.push(Row {
+            members,
+            fold: None,
+        });
+    }
+    let partitions = || {
+        rows.iter()
+            .filter_map(Row::single)
+            .map(|member| Partition::of(subject, member))
+    };
+    let widest = |offset: &dyn Fn(&Partition<'_>) -> Option<i64>| {
+        let offsets = partitions().filter_map(|partition| offset(&partition));
+        offsets
+            .map(|offset| text_width(&offset.to_string()))
+            .fold(0.0, f64::max)
+    };
+    let names = names_width(subject, &rows, width);
+    let left = names + widest(&|partition| partition.start()) + 8.0;
+    let has_counts = data.user.iter().any(|member| member.lost > 0);
+    let end_width = widest(&|partition| partition.end())
+        .max(text_width(language.text("diagram.column.log-end")));
+    let right = width - end_width - 10.0 - if has_counts { COUNTS_WIDTH } else { 0.0 };
+    let area = Track {
+        left,
+        scale: Scale::new(0, 1, right - left),
+        band: HEADING,
+    };
+
+    let mut elements = vec![heading(subject, &area, has_counts.then_some(width))];
+    let mut y = HEADING.bottom() + 10.0;
+    for row in &rows {
+        let track = area.in_band(y, BAR_HEIGHT);
+        let class = if row.single().is_some_and(is_loading) {
+            "queue chosen"
+        } else {
+            "queue"
+        };
+        let bars = match row.single() {
+            Some(member) => partition_row(subject, &Partition::of(subject, member), step, &track),
+            None => folded_row(subject, row, step, &track),
+        };
+        let element = group(
+            class,
+            [row.label(subject, folds, step.is_some(), names, track.band)],
+        )
+        .with("data-row", row.name(subject))
+        .containing(bars)
+        .containing(row.lost(width, track.band));
+        elements.push(element);
+        y += PITCH;
+    }
+    let first = partitions().next().filter(|_| step.is_none());
+    if let Some(close_up) = first.and_then(|first| close_up(subject, &first, &area, y - 4.0)) {
+        elements.push(close_up);
+        y += CloseUp::HEIGHT;
+    }
+    Diagram {
+        width,
+        height: y - 4.0,
+        label: language.plain(
+            "diagram.label.kafka",
+            &facts! { partitions = outcome.partitions.len() },
+        ),
+        elements,
+    }
+}
+
+/// Draws the headings of the columns, and between them the key to the two marks.
+fn heading(subject: &Subject<'_>, area: &Track, counts_end: Option<f64>) -> Element {
+    let (language, y) = (subject.language, HEADING.baseline());
+    let name = frame::row_name(
+        own_text(subject.outcome, "map.queues", language),
+        area.left,
+        HEADING,
+    );
+    let start = language.text("diagram.column.log-start");
+    let mut elements = vec![
+        name,
+        text("count", area.left - 12.0, y, start),
+        text(
+            "count",
+            area.right() + 8.0,
+            y,
+            language.text("diagram.column.log-end"),
+        ),
+    ];
+    elements
+        .extend(counts_end.map(|x| text_ending_at("count", x, y, language.text("diagram.lost"))));
+    let mut x = area.left + text_width(start) + 40.0;
+    for (checkpoint, top) in Checkpoint::ALL.into_iter().zip([6.0, 11.0]) {
+        let name = language.text(checkpoint.key());
+        if x + text_width(name) < area.right() {
+            elements.push(checkpoint.mark(
+                x,
+                Band {
+                    y: top,
+                    height: 0.0,
+                },
+            ));
+            elements.push(text("count", x + 8.0, y, name));
+        }
+        x += text_width(name) + 24.0;
+    }
+    group("heading", elements)
+}
+
+fn partition_row(
+    subject: &Subject<'_>,
+    partition: &Partition<'_>,
+    step: Option<u32>,
+    area: &Track,
+) -> Vec<Element> {
+    let mut spans = partition.spans();
+    let track = Track {
+        scale: partition.scale(&spans, area.scale.width),
+        ..*area
+    };
+    if step.is_some_and(|step| !partition.is_reached_by(step)) {
+        spans
+            .iter_mut()
+            .for_each(|span| span.paint = Paint::NotReached);
+    }
+    spans.sort_by_key(|span| span.paint.is_loss());
+    let (band, y) = (track.band, track.band.baseline());
+    let line = path(
+        "lane-line",
+        format_args!(
+            "M{:.1} {:.1}H{:.1}",
+            track.left,
+            band.y + band.height / 2.0,
+            track.right()
+        ),
+    );
+    let mut elements = vec![line];
+    elements.extend(spans.iter().map(|span| {
+        let title = format!(
+            "{} ({}–{})",
+            partition.label(subject, span),
+            span.from,
+            span.to.saturating_sub(1)
+        );
+        track.bar(span).titled(title)
+    }));
+    for checkpoint in Checkpoint::ALL {
+        if let Some(offset) = partition.fate.and_then(|fate| checkpoint.offset(fate)) {
+            let title = format!("{} {offset}", subject.language.text(checkpoint.key()));
+            elements.push(checkpoint.mark(track.x(offset), band).titled(title));
+        }
+    }
+    elements.extend(
+        partition
+            .start()
+            .map(|start| text_ending_at("mono", track.left - 6.0, y, start.to_string())),
+    );
+    elements.extend(
+        partition
+            .end()
+            .map(|end| text("mono", track.right() + 8.0, y, end.to_string())),
+    );
+    elements
+}
+
+/// Draws the partitions of a fold as one bar, in which each outcome has the share of its partitions.
+fn folded_row(
+    subject: &Subject<'_>,
+    row: &Row<'_>,
+    step: Option<u32>,
+    area: &Track,
+) -> Vec<Element> {
+    let paints = row.members.iter().map(|member| {
+        let partition = Partition::of(subject, member);
+        let worst = partition
+            .losses
+            .and_then(|losses| losses.classes.keys().next_back());
+        match (worst, partition.fate) {
+            _ if step.is_some_and(|step| !partition.is_reached_by(step)) => Paint::NotReached,
+            (Some(class), _) => Paint::Loss(*class),
+            (_, Some(fate)) if fate.cut_bytes() > 0 => Paint::Loss(LossClass::Truncated),
+            (_, Some(fate)) if fate.verdict == Verdict::NotLoaded => Paint::NotReached,
+            (_, Some(fate)) if fate.walked_bytes > 0 => Paint::Verified,
+            (_, Some(fate)) if fate.bytes == 0 => Paint::Unused,
+            _ => Paint::Skipped,
+        }
+    });
+    let paints: Vec<Paint> = paints.collect();
+    let mut spans: Vec<Span> = Vec::new();
+    for paint in Paint::ALL {
+        let from = spans.last().map_or(0, |span| span.to);
+        let count = paints
+            .iter()
+            .filter(|other| **other == paint)
+            .fold(0, |count, _| i64::saturating_add(count, 1));
+        spans.extend((count > 0).then(|| Span {
+            from,
+            to: from.saturating_add(count),
+            paint,
+        }));
+    }
+    let track = Track {
+        scale: Scale::new(0, spans.last().map_or(1, |span| span.to), area.scale.width),
+        ..area.in_band(area.band.y + 2.0, BAR_HEIGHT - 4.0)
+    };
+    let bar = |span: &Span| {
+        let facts =
+            facts! { n = span.length(), state = subject.language.text(span.paint.legend()) };
+        track
+            .bar(span)
+            .titled(subject.language.plain("diagram.partitions", &facts))
+    };
+    spans.iter().map(bar).collect()
+}
+
+/// Magnifies the first run of losses of a partition, and names its segment.
+fn close_up(
+    subject: &Subject<'_>,
+    partition: &Partition<'_>,
+    area: &Track,
+    top: f64,
+) -> Option<Element> {
+    let spans = partition.spans();
+    let scale = partition.scale(&spans, area.scale.width);
+    let mut losses = spans.iter().filter(|span| span.paint.is_loss());
+    let first = losses.next()?;
+    let run = losses.fold((first.from, first.to), |(from, to), span| {
+        (from, if span.from == to { span.to } else { to })
+    });
+    let is_narrow = scale.x(run.1) - scale.x(run.0) < READABLE_WIDTH;
+    let close_up = CloseUp {
+        name: partition.name.to_owned(),
+        caption: partition.segment_at(subject, first.from),
+        range: if is_narrow {
+            run
+        } else {
+            (first.from, first.to)
+        },
+    };
+    Some(close_up.draw(area, top, &spans, &|span| partition.label(subject, span)))
+}
+
+pub(super) fn table(subject: &Subject<'_>) -> Table {
+    let headings = [
+        "diagram.column.partition",
+        "diagram.column.log-start",
+        Checkpoint::RecoveryPoint.key(),
+        Checkpoint::HighWatermark.key(),
+        "diagram.column.log-end",
+        "diagram.column.lost-offsets",
+        "diagram.column.lost.kafka",
+    ];
+    let members = subject.data.user.iter().chain(&subject.data.internal);
+    let rows = members.map(|member| {
+        let partition = Partition::of(subject, member);
+        let [recovery_point, watermark] =
+            Checkpoint::ALL.map(|checkpoint| checkpoint.offset(partition.fate?));
+        let offsets = [
+            partition.start(),
+            recovery_point,
+            watermark,
+            partition.end(),
+        ];
+        let offsets =
+            offsets.map(|offset| offset.map(|offset| offset.to_string()).unwrap_or_default());
+        let lost = partition
+            .spans()
+            .into_iter()
+            .filter(|span| span.paint.is_loss());
+        let lost = lost
+            .map(|span| (span.from, span.to))
+            .reduce(|first, last| (first.0, last.1));
+        let lost = lost.map(|(from, to)| format!("{from}–{}", to.saturating_sub(1)));
+        let totals = [
+            lost.unwrap_or_default(),
+            numbers::grouped(long_of(member.lost)),
+        ];
+        [member.name.clone()]
+            .into_iter()
+            .chain(offsets)
+            .chain(totals)
+            .collect()
+    });
+    Table {
+        headings: headings.map(|key| subject.language.text(key)).into(),
+        rows: rows.collect(),
+    }
+}

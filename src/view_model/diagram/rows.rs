@@ -1,0 +1,226 @@
+//! The rows of topics and partitions: which of them are shown, which are folded, and what a row of topics looks like.
+
+use super::data::{DiagramData, Member};
+use super::log_row::{Span, Track, loss_ranges};
+use super::paint::Paint;
+use super::svg::{Band, Element, group, path, shortened, text, text_ending_at, text_width};
+use super::{Command, Fold, OpenFolds, Subject};
+use crate::contents::loss_map::LossClass;
+use crate::decode::num::long_of;
+use crate::facts;
+use crate::language::numbers;
+use crate::recovery::map::MapNow;
+use crate::recovery::trace::LaneMove;
+use crate::view_model::timeline;
+use crate::view_model::words::own;
+
+pub(super) const PITCH: f64 = 18.0;
+pub(super) const BAR_HEIGHT: f64 = 10.0;
+/// Labels are indented below the heading of their rows.
+pub(super) const INDENT: f64 = 8.0;
+/// An open fold shows at most this many rows. The table has the rest.
+const MAX_UNFOLDED: usize = 400;
+
+/// One topic or partition, or the sum of those in a fold.
+pub(super) struct Row<'d> {
+    pub members: &'d [Member],
+    pub fold: Option<Fold>,
+}
+
+impl<'d> Row<'d> {
+    /// Returns the rows for a diagram with room for `room` user rows.
+    pub fn all(data: &'d DiagramData, folds: OpenFolds, room: usize) -> Vec<Self> {
+        let single = |member| Self {
+            members: std::slice::from_ref(member),
+            fold: None,
+        };
+        // A fold of one row would save nothing.
+        let shown = if data.user.len() > room {
+            room.saturating_sub(1)
+        } else {
+            data.user.len()
+        };
+        let (first, more) = data.user.split_at(shown);
+        let mut rows: Vec<Self> = first.iter().map(single).collect();
+        for (fold, members) in [(Fold::More, more), (Fold::Internal, &data.internal)] {
+            if !members.is_empty() {
+                rows.push(Self {
+                    members,
+                    fold: Some(fold),
+                });
+            }
+            if folds.is_open(fold) {
+                rows.extend(members.iter().take(MAX_UNFOLDED).map(single));
+            }
+        }
+        rows
+    }
+
+    pub fn single(&self) -> Option<&'d Member> {
+        self.members.first().filter(|_| self.fold.is_none())
+    }
+
+    pub fn name(&self, subject: &Subject<'_>) -> String {
+        let key = match (self.single(), self.fold) {
+            (Some(member), _) => return member.name.clone(),
+            (None, Some(Fold::Internal)) => "diagram.internal",
+            (None, _) => "diagram.more",
+        };
+        let key = own(subject.outcome, key, subject.language);
+        subject
+            .language
+            .plain(&key, &facts! { n = self.members.len() })
+    }
+
+    /// Draws the label in a column that is `room` pixels wide. With `can_open`, the label of a single row is a button too.
+    pub fn label(
+        &self,
+        subject: &Subject<'_>,
+        folds: OpenFolds,
+        can_open: bool,
+        room: f64,
+        band: Band,
+    ) -> Element {
+        let name = self.name(subject);
+        let label = |class: &str, content: &str| {
+            text(
+                class,
+                INDENT,
+                band.baseline(),
+                shortened(content, room - 2.0 * INDENT),
+            )
+        };
+        match self.fold {
+            Some(fold) => {
+                let is_open = folds.is_open(fold);
+                let (x, y) = (INDENT - 8.0, band.y + 1.0);
+                let arrow = match is_open {
+                    true => path("", format_args!("M{x} {:.1}h7l-3.5 5z", y + 2.0)),
+                    false => path("", format_args!("M{x} {y:.1}l5 4l-5 4z")),
+                };
+                let toggle =
+                    group("link fold", [arrow, label("", &name)]).with("aria-expanded", is_open);
+                toggle.on_activate(Command::Toggle(fold))
+            }
+            None if can_open => group("pin", [label("lane", &name)])
+                .titled(&name)
+                .on_activate(Command::Open(name)),
+            None => label("lane", &name).titled(name),
+        }
+    }
+
+    /// Draws the number of lost user messages, ending at `x`.
+    pub fn lost(&self, x: f64, band: Band) -> Option<Element> {
+        let lost = self
+            .members
+            .iter()
+            .map(|member| member.lost)
+            .fold(0, u64::saturating_add);
+        let count = || numbers::grouped(long_of(lost).saturating_neg());
+        (lost > 0).then(|| {
+            text_ending_at("lost-count", x, band.baseline(), count()).with("data-lost", lost)
+        })
+    }
+
+    /// Draws the queues of the row's topics as they are in `now`. The losses appear when recovery is over.
+    pub fn topic_bars(
+        &self,
+        subject: &Subject<'_>,
+        now: &MapNow,
+        track: &Track,
+        with_losses: bool,
+    ) -> Vec<Element> {
+        let language = subject.language;
+        let line = path(
+            "lane-line",
+            format_args!(
+                "M{} {:.1}h{:.1}",
+                track.left,
+                track.band.y + BAR_HEIGHT / 2.0,
+                track.scale.width
+            ),
+        );
+        let mut elements = vec![line];
+        let name = self.name(subject);
+        for (how, span, entries) in self.entry_spans(now) {
+            let key = match how {
+                LaneMove::Read => "map.lane.read",
+                LaneMove::Rebuilt => "map.lane.rebuilt",
+                LaneMove::Cut | LaneMove::Destroyed => "map.lane.cut",
+            };
+            if track.scale.overlaps(span.from, span.to) {
+                let title = language.plain(key, &facts! { name = &name, entries = entries });
+                elements.push(track.bar(&span).titled(title));
+            }
+        }
+        let rows = self.members.iter().filter(|_| with_losses);
+        let rows = rows.filter_map(|member| subject.data.losses.rows.get(&member.name));
+        let mut ranges: Vec<_> = rows.flat_map(|row| loss_ranges(subject, row)).collect();
+        ranges.sort_unstable();
+        // Ranges that would touch on the screen become one bar.
+        ranges.dedup_by(|(next_class, next), (class, last)| {
+            let is_touching = next_class == class && track.x(next.from) - track.x(last.to) < 2.0;
+            if is_touching {
+                last.to = last.to.max(next.to);
+                last.messages = last.messages.saturating_add(next.messages);
+            }
+            is_touching
+        });
+        for (class, range) in ranges {
+            let paint = Paint::Loss(class);
+            let facts =
+                facts! { name = &name, n = range.messages, state = language.text(paint.legend()) };
+            let span = Span {
+                from: range.from,
+                to: range.to,
+                paint,
+            };
+            elements.push(
+                track
+                    .bar(&span)
+                    .titled(language.plain("diagram.topic-loss", &facts)),
+            );
+        }
+        elements
+    }
+
+    /// Returns the log range and the number of the entries that recovery has read, truncated and rebuilt.
+    fn entry_spans(&self, now: &MapNow) -> Vec<(LaneMove, Span, i64)> {
+        let end = timeline::process_offset(now).unwrap_or(0);
+        let lanes = self.members.iter().flat_map(|member| &member.lanes);
+        let stretches = lanes
+            .filter_map(|lane| now.lanes.get(*lane))
+            .flat_map(|lane| &lane.stretches);
+        let stretches = stretches.filter(|stretch| stretch.to >= 0 && stretch.entries > 0);
+        let truncated = Paint::Loss(LossClass::Truncated);
+        let moves = [
+            (LaneMove::Read, Paint::Entries),
+            (LaneMove::Destroyed, truncated),
+            (LaneMove::Cut, truncated),
+            (LaneMove::Rebuilt, Paint::Rebuilt),
+        ];
+        let sum = |(how, paint): (LaneMove, Paint)| {
+            let own = stretches.clone().filter(|stretch| stretch.how == how);
+            let own = own.map(|stretch| (stretch.from, stretch.to, stretch.entries));
+            let (from, to, entries) =
+                own.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1), a.2.saturating_add(b.2)))?;
+            // The last kept entry of a queue may be long before processOffset, but nothing before it is truncated.
+            let from = if how == LaneMove::Cut {
+                from.max(end).min(to)
+            } else {
+                from
+            };
+            Some((how, Span { from, to, paint }, entries))
+        };
+        moves.into_iter().filter_map(sum).collect()
+    }
+}
+
+/// Returns a width for the column of names that fits the longest of them, within limits.
+pub(super) fn names_width(subject: &Subject<'_>, rows: &[Row<'_>], width: f64) -> f64 {
+    let longest = rows
+        .iter()
+        .map(|row| text_width(&row.name(subject)))
+        .fold(0.0, f64::max);
+    (longest + 2.0 * INDENT + 1.0).max(124.0).min(width * 0.34)
+}

@@ -1,0 +1,372 @@
+//! The log and its queues at any step of recovery, with marks for what the step reads and changes.
+
+use super::frame::{self, LOG};
+use super::log_row::{Track, bytes_label, log_losses};
+use super::paint::Paint;
+use super::rows::{BAR_HEIGHT, INDENT, PITCH, Row};
+use super::svg::{Band, Element, group, path, rect, shortened, text};
+use super::{Command, Diagram, Fold, OpenFolds, Subject, commit_log};
+use crate::facts;
+use crate::language::Language;
+use crate::recovery::map::MapNow;
+use crate::view_model::changed;
+use crate::view_model::lane_choice::LaneChoice;
+use crate::view_model::lanes::LaneRow;
+use crate::view_model::positions::Readers;
+use crate::view_model::scale::{self, Scale, Tick};
+use crate::view_model::timeline::{self, Chosen, Timeline, Wanted};
+
+/// The width of the column of names. The controls above the diagram line up with it.
+pub const NAMES_WIDTH: f64 = 150.0;
+/// The top and the height of the log's row, for what a view draws over it.
+pub const LOG_ROW: (f64, f64) = (LOG.y, LOG.height);
+
+/// A store with more queues is shown by topic, until the user filters, sorts or pins.
+const MAX_UNGROUPED_QUEUES: usize = 16;
+const TOPIC_ROWS: usize = 6;
+const QUEUE_ROWS: usize = 8;
+const COMPACT_ROWS: usize = 4;
+const UNFOLDED_ROWS: usize = 400;
+const QUEUE_PITCH: f64 = 15.0;
+/// From this width on, a file's box also says that the file is deleted.
+const DELETED_LABEL_WIDTH: f64 = 150.0;
+
+/// The step to draw, and what the user has chosen to see.
+pub struct StepView<'v> {
+    /// The map before the step. What differs from it is marked.
+    pub before: &'v MapNow,
+    pub now: &'v MapNow,
+    pub step: u32,
+    pub chosen: Chosen,
+    /// The range of log offsets. `None` shows the whole log with breaks.
+    pub window: Option<(i64, i64)>,
+    /// The queues that may get a row, in order.
+    pub queues: &'v [(usize, String)],
+    /// The user's filter and pins. `None` draws a compact diagram without controls.
+    pub choice: Option<&'v LaneChoice>,
+    pub folds: OpenFolds,
+    /// The offsets at which consumer groups resume.
+    pub readers: Option<&'v Readers>,
+    /// Whether processOffset is drawn before the step that sets it. A lesson that asks for it must not show it.
+    pub previews_process_offset: bool,
+}
+
+/// Returns the scale that [`draw`] uses, to which [`NAMES_WIDTH`] must be added.
+pub fn scale(subject: &Subject<'_>, window: Option<(i64, i64)>, width: f64) -> Scale {
+    subject
+        .data
+        .scale(subject.ground, window, width - NAMES_WIDTH)
+}
+
+pub fn draw(subject: &Subject<'_>, view: &StepView<'_>, width: f64) -> Diagram {
+    let Subject {
+        outcome,
+        ground,
+        language,
+        ..
+    } = *subject;
+    let scale = scale(subject, view.window, width);
+    let is_grouped = !outcome.broker.has_records()
+        && view.queues.len() > MAX_UNGROUPED_QUEUES
+        && view.readers.is_none()
+        && view
+            .choice
+            .is_none_or(|choice| *choice == LaneChoice::default());
+    let wanted = Wanted {
+        outcome,
+        ground,
+        before: view.before,
+        now: view.now,
+        chosen: view.chosen,
+        width: scale.width,
+        window: view.window,
+        queues: if is_grouped { &[] } else { view.queues },
+        queue_rows: match view.choice {
+            None => COMPACT_ROWS,
+            Some(_) if view.folds.is_open(Fold::More) => UNFOLDED_ROWS,
+            Some(_) => QUEUE_ROWS,
+        },
+        language,
+    };
+    let mut timeline = timeline::on_scale(&wanted, scale, subject.data.losses.last_time);
+    timeline.coming.take_if(|_| !view.previews_process_offset);
+    if outcome.broker.has_records() {
+        timeline.ticks = ticks_in_segments(subject, &scale);
+    }
+    let log = Track {
+        left: NAMES_WIDTH,
+        scale,
+        band: LOG,
+    };
+
+    let mut elements = vec![frame::offsets(&timeline, &log, 0.0)];
+    elements.extend(frame::clock(&timeline, &timeline.clock, &log));
+    elements.push(log_files(subject, view, &timeline, &log));
+    elements.extend(frame::breaks(subject, &log));
+    let heading = Band {
+        y: LOG.bottom() + 8.0,
+        height: 14.0,
+    };
+    elements.push(frame::row_name(timeline.words.queues, NAMES_WIDTH, heading));
+    if view.queues.is_empty() {
+        elements.push(text(
+            "count",
+            NAMES_WIDTH,
+            heading.baseline(),
+            timeline.words.no_queues,
+        ));
+    }
+    let first_row = log.in_band(heading.bottom() + 3.0, BAR_HEIGHT);
+    let (rows, mut y) = match is_grouped {
+        true => topic_rows(subject, view, &timeline, &first_row),
+        false => queue_rows(view, &timeline, &first_row, language),
+    };
+    elements.push(group("queues", rows));
+    if let Some(index) = commit_log::index(&timeline, &log.in_band(y + 4.0, BAR_HEIGHT)) {
+        elements.push(index);
+        y += PITCH + 4.0;
+    }
+    elements.extend(frame::checkpoint(&timeline, &log, y, language));
+    elements.extend(step_marks(&timeline));
+    elements.extend(frame::process_offset(subject, &timeline, &log, y));
+    let steps = outcome.trace.steps.last().map_or(0, |step| step.number);
+    if is_grouped {
+        timeline.more = view.queues.len();
+    }
+    Diagram {
+        width,
+        height: y + if outcome.broker.rebuilds_entries {
+            16.0
+        } else {
+            0.0
+        },
+        label: timeline::summary(&timeline, view.step, steps, language),
+        elements,
+    }
+}
+
+/// Counts bytes from the first segment that is shown. The map lays all partitions end to end, and Kafka has no such offsets.
+fn ticks_in_segments(subject: &Subject<'_>, shown: &Scale) -> Vec<Tick> {
+    let segments = subject.ground.log.between(shown.from, shown.to);
+    let origin = segments.first().map_or(0, |segment| segment.from);
+    let [from, to] = [shown.from, shown.to].map(|offset| offset.saturating_sub(origin));
+    scale::ticks(&Scale::new(from, to, shown.width), &[])
+}
+
+fn log_files(
+    subject: &Subject<'_>,
+    view: &StepView<'_>,
+    timeline: &Timeline,
+    log: &Track,
+) -> Element {
+    let bars = timeline.files.iter().flat_map(|file| &file.bars);
+    let bars = bars.map(|bar| {
+        Paint::of(bar.tone)
+            .bar((log.left + bar.x, bar.width), LOG)
+            .titled(&bar.title)
+    });
+    let losses = log_losses(subject)
+        .filter(|span| view.now.is_over && log.scale.overlaps(span.from, span.to));
+    let losses = losses.map(|span| log.bar(&span).titled(bytes_label(subject, &span)));
+    let boxes = timeline.files.iter().flat_map(|file| {
+        let class = if file.deleted { "file deleted" } else { "file" };
+        let label = file.label.as_ref().map(|label| {
+            let label = match file.deleted && file.width > DELETED_LABEL_WIDTH {
+                true => format!("{label} · {}", subject.language.text("map.deleted")),
+                false => label.clone(),
+            };
+            text("file-name", log.left + file.x + 7.0, LOG.baseline(), label)
+        });
+        [rect(class, (log.left + file.x, file.width), LOG)]
+            .into_iter()
+            .chain(label)
+    });
+    let name = frame::row_name(timeline.words.log, NAMES_WIDTH, LOG);
+    group("log", [name])
+        .containing(bars)
+        .containing(losses)
+        .containing(boxes)
+}
+
+/// Underlines what the step has read, and frames the selected bytes.
+fn step_marks(timeline: &Timeline) -> Vec<Element> {
+    let read = timeline.changed.iter().map(|spot| {
+        path(
+            "changed-line",
+            format_args!(
+                "M{:.1} {}h{:.1}",
+                NAMES_WIDTH + spot.x,
+                LOG.bottom() + 3.0,
+                spot.width
+            ),
+        )
+    });
+    let around = Band {
+        y: LOG.y - 4.0,
+        height: LOG.height + 8.0,
+    };
+    let selected = timeline.spot.iter().map(|spot| {
+        rect(
+            "spot",
+            (NAMES_WIDTH + spot.x - 1.5, spot.width + 3.0),
+            around,
+        )
+        .with("rx", 3)
+    });
+    read.chain(selected).collect()
+}
+
+fn row_class(is_chosen: bool, is_changed: bool) -> &'static str {
+    match (is_chosen, is_changed) {
+        (true, true) => "queue chosen changed",
+        (true, false) => "queue chosen",
+        (false, true) => "queue changed",
+        (false, false) => "queue",
+    }
+}
+
+/// Returns the rows and the y coordinate below them.
+fn topic_rows(
+    subject: &Subject<'_>,
+    view: &StepView<'_>,
+    timeline: &Timeline,
+    first: &Track,
+) -> (Vec<Element>, f64) {
+    let has_controls = view.choice.is_some();
+    let mut y = first.band.y;
+    let mut elements = Vec::new();
+    for row in Row::all(
+        subject.data,
+        view.folds,
+        if has_controls {
+            TOPIC_ROWS
+        } else {
+            COMPACT_ROWS
+        },
+    ) {
+        let track = first.in_band(y, BAR_HEIGHT);
+        let lanes = || row.members.iter().flat_map(|member| &member.lanes).copied();
+        let is_chosen = lanes().any(|lane| Some(lane) == timeline.lane);
+        let is_changed = lanes().any(|lane| changed::lane(view.before, view.now, lane).is_some());
+        let with_losses = view.now.is_over && view.window.is_none();
+        let element = group(
+            row_class(is_chosen, is_changed),
+            [row.label(subject, view.folds, has_controls, NAMES_WIDTH, track.band)],
+        )
+        .with("data-row", row.name(subject))
+        .containing(row.topic_bars(subject, view.now, &track, with_losses));
+        elements.push(element);
+        y += PITCH;
+    }
+    (elements, y)
+}
+
+/// Returns the rows and the y coordinate below them.
+fn queue_rows(
+    view: &StepView<'_>,
+    timeline: &Timeline,
+    first: &Track,
+    language: Language,
+) -> (Vec<Element>, f64) {
+    let mut y = first.band.y;
+    let mut elements = Vec::new();
+    for row in &timeline.queues {
+        let track = first.in_band(y, BAR_HEIGHT - 1.0);
+        let band = track.band;
+        let line = path(
+            "lane-line",
+            format_args!(
+                "M{NAMES_WIDTH} {:.1}h{:.1}",
+                y + band.height / 2.0,
+                track.scale.width
+            ),
+        );
+        let bars = row.bars.iter().map(|bar| {
+            Paint::of_entries(bar.tone)
+                .bar((NAMES_WIDTH + bar.x, bar.width), band)
+                .titled(&bar.title)
+        });
+        let around = Band {
+            y: y - 1.5,
+            height: band.height + 3.0,
+        };
+        let change = row.spot.iter().map(|spot| {
+            rect(
+                "changed-spot",
+                (NAMES_WIDTH + spot.x - 1.0, spot.width + 2.0),
+                around,
+            )
+        });
+        let offsets = view
+            .readers
+            .and_then(|readers| readers.get(&row.name))
+            .into_iter()
+            .flatten();
+        let readers = offsets
+            .filter(|(offset, _)| track.scale.contains(**offset))
+            .map(|(offset, groups)| {
+                let title = language.plain("map.reader", &facts! { groups = groups.join(", ") });
+                path(
+                    "mark reader",
+                    format_args!("M{:.1} {:.1}h10l-5 8z", track.x(*offset) - 5.0, y - 3.0),
+                )
+                .titled(title)
+            });
+        let name = queue_name(row, view.choice, band, language);
+        let element = group(
+            row_class(timeline.lane == Some(row.lane), row.changed),
+            [name, line],
+        )
+        .with("data-lane", &row.name)
+        .containing(bars)
+        .containing(readers)
+        .containing(change);
+        elements.push(element);
+        y += QUEUE_PITCH;
+    }
+    let is_open = view.folds.is_open(Fold::More);
+    if view.choice.is_some() && (timeline.more > 0 || is_open && timeline.queues.len() > QUEUE_ROWS)
+    {
+        let label = match is_open {
+            true => language.text("map.less-queues").to_owned(),
+            false => language.plain("map.more-queues", &facts! { n = timeline.more }),
+        };
+        let toggle = group("link", [text("", INDENT, y + 9.0, label)]).with("id", "more-queues");
+        elements.push(
+            toggle
+                .with("aria-expanded", is_open)
+                .on_activate(Command::Toggle(Fold::More)),
+        );
+        y += QUEUE_PITCH;
+    }
+    (elements, y)
+}
+
+/// Draws the name of a queue. In a diagram with controls, it is the button that pins the queue.
+fn queue_name(
+    row: &LaneRow,
+    choice: Option<&LaneChoice>,
+    band: Band,
+    language: Language,
+) -> Element {
+    let is_pinned = choice.is_some_and(|choice| choice.is_pinned(&row.name));
+    let name = format!("{}{}", if is_pinned { "● " } else { "" }, row.name);
+    let name = text(
+        "lane",
+        INDENT,
+        band.baseline(),
+        shortened(&name, NAMES_WIDTH - 2.0 * INDENT),
+    );
+    if choice.is_none() {
+        return name.titled(&row.name);
+    }
+    let key = if is_pinned {
+        "lanes.unpin"
+    } else {
+        "lanes.pin"
+    };
+    let button = group("pin", [name]).titled(language.plain(key, &facts! { name = &row.name }));
+    button
+        .with("aria-pressed", is_pinned)
+        .on_activate(Command::Pin(row.name.clone()))
+}

@@ -1,0 +1,174 @@
+//! A small SVG element tree that does not depend on a browser.
+
+use super::Command;
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Element {
+    pub tag: &'static str,
+    pub attributes: Vec<(&'static str, String)>,
+    /// Unescaped text, which comes before the children.
+    pub text: String,
+    pub children: Vec<Element>,
+    /// A renderer that has a user makes the element a button for this command.
+    pub command: Option<Command>,
+}
+
+impl Element {
+    pub(super) fn new(tag: &'static str, class: &str) -> Self {
+        let element = Self {
+            tag,
+            attributes: Vec::new(),
+            text: String::new(),
+            children: Vec::new(),
+            command: None,
+        };
+        match class {
+            "" => element,
+            class => element.with("class", class),
+        }
+    }
+
+    pub(super) fn with(mut self, name: &'static str, value: impl ToString) -> Self {
+        self.attributes.push((name, value.to_string()));
+        self
+    }
+
+    pub(super) fn pixels(self, name: &'static str, value: f64) -> Self {
+        self.with(name, format_args!("{value:.1}"))
+    }
+
+    pub(super) fn containing(mut self, children: impl IntoIterator<Item = Self>) -> Self {
+        self.children.extend(children);
+        self
+    }
+
+    /// Adds a tooltip, unless it is empty.
+    pub(super) fn titled(self, title: impl Into<String>) -> Self {
+        let title = Self {
+            text: title.into(),
+            ..Self::new("title", "")
+        };
+        self.containing(Some(title).filter(|title| !title.text.is_empty()))
+    }
+
+    pub(super) fn on_activate(mut self, command: Command) -> Self {
+        self.command = Some(command);
+        self
+    }
+
+    pub fn attribute(&self, name: &str) -> Option<&str> {
+        let found = self.attributes.iter().find(|(key, _)| *key == name);
+        found.map(|(_, value)| value.as_str())
+    }
+
+    /// Returns this element and all elements inside it.
+    pub fn descendants(&self) -> impl Iterator<Item = &Self> {
+        let mut pending = vec![self];
+        std::iter::from_fn(move || {
+            let next = pending.pop()?;
+            pending.extend(next.children.iter().rev());
+            Some(next)
+        })
+    }
+}
+
+/// A horizontal band of a diagram.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Band {
+    pub y: f64,
+    pub height: f64,
+}
+
+impl Band {
+    pub fn bottom(self) -> f64 {
+        self.y + self.height
+    }
+
+    /// Returns the baseline that centres one line of text in the band.
+    pub fn baseline(self) -> f64 {
+        self.y + self.height / 2.0 + 4.0
+    }
+}
+
+pub(super) fn group(class: &str, children: impl IntoIterator<Item = Element>) -> Element {
+    Element::new("g", class).containing(children)
+}
+
+pub(super) fn rect(class: &str, (x, width): (f64, f64), band: Band) -> Element {
+    let rect = Element::new("rect", class)
+        .pixels("x", x)
+        .pixels("y", band.y);
+    rect.pixels("width", width.max(0.0))
+        .pixels("height", band.height)
+}
+
+pub(super) fn path(class: &str, data: impl ToString) -> Element {
+    Element::new("path", class).with("d", data)
+}
+
+pub(super) fn text(class: &str, x: f64, y: f64, text: impl Into<String>) -> Element {
+    let element = Element {
+        text: text.into(),
+        ..Element::new("text", class)
+    };
+    element.pixels("x", x).pixels("y", y)
+}
+
+pub(super) fn text_ending_at(class: &str, x: f64, y: f64, content: impl Into<String>) -> Element {
+    text(class, x, y, content).with("text-anchor", "end")
+}
+
+/// Centres a text on `x`, but keeps it between the two `limits`.
+pub(super) fn centred_text(
+    class: &str,
+    x: f64,
+    y: f64,
+    limits: (f64, f64),
+    content: String,
+) -> Element {
+    let half = text_width(&content) / 2.0;
+    let x = x.min(limits.1 - half).max(limits.0 + half);
+    text(class, x, y, content).with("text-anchor", "middle")
+}
+
+/// Estimates the width of a label in pixels. It errs on the wide side.
+pub(super) fn text_width(text: &str) -> f64 {
+    text.chars().map(letter_width).sum()
+}
+
+fn letter_width(letter: char) -> f64 {
+    match letter {
+        '\u{2e80}'.. => 12.0,
+        _ => 6.8,
+    }
+}
+
+/// Shortens a name to `width` pixels by leaving out its middle, so that both the topic and the queue number remain.
+pub(super) fn shortened(name: &str, width: f64) -> String {
+    const TAIL_LETTERS: usize = 4;
+    if text_width(name) <= width {
+        return name.to_owned();
+    }
+    let head_letters = name.chars().count().saturating_sub(TAIL_LETTERS);
+    let tail: String = name.chars().skip(head_letters).collect();
+    let mut room = width - text_width(&tail) - letter_width('…');
+    let head = name.chars().take(head_letters).take_while(|letter| {
+        room -= letter_width(*letter);
+        room >= 0.0
+    });
+    head.chain(['…']).chain(tail.chars()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_name_keeps_its_beginning_and_its_number() {
+        assert_eq!(shortened("Orders/3", 140.0), "Orders/3");
+        assert_eq!(
+            shortened("RMQ_SYS_TRANS_OP_HALF_TOPIC/12", 140.0),
+            "RMQ_SYS_TRANS_O…C/12"
+        );
+    }
+}

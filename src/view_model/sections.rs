@@ -1,0 +1,73 @@
+//! The five sections of the page, and the views in each.
+
+use super::route::View;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Section {
+    /// What to do, why, and what it costs.
+    Result,
+    /// What the broker does, step by step.
+    Timeline,
+    /// What is in the files.
+    Browse,
+    /// Where each consumer group resumes.
+    Consumers,
+    /// What would happen with other damage.
+    Lab,
+}
+
+impl Section {
+    pub const ALL: [Self; 5] = [
+        Self::Result,
+        Self::Timeline,
+        Self::Browse,
+        Self::Consumers,
+        Self::Lab,
+    ];
+
+    /// Returns `None` for the comparison of versions, which opens from the version picker.
+    pub fn of(view: View) -> Option<Self> {
+        Self::ALL
+            .into_iter()
+            .find(|section| section.views().contains(&view))
+    }
+
+    /// Returns the views in the order of their tabs.
+    pub fn views(self) -> &'static [View] {
+        match self {
+            Self::Result => &[View::Result, View::Losses, View::Plans, View::Check],
+            Self::Timeline => &[View::Recovery],
+            Self::Browse => &[
+                View::Files,
+                View::Partitions,
+                View::Messages,
+                View::Queues,
+                View::Index,
+                View::Bytes,
+            ],
+            Self::Consumers => &[View::Positions],
+            Self::Lab => &[View::Lesson, View::Lab],
+        }
+    }
+
+    /// Returns the key of the title.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Result => "section.result",
+            Self::Timeline => "nav.recovery",
+            Self::Browse => "section.browse",
+            Self::Consumers => "nav.positions",
+            Self::Lab => "section.lab",
+        }
+    }
+
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Result => "result",
+            Self::Timeline => "timeline",
+            Self::Browse => "browse",
+            Self::Consumers => "consumers",
+            Self::Lab => "lab",
+        }
+    }
+}
