@@ -1,6 +1,7 @@
 //! Builds the static site from its sources. Both `cargo xtask` and `build.rs` (with the feature `page`) use this module.
 
-pub mod lessons;
+pub mod default_stores;
+mod lessons;
 pub mod sample_file;
 pub mod standalone;
 pub mod wasm;
@@ -43,7 +44,9 @@ pub fn write_generated(root: &Path, site: &Path, profile: Profile) -> Result<()>
         Profile::Release => Compression::best(),
         Profile::Quick | Profile::Debug => Compression::fast(),
     };
-    standalone::write(root, site, compression)
+    standalone::write(root, site, compression)?;
+    // These come after the single-file page, which they would make several megabytes larger.
+    default_stores::write(root, &site.join("samples"))
 }
 
 /// Returns the media type for a file of the site.

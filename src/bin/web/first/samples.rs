@@ -28,6 +28,9 @@ pub struct Sample {
     /// The title of the lesson that comes with it.
     #[serde(default)]
     pub lesson: Option<Title>,
+    /// A whole broker wrote the store with default settings. It opens at the result, as the user's own store would.
+    #[serde(default)]
+    pub default_settings: bool,
 }
 
 impl Sample {
@@ -35,12 +38,12 @@ impl Sample {
     pub fn address(&self) -> String {
         let Self { id, release, .. } = self;
         let at = self.at.map(|at| format!("&at={at}")).unwrap_or_default();
-        let lesson = if self.lesson.is_some() {
-            "&view=lesson"
-        } else {
-            ""
+        let view = match (&self.lesson, self.default_settings) {
+            (Some(_), _) => "&view=lesson",
+            (None, true) => "&view=result",
+            (None, false) => "",
         };
-        format!("sample={id}&release={release}{at}{lesson}")
+        format!("sample={id}&release={release}{at}{view}")
     }
 }
 
