@@ -10,6 +10,7 @@
 use crate::broker::{Asked, BrokerConf, Record};
 pub use crate::contents::Seen;
 use crate::contents::filter::Filter;
+use crate::contents::loss_map::LossMap;
 use crate::contents::lost::{LossFilter, LostRows, LostTopic};
 use crate::contents::node_pair::NodePair;
 use crate::contents::positions::Positions;
@@ -439,6 +440,8 @@ pub enum Response {
     /// The provisional result, or its revision, is final.
     Verified,
     ZeroTails(Box<ZeroTails>),
+    /// Where the losses are. It comes just before [`Response::Counted`].
+    LossMap(Box<LossMap>),
     /// How far a question that takes its time is.
     Answering {
         id: u32,

@@ -21,6 +21,7 @@ use crate::protocol::{
     Answer, BUILD, CapsuleOf, Opened, Part, Question, Request, Response, ZeroTails,
 };
 use crate::recovery::edit;
+use crate::recovery::losses::LossCount;
 use crate::recovery::outcome::{StageName, UNASKED_BYTES};
 use crate::recovery::{Finding, Outcome, Progress, Severity};
 use crate::store::Store;
@@ -319,10 +320,18 @@ impl<H: Host> Reader<H> {
         } else {
             let (losses, sentence) = open.count_affected_losses(&mut tell);
             self.report_verification();
-            self.send(&Response::Counted { losses, sentence });
+            self.send_losses(losses, sentence);
         }
         self.tell_first_hour();
         Ok(())
+    }
+
+    fn send_losses(&self, losses: Option<LossCount>, sentence: String) {
+        let lost = self.open.as_ref().and_then(|open| open.lost.as_ref().ok());
+        if let Some(lost) = lost.filter(|lost| !lost.map.rows.is_empty()) {
+            self.send(&Response::LossMap(Box::new(lost.map.clone())));
+        }
+        self.send(&Response::Counted { losses, sentence });
     }
 
     fn tell_first_hour(&mut self) {
@@ -344,7 +353,7 @@ impl<H: Host> Reader<H> {
             .and_then(|open| open.count_losses(&mut tell));
         if let Some((losses, sentence)) = counted {
             self.report_verification();
-            self.send(&Response::Counted { losses, sentence });
+            self.send_losses(losses, sentence);
         }
     }
 }

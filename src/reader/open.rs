@@ -27,7 +27,7 @@ use crate::store::as_tar::write_tar;
 use crate::store::cache::Cache;
 use crate::store::{ReadError, Store};
 use crate::view_model::{advice, file_rows, summary, text};
-use crate::what_if::assessment::{Scope, count_losses};
+use crate::what_if::assessment::{Scope, visit_losses};
 use crate::what_if::evidence::{Assessment, count_against, evidence_from};
 use crate::what_if::{self, Gist};
 use base64::Engine;
@@ -103,10 +103,13 @@ impl Open {
         &mut self,
         progress: &mut dyn FnMut(Progress),
     ) -> (Option<LossCount>, String) {
+        let mut lost = Lost::default();
         let count = |started: &Rc<Recovered>| {
-            count_losses(&self.found, started, &self.asked, progress).ok()?
+            let visit = &mut |loss| lost.map.add(&loss);
+            visit_losses(&self.found, started, &self.asked, visit, progress).ok()?
         };
         let losses = self.started.as_ref().and_then(count);
+        self.lost = Ok(lost);
         self.record_losses(losses)
     }
 

@@ -56,14 +56,19 @@ pub(crate) fn count_losses(
     asked: &Asked,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Option<LossCount>, ReadError> {
+    visit_losses(found, started, asked, &mut drop, progress)
+}
+
+/// Like [`count_losses`], and passes each loss to `visit`.
+pub(crate) fn visit_losses(
+    found: &Store,
+    started: &Recovered,
+    asked: &Asked,
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Option<LossCount>, ReadError> {
     let skipped = skipped_files(found, started, asked)?;
-    let count = brokers::losses(
-        &without(found, &skipped),
-        started,
-        asked,
-        &mut drop,
-        progress,
-    )?;
+    let count = brokers::losses(&without(found, &skipped), started, asked, visit, progress)?;
     // A skipped file looks like one that retention has deleted.
     Ok(count.map(|count| LossCount {
         cleaned: if skipped.is_empty() { count.cleaned } else { 0 },

@@ -97,7 +97,7 @@ fn fragment(names: &[String], asked: &Asked) -> String {
     let route = Route {
         asked: asked.clone(),
         view: match others {
-            [] => View::default(),
+            [] => View::Result,
             _ => View::Positions,
         },
         ..Route::of(Source::Own(first.clone()))

@@ -99,6 +99,9 @@ impl App {
                 false
             }
             Response::Counted { losses, sentence } => self.counted(losses, sentence),
+            Response::LossMap(losses) => {
+                self.learn_more(|loaded| Some(loaded.with_loss_map(*losses)))
+            }
             Response::FirstHour { hazards } => self.learn_more(|loaded| {
                 loaded.is_about_to_start().then(|| Loaded {
                     soon: hazards,
@@ -272,7 +275,7 @@ impl App {
         };
         let is_small = loaded.outcome.ledger.total.bytes <= UNASKED_BYTES;
         self.overdue()
-            .filter(|_| !is_small || self.route.view != View::Recovery)
+            .filter(|_| !is_small || !matches!(self.route.view, View::Recovery | View::Result))
     }
 
     /// Ends the workers that take long over an answer: they hear nothing meanwhile.
@@ -354,6 +357,7 @@ impl App {
             | Response::Foreseen(_)
             | Response::Part(_)
             | Response::Counted { .. }
+            | Response::LossMap(_)
             | Response::FirstHour { .. }
             | Response::Verifying { .. }
             | Response::Revised

@@ -27,6 +27,7 @@ use storescope::language::Language;
 use storescope::protocol::{Answer, Opened, Question};
 use storescope::recovery::foreseen::Foreseen;
 use storescope::view_model::route::{Go, Route, Source, View};
+use views::workbench::Dialog;
 use wasm_bindgen::prelude::*;
 use worker_link::{Heard, WorkerLink};
 use yew::platform::pinned::oneshot;
@@ -55,8 +56,7 @@ pub enum Msg {
     /// Its texts are here.
     Speak(Language),
     SetTheme(Theme),
-    CopyJson,
-    CopyLink,
+    SetDialog(Option<Dialog>),
     // What comes of it.
     Walked(u32, Walked),
     Listed(u32, Rc<Files>),
@@ -75,8 +75,6 @@ pub enum Msg {
     /// What takes long is not waited for.
     GiveUp,
     CloseTrouble,
-    Copied(bool),
-    LinkCopied(bool),
     /// The browser's buttons led to another place.
     Went(Route),
     /// The address is to say where the page is.
@@ -126,14 +124,14 @@ struct App {
     coming: Rc<RefCell<Coming>>,
     /// How somebody asks who is no view.
     asking: Callback<Ask>,
-    /// The outcome was just copied, and the button says so.
-    copied: Option<Timeout>,
-    link_copied: Option<Timeout>,
+    /// The user has cancelled the worker that recovered the open store.
+    is_cancelled: bool,
+    /// The header opens dialogs, and the workbench shows them.
+    dialog: Option<Dialog>,
 }
 
 /// Shorter work is over before a person could read that it runs.
 const SHOW_WORK_AFTER_MS: u32 = 300;
-const SAY_COPIED_MS: u32 = 1600;
 const ADDRESS_AFTER_MS: u32 = 250;
 
 impl Component for App {
@@ -188,8 +186,8 @@ impl Component for App {
             timer: None,
             coming,
             asking: link.callback(Msg::Ask),
-            copied: None,
-            link_copied: None,
+            is_cancelled: false,
+            dialog: None,
         }
     }
 
@@ -258,39 +256,7 @@ impl Component for App {
                 self.theme = theme;
                 theme.choose();
             }
-            Msg::CopyJson => {
-                let json = outcome_json(self.asking.clone());
-                ctx.link().send_future(async move {
-                    Msg::Copied(match json.await {
-                        Some(json) => copy(&json).await,
-                        None => false,
-                    })
-                });
-                return false;
-            }
-            Msg::CopyLink => {
-                self.show_route();
-                let link = web_sys::window().and_then(|window| window.location().href().ok());
-                ctx.link().send_future(async move {
-                    Msg::LinkCopied(copy(&link.unwrap_or_default()).await)
-                });
-                return false;
-            }
-            Msg::LinkCopied(done) => {
-                let link = ctx.link().clone();
-                self.link_copied = done.then(|| {
-                    Timeout::new(SAY_COPIED_MS, move || {
-                        link.send_message(Msg::LinkCopied(false));
-                    })
-                });
-            }
-            Msg::Copied(true) => {
-                let link = ctx.link().clone();
-                self.copied = Some(Timeout::new(SAY_COPIED_MS, move || {
-                    link.send_message(Msg::Copied(false))
-                }));
-            }
-            Msg::Copied(false) => self.copied = None,
+            Msg::SetDialog(dialog) => self.dialog = dialog,
             Msg::Walked(token, walked) => return self.stage(token, Stage::Walking(walked)),
             Msg::Listed(token, files) => self.glance(ctx, token, &files),
             Msg::Glanced(token, foreseen) => self.glanced(token, foreseen),
@@ -320,8 +286,12 @@ impl Component for App {
             }
             Msg::GiveUp => {
                 self.give_up();
+                self.is_cancelled = !self.readers.is_there(Who::Recover);
                 // The view that waited would ask again.
-                let view = View::Recovery;
+                let view = match self.route.view {
+                    View::Recovery => View::Recovery,
+                    _ => View::Result,
+                };
                 self.go(
                     ctx,
                     Go::To(Box::new(Route {
@@ -342,14 +312,11 @@ impl Component for App {
             _ => None,
         };
         let class = classes!("app", loaded.is_some().then_some("app-recovery"));
-        let copied = views::header::Copied {
-            json: self.copied.is_some(),
-            link: self.link_copied.is_some(),
-        };
         let busy = self.work.as_ref().is_some_and(|work| !work.hidden);
         html! {
             <div {class} aria-busy={busy.to_string()}>
-                { views::header::header(loaded, self.theme, copied, self.language, ctx.link()) }
+                { views::header::header(loaded, &self.route, self.theme, self.language, ctx.link()) }
+                { views::legend::patterns() }
                 { self.view_screen(ctx) }
                 if let Some(what) = &self.trouble { { views::failure::trouble(what, self.language, ctx.link()) } }
                 else if let Some(long) = self.long_answer() { { views::working::answering(long.so_far, self.language, ctx.link()) } }
@@ -392,27 +359,25 @@ impl App {
                 let on_sample = link.callback(Msg::OpenSample);
                 let samples = self.samples.as_deref().unwrap_or_default();
                 let on_files = link.callback(Msg::Taken);
-                html! {
-                    <>
-                    { views::legend::patterns() }
-                    { first::first(samples, picture, awaited, language, &on_files, &on_sample) }
-                    </>
-                }
+                first::first(samples, picture, awaited, language, &on_files, &on_sample)
             }
             Screen::NoStore(found) => views::no_store::no_store(found, language, link),
             Screen::Failed(failure) => views::failure::failure(failure, language, link),
-            Screen::Recovery(loaded) => html! {
-                <views::workbench::Workbench
-                    key={format!("{}.{}", loaded.token, self.turn)}
-                    loaded={loaded.clone()}
-                    as_it_is={self.as_it_is.clone()}
-                    {language}
-                    route={self.route.clone()}
-                    ask={link.callback(Msg::Ask)}
-                    compare={link.callback(Msg::Compare)}
-                    go={link.callback(Msg::Go)}
-                />
-            },
+            Screen::Recovery(loaded) => {
+                let view = yew::props!(views::ViewProps {
+                    loaded: loaded.clone(),
+                    as_it_is: self.as_it_is.clone(),
+                    language,
+                    route: self.route.clone(),
+                    ask: link.callback(Msg::Ask),
+                    compare: link.callback(Msg::Compare),
+                    go: link.callback(Msg::Go),
+                });
+                html! {
+                    <views::workbench::Workbench key={format!("{}.{}", loaded.token, self.turn)}
+                        {view} verifying={self.verifying} is_cancelled={self.is_cancelled} dialog={self.dialog} set_dialog={link.callback(Msg::SetDialog)} />
+                }
+            }
         }
     }
 

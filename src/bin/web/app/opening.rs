@@ -25,6 +25,7 @@ impl App {
         self.as_it_is = self.held.take().filter(is_plain).or(self.as_it_is.take());
         self.trouble = None;
         (self.verifying, self.is_revised) = (None, false);
+        (self.dialog, self.is_cancelled) = (None, false);
         self.last_token = self.last_token.wrapping_add(1);
         let token = self.last_token;
         self.work = Some(Work {
@@ -165,9 +166,14 @@ impl App {
         }));
     }
 
-    /// The first sample, recovered while nobody asked for anything.
+    /// The first small sample, recovered while nobody asked for anything.
     pub(super) fn make_picture(&mut self, ctx: &Context<Self>) {
-        let Some(first) = self.samples.iter().flatten().next() else {
+        let Some(first) = self
+            .samples
+            .iter()
+            .flatten()
+            .find(|sample| !sample.default_settings)
+        else {
             return;
         };
         let (sample, asked) = (first.id.clone(), Route::parse(&first.address()).asked);

@@ -5,14 +5,18 @@ use super::worker_link::Death;
 use std::cell::RefCell;
 use std::rc::Rc;
 use storescope::broker::Asked;
+use storescope::contents::loss_map::LossMap;
 use storescope::language::Language;
 use storescope::protocol::{Answer, Knowledge, Opened, Part, Question};
 use storescope::recovery::foreseen::Foreseen;
 use storescope::recovery::losses::LossCount;
 use storescope::recovery::{Finding, Outcome};
+use storescope::view_model::diagram::Subject;
+use storescope::view_model::diagram::data::DiagramData;
 use storescope::view_model::overview::Overview;
 use storescope::view_model::replay::Replay;
 use storescope::view_model::route::{Source, View};
+use storescope::view_model::sections;
 use storescope::view_model::steps::Run;
 use storescope::view_model::stories;
 use storescope::view_model::strip::Section;
@@ -137,13 +141,21 @@ impl Coming {
         opened: Opened,
         overview: Overview,
     ) -> Option<Loaded> {
+        let outcome = self.outcome?;
+        let diagram = DiagramData::of(
+            &outcome,
+            &overview.ground,
+            &self.replay.last,
+            LossMap::default(),
+        );
         Some(Loaded {
+            diagram: diagram.into(),
             token,
             opened,
             source: source.clone(),
             asked: asked.clone(),
             told: self.told.into(),
-            outcome: self.outcome?,
+            outcome,
             replay: self.replay.into(),
             ground: overview.ground.into(),
             basis: overview.basis,
@@ -169,6 +181,7 @@ pub struct Loaded {
     pub soon: Vec<Finding>,
     pub replay: Rc<Replay>,
     pub ground: Rc<Ground>,
+    pub diagram: Rc<DiagramData>,
     pub basis: Basis,
     pub runs: Vec<Run>,
     pub phases: Vec<Section>,
@@ -186,7 +199,45 @@ impl Loaded {
     pub fn first_view(&self) -> View {
         match self.opened.lesson {
             Some(_) => View::Lesson,
-            None => View::Recovery,
+            None if stories::is_told(&self.source) => View::Recovery,
+            None => View::Result,
+        }
+    }
+
+    /// Returns the views of a section that apply to this store. An edited copy has no plans.
+    pub fn views(&self, section: sections::Section) -> impl Iterator<Item = View> {
+        section.views().iter().copied().filter(|view| match view {
+            View::Partitions => !self.outcome.partitions.is_empty(),
+            View::Lesson => self.opened.lesson.is_some(),
+            View::Plans => self.asked.is_as_dropped(),
+            _ => true,
+        })
+    }
+
+    /// Returns the view that a route leads to. A view that this store does not have leads to the timeline.
+    pub fn shown_view(&self, asked: View) -> View {
+        let has_view = |section| self.views(section).any(|view| view == asked);
+        match asked == View::Releases || sections::Section::of(asked).is_some_and(has_view) {
+            true => asked,
+            false => View::Recovery,
+        }
+    }
+
+    pub fn subject(&self, language: Language) -> Subject<'_> {
+        Subject {
+            outcome: &self.outcome,
+            ground: &self.ground,
+            last: &self.replay.last,
+            data: &self.diagram,
+            language,
+        }
+    }
+
+    pub fn with_loss_map(&self, losses: LossMap) -> Self {
+        let diagram = DiagramData::of(&self.outcome, &self.ground, &self.replay.last, losses);
+        Self {
+            diagram: diagram.into(),
+            ..self.clone()
         }
     }
 

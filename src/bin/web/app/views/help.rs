@@ -16,7 +16,7 @@ const KEYS: [(&str, &str); 17] = [
     ("Shift→ Shift←", "help.pan"),
     ("t", "help.table"),
     ("b w", "help.why"),
-    ("1 … 9", "help.views"),
+    ("1 … 5", "help.views"),
     ("s", "help.settings"),
     ("c C", "help.copy"),
     ("Ctrl+K", "help.palette"),

@@ -2,9 +2,8 @@
 //!
 //! All that happened stands in the route; a change opens the changed copy like any other store, so that every other view shows it too.
 
-use super::legend::patterns;
 use super::magnifier::magnifier;
-use super::map::{MapLook, Queues, map};
+use super::map::{MapLook, map};
 use super::recovery::parts::Records;
 use super::strip::NAMES;
 use super::width::Width;
@@ -153,7 +152,6 @@ impl Component for Lab {
     fn view(&self, ctx: &Context<Self>) -> Html {
         html! {
             <div class="view lab-view" id="lab-view" data-happened={ctx.props().loaded.asked.actions.len().to_string()}>
-                { patterns() }
                 <div class="lab-main">
                     { self.verdict(ctx.props()) }
                     <section class="card lab-map" aria-label={ctx.props().language.text("timeline.label")}>
@@ -271,8 +269,10 @@ impl Lab {
     fn offset_under(&self, ctx: &Context<Self>, event: &MouseEvent) -> Option<i64> {
         let element = self.drawing.cast::<Element>()?;
         let x = f64::from(event.client_x()) - element.get_bounding_client_rect().left() - NAMES;
-        let ground = &ctx.props().loaded.ground;
-        let scale = Scale::new(ground.from, ground.to, (self.width - NAMES).max(1.0));
+        let loaded = &ctx.props().loaded;
+        let scale = loaded
+            .diagram
+            .scale(&loaded.ground, None, self.width - NAMES);
         (x >= 0.0).then(|| scale.offset(x))
     }
 
@@ -323,14 +323,8 @@ impl Lab {
             marks.iter().map(mark).collect::<Html>()
         };
         let look = MapLook {
-            id: "lab-map",
-            rows: Queues::Picture,
-            window: None,
-            queues: &loaded.ground.queues,
-            readers: None,
-            foretold: true,
-            pins: None,
-            over: &over,
+            overlay: &over,
+            ..MapLook::compact("lab-map")
         };
         html! {
             <>

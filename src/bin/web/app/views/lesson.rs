@@ -2,8 +2,8 @@
 //!
 //! Until somebody has answered, the page shows the store as it lies there, and no verdict.
 
-use super::legend::{legend, patterns};
-use super::map::{MapLook, Queues, map};
+use super::legend::legend;
+use super::map::{MapLook, map};
 use super::terms::explained;
 use super::width::Width;
 use super::{Shown, ViewProps, sentence};
@@ -142,7 +142,6 @@ impl Lesson {
         };
         html! {
             <div class="lesson" id="lesson">
-                { patterns() }
                 <section class="card">
                     <h2>{ lesson.title.of(language).to_owned() }</h2>
                     <p>{ explained(&say(&lesson.happened, &Facts::new(), ctx), &terms) }</p>
@@ -178,14 +177,8 @@ impl Lesson {
             language: *language,
         };
         let look = MapLook {
-            id: "lesson-map",
-            rows: Queues::Picture,
-            window: None,
-            queues: &loaded.ground.queues,
-            readers: None,
-            foretold: false,
-            pins: None,
-            over: &|_, _| html! {},
+            previews_process_offset: false,
+            ..MapLook::compact("lesson-map")
         };
         map(&shown, None, &look)
     }

@@ -9,9 +9,10 @@ use storescope::view_model::words::{own, own_text};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
+/// `window` is the range that the user has zoomed to. Without one, the map shows `partition`, or else the whole log.
 pub fn map_tools(
     shown: &Shown<'_>,
-    window: Option<(i64, i64)>,
+    (window, partition): (Option<(i64, i64)>, Option<&str>),
     choice: &LaneChoice,
     table: bool,
     groups: bool,
@@ -27,7 +28,7 @@ pub fn map_tools(
         }
     };
     let seen = match window {
-        None => text("zoom.all").to_owned(),
+        None => partition.unwrap_or(text("zoom.all")).to_owned(),
         Some((from, to)) => language.plain(
             "zoom.window",
             &facts! { from = from, to = to, bytes = to.saturating_sub(from) },

@@ -14,9 +14,11 @@ pub mod copying;
 pub mod counters;
 pub mod designs;
 pub mod doors;
+mod export;
 pub mod failure;
 pub mod files;
 pub mod grid;
+mod grounds;
 pub mod header;
 pub mod help;
 pub mod inside;
@@ -35,6 +37,7 @@ mod matrix;
 pub mod message_panel;
 pub mod messages;
 pub mod no_store;
+mod notices;
 pub mod other_node;
 mod other_start;
 pub mod others;
@@ -49,7 +52,7 @@ pub mod positions;
 pub mod recovery;
 pub mod release;
 pub mod releases;
-mod report;
+mod result;
 pub mod roll_up;
 pub mod running;
 mod saving;
@@ -59,9 +62,10 @@ pub mod settings;
 pub mod steps;
 pub mod story;
 pub mod strip;
+mod svg;
+mod tabs;
 pub mod terms;
 pub mod two_starts;
-pub mod verdict;
 pub mod why;
 pub mod width;
 pub mod workbench;
@@ -76,11 +80,12 @@ use storescope::broker::Asked;
 use storescope::contents::positions::Positions;
 use storescope::language::Language;
 use storescope::recovery::map::MapNow;
+use storescope::recovery::plan::Plan;
 use storescope::view_model::message_filter::{self, Names};
 use storescope::view_model::route::{Go, Route};
 use storescope::view_model::terms::Terms;
 use storescope::view_model::words;
-use yew::{Callback, Properties};
+use yew::{Callback, MouseEvent, Properties};
 
 /// What every view of an open store is given.
 #[derive(Clone, PartialEq, Properties)]
@@ -125,6 +130,16 @@ impl ViewProps {
             release: Some(broker.asked_as(&broker.release)),
             ..self.loaded.asked.clone()
         }
+    }
+
+    /// Returns the plans, best first, once they have been simulated.
+    pub fn plans(&self) -> Option<&[Plan]> {
+        Some(self.others.plans.as_ref()?.as_ref().ok()?.as_slice())
+    }
+
+    /// Returns a click handler that navigates to a route.
+    pub fn go_to(&self, route: Route) -> Callback<MouseEvent> {
+        self.go.reform(move |_| Go::To(Box::new(route.clone())))
     }
 
     pub fn found_positions(&self) -> Option<&Positions> {

@@ -1,10 +1,8 @@
-//! Other starts than the one that is shown, as far as they have run: those under other releases, and those that plans try. What is known of
-//! them, which one runs, which wait. One runs at a time, in a worker of its own, so that the page answers meanwhile.
-//!
-//! Not here: how it is shown (on the verdict in `verdict`, in two columns in `releases`, as cards in `plans`).
+//! The simulations beside the one that is shown: other versions, plans, scripts and the user's own edits. They run one at a time, in
+//! workers, so that the page stays responsive. This module tracks which of them are done, running or waiting.
 
 use super::ViewProps;
-use crate::app::state::{Compare, Compared, Loaded, Shared};
+use crate::app::state::{Ask, Compare, Compared, Loaded, Shared};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 use storescope::protocol::{Answer, Question};
@@ -74,6 +72,13 @@ pub enum Run {
 }
 
 impl Others {
+    pub fn idle(is_stopped: bool) -> Self {
+        Self {
+            is_stopped,
+            ..Self::default()
+        }
+    }
+
     /// Whether all of them are run without being asked for.
     pub fn is_at_once(loaded: &Loaded) -> bool {
         has_verdict(loaded) && loaded.opened.bytes <= AT_ONCE && !loaded.outcome.has_many_files()
@@ -184,8 +189,14 @@ impl Others {
         }
         while let Some(run) = self.waiting.pop_front() {
             if let Some(question) = self.question(&run, props) {
-                self.runs = Some(run);
-                return props.compare.emit(Compare::Ask(question, hear));
+                return match self.runs.insert(run) {
+                    // The worker that recovered has already read the store, and keeps the assessment for the exports.
+                    Run::Plans => props.ask.emit(Ask {
+                        question,
+                        reply: hear.reform(|answer| Compared::Answer(Box::new(answer))),
+                    }),
+                    _ => props.compare.emit(Compare::Ask(question, hear)),
+                };
             }
         }
     }

@@ -2,7 +2,7 @@
 //! steps.
 
 use super::grid::{self, Grid, Scroll, Step as GridStep, grid};
-use super::legend::{fill, patterns};
+use super::legend::fill;
 use super::{ViewProps, roll_up, sentence};
 use storescope::facts;
 use storescope::language::numbers;
@@ -100,7 +100,6 @@ impl Component for Partitions {
         });
         html! {
             <>
-            { patterns() }
             <div class="view two-panes partitions-view" id="partitions-view">
                 <section class="pane" aria-label={language.text("partitions.head")}>
                     <div class="toolbar">

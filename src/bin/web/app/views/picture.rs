@@ -1,7 +1,7 @@
 //! A real outcome, small, on the first screen: the map at a step, and what the broker says there. It plays by itself until a person does
 //! anything, unless the system asks for less motion; a button plays and pauses it, a slider chooses the step.
 
-use super::map::{MapLook, Queues, map};
+use super::map::{MapLook, map};
 use super::width::Width;
 use super::{Shown, icons, sentence};
 use crate::app::state::{Loaded, Shared};
@@ -141,16 +141,7 @@ impl Component for Picture {
             width: self.width,
             language,
         };
-        let look = MapLook {
-            readers: None,
-            foretold: true,
-            id: "map",
-            rows: Queues::Picture,
-            window: None,
-            queues: &loaded.ground.queues,
-            pins: None,
-            over: &|_, _| html! {},
-        };
+        let look = MapLook::compact("map");
         let oninput = ctx.link().batch_callback(|event: InputEvent| {
             let input: HtmlInputElement = event.target_unchecked_into();
             input.value().parse().ok().map(Msg::Step)

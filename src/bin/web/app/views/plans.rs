@@ -16,6 +16,9 @@ use storescope::view_model::route::{Go, View};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+/// The filter of this view that opens the script of the best plan.
+pub const SHOW_SCRIPT: &str = "script";
+
 #[component]
 pub fn Plans(props: &StartsProps) -> Html {
     let ViewProps {
@@ -23,6 +26,22 @@ pub fn Plans(props: &StartsProps) -> Html {
     } = &props.view;
     // The plan whose script is shown, by its number.
     let scripted = use_state(|| None::<usize>);
+    let best = props.view.plans().and_then(<[_]>::first);
+    let has_script = best.is_some_and(|best| !best.is_as_it_is() && !best.needs_a_backup());
+    let opens_script = has_script && props.view.route.filter(View::Plans) == SHOW_SCRIPT;
+    let (run, setter, is_made) = (
+        props.run.clone(),
+        scripted.setter(),
+        others.scripts.contains_key(&0),
+    );
+    use_effect_with(opens_script, move |opens_script| {
+        if *opens_script {
+            setter.set(Some(0));
+            if !is_made {
+                run.emit(Msg::Script(0));
+            }
+        }
+    });
     // MB a second
     let speed = use_state(|| how_long::USUAL_SPEED);
     let shown = match &others.plans {
@@ -211,11 +230,15 @@ impl Card<'_> {
                 html! { <p class="problem-inline" role="alert">{ why }</p> }
             }
             None if others.is_wanted(&Run::Script(self.number)) => {
-                html! { <div class="toolbar">{ running(props) }</div> }
+                html! { <div class="script">{ usage(&props.view) }<div class="toolbar">{ running(props) }</div></div> }
             }
             None => html! { <p class="quiet">{ language.text("beside.stopped") }</p> },
         }
     }
+}
+
+fn usage(view: &ViewProps) -> Html {
+    html! { <p id="script-usage">{ sentence::show(&view.language.sentence("plans.script.use", &facts! { file = FILE })) }</p> }
 }
 
 /// The script leaves the page when a person has read which names stand in it.
@@ -225,7 +248,7 @@ fn hand_over((script, zip): &(Script, String), view: &ViewProps) -> Html {
     let copy = view.copy.reform(move |_: MouseEvent| text.clone());
     html! {
         <div class="script" id="script">
-            <p>{ sentence::show(&language.sentence("plans.script.use", &facts! { file = FILE })) }</p>
+            { usage(view) }
             if script.has_names { <p>{ language.text("plans.names") }</p> }
             <p class="row">
                 <button class="small primary" id="script-copy" onclick={copy}>{ language.text("plans.copy") }</button>

@@ -25,7 +25,8 @@ pub fn running(props: &StartsProps) -> Html {
         <>
         <progress max={of.map(|of| of.max(1).to_string())} value={done.map(|done| done.to_string())} />
         <span class="quiet" role="status">{ line(run, props) }</span>
-        <button class="small" id="beside-stop" onclick={stop}>{ props.view.language.text("beside.stop") }</button>
+        // The page offers to cancel a long question to the main worker, which is where the plans are simulated.
+        if *run != Run::Plans { <button class="small" id="beside-stop" onclick={stop}>{ props.view.language.text("beside.stop") }</button> }
         </>
     }
 }

@@ -14,7 +14,7 @@ use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
 /// Left of all drawings is a column for names.
-pub const NAMES: f64 = 150.0;
+pub const NAMES: f64 = storescope::view_model::diagram::steps::NAMES_WIDTH;
 
 /// The element in which a pointer's event happened. Its `current_target` is the whole page: Yew listens there for all.
 pub fn around(event: &PointerEvent, css: &str) -> Option<Element> {

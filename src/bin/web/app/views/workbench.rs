@@ -1,11 +1,10 @@
-//! An open store: the rail with its views, the one that is shown, and the keys that work in all of them.
-//!
-//! Another view is a variant of [`View`], its row in [`BUILT`], and a component that takes [`ViewProps`].
+//! An open store: the view that is shown, the dialogs, and the keys that work in all views.
 
 use super::ViewProps;
 use super::byte_view::Bytes;
 use super::check::Check;
 use super::copying;
+use super::export::{self, Export};
 use super::files::Files;
 use super::help::{self, help};
 use super::keyboard::{is_plain, listen_to_keys};
@@ -14,6 +13,7 @@ use super::lesson::Lesson;
 use super::lists::Lists;
 use super::losses::Losses;
 use super::messages::Messages;
+use super::notices::notices;
 use super::others::{self, Others};
 use super::palette::{self, Palette};
 use super::partitions::Partitions;
@@ -21,47 +21,39 @@ use super::plans::Plans;
 use super::positions::Positions;
 use super::recovery::Recovery;
 use super::releases::Releases;
+use super::result::ResultScreen;
 use super::running::StartsProps;
 use super::settings::Settings;
+use super::tabs::tabs;
 use super::terms::Meaning;
 use crate::app::state::{Ask, Compare, Compared, Shared};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use storescope::contents::positions::Positions as Found;
-use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::numbers;
 use storescope::protocol::{Answer, Question};
 use storescope::view_model::palette::Act;
 use storescope::view_model::route::{Go, Route, View};
+use storescope::view_model::sections::Section;
 use storescope::view_model::{scale, timeline};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent, KeyboardEventInit};
 use yew::prelude::*;
 
-/// The views that there are, in the order of the rail.
-const BUILT: &[View] = &[
-    View::Lesson,
-    View::Recovery,
-    View::Losses,
-    View::Plans,
-    View::Positions,
-    View::Partitions,
-    View::Files,
-    View::Messages,
-    View::Queues,
-    View::Index,
-    View::Bytes,
-    View::Check,
-    View::Releases,
-    View::Lab,
-];
+#[derive(PartialEq, Properties)]
+pub struct WorkbenchProps {
+    pub view: ViewProps,
+    /// The progress of verifying the unused space, while the result is provisional.
+    pub verifying: Option<(u64, u64)>,
+    /// The user has cancelled the main worker, so the plans are not simulated again until they ask.
+    pub is_cancelled: bool,
+    pub dialog: Option<Dialog>,
+    pub set_dialog: Callback<Option<Dialog>>,
+}
 
 pub enum Msg {
     Show(View),
-    Help,
-    Settings,
-    Palette,
+    Toggle(Dialog),
     Close,
     Act(Act),
     Copy(Option<String>),
@@ -76,7 +68,8 @@ pub enum Msg {
 
 /// What lies over the page.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Dialog {
+pub enum Dialog {
+    Export,
     Help,
     Palette,
     Settings,
@@ -86,6 +79,7 @@ impl Dialog {
     /// What has the focus when it appears.
     fn first(self) -> &'static str {
         match self {
+            Self::Export => export::FIRST,
             Self::Help => help::CLOSE,
             Self::Palette => palette::FIELD,
             Self::Settings => "release",
@@ -94,8 +88,7 @@ impl Dialog {
 }
 
 pub struct Workbench {
-    dialog: Option<Dialog>,
-    /// It has just appeared, and takes the focus; what had it before gets it back.
+    /// A dialog has just appeared, and takes the focus; what had it before gets it back.
     opened: bool,
     before: Option<HtmlElement>,
     /// Said for a moment at the foot of the page.
@@ -114,66 +107,86 @@ pub struct Workbench {
 
 impl Component for Workbench {
     type Message = Msg;
-    type Properties = ViewProps;
+    type Properties = WorkbenchProps;
 
     fn create(ctx: &Context<Self>) -> Self {
         Self {
-            dialog: None,
             opened: false,
             before: None,
             said: None,
-            others: Others::default(),
+            others: Others::idle(ctx.props().is_cancelled),
             progress: None,
             seeks_positions: false,
             positions: None,
-            _begin: others::has_verdict(&ctx.props().loaded).then(|| {
-                let link = ctx.link().clone();
-                let as_dropped = ctx.props().loaded.asked.is_as_dropped();
-                let is_small = Others::is_at_once(&ctx.props().loaded);
-                Timeout::new(OTHERS_AFTER_MS, move || {
-                    if is_small {
-                        link.send_message(Msg::FindPositions);
-                    }
-                    // The advice comes from the plans, so they are worked out for a store of any size.
-                    if as_dropped {
-                        link.send_message(Msg::Others(others::Msg::Plans));
-                    }
-                    if is_small {
-                        link.send_message(Msg::Others(others::Msg::All));
-                    }
-                })
-            }),
+            _begin: (others::has_verdict(&ctx.props().view.loaded) && !ctx.props().is_cancelled)
+                .then(|| {
+                    let link = ctx.link().clone();
+                    let as_dropped = ctx.props().view.loaded.asked.is_as_dropped();
+                    let is_small = Others::is_at_once(&ctx.props().view.loaded);
+                    Timeout::new(OTHERS_AFTER_MS, move || {
+                        if is_small {
+                            link.send_message(Msg::FindPositions);
+                        }
+                        // The advice comes from the plans, so they are worked out for a store of any size.
+                        if as_dropped {
+                            link.send_message(Msg::Others(others::Msg::Plans));
+                        }
+                        if is_small {
+                            link.send_message(Msg::Others(others::Msg::All));
+                        }
+                    })
+                }),
             copy: ctx.link().callback(|text| Msg::Copy(Some(text))),
             _keys: listen_to_keys(ctx.link().callback(Msg::Key)),
         }
     }
 
-    fn rendered(&mut self, _: &Context<Self>, _: bool) {
+    fn changed(&mut self, ctx: &Context<Self>, old: &WorkbenchProps) -> bool {
+        match (old.dialog, ctx.props().dialog) {
+            (None, Some(_)) => self.before = focused(),
+            (Some(_), None) => {
+                if let Some(before) = self.before.take() {
+                    // If the element has left the page, the focus is nowhere, as after any click.
+                    let _ = before.focus();
+                }
+            }
+            _ => {}
+        }
+        self.opened |= old.dialog != ctx.props().dialog;
+        true
+    }
+
+    fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
         if std::mem::take(&mut self.opened)
-            && let Some(dialog) = self.dialog
+            && let Some(dialog) = ctx.props().dialog
         {
             focus(dialog.first());
         }
     }
 
     fn destroy(&mut self, ctx: &Context<Self>) {
-        ctx.props().compare.emit(Compare::Stop);
+        ctx.props().view.compare.emit(Compare::Stop);
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let language = ctx.props().language;
+        let language = ctx.props().view.language;
         match msg {
             Msg::Show(view) => {
-                let ViewProps { route, go, .. } = ctx.props();
+                let ViewProps { route, go, .. } = &ctx.props().view;
                 go.emit(Go::To(Box::new(route.in_view(view))));
                 false
             }
-            Msg::Help => self.toggle(Dialog::Help),
-            Msg::Settings => self.toggle(Dialog::Settings),
-            Msg::Palette => self.toggle(Dialog::Palette),
-            Msg::Close => self.close(),
+            Msg::Toggle(dialog) => {
+                let is_open = ctx.props().dialog == Some(dialog);
+                ctx.props().set_dialog.emit((!is_open).then_some(dialog));
+                false
+            }
+            Msg::Close => {
+                ctx.props().set_dialog.emit(None);
+                false
+            }
             Msg::Act(act) => {
-                act_on(ctx.props(), act);
+                act_on(&self.view_props(ctx), act);
                 false
             }
             Msg::Copy(Some(text)) => {
@@ -202,8 +215,8 @@ impl Component for Workbench {
                 let hear = ctx
                     .link()
                     .callback(|heard| Msg::Others(others::Msg::Heard(heard)));
-                let is_news = self.others.update(msg, ctx.props(), hear);
-                is_news || matches!(shown_view(ctx.props()), View::Releases | View::Plans)
+                let is_news = self.others.update(msg, &ctx.props().view, hear);
+                is_news || matches!(ctx.props().view.route.view, View::Releases | View::Plans)
             }
             Msg::FindPositions => {
                 if !std::mem::replace(&mut self.seeks_positions, true) {
@@ -214,7 +227,7 @@ impl Component for Workbench {
                         _ => None,
                     });
                     let question = Question::Positions;
-                    ctx.props().ask.emit(Ask { question, reply });
+                    ctx.props().view.ask.emit(Ask { question, reply });
                 }
                 false
             }
@@ -223,7 +236,7 @@ impl Component for Workbench {
                 true
             }
             Msg::Key(event) => {
-                let Some(msg) = self.key(&event, ctx.props()) else {
+                let Some(msg) = key(&event, ctx.props()) else {
                     return false;
                 };
                 event.prevent_default();
@@ -234,14 +247,18 @@ impl Component for Workbench {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
+        let props = self.view_props(ctx);
+        let shown = props.loaded.shown_view(props.route.view);
         html! {
             <>
-            <main class="workbench">
-                { self.rail(ctx) }
-                { self.show(ctx) }
+            <main class="workbench" data-shown={shown.word()}>
+                { notices(&props, ctx.props().verifying) }
+                { tabs(&props, shown) }
+                { self.show(ctx, props.clone(), shown) }
             </main>
-            { self.dialog(ctx) }
-            <Meaning language={ctx.props().language} />
+            { dialog(ctx, &props) }
+            <Export view={props} is_open={ctx.props().dialog == Some(Dialog::Export)} close={ctx.link().callback(|()| Msg::Close)} />
+            <Meaning language={ctx.props().view.language} />
             <div id="said" class={classes!("said", self.said.is_some().then_some("on"))} role="status">
                 { self.said.as_ref().map_or("", |(text, _)| text.as_str()).to_owned() }
             </div>
@@ -250,49 +267,36 @@ impl Component for Workbench {
     }
 }
 
-/// A view that is not there shows the recovery.
-fn shown_view(props: &ViewProps) -> View {
-    let asked = props.route.view;
-    if there(props).any(|view| view == asked) {
-        asked
-    } else {
-        View::Recovery
-    }
-}
-
-/// The views of this store: partitions only where it has some, and plans for a store as it was dropped, not for what one made of it.
-fn there(props: &ViewProps) -> impl Iterator<Item = View> {
-    let outcome = &props.loaded.outcome;
-    let partitions = !outcome.partitions.is_empty();
-    let as_dropped = props.loaded.asked.is_as_dropped();
-    let lesson = props.loaded.opened.lesson.is_some();
-    BUILT.iter().copied().filter(move |view| match view {
-        View::Partitions => partitions,
-        View::Lesson => lesson,
-        View::Plans => as_dropped,
-        _ => true,
-    })
+fn all_views(props: &ViewProps) -> Vec<View> {
+    let views = Section::ALL
+        .into_iter()
+        .flat_map(|section| props.loaded.views(section));
+    views.chain([View::Releases]).collect()
 }
 
 impl Workbench {
-    fn show(&self, ctx: &Context<Self>) -> Html {
-        let props = ViewProps {
+    fn view_props(&self, ctx: &Context<Self>) -> ViewProps {
+        ViewProps {
             copy: self.copy.clone(),
             others: self.others.clone(),
             positions: self.positions.clone(),
             find_positions: ctx.link().callback(|()| Msg::FindPositions),
-            ..ctx.props().clone()
-        };
-        let view = shown_view(&props);
+            ..ctx.props().view.clone()
+        }
+    }
+
+    fn show(&self, ctx: &Context<Self>, props: ViewProps, view: View) -> Html {
         let starts = || StartsProps {
             view: props.clone(),
             progress: self.progress,
             run: ctx.link().callback(Msg::Others),
         };
-        // The recovery's is its verdict.
-        let heading = (view != View::Recovery).then(|| props.own(view.title()));
+        // The banner is the heading of the other two.
+        let heading =
+            (!matches!(view, View::Recovery | View::Result)).then(|| props.own(view.title()));
         let content = match view {
             View::Recovery | View::Report => html! { <Recovery ..props /> },
+            View::Result => html! { <ResultScreen ..props /> },
             View::Lesson => html! { <Lesson ..props /> },
             View::Lab => html! { <Lab ..props /> },
             View::Partitions => html! { <Partitions ..props /> },
@@ -315,117 +319,52 @@ impl Workbench {
         }
     }
 
-    fn dialog(&self, ctx: &Context<Self>) -> Html {
-        let (props, link) = (ctx.props(), ctx.link());
-        match self.dialog {
-            Some(Dialog::Help) => help(props.language, link.callback(|_| Msg::Close)),
-            Some(Dialog::Settings) => html! {
-                <Settings view={props.clone()} close={link.callback(|()| Msg::Close)} />
-            },
-            Some(Dialog::Palette) => html! {
-                <Palette view={props.clone()} views={there(props).collect::<Vec<View>>()} act={link.callback(Msg::Act)} close={link.callback(|()| Msg::Close)} />
-            },
-            None => html! {},
-        }
-    }
-
     fn say(&mut self, ctx: &Context<Self>, text: String) -> bool {
         let link = ctx.link().clone();
         let over = Timeout::new(SAY_MS, move || link.send_message(Msg::Say(None)));
         self.said = Some((text, over));
         true
     }
+}
 
-    fn toggle(&mut self, dialog: Dialog) -> bool {
-        if self.dialog == Some(dialog) {
-            return self.close();
-        }
-        if self.dialog.is_none() {
-            self.before = focused();
-        }
-        self.dialog = Some(dialog);
-        self.opened = true;
-        true
+fn dialog(ctx: &Context<Workbench>, props: &ViewProps) -> Html {
+    let link = ctx.link();
+    match ctx.props().dialog {
+        Some(Dialog::Help) => help(props.language, link.callback(|_| Msg::Close)),
+        Some(Dialog::Settings) => html! {
+            <Settings view={props.clone()} close={link.callback(|()| Msg::Close)} />
+        },
+        Some(Dialog::Palette) => html! {
+            <Palette view={props.clone()} views={all_views(props)} act={link.callback(Msg::Act)} close={link.callback(|()| Msg::Close)} />
+        },
+        // The Export dialog stays mounted, so that it keeps what the user has typed.
+        Some(Dialog::Export) | None => html! {},
     }
+}
 
-    fn close(&mut self) -> bool {
-        self.dialog = None;
-        if let Some(before) = self.before.take() {
-            // It may have left the page meanwhile; then the focus is nowhere, as after any click.
-            let _ = before.focus();
-        }
-        true
+/// Handles the keys that work in every view. While a dialog is open, only those that close it work.
+fn key(event: &KeyboardEvent, props: &WorkbenchProps) -> Option<Msg> {
+    let key = event.key();
+    if key == "Escape" && props.dialog.is_some() {
+        return Some(Msg::Close);
     }
-
-    /// The views there are, and the way to the keys.
-    fn rail(&self, ctx: &Context<Self>) -> Html {
-        let language = ctx.props().language;
-        let shown = shown_view(ctx.props());
-        let link = ctx.link();
-        let tab = |view: View| {
-            let on = view == shown;
-            html! {
-                <button class={classes!(on.then_some("on"))} data-view={view.word()} aria-current={on.then_some("page")}
-                    onclick={link.callback(move |_| Msg::Show(view))}>
-                    { ctx.props().own(view.title()) }<span>{ self.count(view, ctx.props()) }</span>
-                </button>
-            }
-        };
-        html! {
-            <nav class="rail" aria-label={language.text("nav.label")}>
-                { for there(ctx.props()).map(tab) }
-                <div class="grow"></div>
-                <button class="keys" id="palette-open" onclick={link.callback(|_| Msg::Palette)}>{ language.text("help.palette") }<kbd>{ "Ctrl K" }</kbd></button>
-                <button class="keys" id="settings-open" onclick={link.callback(|_| Msg::Settings)}>{ language.text("settings.open") }<kbd>{ "s" }</kbd></button>
-                <button class="keys" id="keys" onclick={link.callback(|_| Msg::Help)}>{ language.text("action.keys") }<kbd>{ "?" }</kbd></button>
-            </nav>
-        }
+    if is_palette_key(event) {
+        return Some(Msg::Toggle(Dialog::Palette));
     }
-
-    /// How much there is in a view, where that is known.
-    fn count(&self, view: View, props: &ViewProps) -> Option<String> {
-        if shown_view(props) == View::Lesson {
-            // It asks for a prediction.
-            return None;
-        }
-        let count = match view {
-            View::Losses => {
-                let lost = props.loaded.outcome.losses?.lost();
-                return Some(numbers::grouped(long_of(lost)));
-            }
-            View::Recovery => props.loaded.outcome.trace.steps.len(),
-            View::Plans => self.others.plans.as_ref()?.as_ref().ok()?.len(),
-            View::Partitions => props.loaded.outcome.partitions.len(),
-            View::Files => props.loaded.outcome.files.len(),
-            View::Positions => self.positions.as_ref()?.as_ref().ok()?.groups.len(),
-            View::Queues => props.loaded.ground.queues.len(),
-            _ => return None,
-        };
-        Some(numbers::grouped(i64::try_from(count).unwrap_or(i64::MAX)))
+    if !is_plain(event) {
+        return None;
     }
-
-    /// Keys that work in every view. While the list of keys is open, only those that close it.
-    fn key(&self, event: &KeyboardEvent, props: &ViewProps) -> Option<Msg> {
-        let key = event.key();
-        if key == "Escape" && self.dialog.is_some() {
-            return Some(Msg::Close);
+    match key.as_str() {
+        "?" if props.dialog.is_none_or(|dialog| dialog == Dialog::Help) => {
+            Some(Msg::Toggle(Dialog::Help))
         }
-        if is_palette_key(event) {
-            return Some(Msg::Palette);
-        }
-        if !is_plain(event) {
-            return None;
-        }
-        match key.as_str() {
-            "?" if self.dialog.is_none_or(|dialog| dialog == Dialog::Help) => Some(Msg::Help),
-            _ if self.dialog.is_some() => None,
-            "c" => Some(Msg::Copy(copying::number())),
-            "C" => Some(Msg::Copy(copying::row())),
-            "s" => Some(Msg::Settings),
-            digit => {
-                let number: usize = digit.parse().ok()?;
-                there(props).nth(number.checked_sub(1)?).map(Msg::Show)
-            }
+        _ if props.dialog.is_some() => None,
+        "c" => Some(Msg::Copy(copying::number())),
+        "C" => Some(Msg::Copy(copying::row())),
+        "s" => Some(Msg::Toggle(Dialog::Settings)),
+        digit => {
+            let section = Section::ALL.get(digit.parse::<usize>().ok()?.checked_sub(1)?)?;
+            props.view.loaded.views(*section).next().map(Msg::Show)
         }
     }
 }
@@ -444,7 +383,12 @@ fn act_on(props: &ViewProps, act: Act) {
     let to = |route: Route| go.emit(Go::To(Box::new(route)));
     match act {
         Act::View(view) => to(route.in_view(view)),
-        Act::Key(key) => press(key),
+        Act::Key(key) => {
+            // A key does nothing while the palette is open, so it is pressed after the palette has closed.
+            Timeout::new(0, move || press(key)).forget();
+        }
+        Act::Button("copy-json") => export::copy_json(props),
+        Act::Button("copy-link") => export::copy_link(props),
         Act::Button(id) => {
             if let Some(button) = element(id) {
                 button.click();
@@ -501,7 +445,7 @@ fn element(id: &str) -> Option<HtmlElement> {
     document.get_element_by_id(id)?.dyn_into().ok()
 }
 
-fn focus(id: &str) {
+pub(super) fn focus(id: &str) {
     if let Some(element) = element(id) {
         // It is on the page; a refusal would only leave the focus where it was.
         let _ = element.focus();

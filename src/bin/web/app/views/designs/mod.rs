@@ -147,7 +147,6 @@ impl Component for Designs {
         let by = now.unwrap_or(Question::After);
         html! {
             <main class="designs" id="designs" data-scene={scene.word()} data-step={step.map(|step| step.to_string())}>
-                { legend::patterns() }
                 <div class="designs-head">
                     <h1>{ language.text("designs.head") }</h1>
                     <nav aria-label={language.text("designs.scenes")}>{ for Scene::ALL.map(|to| scene_link(to, to == *scene, language)) }</nav>

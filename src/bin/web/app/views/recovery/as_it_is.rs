@@ -1,14 +1,11 @@
-//! A start on a changed copy of the store: what was changed, and the start as it is beside it, wherever the player stands.
+//! The startup on the unedited store, shown below that of an edited copy at the matching step.
 
-use super::super::map::{MapLook, Queues, map};
+use super::super::map::{MapLook, map};
 use super::super::{Shown, ViewProps, sentence};
 use crate::app::state::{Loaded, Shared};
-use storescope::broker::Asked;
-use storescope::facts;
 use storescope::recovery::difference::{Difference, difference};
 use storescope::recovery::map::MapNow;
-use storescope::view_model::route::{Go, Route};
-use storescope::view_model::{plans, selection, verdict};
+use storescope::view_model::{selection, verdict};
 use yew::prelude::*;
 
 /// The start of the store as it is, at the step that stands for the selected one.
@@ -51,14 +48,8 @@ impl AsItIs {
             ..*shown
         };
         let look = MapLook {
-            readers: None,
-            foretold: true,
-            id: "map-as-it-is",
-            rows: Queues::Picture,
             window,
-            queues: &loaded.ground.queues,
-            pins: None,
-            over: &|_, _| html! {},
+            ..MapLook::compact("map-as-it-is")
         };
         let place = selection::place(&loaded.outcome, self.step);
         let headline = verdict::headline(&loaded.outcome, &self.amounts, language);
@@ -69,51 +60,5 @@ impl AsItIs {
                 { map(&plain, place, &look) }
             </section>
         }
-    }
-}
-
-/// Says that the shown start is one on a changed copy, and leads back. Nothing for a store as it was dropped.
-pub fn changed_copy(props: &ViewProps) -> Html {
-    let ViewProps {
-        loaded,
-        language,
-        route,
-        go,
-        ..
-    } = props;
-    if loaded.asked.is_as_dropped() {
-        return html! {};
-    }
-    let back = {
-        // What happened in the lab can be done again.
-        let undone = route.all_undone();
-        let plain = props.as_it_is.as_ref().map(|plain| plain.asked.clone());
-        let plain = plain.unwrap_or_else(|| Asked {
-            edits: Vec::new(),
-            ..undone.asked.clone()
-        });
-        let to = Route {
-            undone: undone.undone,
-            ..route.under(plain)
-        };
-        let go = go.clone();
-        move |_: MouseEvent| go.emit(Go::To(Box::new(to.clone())))
-    };
-    let happened = loaded.asked.actions.len();
-    let says = match happened {
-        0 => {
-            let files = plans::files_of(&loaded.asked.edits).join(", ");
-            language.sentence("start.changed.says", &facts! { files = files })
-        }
-        n => language.sentence("lab.changed", &facts! { n = n }),
-    };
-    html! {
-        <section class="card changed-copy" id="changed-copy">
-            <div class="pair" role="group" aria-label={language.text("start.which")}>
-                <button class="small" id="start-as-it-is" aria-pressed="false" onclick={back}>{ language.text("start.as-it-is") }</button>
-                <button class="small" aria-pressed="true">{ language.text("start.changed") }</button>
-            </div>
-            <p>{ sentence::show(&says) }</p>
-        </section>
     }
 }

@@ -10,21 +10,22 @@ use super::bytes::{self, bytes};
 use super::close_up::close_up;
 use super::counters::counters;
 use super::doors::doors;
+use super::grounds::grounds;
 use super::inside::inside;
 use super::keyboard::listen_to_keys;
-use super::legend::patterns;
 use super::magnifier::magnifier;
-use super::map::{MapLook, Queues, map};
+use super::map::{MapControls, MapLook, map};
 use super::map_table::map_table;
 use super::map_tools::map_tools;
 use super::playback::{self, Asking, Playback, SPEEDS};
 use super::player::player;
-use super::roll_up::roll_up;
+use super::result::banner;
+use super::roll_up::{self, roll_up};
 use super::self_check::SelfCheck;
 use super::steps::{self as step_view, step_list};
 use super::story::story;
 use super::strip::{self, strip};
-use super::verdict::{grounds, verdict};
+use super::svg::{self, Interaction};
 use super::why::why;
 use super::width::Width;
 use super::{Shown, ViewProps};
@@ -37,7 +38,9 @@ use std::ops::Range;
 use storescope::language::Language;
 use storescope::protocol::Answer;
 use storescope::recovery::moments::Stretch;
+use storescope::view_model::diagram::{self, Command, OpenFolds};
 use storescope::view_model::lane_choice::LaneChoice;
+use storescope::view_model::partitions;
 use storescope::view_model::positions::{self, Readers};
 use storescope::view_model::route::{Go, Route, View};
 use storescope::view_model::scale::Scale;
@@ -66,7 +69,10 @@ pub struct Recovery {
     /// Where the pointer took hold of the map, and what was seen then.
     drag: Option<(f64, (i64, i64))>,
     field: Option<usize>,
-    all_queues: bool,
+    folds: OpenFolds,
+    partition_folds: OpenFolds,
+    /// The partition that the step is about, and the range of its segments. The byte map shows it until the user zooms.
+    partition: Option<(String, (i64, i64))>,
     /// Where consumer groups go on, if a person wants to see it and it is known.
     shows_readers: bool,
     readers: Option<Readers>,
@@ -115,7 +121,9 @@ impl Component for Recovery {
             queues: Vec::new(),
             drag: None,
             field: None,
-            all_queues: false,
+            folds: OpenFolds::default(),
+            partition_folds: OpenFolds::default(),
+            partition: None,
             shows_readers: false,
             readers: None,
             table: false,
@@ -288,10 +296,29 @@ impl Component for Recovery {
                 ctx.props().go.emit(Go::Filter(View::Recovery, line));
                 return false;
             }
-            Msg::Pin(name) => {
+            Msg::Map(Command::Toggle(fold)) => self.folds = self.folds.toggled(fold),
+            Msg::Map(Command::Pin(name)) => {
                 let mut choice = self.choice.clone();
                 choice.toggle_pin(&name);
                 ctx.link().send_message(Msg::Lanes(choice));
+                return false;
+            }
+            Msg::Map(Command::Open(topic)) => {
+                ctx.props()
+                    .go
+                    .emit(Go::Filter(View::Recovery, format!("{topic}/")));
+                return false;
+            }
+            Msg::Partitions(Command::Toggle(fold)) => {
+                self.partition_folds = self.partition_folds.toggled(fold)
+            }
+            Msg::Partitions(Command::Open(name) | Command::Pin(name)) => {
+                let mut all = loaded.outcome.partitions.iter();
+                if let Some(partition) = all.find(|partition| partition.name == name) {
+                    ctx.props()
+                        .go
+                        .emit(Go::To(Box::new(roll_up::at(ctx.props(), partition))));
+                }
                 return false;
             }
             Msg::Near(window, answer) => {
@@ -309,7 +336,6 @@ impl Component for Recovery {
                 self.self_check.update(msg, ctx.props(), &link);
             }
             Msg::Table => self.table = !self.table,
-            Msg::MoreQueues => self.all_queues = !self.all_queues,
             Msg::ToggleReaders => {
                 self.shows_readers = !self.shows_readers;
                 ctx.props().find_positions.emit(());
@@ -363,8 +389,8 @@ impl Component for Recovery {
         let picked = ctx.props().route.place.as_ref();
         let shown = self.shown(ctx);
         let place = self.place(ctx);
-        let more = link.callback(|()| Msg::MoreQueues);
-        let window = ctx.props().route.zoom;
+        let zoom = ctx.props().route.zoom;
+        let window = self.window(ctx);
         let over = |scale: &Scale, row| {
             if self.near.window == window {
                 close_up(&shown, &self.near, scale, row, link)
@@ -372,29 +398,31 @@ impl Component for Recovery {
                 html! {}
             }
         };
+        let of_partition = self
+            .partition
+            .as_ref()
+            .filter(|_| zoom.is_none() && self.choice == LaneChoice::default());
+        let own_lane =
+            of_partition.and_then(|(name, _)| self.queues.iter().find(|(_, lane)| lane == name));
         let look = MapLook {
-            rows: if self.all_queues {
-                Queues::All(more)
-            } else {
-                Queues::Few(more)
-            },
-            id: "map",
             window,
-            queues: &self.queues,
-            pins: Some((&self.choice, link.callback(Msg::Pin))),
-            readers: self.readers.as_ref(),
-            foretold: true,
-            over: &over,
+            controls: Some(MapControls {
+                queues: own_lane.map_or(&self.queues, std::slice::from_ref),
+                choice: &self.choice,
+                folds: self.folds,
+                readers: self.readers.as_ref(),
+                on_command: link.callback(Msg::Map),
+            }),
+            overlay: &over,
+            ..MapLook::compact("map")
         };
+        let partition = self.partition.as_ref().map(|(name, _)| name.as_str());
         let dragging = self.drag.is_some().then_some("dragging");
         let ways = || place.map_or_else(Html::default, |place| doors(place, ctx.props()));
         html! {
-            <>
-            { patterns() }
             <div class="recovery">
                 <div class="center">
-                    { as_it_is::changed_copy(ctx.props()) }
-                    { verdict(&shown, &self.verdict, ctx.props()) }
+                    { banner::compact(ctx.props()) }
                     { self.self_check.show(ctx.props(), &link.callback(Msg::SelfCheck)) }
                     <section class="card timeline" aria-label={language.text("timeline.label")}>
                         { player(&shown, &self.playback, link) }
@@ -402,7 +430,8 @@ impl Component for Recovery {
                             if self.is_laid_out() { { strip(&shown, link) } }
                             { inside(&shown, &self.playback, link) }
                             { counters(&shown) }
-                            { map_tools(&shown, window, &self.choice, self.table, self.shows_readers, link) }
+                            if self.is_laid_out() && !self.table { { self.partition_diagram(&shown, link) } }
+                            { map_tools(&shown, (zoom, partition), &self.choice, self.table, self.shows_readers, link) }
                             <div hidden={self.table}>
                                 <div class={classes!("map-area", dragging)} onpointerdown={link.callback(Msg::Drag)}
                                     onpointermove={link.batch_callback(|event: PointerEvent| (event.buttons() == 1).then_some(Msg::Drag(event)))}
@@ -438,7 +467,6 @@ impl Component for Recovery {
                     </section>
                 </aside>
             </div>
-            </>
         }
     }
 }
@@ -461,6 +489,46 @@ impl Recovery {
             width: self.width,
             language: *language,
         }
+    }
+
+    /// Draws one row per partition, if the store has several.
+    fn partition_diagram(&self, shown: &Shown<'_>, link: &Link) -> Html {
+        if shown.loaded.outcome.partitions.len() < 2 {
+            return html! {};
+        }
+        let subject = shown.loaded.subject(shown.language);
+        let drawn = diagram::partitions::draw(
+            &subject,
+            self.partition_folds,
+            Some(shown.selected),
+            shown.width,
+        );
+        let interaction = Interaction {
+            on_command: Some(&link.callback(Msg::Partitions)),
+            terms: None,
+        };
+        svg::diagram("partition-map", &drawn, interaction, html! {})
+    }
+
+    /// Finds the partition that is loaded at the selected step. Between partitions, the byte map shows the most affected one.
+    fn follow_partition(&mut self, ctx: &Context<Self>) {
+        let outcome = &ctx.props().loaded.outcome;
+        let step = self.playback.selected;
+        let mut all = outcome.partitions.iter();
+        let loading = all.find(|partition| {
+            partition
+                .steps
+                .is_some_and(|(first, last)| (first..=last).contains(&step))
+        });
+        let partition = loading
+            .or(outcome.partitions.first())
+            .filter(|_| outcome.partitions.len() > 1);
+        self.partition = partition.and_then(|partition| {
+            Some((
+                partition.name.clone(),
+                partitions::stretch(outcome, partition)?,
+            ))
+        });
     }
 
     /// Goes to a step; the route leads back here.
@@ -494,6 +562,7 @@ impl Recovery {
         }
         if moved {
             self.follow_selected(ctx);
+            self.follow_partition(ctx);
             self.look_at_place(ctx);
         }
         let interest = self.playback.inside.or_else(|| {

@@ -7,6 +7,7 @@ use storescope::protocol::Answer;
 use storescope::recovery::Place;
 use storescope::recovery::moments::{Moments, Stretch};
 use storescope::store::ReadError;
+use storescope::view_model::diagram::Command;
 use storescope::view_model::lane_choice::LaneChoice;
 use storescope::view_model::selection::Move;
 use web_sys::{KeyboardEvent, PointerEvent, WheelEvent};
@@ -66,11 +67,11 @@ pub enum Msg {
     Drag(PointerEvent),
     Drop,
     Lanes(LaneChoice),
-    Pin(String),
+    Map(Command),
+    Partitions(Command),
     Near((i64, i64), Answer),
     Table,
     SelfCheck(self_check::Msg),
-    MoreQueues,
     /// Shows where consumer groups go on, or hides it; and what the worker says of it.
     ToggleReaders,
     Show(Panel),

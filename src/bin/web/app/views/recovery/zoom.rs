@@ -9,18 +9,28 @@ use gloo::events::{EventListener, EventListenerOptions};
 use storescope::protocol::Question;
 use storescope::view_model::close_up as near;
 use storescope::view_model::route::Go;
-use storescope::view_model::scale::{self, Scale};
+use storescope::view_model::scale;
 use storescope::view_model::{selection, timeline};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent, WheelEvent};
 use yew::prelude::*;
 
 impl Recovery {
+    /// Returns the range that the map shows, or `None` for the whole log.
+    pub(super) fn window(&self, ctx: &Context<Self>) -> Option<(i64, i64)> {
+        let partition = self.partition.as_ref().map(|(_, range)| *range);
+        ctx.props()
+            .route
+            .zoom
+            .or(partition.filter(|(from, to)| from < to))
+    }
+
     /// The whole log, and what is seen of it.
     pub(super) fn seen(&self, ctx: &Context<Self>) -> ((i64, i64), (i64, i64)) {
-        let ViewProps { loaded, route, .. } = ctx.props();
+        let loaded = &ctx.props().loaded;
         let whole = (loaded.ground.from, loaded.ground.to);
-        (whole, route.zoom.unwrap_or(whole))
+        let window = self.window(ctx).or(loaded.diagram.active_range());
+        (whole, window.unwrap_or(whole))
     }
 
     pub(super) fn zoomed(&self, ctx: &Context<Self>, zoom: Zoom) -> Option<(i64, i64)> {
@@ -49,10 +59,16 @@ impl Recovery {
             }
             Zoom::Pan(share) => {
                 let by = (window.1 - window.0) as f64 * share;
-                (window != whole).then(|| scale::panned(whole, window, by as i64))
+                ctx.props()
+                    .route
+                    .zoom
+                    .map(|_| scale::panned(whole, window, by as i64))
             }
             Zoom::At { x, factor } => {
-                let at = Scale::new(window.0, window.1, self.map_width()).offset(x);
+                let at = loaded
+                    .diagram
+                    .scale(&loaded.ground, self.window(ctx), self.map_width())
+                    .offset(x);
                 scale::zoomed(whole, window, factor, at)
             }
         }
@@ -84,7 +100,7 @@ impl Recovery {
     /// The map moves with the pointer that holds it.
     pub(super) fn drag(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
         let (whole, window) = self.seen(ctx);
-        if window == whole || event.button() > 0 {
+        if ctx.props().route.zoom.is_none() || event.button() > 0 {
             return false;
         }
         let x = f64::from(event.client_x());

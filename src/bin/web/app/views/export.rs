@@ -1,22 +1,26 @@
-//! The report: what it holds, and where it goes.
+//! The Export dialog: the report, the evidence capsule, a link and the JSON.
 
 use super::authors_words::authors_words;
-use super::saving;
-use crate::app::fetch;
+use super::{ViewProps, notices, saving, sentence};
 use crate::app::state::Ask;
+use crate::app::{fetch, outcome_json};
 use storescope::facts;
 use storescope::language::Language;
 use storescope::protocol::{Answer, Question};
 use storescope::report::aftermath::Words;
 use storescope::report::{Format, Wanted};
-use storescope::view_model::route::{INLINE, LONGEST_CAPSULE, Route, Source};
+use storescope::view_model::route::{INLINE, LONGEST_CAPSULE, Route, Source, View};
 use yew::prelude::*;
 
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    pub language: Language,
-    pub ask: Callback<Ask>,
+    pub view: ViewProps,
+    pub is_open: bool,
+    pub close: Callback<()>,
 }
+
+/// The id of the control that gets the focus when the dialog opens.
+pub const FIRST: &str = "with-names";
 
 /// The file's name says nothing of the store.
 const REPORT: &str = "storescope-report.html";
@@ -41,27 +45,27 @@ enum Made {
 }
 
 #[component]
-pub fn Report(props: &Props) -> Html {
-    let open = use_state(|| false);
+pub fn Export(props: &Props) -> Html {
     let made = use_state(|| Made::Nothing);
     let words = use_state(Words::default);
-    let language = props.language;
-    let toggle = {
-        let open = open.clone();
-        Callback::from(move |_: MouseEvent| open.set(!*open))
-    };
-    let close_on_escape = {
-        let open = open.clone();
-        Callback::from(move |event: KeyboardEvent| {
-            if event.key() == "Escape" && *open {
-                event.stop_propagation();
-                open.set(false);
-            }
-        })
+    let names = use_state(|| false);
+    if !props.is_open {
+        return html! {};
+    }
+    let (view, with_names) = (&props.view, *names);
+    let language = view.language;
+    let text = |key| language.text(key);
+    let toggle_names = {
+        let made = made.clone();
+        move |_: Event| {
+            // A text that waits to be copied was made with the other setting.
+            made.set(Made::Nothing);
+            names.set(!with_names);
+        }
     };
     let waiting = *made == Made::Waiting;
     let link = {
-        let (made, ask) = (made.clone(), props.ask.clone());
+        let (made, ask) = (made.clone(), view.ask.clone());
         move |_: MouseEvent| {
             if let Made::PressAgain(link) = &*made {
                 return copy(link.clone(), made.clone());
@@ -81,7 +85,7 @@ pub fn Report(props: &Props) -> Html {
         }
     };
     let choose = |format: Format| {
-        let (made, ask, words) = (made.clone(), props.ask.clone(), words.clone());
+        let (made, ask, words) = (made.clone(), view.ask.clone(), words.clone());
         Callback::from(move |_: MouseEvent| {
             if let Made::PressAgain(text) = &*made
                 && format == Format::Markdown
@@ -91,7 +95,7 @@ pub fn Report(props: &Props) -> Html {
             made.set(Made::Waiting);
             let made = made.clone();
             ask.emit(Ask {
-                question: Question::Report(wanted(format, language, &words)),
+                question: Question::Report(wanted(format, language, with_names, &words)),
                 reply: Callback::from(move |answer| {
                     if let Answer::Report(report) = answer {
                         hand_over(report, format, &made);
@@ -100,8 +104,8 @@ pub fn Report(props: &Props) -> Html {
             });
         })
     };
-    let pack = |with_names: bool, name: &'static str| {
-        let (made, ask) = (made.clone(), props.ask.clone());
+    let pack = |name: &'static str| {
+        let (made, ask) = (made.clone(), view.ask.clone());
         Callback::from(move |_: MouseEvent| {
             made.set(Made::Waiting);
             let (made, ask) = (made.clone(), ask.clone());
@@ -124,52 +128,71 @@ pub fn Report(props: &Props) -> Html {
             });
         })
     };
-    let capsule = |id: &'static str, key: &'static str, with_names: bool, name: &'static str| {
-        let onclick = pack(with_names, name);
-        html! { <button {id} disabled={waiting} {onclick}>{ language.text(key) }</button> }
+    let with_view = |act: fn(&ViewProps)| {
+        let view = view.clone();
+        move |_: MouseEvent| act(&view)
     };
     html! {
-        <div class="report" onkeydown={close_on_escape}>
-            <button id="report" aria-expanded={open.to_string()} aria-controls="report-panel" onclick={toggle}>
-                { language.text("report.button") }
-            </button>
-            if *open {
-                <section id="report-panel" class="card" aria-label={language.text("report.button")}>
-                    <p>{ language.text("report.holds") }</p>
+        <div class="veil">
+            <section id="export-dialog" class="card dialog export" role="dialog" aria-modal="true" aria-labelledby="export-head">
+                <h2 id="export-head">{ text("export.open") }</h2>
+                if let Some(edits) = notices::edits(view) { <p class="notice edited">{ sentence::show(&edits) }</p> }
+                <label><input id={FIRST} type="checkbox" checked={with_names} onchange={toggle_names} />{ text("export.names") }</label>
+                <section>
+                    <h3>{ text("export.report") }</h3>
+                    <p>{ text("export.report.holds") }</p>
                     { authors_words(&words, language) }
                     <div class="row">
-                        <button id="report-save" class="primary" disabled={waiting} onclick={choose(Format::Html)}>
-                            { language.text("report.save") }
-                        </button>
-                        <button id="report-copy" disabled={waiting} onclick={choose(Format::Markdown)}>
-                            { language.text("report.copy") }
-                        </button>
+                        <button id="report-save" class="primary" disabled={waiting} onclick={choose(Format::Html)}>{ text("report.save") }</button>
+                        <button id="report-copy" disabled={waiting} onclick={choose(Format::Markdown)}>{ text("report.copy") }</button>
                     </div>
-                    <p>{ language.text("capsule.holds") }</p>
-                    <div class="row">
-                        { capsule("capsule-save", "capsule.save", false, CAPSULE) }
-                        { capsule("capsule-save-names", "capsule.save-names", true, CAPSULE) }
-                        if is_public() { <button id="capsule-link" disabled={waiting} onclick={link}>{ language.text("capsule.link") }</button> }
-                    </div>
-                    <p>{ language.text("capsule.page-holds") }</p>
-                    <div class="row">
-                        { capsule("capsule-page", "capsule.page", false, PAGE) }
-                        { capsule("capsule-page-names", "capsule.save-names", true, PAGE) }
-                    </div>
-                    <p id="report-said" class="quiet" aria-live="polite">{ said(&made, language) }</p>
-                    { table(&made, language) }
                 </section>
-            }
+                <section>
+                    <h3>{ text("export.capsule") }</h3>
+                    <p>{ text("export.capsule.holds") }</p>
+                    <div class="row">
+                        <button id="capsule-save" disabled={waiting} onclick={pack(CAPSULE)}>{ text("capsule.save") }</button>
+                        <button id="capsule-page" disabled={waiting} onclick={pack(PAGE)}>{ text("capsule.page") }</button>
+                        if is_public() && !with_names { <button id="capsule-link" disabled={waiting} onclick={link}>{ text("capsule.link") }</button> }
+                        { table(&made, language) }
+                    </div>
+                </section>
+                <section>
+                    <h3>{ text("export.raw") }</h3>
+                    <p>{ text("export.raw.holds") }</p>
+                    <div class="row">
+                        <button id="copy-link" onclick={with_view(copy_link)}>{ text("action.copy-link") }</button>
+                        <button id="copy-json" onclick={with_view(copy_json)}>{ text("action.copy-json") }</button>
+                    </div>
+                </section>
+                <div class="dialog-buttons">
+                    <p id="report-said" class="quiet grow" aria-live="polite">{ said(&made, language) }</p>
+                    <button id="export-close" onclick={props.close.reform(|_| ())}>{ text("action.close") }</button>
+                </div>
+            </section>
         </div>
     }
 }
 
-fn wanted(format: Format, language: Language, words: &Words) -> Wanted {
+pub fn copy_link(view: &ViewProps) {
+    view.copy.emit(link_to(&view.route));
+}
+
+pub fn copy_json(view: &ViewProps) {
+    let (json, copy) = (outcome_json(view.ask.clone()), view.copy.clone());
+    wasm_bindgen_futures::spawn_local(async move {
+        if let Some(json) = json.await {
+            copy.emit(json);
+        }
+    });
+}
+
+fn wanted(format: Format, language: Language, with_names: bool, words: &Words) -> Wanted {
     Wanted {
         format,
         language,
         made_ms: Some(js_sys::Date::now() as i64),
-        with_names: false,
+        with_names,
         words: words.clone(),
         picture: None,
     }
@@ -196,13 +219,14 @@ fn table(made: &Made, language: Language) -> Html {
     let onclick = move |_: MouseEvent| {
         let _ = saving::save(&names, NAMES);
     };
-    html! { <button id="capsule-names" class="small" {onclick}>{ language.text("capsule.names") }</button> }
+    html! { <button id="capsule-names" {onclick}>{ language.text("capsule.names") }</button> }
 }
 
 fn said(made: &Made, language: Language) -> String {
     let text = |key| language.text(key).to_owned();
     match made {
-        Made::Nothing | Made::Waiting => String::new(),
+        Made::Nothing => String::new(),
+        Made::Waiting => text("export.working"),
         Made::Saved => text("report.saved"),
         Made::Copied => text("report.copied"),
         Made::Capsule(None) => text("report.saved"),
@@ -223,12 +247,15 @@ fn is_public() -> bool {
     protocol.as_deref() != Some("file:") && !is_private
 }
 
-/// This page, with the capsule in its address.
+/// Returns a link that contains the capsule.
 fn leading_to(capsule: &str) -> String {
+    link_to(&Route::of(Source::Capsule(format!("{INLINE}{capsule}"))).in_view(View::Result))
+}
+
+fn link_to(route: &Route) -> String {
     let here = web_sys::window().and_then(|window| window.location().href().ok());
     let here = here.unwrap_or_default();
     let page = here.split('#').next().unwrap_or_default();
-    let route = Route::of(Source::Capsule(format!("{INLINE}{capsule}")));
     format!("{page}#{}", route.fragment())
 }
 

@@ -1,0 +1,118 @@
+//! The cards beside the result diagram: the options, the numbers and the warnings.
+
+use super::super::{ViewProps, sentence};
+use storescope::decode::num::long_of;
+use storescope::facts;
+use storescope::language::numbers;
+use storescope::view_model::positions;
+use storescope::view_model::route::View;
+use storescope::view_model::summary::{OptionRow, Summary, Warning};
+use yew::prelude::*;
+
+/// The number of plans that are shown beside the unrepaired startup. The Plans view has all of them.
+const MAX_REPAIRS: usize = 2;
+const MAX_NUMBERS: usize = 3;
+/// Warnings are shown until they have about this many words together. The rest are listed under one more entry.
+const WARNING_WORDS: usize = 16;
+const MAX_WARNINGS: usize = 2;
+
+pub fn cards(view: &ViewProps, summary: &Summary) -> Html {
+    html! {
+        <>
+            { options(view, summary) }
+            { impact(view, summary) }
+            { warnings(view, summary) }
+        </>
+    }
+}
+
+fn count(value: Option<u64>, view: &ViewProps) -> String {
+    value.map_or_else(
+        || view.language.text("result.unknown").to_owned(),
+        |value| numbers::grouped(long_of(value)),
+    )
+}
+
+fn options(view: &ViewProps, summary: &Summary) -> Html {
+    if summary.options.is_empty() {
+        return html! {};
+    }
+    let text = |key| view.language.text(key);
+    let is_unrepaired = |option: &OptionRow| {
+        view.plans()
+            .and_then(|plans| plans.get(option.plan))
+            .is_some_and(|plan| plan.is_as_it_is())
+    };
+    let has_numbers = |rank: usize, option: &OptionRow| rank < MAX_REPAIRS && option.lost.is_some();
+    let options = summary.options.iter().enumerate();
+    let shown = options.filter(|(rank, option)| {
+        option.is_advised || is_unrepaired(option) || has_numbers(*rank, option)
+    });
+    html! {
+        <section class="card" id="options">
+            <h2>{ text("result.options") }</h2>
+            <table>
+                <thead><tr><td></td><th scope="col">{ text("diagram.lost") }</th><th scope="col">{ text("result.redelivered") }</th></tr></thead>
+                <tbody>{ for shown.map(|(_, option)| html! {
+                    <tr class={classes!(option.is_advised.then_some("advised"))}>
+                        <th scope="row">{ sentence::show(&option.label) }</th>
+                        <td class={classes!((option.lost > Some(0) && !option.is_advised).then_some("tone-lost"))}>{ count(option.lost, view) }</td>
+                        <td>{ count(option.redelivered, view) }</td>
+                    </tr>
+                }) }</tbody>
+            </table>
+        </section>
+    }
+}
+
+fn impact(view: &ViewProps, summary: &Summary) -> Html {
+    if summary.numbers.is_empty() {
+        return html! {};
+    }
+    html! {
+        <section class="card" id="impact">
+            <h2>{ view.language.text("result.impact") }</h2>
+            <table><tbody>{ for summary.numbers.iter().take(MAX_NUMBERS).map(|(label, value)| html! {
+                <tr><th scope="row">{ sentence::show(label) }</th><td>{ count(Some(*value), view) }</td></tr>
+            }) }</tbody></table>
+        </section>
+    }
+}
+
+fn warnings(view: &ViewProps, summary: &Summary) -> Html {
+    let language = view.language;
+    let groups = view
+        .found_positions()
+        .map_or(0, |found| positions::grave(found, language).len());
+    if summary.warnings.is_empty() && groups == 0 {
+        return html! {};
+    }
+    let in_full = |warning: &Warning| html! { <p data-finding={warning.finding.id.clone()}>{ sentence::show(&language.finding(&warning.finding)) }</p> };
+    let mut words = 0;
+    let fitting = summary
+        .warnings
+        .iter()
+        .take(MAX_WARNINGS)
+        .take_while(|warning| {
+            let is_first = words == 0;
+            words += warning.short.to_string().split_whitespace().count();
+            is_first || words <= WARNING_WORDS
+        });
+    let (first, more) = summary.warnings.split_at(fitting.count());
+    html! {
+        <section class="card" id="warnings">
+            <h2>{ language.text("result.warnings") }</h2>
+            { for first.iter().map(|warning| html! {
+                <details><summary>{ sentence::show(&warning.short) }</summary>{ in_full(warning) }</details>
+            }) }
+            if !more.is_empty() {
+                <details><summary>{ language.plain("result.more-warnings", &facts! { n = more.len() }) }</summary>{ for more.iter().map(in_full) }</details>
+            }
+            if groups > 0 {
+                <button id="to-positions" class="plain link" onclick={view.go_to(view.route.in_view(View::Positions))}>
+                    { language.text("result.consumers") }
+                </button>
+            }
+        </section>
+    }
+}

@@ -1,0 +1,87 @@
+//! The first screen of a store: what to do, why, a diagram of the losses, and the numbers.
+
+pub mod banner;
+mod cards;
+
+use super::svg::{self, Interaction};
+use super::width::Width;
+use super::{ViewProps, legend};
+use storescope::facts;
+use storescope::view_model::diagram::{self, Command, OpenFolds, Subject};
+use web_sys::Element;
+use yew::prelude::*;
+
+/// The Browse section lists all queues and partitions.
+const MAX_TABLE_ROWS: usize = 500;
+
+#[component]
+pub fn ResultScreen(view: &ViewProps) -> Html {
+    let summary = banner::summary_of(view);
+    html! {
+        <div class="result" id="result">
+            { banner::full(view, summary.as_ref()) }
+            <ResultDiagram ..view.clone() />
+            <div class="result-cards">{ summary.map(|summary| cards::cards(view, &summary)) }</div>
+        </div>
+    }
+}
+
+#[component]
+fn ResultDiagram(view: &ViewProps) -> Html {
+    let language = view.language;
+    let area = use_node_ref();
+    let width = use_state_eq(|| 0.0);
+    let folds = use_state(OpenFolds::default);
+    let shows_table = use_state(|| false);
+    use_effect_with((area.clone(), width.setter()), |(area, width)| {
+        let width = width.clone();
+        let observer = area
+            .cast::<Element>()
+            .and_then(|area| Width::of(area, Callback::from(move |pixels| width.set(pixels))));
+        move || drop(observer)
+    });
+    let subject = view.loaded.subject(language);
+    let drawn = (*width > 0.0 && !*shows_table).then(|| diagram::result(&subject, *folds, *width));
+    let on_command = Callback::from(move |command| {
+        if let Command::Toggle(fold) = command {
+            folds.set(folds.toggled(fold));
+        }
+    });
+    let terms = view.terms();
+    let interaction = Interaction {
+        on_command: Some(&on_command),
+        terms: Some(&terms),
+    };
+    let is_table = *shows_table;
+    html! {
+        <section class="card result-diagram" aria-labelledby="diagram-head">
+            <header>
+                <h2 id="diagram-head">{ language.text("result.diagram") }</h2>
+                <button id="result-table-toggle" class="small" aria-pressed={is_table.to_string()} onclick={move |_| shows_table.set(!is_table)}>
+                    { language.text("table.show") }
+                </button>
+            </header>
+            <div ref={area}>
+                if let Some(drawn) = &drawn { { svg::diagram("result-map", drawn, interaction, html! {}) } }
+                if is_table { { table(&subject) } }
+            </div>
+            if let Some(drawn) = &drawn { { legend::of_paints(&drawn.paints(), language) } }
+        </section>
+    }
+}
+
+fn table(subject: &Subject<'_>) -> Html {
+    let table = diagram::table(subject);
+    let more = table.rows.len().saturating_sub(MAX_TABLE_ROWS);
+    html! {
+        <div class="table-area" tabindex="0" role="region" aria-labelledby="diagram-head">
+            <table id="result-table">
+                <thead><tr>{ for table.headings.iter().map(|heading| html! { <th scope="col">{ *heading }</th> }) }</tr></thead>
+                <tbody>{ for table.rows.iter().take(MAX_TABLE_ROWS).filter_map(|row| row.split_first()).map(|(name, cells)| html! {
+                    <tr><th scope="row">{ name }</th>{ for cells.iter().map(|cell| html! { <td>{ cell }</td> }) }</tr>
+                }) }</tbody>
+            </table>
+            if more > 0 { <p class="quiet">{ subject.language.plain("map.more-queues", &facts! { n = more }) }</p> }
+        </div>
+    }
+}
