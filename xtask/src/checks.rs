@@ -161,6 +161,7 @@ fn task_tests() -> Result<Command> {
 
 fn browser_tests() -> Result<Command> {
     let browser = prerequisites::ensure_browser()?;
+    let firefox = prerequisites::ensure_firefox()?;
     web_build::build(Profile::Debug)?;
     let tests = || -> Result<Command> {
         let mut cargo = linting_cargo()?;
@@ -172,6 +173,7 @@ fn browser_tests() -> Result<Command> {
     let mut cargo = tests()?;
     cargo
         .env("PAGE_BUILT_BY", env::current_exe()?)
+        .env("FIREFOX", firefox)
         .env("CHROME", browser.chrome)
         .env("CHROMEDRIVER", browser.chromedriver);
     Ok(cargo)

@@ -113,6 +113,18 @@ pub fn ensure_browser() -> Result<Browser> {
     })
 }
 
+/// Returns Firefox, in which the main path of the page is tested too.
+pub fn ensure_firefox() -> Result<PathBuf> {
+    let find = || named_or_on_path("FIREFOX", &["firefox-esr", "firefox"]);
+    if find()?.is_none() && is_root() && find_on_path(&["apt-get"]).is_some() {
+        apt_get(&["update"])?;
+        install(&["firefox-esr"])?;
+    }
+    find()?.ok_or_else(|| {
+        "the browser tests need Firefox: please install it, or name it in $FIREFOX".into()
+    })
+}
+
 fn find_browser() -> Result<Option<Browser>> {
     let chrome = named_or_on_path(
         "CHROME",
@@ -168,6 +180,8 @@ fn apt_get(arguments: &[&str]) -> Result<()> {
     let mut apt_get = Command::new("apt-get");
     apt_get
         .env("DEBIAN_FRONTEND", "noninteractive")
+        // The browsers are installed on another thread than Java, and only one installation can run at a time.
+        .args(["-o", "DPkg::Lock::Timeout=600"])
         .args(arguments);
     workspace::run(&mut apt_get)
 }

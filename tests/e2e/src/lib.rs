@@ -7,6 +7,7 @@
 //! What the page shows is for the files in `tests/`; only `look` knows a little of it, which most of them ask.
 
 mod browser;
+mod firefox;
 mod keys;
 mod look;
 mod on_disk;
@@ -14,6 +15,8 @@ mod page;
 mod wire;
 
 pub use browser::{Browser, ColourScheme};
+pub use firefox::Firefox;
+pub use look::section_of;
 pub use on_disk::OnDisk;
 pub use page::{Page, command_line};
 

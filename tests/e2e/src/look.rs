@@ -5,12 +5,24 @@ use serde_json::{Value, json};
 use std::env;
 use std::path::Path;
 
+/// Returns the section that has a view. The comparison of versions is in none.
+pub fn section_of(view: &str) -> Option<&'static str> {
+    match view {
+        "result" | "losses" | "plans" | "check" => Some("result"),
+        "recovery" => Some("timeline"),
+        "files" | "partitions" | "messages" | "queues" | "index" | "bytes" => Some("browse"),
+        "positions" => Some("consumers"),
+        "lesson" | "lab" => Some("lab"),
+        _ => None,
+    }
+}
+
 impl Browser {
     /// A browser at a sample store; `rest` says where in the page, as a link does.
     pub fn at_sample(id: &str, rest: &str) -> Result<Self> {
         let browser = Self::start()?;
         browser.goto(&format!("{}#sample={id}{rest}", Page::shared()?.url()))?;
-        browser.wait_for("the store", |browser| browser.exists(".rail"))?;
+        browser.wait_for("the store", |browser| browser.exists(".workbench"))?;
         Ok(browser)
     }
 
@@ -21,7 +33,7 @@ impl Browser {
         }
         self.open_until(
             |browser| browser.drop_paths("body", &[folder]),
-            |browser| browser.exists(".rail"),
+            |browser| browser.exists(".workbench"),
         )
     }
 
@@ -54,7 +66,36 @@ impl Browser {
         };
         self.goto(&format!("{}{link}", page.url()))?;
         self.opened.replace(Some(page));
-        self.wait_for("the store", |browser| browser.exists(".rail"))
+        self.wait_for("the store", |browser| browser.exists(".workbench"))
+    }
+
+    /// Opens a view as a user does: first its section, then its tab.
+    pub fn show(&self, view: &str) -> Result<()> {
+        let shown = format!(".workbench[data-shown='{view}']");
+        let tab = format!("[data-view='{view}']");
+        self.wait_for("the store", |browser| browser.exists(".workbench"))?;
+        if let Some(section) = section_of(view).filter(|_| !self.exists(&tab).unwrap_or(false)) {
+            self.click(&format!("[data-section='{section}']"))?;
+            self.wait_for(section, |browser| {
+                browser.exists(&format!("[data-section='{section}'][aria-current]"))
+            })?;
+        }
+        if !self.exists(&shown)? {
+            self.click(&tab)?;
+        }
+        self.wait_for(view, |browser| browser.exists(&shown))
+    }
+
+    /// Clicks an item in the menu of an open store.
+    pub fn click_in_menu(&self, css: &str) -> Result<()> {
+        self.click("#menu")?;
+        self.click(css)
+    }
+
+    /// Returns the headline once the advice has been worked out.
+    pub fn advice(&self) -> Result<String> {
+        self.wait_for("the advice", |browser| browser.exists("#advice"))?;
+        Ok(self.text("#verdict")?.replace(['\u{a0}', '\u{202f}'], " "))
     }
 
     pub fn count(&self, css: &str) -> Result<u64> {

@@ -82,7 +82,10 @@ const SEARCH: &str = r#"
 const EACH_VIEW: &str = r#"
     return (async () => {
         const rest = () => new Promise(wake => setTimeout(wake, 500));
-        for (const view of document.querySelectorAll("button[data-view]")) await rest().then(() => view.click());
+        for (const section of document.querySelectorAll("[data-section]")) {
+            await rest().then(() => section.click()).then(rest);
+            for (const view of document.querySelectorAll("button[data-view]")) await rest().then(() => view.click());
+        }
     })();
 "#;
 
@@ -109,7 +112,7 @@ fn main() -> Result<()> {
 fn open(browser: &Browser, store: &Path) -> Result<Page> {
     let page = Page::open(store, &[])?;
     browser.goto(page.url())?;
-    browser.wait_for("the verdict", |browser| browser.exists("#verdict"))?;
+    browser.show("recovery")?;
     browser.wait_for("the lost messages to be counted", |browser| {
         browser.exists("[data-tile=lost]")
     })?;
@@ -118,7 +121,7 @@ fn open(browser: &Browser, store: &Path) -> Result<Page> {
 
 fn table(browser: &Browser, store: &Path, view: &str, counted: &str) -> Result<()> {
     let _page = open(browser, store)?;
-    browser.click(&format!(".rail [data-view='{view}']"))?;
+    browser.show(view)?;
     browser.wait_for("the rows", |browser| browser.exists(counted))?;
     let rows = grouped(browser, &browser.data(&format!("#{view}"), "rows")?)?;
     for act in ["wheel", "scroll", "jump"] {
@@ -135,7 +138,7 @@ fn timeline(browser: &Browser, store: &Path) -> Result<()> {
     for act in ["step", "play", "jump", "zoom", "pan"] {
         measure(browser, &steps, act)?;
     }
-    browser.click("#palette-open")?;
+    browser.click_in_menu("#palette-open")?;
     browser.wait_for("the palette", |browser| browser.exists("#palette-query"))?;
     browser.js(SEARCH, &json!([]))?;
     longest_task(browser, &steps, "all that and a search")?;

@@ -30,8 +30,8 @@ fn main() -> Result<()> {
         let sample = sample.as_str().unwrap_or_default();
         browser.goto("about:blank")?;
         browser.goto(&format!("{}#sample={sample}", page.url()))?;
-        browser.wait_for("the verdict", |browser| browser.exists("[data-view=lab]"))?;
-        browser.click("[data-view=lab]")?;
+        browser.wait_for("the verdict", |browser| browser.exists(".workbench"))?;
+        browser.show("lab")?;
         let mut times = Vec::new();
         for round in 0..ROUNDS {
             let (button, wanted) = match (round, round % 2) {

@@ -1,31 +1,30 @@
-//! The README's pictures: a real crashed store, in both themes and at two widths. `cargo xtask pictures` calls it.
+//! Takes the screenshots of the manual from the samples that whole brokers wrote. `cargo xtask pictures` calls it.
 
 use e2e::{Browser, ColourScheme, Page, Result};
 use std::{env, path::PathBuf};
 
 fn main() -> Result<()> {
-    let mut arguments = env::args().skip(1).map(PathBuf::from);
-    let (Some(store), Some(into)) = (arguments.next(), arguments.next()) else {
-        return Err("pictures STORE FOLDER".into());
-    };
-    std::fs::create_dir_all(&into)?;
+    let folder = PathBuf::from(env::args().nth(1).ok_or("pictures FOLDER")?);
     let page = Page::serve()?;
-    for (theme, name) in [(ColourScheme::Light, "light"), (ColourScheme::Dark, "dark")] {
-        let browser = Browser::start()?;
-        browser.set_colour_scheme(theme)?;
-        browser.set_viewport(1440, 860)?;
+    let browser = Browser::at_full_speed()?;
+    browser.set_viewport(1280, 720)?;
+    browser.set_colour_scheme(ColourScheme::Light)?;
+    let open = |sample: &str| -> Result<()> {
         browser.goto(page.url())?;
-        browser.wait_for("the samples", |browser| browser.exists(".sample"))?;
-        // The example beside the drop zone is drawn when its store has been recovered.
-        std::thread::sleep(std::time::Duration::from_secs(3));
-        browser.screenshot(into.join(format!("first-{name}-1440.png")))?;
-        browser.drop_paths("#drop", &[&store])?;
-        for (width, height) in [(1440, 860), (1024, 900)] {
-            browser.set_viewport(width, height)?;
-            browser.wait_for("the verdict", |browser| browser.exists("#verdict"))?;
-            std::thread::sleep(std::time::Duration::from_millis(800));
-            browser.screenshot(into.join(format!("recovery-{name}-{width}.png")))?;
-        }
-    }
-    Ok(())
+        browser.click(&format!("#app .sample[data-id='{sample}']"))?;
+        browser.advice()?;
+        browser.wait_for("the final result", |browser| {
+            Ok(!browser.exists("#provisional")?)
+        })
+    };
+
+    open("default-rocketmq")?;
+    browser.screenshot(folder.join("result-rocketmq.png"))?;
+    browser.show("recovery")?;
+    browser.wait_for("the records", |browser| browser.exists("#zoom .record"))?;
+    browser.screenshot(folder.join("timeline-rocketmq.png"))?;
+
+    browser.set_colour_scheme(ColourScheme::Dark)?;
+    open("default-kafka")?;
+    browser.screenshot(folder.join("result-kafka.png"))
 }

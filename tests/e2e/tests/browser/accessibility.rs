@@ -6,6 +6,21 @@ use serde_json::json;
 const AXE: &str = include_str!("../../axe/axe.min.js");
 
 const SCREENS: [(u32, u32); 2] = [(1280, 720), (390, 844)];
+const VIEWS: [&str; 13] = [
+    "result",
+    "losses",
+    "plans",
+    "check",
+    "recovery",
+    "files",
+    "messages",
+    "queues",
+    "index",
+    "bytes",
+    "positions",
+    "lab",
+    "releases",
+];
 const THEMES: [&str; 2] = ["light", "dark"];
 
 /// What is serious on the page as it is now, one line for each element.
@@ -56,38 +71,29 @@ fn audit_all(browser: &Browser, place: &str, found: &mut Vec<String>) -> Result<
     Ok(())
 }
 
-fn assert_sound(sample: &str) -> Result<()> {
+fn assert_accessible(sample: &str, more_views: &[&str]) -> Result<()> {
     let browser = Browser::at_sample(sample, "")?;
     browser.js(AXE, &json!([]))?;
-    let views = browser.js(
-        "return [...document.querySelectorAll('[data-view]')].map(tab => tab.dataset.view)",
-        &json!([]),
-    )?;
-    let views: Vec<String> = serde_json::from_value(views)?;
-    assert!(views.len() > 7, "{views:?}");
     let mut found = Vec::new();
-    for view in views {
-        browser.js(
-            "document.querySelector(`[data-view=${arguments[0]}]`).click()",
-            &json!([view]),
-        )?;
-        browser.wait_for(&view, |browser| {
-            browser.exists(&format!("[data-view='{view}'][aria-current='page']"))
-        })?;
-        audit_all(&browser, &view, &mut found)?;
+    for view in VIEWS.iter().chain(more_views) {
+        browser.set_viewport(1280, 720)?;
+        browser.show(view)?;
+        audit_all(&browser, view, &mut found)?;
     }
+    browser.click("#export")?;
+    audit_all(&browser, "export", &mut found)?;
     assert!(found.is_empty(), "{}", found.join("\n"));
     Ok(())
 }
 
 #[test]
 fn a_rocketmq_store_can_be_read_by_everybody() -> Result<()> {
-    assert_sound("flipped-byte")
+    assert_accessible("flipped-byte", &[])
 }
 
 #[test]
 fn a_kafka_directory_can_be_read_by_everybody() -> Result<()> {
-    assert_sound("kafka-partitions")
+    assert_accessible("kafka-partitions", &["partitions"])
 }
 
 #[test]

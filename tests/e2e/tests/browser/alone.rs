@@ -5,12 +5,21 @@ use serde_json::json;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// What a button of the report's panel saves.
-fn saved(browser: &Browser, button: &str, folder: &Path, name: &str) -> Result<PathBuf> {
+/// What a button of the Export dialog saves.
+fn saved(
+    browser: &Browser,
+    button: &str,
+    with_names: bool,
+    folder: &Path,
+    name: &str,
+) -> Result<PathBuf> {
     let wanted = json!({ "behavior": "allow", "downloadPath": folder });
     browser.cdp("Browser.setDownloadBehavior", &wanted)?;
-    if !browser.exists("#report-panel")? {
-        browser.click("#report")?;
+    if !browser.exists("#export-dialog")? {
+        browser.click("#export")?;
+    }
+    if with_names != browser.exists("#with-names:checked")? {
+        browser.click("#with-names")?;
     }
     browser.click(button)?;
     let file = folder.join(name);
@@ -37,7 +46,8 @@ fn a_saved_page_opens_from_disk_with_the_store_and_asks_for_nothing() -> Result<
     let served = Browser::at_sample("torn-tail", "")?;
     let page = saved(
         &served,
-        "#capsule-page-names",
+        "#capsule-page",
+        true,
         &folder.0,
         "storescope-capsule.html",
     )?;
@@ -45,19 +55,19 @@ fn a_saved_page_opens_from_disk_with_the_store_and_asks_for_nothing() -> Result<
     assert!(fs::metadata(&page)?.len() < 12 << 20);
 
     let browser = open_from_disk(&page)?;
-    assert_eq!(browser.text("#verdict")?, served.text("#verdict")?);
+    assert_eq!(browser.advice()?, served.advice()?);
     assert!(browser.outcome_json()? == served.outcome_json()?);
 
     // Each of these asks another worker, and the last one starts one.
-    browser.click("[data-view='messages']")?;
+    browser.show("messages")?;
     browser.wait_data("#messages-count", "done", "true")?;
-    browser.click("[data-view='losses']")?;
+    browser.show("losses")?;
     browser.wait_for("the lost messages", |browser| browser.exists("#losses"))?;
-    browser.click("[data-view='releases']")?;
+    browser.show("releases")?;
     browser.wait_for("another release", |browser| {
         browser.exists("#beside-verdict")
     })?;
-    browser.click("#language")?;
+    browser.click_in_menu("#language")?;
     browser.wait_for("Chinese", |browser| browser.exists("html[lang='zh-CN']"))?;
 
     let asked = "return performance.getEntriesByType('resource').map(asked => asked.name)";
@@ -69,12 +79,14 @@ fn a_saved_page_opens_from_disk_with_the_store_and_asks_for_nothing() -> Result<
     let page = saved(
         &browser,
         "#capsule-page",
+        false,
         &folder.0,
         "storescope-capsule.html",
     )?;
     saved(
         &browser,
         "#capsule-save",
+        false,
         &folder.0,
         "storescope-capsule.zip",
     )?;

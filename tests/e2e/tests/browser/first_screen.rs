@@ -4,7 +4,7 @@ use e2e::{Browser, Page, Result};
 use serde_json::json;
 
 /// Whether all of an element is on the screen.
-fn is_seen(browser: &Browser, css: &str) -> Result<bool> {
+pub fn is_seen(browser: &Browser, css: &str) -> Result<bool> {
     let seen = browser.js(
         "const box = document.querySelector(arguments[0])?.getBoundingClientRect();
          return !!box && box.width > 0 && box.top >= 0 && box.left >= 0 && box.bottom <= innerHeight && box.right <= innerWidth",
@@ -14,7 +14,7 @@ fn is_seen(browser: &Browser, css: &str) -> Result<bool> {
 }
 
 /// The page's own. Before it is there, and for a moment beside it, the small first program shows the same ones.
-const SAMPLES: &str = "#app .sample";
+const SAMPLES: &str = "#app .sample:not([data-id^='default-'])";
 
 #[test]
 fn the_verdict_the_playing_start_and_its_step_are_on_the_first_screen_of_every_sample() -> Result<()>
@@ -30,12 +30,7 @@ fn the_verdict_the_playing_start_and_its_step_are_on_the_first_screen_of_every_s
         )?;
         for (width, height) in [(1280, 720), (1440, 900)] {
             browser.set_viewport(width, height)?;
-            for part in [
-                "#verdict",
-                "#next",
-                ".strip",
-                "#steps [aria-current='step']",
-            ] {
+            for part in ["#advice", ".strip", "#steps [aria-current='step']"] {
                 let what = format!("{part} of sample {number}, {width} wide");
                 browser.wait_for(&what, |browser| is_seen(browser, part))?;
             }
@@ -54,7 +49,7 @@ fn on_a_phone_the_page_opens_at_the_verdict_and_a_message_has_its_topic() -> Res
     browser.wait_for("the story", |browser| browser.exists("#story"))?;
     assert!(is_seen(&browser, "#verdict")?);
 
-    browser.click("[data-view='messages']")?;
+    browser.show("messages")?;
     let topic = "#messages tr[data-offset] .c-topic";
     browser.wait_for("the topic", |browser| is_seen(browser, topic))?;
     // The table scrolls in itself: it does not draw all that it has.

@@ -1,6 +1,6 @@
 //! What a person does without thinking: plays, goes back, uses the keyboard alone, copies, stops what takes too long.
 
-use e2e::{Browser, Page, Result};
+use e2e::{Browser, Page, Result, section_of};
 use flate2::{Compression, write::GzEncoder};
 use serde_json::json;
 use std::io::Write;
@@ -27,18 +27,24 @@ fn wait_copied(browser: &Browser, what: &str, right: impl Fn(&str) -> bool) -> R
     })
 }
 
-/// Presses the digit that leads to a view: its place in the rail.
+/// Opens a view with the keyboard: the digit of its section, and then its tab.
 fn press_view(browser: &Browser, view: &str) -> Result<()> {
-    let script = "return [...document.querySelectorAll('.rail [data-view]')].findIndex(one => one.dataset.view == arguments[0]) + 1";
-    let place = browser.js(script, &json!([view]))?.as_u64();
-    match place {
-        Some(place @ 1..=9) => browser.press(&place.to_string()),
-        // Behind the ninth there are no more digits.
-        _ => {
-            tab_to(browser, &format!(".rail [data-view='{view}']"))?;
-            browser.press("Enter")
-        }
+    let sections = ["result", "timeline", "browse", "consumers", "lab"];
+    let section = section_of(view).ok_or("the view is in no section")?;
+    let digit = sections
+        .iter()
+        .position(|name| *name == section)
+        .ok_or("no such section")?
+        + 1;
+    browser.press(&digit.to_string())?;
+    browser.wait_for(section, |browser| {
+        browser.exists(&format!("[data-section='{section}'][aria-current]"))
+    })?;
+    if browser.data(".workbench", "shown")? != view {
+        tab_to(browser, &format!("[data-view='{view}']"))?;
+        browser.press("Enter")?;
     }
+    Ok(())
 }
 
 /// The element that has the focus, by the selector it matches.
@@ -185,7 +191,7 @@ fn everything_is_reached_with_the_keyboard_alone() -> Result<()> {
     browser.type_in("check")?;
     browser.press("Enter")?;
     browser.wait_for("the check", |browser| {
-        browser.exists(".rail [data-view='check'].on")
+        browser.exists("[data-view='check'][aria-current]")
     })?;
     browser.press("Control+k")?;
     browser.wait_for("the palette", |browser| {
@@ -344,8 +350,10 @@ fn a_lesson_is_taken_with_the_keyboard_alone_in_each_language() -> Result<()> {
     let browser = Browser::start()?;
     browser.goto(Page::shared()?.url())?;
     take_a_lesson(&browser)?;
-    assert!(browser.text("#verdict")?.contains("112"));
+    assert!(browser.advice()?.contains("112"));
 
+    tab_to(&browser, "#menu")?;
+    browser.press("Enter")?;
     tab_to(&browser, "#language")?;
     browser.press("Enter")?;
     tab_to(&browser, ".logo")?;
@@ -357,7 +365,6 @@ fn a_lesson_is_taken_with_the_keyboard_alone_in_each_language() -> Result<()> {
     Ok(())
 }
 
-/// The rail's width once counted as a part of the strip: a click on its first step led into the middle of the start.
 #[test]
 fn a_click_on_the_strip_leads_to_the_step_under_the_pointer() -> Result<()> {
     let browser = Browser::at_sample("flipped-byte", "")?;

@@ -107,7 +107,7 @@ fn the_log_that_the_broker_wrote_is_held_to_the_start_when_it_is_dropped_beside_
     case.unpacked.write_to(&dropped.0.join("data"));
     std::fs::write(dropped.0.join("server.log"), log)?;
     let browser = open(&dropped.name(), &dropped.0)?;
-    browser.click("[data-view='check']")?;
+    browser.show("check")?;
     browser.wait_for("its lines", |browser| browser.exists("#own-log-held"))?;
     let lines = log.lines().count() as u64;
     assert!(number(&browser, "#own-log-held", "same")? > lines / 2);

@@ -56,7 +56,7 @@ fn records_are_opened_from_a_step_a_file_a_finding_and_a_link() -> Result<()> {
     })?;
 
     // From a finding.
-    browser.click(".rail [data-view='check']")?;
+    browser.show("check")?;
     let corrupt = "[data-finding='k-checksum'] [data-door='messages']";
     browser.wait_for("the findings", |browser| browser.exists(corrupt))?;
     browser.click(corrupt)?;
@@ -92,7 +92,7 @@ fn records_are_opened_from_a_step_a_file_a_finding_and_a_link() -> Result<()> {
 #[test]
 fn records_are_listed_filtered_and_opened_by_keyboard() -> Result<()> {
     let (browser, _logs) = open("crash-undamaged")?;
-    browser.click(".rail [data-view='messages']")?;
+    browser.show("messages")?;
     browser.wait_data("#messages-count", "done", "true")?;
     let all: u64 = browser.data("#messages", "rows")?.parse()?;
     assert!(all > 500, "{all} rows");
@@ -204,7 +204,7 @@ fn a_partition_is_read_from_an_offset_and_from_a_time() -> Result<()> {
     browser.click("#fetch-go")?;
     browser.wait_data("#fetched", "status", "OFFSET_OUT_OF_RANGE")?;
 
-    browser.click(".rail [data-view='index']")?;
+    browser.show("index")?;
     browser.wait_for("the index files", |browser| {
         browser.exists("[data-lane$='.timeindex']")
     })?;

@@ -12,9 +12,9 @@ fn lost(outcome: &Value) -> Option<u64> {
 fn damage_to_a_sample_is_seen_at_once_and_undone() -> Result<()> {
     let browser = Browser::start()?;
     browser.goto(&format!("{}#sample=clean-stop", Page::shared()?.url()))?;
-    browser.wait_for("the verdict", |browser| browser.exists("[data-view=lab]"))?;
+    browser.wait_for("the verdict", |browser| browser.exists(".workbench"))?;
     let whole = browser.outcome()?;
-    browser.click("[data-view=lab]")?;
+    browser.show("lab")?;
     browser.wait_for("a place to damage", |browser| {
         browser.exists("[data-do='flip']")
     })?;

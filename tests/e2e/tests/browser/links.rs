@@ -11,7 +11,7 @@ use std::path::Path;
 fn copied_link(browser: &Browser) -> Result<String> {
     let hear = "navigator.clipboard.writeText = text => { window.copied = text; return Promise.resolve() }";
     browser.js(hear, &json!([]))?;
-    browser.click("#report")?;
+    browser.click("#export")?;
     browser.click("#capsule-link")?;
     let mut link = String::new();
     browser.wait_for("the link", |browser| {
@@ -25,16 +25,19 @@ fn copied_link(browser: &Browser) -> Result<String> {
 #[test]
 fn a_small_store_travels_in_a_link_and_a_larger_one_lies_beside_the_page() -> Result<()> {
     let sender = Browser::at_sample("torn-tail", "&release=rocketmq-4.9.3")?;
-    let told = sender.text("#verdict")?;
+    let told = sender.advice()?;
     let link = copied_link(&sender)?;
     let (_, capsule) = link
         .split_once("#capsule=data:")
         .ok_or("no capsule in it")?;
+    let capsule = capsule
+        .strip_suffix("&view=result")
+        .ok_or("it does not lead to the result")?;
 
     let receiver = Browser::start()?;
     receiver.goto(&link)?;
-    receiver.wait_for("the store", |browser| browser.exists(".rail"))?;
-    assert_eq!(receiver.text("#verdict")?, told);
+    receiver.wait_for("the store", |browser| browser.exists(".workbench"))?;
+    assert_eq!(receiver.advice()?, told);
     assert!(receiver.exists("#capsule")?);
 
     // The same file on the page's own host, by its name.
@@ -44,10 +47,10 @@ fn a_small_store_travels_in_a_link_and_a_larger_one_lies_beside_the_page() -> Re
     fs::write(dist.join(&name), &zip)?;
     let beside = Browser::start()?;
     beside.goto(&format!("{}#capsule={name}", Page::shared()?.url()))?;
-    let opened = beside.wait_for("the store", |browser| browser.exists(".rail"));
+    let opened = beside.wait_for("the store", |browser| browser.exists(".workbench"));
     fs::remove_file(dist.join(&name))?;
     opened?;
-    assert_eq!(beside.text("#verdict")?, told);
+    assert_eq!(beside.advice()?, told);
 
     // Nobody else's host is asked, whatever a link says.
     let tempted = Browser::start()?;

@@ -10,14 +10,14 @@ fn lost_messages_are_counted_listed_filtered_and_saved_with_their_names() -> Res
     browser.wait_for("the count", |browser| browser.exists("[data-tile='lost']"))?;
     let lost = browser.data("[data-tile='lost']", "value")?;
     assert!(lost.parse::<u64>()? > 0, "{lost}");
-    let headline = browser.text("#verdict")?.replace('\u{a0}', " ");
+    let headline = browser.text("#startup")?.replace('\u{a0}', " ");
     assert!(
         headline.contains(&format!("{lost} messages are lost")),
         "{headline}"
     );
     assert_eq!(browser.outcome()?["losses"]["cut"].to_string(), lost);
 
-    browser.click(".rail [data-view='losses']")?;
+    browser.show("losses")?;
     browser.wait_data("#losses", "rows", &lost)?;
     browser.click("#losses-view [data-only='is:readable']")?;
     let readable = browser.outcome()?["losses"]["readable"].to_string();

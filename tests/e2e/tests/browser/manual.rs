@@ -36,7 +36,7 @@ fn the_documented_commands_that_need_the_page_show_it() -> Result<()> {
             let shown = if words == ["open"] {
                 "#app .sample"
             } else {
-                ".rail"
+                ".workbench"
             };
             browser.wait_for(&command, |browser| browser.exists(shown))?;
         }

@@ -60,27 +60,28 @@ fn the_page_reads_a_store_where_it_lies_and_says_what_it_says_of_a_dropped_one()
     let page = Page::open(&store.0, &["--broker", "rocketmq-4.9.3"])?;
     let browser = Browser::start()?;
     browser.goto(page.url())?;
-    browser.wait_for("the store", |browser| browser.exists(".rail"))?;
-    assert_eq!(browser.text("#verdict")?, dropped.text("#verdict")?);
+    browser.wait_for("the store", |browser| browser.exists(".workbench"))?;
+    assert_eq!(browser.advice()?, dropped.advice()?);
     let (ours, theirs) = (browser.outcome()?, dropped.outcome()?);
     assert_eq!(ours["marks"], theirs["marks"]);
     assert_eq!(ours["broker"]["found"], "asked");
 
     // Each asks another worker, and each of those is a process here.
-    browser.click("[data-view='messages']")?;
+    browser.show("messages")?;
     browser.wait_data("#messages-count", "done", "true")?;
-    browser.click("[data-view='losses']")?;
+    browser.show("losses")?;
     browser.wait_for("the lost messages", |browser| browser.exists("#losses"))?;
-    browser.click("[data-view='plans']")?;
+    browser.show("plans")?;
     browser.wait_for("the plans", |browser| browser.exists("#plans"))?;
 
     // A file that is made there comes to the browser.
-    browser.click("#report")?;
+    browser.click("#export")?;
     browser.click("#capsule-save")?;
     browser.wait_for("the capsule", |browser| {
         Ok(browser.text("#report-said")?.starts_with("Saved"))
     })?;
     assert!(!browser.exists("#capsule-link")?, "the address is a secret");
+    browser.click("#export-close")?;
 
     // What somebody drops on it is read in the browser, as everywhere.
     let other = on_disk("clean-shutdown")?;
@@ -118,7 +119,7 @@ fn two_nodes_are_compared_and_each_can_be_opened() -> Result<()> {
     browser.wait_for("the other node's verdict", |browser| {
         browser.exists("#verdict")
     })?;
-    browser.click("[data-view='positions']")?;
+    browser.show("positions")?;
     assert_eq!(lost(&browser)?, (cut, nothing));
     assert_eq!(browser.severe()?, [""; 0]);
     Ok(())
@@ -135,11 +136,10 @@ fn who_puts_an_old_store_back_is_told_what_keeps_its_messages() -> Result<()> {
     let page = Page::open(&store.0, &[])?;
     let browser = Browser::start()?;
     browser.goto(page.url())?;
-    browser.wait_for("the clean-up", |browser| browser.exists("[data-soon]"))?;
     browser.wait_for("what to do", |browser| {
-        Ok(browser.text("#next")?.contains("fileReservedTime"))
+        Ok(browser.text("#advice")?.contains("fileReservedTime"))
     })?;
-    assert!(!browser.text("#next")?.contains("Nothing to do"));
+    assert_eq!(browser.data("#advice", "action")?, "configure");
     Ok(())
 }
 
@@ -185,7 +185,7 @@ fn without_a_path_the_start_page_is_served_and_a_sample_opens() -> Result<()> {
     browser.goto(page.url())?;
     browser.wait_for("the samples", |browser| browser.exists("#app .sample"))?;
     browser.click("#app .sample")?;
-    browser.wait_for("the store", |browser| browser.exists(".rail"))?;
+    browser.wait_for("the store", |browser| browser.exists(".workbench"))?;
     assert_eq!(browser.outcome()?["end"]["kind"], "started");
     assert_eq!(browser.severe()?, Vec::<String>::new());
     Ok(())

@@ -31,7 +31,6 @@ fn the_best_plan_is_opened_taken_along_and_played_beside_the_plain_start() -> Re
         "navigator.clipboard.writeText = text => { window.copied = text; return Promise.resolve() }",
         &json!([]),
     )?;
-    browser.click(&format!("{best} [data-script]"))?;
     browser.wait_for("the script", |browser| browser.exists("#script-copy"))?;
     browser.click("#script-copy")?;
     let script = browser.js("return window.copied", &json!([]))?;

@@ -44,17 +44,18 @@ fn groups_stand_on_their_queues_with_a_clients_own_file_and_another_node_beside_
         browser.exists("#to-positions")
     })?;
     browser.wait_for("the advice", |browser| browser.exists("#advice"))?;
-    let next = browser.text("#next")?;
+    let next = browser.text("#advice")?;
     assert!(
         next.contains("Set the committed offset of group orders"),
         "{next}"
     );
     // On the map each group stands on its queue.
+    browser.show("recovery")?;
     browser.click("#map-groups")?;
     browser.wait_for("the groups on the map", |browser| {
         browser.exists("#map [data-lane='TopicA/0'] .reader")
     })?;
-    browser.click("[data-view='positions']")?;
+    browser.show("positions")?;
     let row = "#positions-groups tbody tr[data-group='orders']";
     browser.wait_for("the groups", |browser| browser.exists(row))?;
     assert!(browser.exists(&format!("{row}.moved:first-child"))?);
@@ -99,7 +100,7 @@ const WRITTEN: &str = "\
 #[test]
 fn a_pasted_log_is_held_to_the_start_line_by_line() -> Result<()> {
     let (browser, _store) = dropped("own-log", "clean-crc-middle-file", &[])?;
-    browser.click("[data-view='check']")?;
+    browser.show("check")?;
     browser.wait_for("the check", |browser| browser.exists("#own-log-pasted"))?;
     browser.fill("#own-log-pasted", WRITTEN)?;
     browser.wait_data("#own-log-held", "same", "2")?;

@@ -38,6 +38,7 @@ fn drop_store(browser: &Browser, target: &str, store: &OnDisk) -> Result<Value> 
         let now = outcome_text(browser)?;
         Ok(!now.is_empty() && now != before && browser.exists("#verdict")?)
     })?;
+    browser.show("recovery")?;
     browser.outcome()
 }
 
@@ -178,7 +179,7 @@ fn a_crashed_store_shows_what_the_real_broker_cut_lost_and_rebuilt() -> Result<(
         .map(|(_, bytes)| bytes.len() as i64)
         .sum();
     assert!(number(&browser, "[data-tile='dropped']")? < log_bytes - real.process_offset);
-    let verdict = browser.text("#verdict")?;
+    let verdict = browser.text("#startup")?;
     assert!(verdict.contains("will start"), "{verdict}");
     Ok(())
 }
@@ -209,7 +210,7 @@ fn a_refused_start_is_a_verdict() -> Result<()> {
     let store = on_disk("refused", &case_named("crash-last-file-empty").store())?;
     let outcome = drop_store(&browser, "#drop", &store)?;
     assert_eq!(outcome["end"]["kind"], "refused");
-    let verdict = browser.text("#verdict")?;
+    let verdict = browser.text("#startup")?;
     assert!(verdict.contains("will not start"), "{verdict}");
     assert!(verdict.contains("0000000000000081920"), "{verdict}");
     Ok(())
@@ -417,16 +418,15 @@ fn what_is_no_store_is_told() -> Result<()> {
 fn a_sample_opens_with_one_click_and_speaks_chinese() -> Result<()> {
     let browser = open_page()?;
     browser.wait_for("the samples", |browser| browser.exists(".sample"))?;
-    browser.click(".sample")?;
-    browser.wait_for("the verdict", |browser| browser.exists("#verdict"))?;
+    browser.click(".sample[data-id='torn-tail']")?;
+    browser.advice()?;
     let english = browser.text("#verdict")?;
-    browser.click("#language")?;
+    browser.click_in_menu("#language")?;
     browser.wait_for(
         "Chinese",
         |browser| Ok(browser.text("#verdict")? != english),
     )?;
     let chinese = browser.text("#verdict")?;
-    assert!(chinese.contains("broker"), "{chinese}");
     assert!(
         chinese
             .chars()

@@ -92,7 +92,8 @@ fn the_switch_runs_the_start_under_another_release() -> Result<()> {
     choose(&browser, "#release-switch", "rocketmq-5.3.3")?;
     wait_release(&browser, "5.3.3")?;
     assert_eq!(browser.outcome()?["end"]["kind"], "started");
-    let verdict = browser.text("#verdict")?;
+    browser.show("recovery")?;
+    let verdict = browser.text("#startup")?;
     assert!(verdict.contains("will start"), "{verdict}");
     assert!(browser.hash()?.contains("release=rocketmq-5.3.3"));
 
@@ -283,7 +284,7 @@ fn a_large_store_is_compared_only_when_it_is_asked_for() -> Result<()> {
     browser.wait_for("every release", |browser| {
         Ok(browser.count("#beside-others tr[data-differs]")? == 13)
     })?;
-    browser.click(".rail [data-view='recovery']")?;
+    browser.show("recovery")?;
     browser.wait_for("the chips", |browser| {
         browser.exists("[data-releases='rocketmq-4.9.2'][data-same='false']")
     })?;
@@ -299,7 +300,7 @@ fn every_release_that_was_run_can_be_chosen_and_shows_its_cases() -> Result<()> 
     browser.wait_for("the page", |browser| browser.exists("#drop"))?;
     browser.drop_store(&store.0)?;
     assert!(browser.exists("option[value='rocketmq-4.9.4']")?);
-    browser.click("[data-view='releases']")?;
+    browser.show("releases")?;
     browser.wait_for("the table", |browser| browser.exists("#matrix"))?;
     let shown = browser.text("#matrix")?;
     let written = std::fs::read_to_string(root().join("docs/releases/rocketmq.tsv"))?;

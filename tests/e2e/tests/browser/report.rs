@@ -64,7 +64,7 @@ fn a_report_is_saved_and_copied_and_opens_from_disk() -> Result<()> {
          navigator.clipboard.writeText = text => { window.copied = text; return Promise.resolve() };",
         &json!([]),
     )?;
-    browser.click("#report")?;
+    browser.click("#export")?;
     browser.click("#report-save")?;
     let text_of = |browser: &Browser, name: &str| -> Result<String> {
         let text = browser.js("return window[arguments[0]] ?? ''", &json!([name]))?;
@@ -93,6 +93,7 @@ fn a_report_is_saved_and_copied_and_opens_from_disk() -> Result<()> {
         "the page's Markdown is not the command line's"
     );
     assert!(!saved.contains("TopicA") && !copied.contains("TopicA"));
+    browser.advice()?;
     let headline = browser.text("#verdict")?;
 
     // From disk, with the network off: nothing is asked for, nothing runs, and it is all there.
@@ -104,7 +105,7 @@ fn a_report_is_saved_and_copied_and_opens_from_disk() -> Result<()> {
         &json!({ "offline": true, "latency": 0, "downloadThroughput": 0, "uploadThroughput": 0 }),
     )?;
     browser.goto(&format!("file://{}", file.display()))?;
-    assert_eq!(browser.text(".verdict h2")?, headline);
+    assert_eq!(browser.text(".verdict")?, headline);
     let parts = browser.js(
         "return [document.querySelectorAll('svg rect').length, document.scripts.length,
                  performance.getEntriesByType('resource').length, document.documentElement.scrollWidth <= innerWidth]",
@@ -130,8 +131,9 @@ fn the_evidence_of_a_store_is_dropped_like_the_store() -> Result<()> {
     let (browser, of_store) = drop_on_page(&store)?;
     let folder = json!({ "behavior": "allow", "downloadPath": scratch.0 });
     browser.cdp("Browser.setDownloadBehavior", &folder)?;
-    browser.click("#report")?;
-    browser.click("#capsule-save-names")?;
+    browser.click("#export")?;
+    browser.click("#with-names")?;
+    browser.click("#capsule-save")?;
     let capsule = scratch.0.join("storescope-capsule.zip");
     browser.wait_for("the evidence", |_| Ok(capsule.exists()))?;
     let (browser, of_capsule) = drop_on_page(&capsule)?;
@@ -142,7 +144,7 @@ fn the_evidence_of_a_store_is_dropped_like_the_store() -> Result<()> {
     let folder = json!({ "behavior": "allow", "downloadPath": scratch.0 });
     browser.cdp("Browser.setDownloadBehavior", &folder)?;
     std::fs::remove_file(&capsule)?;
-    browser.click("#report")?;
+    browser.click("#export")?;
     browser.click("#capsule-save")?;
     browser.wait_for("the evidence without names", |_| Ok(capsule.exists()))?;
     browser.wait_for("their table", |browser| browser.exists("#capsule-names"))?;
@@ -170,6 +172,7 @@ fn an_archive_of_a_store_is_dropped_like_a_store() -> Result<()> {
         "an archive's outcome is not its folder's"
     );
     // Bytes are read out of it too.
+    browser.show("recovery")?;
     browser.click("#tab-bytes")?;
     browser.wait_for("the bytes of the step", |browser| {
         browser.exists("#bytes, .bytes")

@@ -54,7 +54,7 @@ fn a_worker_that_dies_while_a_view_asks_is_told_in_a_sentence_and_replaced() -> 
     )?;
     browser.wait_for("the sentence", |browser| browser.exists("#trouble"))?;
     browser.click("#close-trouble")?;
-    browser.click("[data-view='queues']")?;
+    browser.show("queues")?;
     browser.wait_for("the queues", |browser| {
         browser.exists("[data-lane='TopicA/0']")
     })?;
@@ -119,7 +119,7 @@ fn an_answer_that_takes_long_shows_how_far_it_is_and_can_be_given_up() -> Result
         const data = { message: JSON.stringify({ Answering: { id: 0, bytes: 2 ** 30, of: 2 ** 41 } }) };
         setInterval(() => slow.dispatchEvent(new MessageEvent('message', { data })), 100);";
     browser.js(read_on, &json!([]))?;
-    browser.click(".rail [data-view='check']")?;
+    browser.show("check")?;
     browser.wait_for("how far it is", |browser| {
         browser.exists("#answering progress[value='1073741824']")
     })?;
@@ -127,7 +127,7 @@ fn an_answer_that_takes_long_shows_how_far_it_is_and_can_be_given_up() -> Result
     browser.click("#give-up")?;
     browser.wait_for("the verdict", |browser| browser.exists("#verdict"))?;
     assert!(!browser.exists("#answering")?);
-    browser.click(".rail [data-view='check']")?;
+    browser.show("check")?;
     browser.wait_for("another worker's answer", |browser| {
         browser.exists("#check-view[data-findings]")
     })

@@ -52,12 +52,12 @@ fn each_view_is_opened_from_a_step_a_file_a_finding_and_a_link() -> Result<()> {
     );
 
     // From a finding.
-    browser.click(".rail [data-view='check']")?;
+    browser.show("check")?;
     let corrupt = "[data-finding='record-crc'] [data-door='messages']";
     browser.wait_for("the findings", |browser| browser.exists(corrupt))?;
     browser.click(corrupt)?;
     browser.wait_for("the message of the finding", |browser| browser.exists(&on))?;
-    browser.click(".rail [data-view='check']")?;
+    browser.show("check")?;
     let entry = "[data-finding='entry-dangling'] [data-door='index']";
     browser.wait_for("the finding of an index entry", |browser| {
         browser.exists(entry)
@@ -160,7 +160,7 @@ fn a_key_and_a_queue_are_read_as_the_broker_reads_them() -> Result<()> {
     let heading = browser.text("#message h2")?;
     let topic = heading.split('/').next().unwrap_or("").to_owned();
 
-    browser.click(".rail [data-view='index']")?;
+    browser.show("index")?;
     browser.wait_for("the form", |browser| browser.exists("#look-go"))?;
     browser.fill("#look-topic", &topic)?;
     browser.fill("#look-key", &key)?;
@@ -182,7 +182,7 @@ fn a_key_and_a_queue_are_read_as_the_broker_reads_them() -> Result<()> {
         Ok(browser.data("#looked-up", "found")?.parse::<u64>()? < before)
     })?;
 
-    browser.click(".rail [data-view='queues']")?;
+    browser.show("queues")?;
     browser.wait_for("the queues", |browser| {
         browser.exists("[data-lane='TopicA/0']")
     })?;
@@ -247,9 +247,10 @@ fn a_hazard_is_opened_down_to_its_bytes() -> Result<()> {
         .find(|finding| finding["id"] == "hazard-delivery-time")
         .ok_or("no hazard")?;
     assert_eq!(hazard["hazard"]["messages"], 1);
-    assert!(browser.text("#verdict")?.contains("delivered at once"));
+    browser.show("recovery")?;
+    assert!(browser.text("#startup")?.contains("delivered at once"));
 
-    browser.click(".rail [data-view='check']")?;
+    browser.show("check")?;
     let found = "[data-finding='hazard-delivery-time']";
     browser.wait_for("the hazard", |browser| browser.exists(found))?;
     let step = browser.data(&format!("{found} [data-step]"), "step")?;

@@ -1,0 +1,175 @@
+//! The Result screen on stores of the default size, in a window of 1280 by 720 pixels.
+
+use crate::first_screen::is_seen;
+use crate::stores;
+use e2e::{Browser, Page, Result, command_line};
+use serde_json::{Value, json};
+use std::path::Path;
+use std::process::Command;
+
+const MAX_WORDS: u64 = 220;
+const MAX_CONTROLS: u64 = 25;
+
+/// Measures what is on the screen. Numbers count as words, and so do the labels of the diagram.
+const MEASURE: &str = r"
+    const isShown = element => element.checkVisibility() && !element.closest('.visually-hidden, title, option');
+    const walker = document.createTreeWalker(document.querySelector('#app'), NodeFilter.SHOW_TEXT);
+    let text = document.querySelector('#release-switch').selectedOptions[0].text;
+    while (walker.nextNode()) if (isShown(walker.currentNode.parentElement)) text += ' ' + walker.currentNode.data;
+    const controls = document.querySelectorAll('#app :is(button, a[href], input, select, summary, [tabindex])');
+    const width = bar => bar.getBoundingClientRect().width;
+    const losses = row => [...document.querySelectorAll(`#result-map ${row} .loss`)].map(width);
+    return {
+        words: text.split(/[ \n\u00a0]+/).filter(word => /[\p{L}\p{N}]/u.test(word)).length,
+        controls: [...controls].filter(isShown).length,
+        widest: Math.max(0, ...losses(':is(.log, .queue)')),
+        closeUp: losses('.close-up').reduce((sum, one) => sum + one, 0),
+        names: [...document.querySelectorAll('#result-map .queue')].map(row => [row.dataset.row, row.querySelector('text').firstChild.data]),
+    };";
+
+fn open() -> Result<Browser> {
+    let browser = Browser::at_full_speed()?;
+    browser.set_viewport(1280, 720)?;
+    browser.goto(Page::shared()?.url())?;
+    browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
+    Ok(browser)
+}
+
+/// Asserts that the screen answers at a glance, and returns the names of the diagram's rows.
+fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
+    browser.advice()?;
+    browser.wait_for("the losses in the diagram", |browser| {
+        browser.exists("#result-map [data-lost]")
+    })?;
+    for part in ["#verdict", "#cause", "#to-plans", "#result-map"] {
+        assert!(is_seen(browser, part)?, "{part} is not on the first screen");
+    }
+    let cause = browser.text("#cause")?;
+    assert!(cause.contains(file), "{cause}");
+    assert!(browser.exists("#advice.verdict-lost")?);
+
+    let screen = browser.js(MEASURE, &json!([]))?;
+    assert!(screen["words"].as_u64() <= Some(MAX_WORDS), "{screen}");
+    assert!(
+        screen["controls"].as_u64() <= Some(MAX_CONTROLS),
+        "{screen}"
+    );
+    assert!(
+        screen["widest"].as_f64() >= Some(100.0) || screen["closeUp"].as_f64() >= Some(100.0),
+        "{screen}"
+    );
+    let names: Vec<(String, String)> = serde_json::from_value(screen["names"].clone())?;
+    for (name, shown) in &names {
+        assert!(
+            shown.starts_with(name.get(..12).unwrap_or(name)),
+            "{name} is shown as {shown}"
+        );
+    }
+    Ok(names.into_iter().map(|(name, _)| name).collect())
+}
+
+fn assert_same_action_as_the_command_line(browser: &Browser, store: &Path) -> Result<()> {
+    let output = Command::new(command_line()?)
+        .arg("recover")
+        .arg(store)
+        .arg("--json")
+        .output()?;
+    let result: Value = serde_json::from_slice(&output.stdout)?;
+    assert_eq!(
+        browser.data("#advice", "action")?,
+        result["advice"]["action"]
+    );
+    Ok(())
+}
+
+#[test]
+fn a_young_rocketmq_store_shows_its_data_and_leads_to_the_command() -> Result<()> {
+    let store = stores::incident("rocketmq-5.3.3-page-zeroed")?;
+    let browser = open()?;
+    browser.drop_store(&store.0)?;
+    let rows = assert_clear(&browser, "commitlog/00000000000000000000")?;
+    assert_eq!(rows.first().map(String::as_str), Some("Orders"));
+    assert!(
+        rows.last().is_some_and(|last| last.contains("internal")),
+        "{rows:?}"
+    );
+    assert_eq!(
+        browser.data("#result-map .process-offset", "value")?,
+        "11734463"
+    );
+    assert_eq!(browser.count("#result-map .break")?, 1);
+    assert_same_action_as_the_command_line(&browser, &store.0)?;
+
+    browser.click("#result-map [data-row*='internal'] .fold")?;
+    browser.wait_for("the internal topics", |browser| {
+        browser.exists("[data-row='SCHEDULE_TOPIC_XXXX']")
+    })?;
+    browser.click("#result-table-toggle")?;
+    browser.wait_for("the table", |browser| {
+        Ok(browser.text("#result-table tbody th")? == "Orders")
+    })?;
+
+    browser.show("recovery")?;
+    let verified = "return document.querySelector('#map .log [data-paint=verified]').getBoundingClientRect().width > 200";
+    browser.wait_for("the data to fill the timeline", |browser| {
+        Ok(browser.js(verified, &json!([]))? == true)
+    })?;
+
+    browser.show("result")?;
+    browser.click("#to-plans")?;
+    browser.wait_for("the command", |browser| {
+        Ok(browser.text("#script-usage")?.contains("sh "))
+    })?;
+    assert_eq!(browser.severe()?, [""; 0]);
+    Ok(())
+}
+
+#[test]
+fn an_old_rocketmq_store_collapses_the_files_that_recovery_skips() -> Result<()> {
+    let store = stores::five_hundred_log_files()?;
+    let browser = open()?;
+    browser.drop_store(&store.0)?;
+    assert_clear(&browser, &format!("commitlog/{:020}", 499u64 << 30))?;
+    assert_eq!(browser.count("#result-map .break")?, 2);
+    Ok(())
+}
+
+#[test]
+fn a_kafka_directory_shows_the_damaged_partition_first() -> Result<()> {
+    let store = stores::incident("kafka-page-zeroed")?;
+    let browser = open()?;
+    browser.drop_store(&store.0)?;
+    let rows = assert_clear(&browser, "orders-1/00000000000000000000.log")?;
+    assert_eq!(rows.first().map(String::as_str), Some("orders-1"));
+    for mark in ["recovery-point", "high-watermark", "loss"] {
+        assert!(
+            browser.exists(&format!("[data-row='orders-1'] .{mark}"))?,
+            "{mark}"
+        );
+    }
+    assert_same_action_as_the_command_line(&browser, &store.0)
+}
+
+#[test]
+fn a_killed_broker_that_loses_nothing_does_not_look_like_a_loss() -> Result<()> {
+    let store = stores::incident("kafka-killed")?;
+    let browser = open()?;
+    browser.drop_store(&store.0)?;
+    browser.advice()?;
+    assert!(!browser.exists("#advice.verdict-lost, #result-map .loss, #to-plans")?);
+    assert_same_action_as_the_command_line(&browser, &store.0)
+}
+
+#[test]
+fn the_start_page_has_a_default_store_of_each_broker() -> Result<()> {
+    let browser = open()?;
+    for (sample, file) in [
+        ("default-kafka", "orders-1/"),
+        ("default-rocketmq", "commitlog/"),
+    ] {
+        browser.click(&format!("#app .sample[data-id='{sample}']"))?;
+        assert_clear(&browser, file)?;
+        browser.click(".logo")?;
+    }
+    Ok(())
+}

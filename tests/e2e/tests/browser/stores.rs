@@ -1,0 +1,100 @@
+//! Stores with files of the default sizes. The files are sparse, so they take little room.
+
+use e2e::{OnDisk, Result};
+use std::fs::{self, File};
+use std::os::unix::fs::FileExt;
+use std::path::Path;
+
+const GIB: u64 = 1 << 30;
+
+/// Unpacks the store of a whole broker from `tests/cases/incidents`.
+pub fn incident(name: &str) -> Result<OnDisk> {
+    let cases = Path::new(env!("CARGO_MANIFEST_DIR")).join("../cases/incidents");
+    let archive = File::open(cases.join(format!("{name}.tar.zst")))?;
+    let store = OnDisk::new(name, |_| {})?;
+    tar::Archive::new(ruzstd::decoding::StreamingDecoder::new(archive)?).unpack(&store.0)?;
+    Ok(store)
+}
+
+/// Returns a RocketMQ message without properties, for queue 0 of its topic.
+fn message(topic: &str, queue_offset: u64, log_offset: u64, time_ms: u64) -> Vec<u8> {
+    let body = [b'x'; 400];
+    let mut crc = flate2::Crc::new();
+    crc.update(&body);
+    let size = (91 + body.len() + topic.len()) as u32;
+    let time_and_host = [time_ms.to_be_bytes(), [127, 0, 0, 1, 0, 0, 42, 159]].concat();
+    [
+        &[size, 0xdaa3_20a7, crc.sum() & 0x7fff_ffff, 0, 0]
+            .map(u32::to_be_bytes)
+            .concat()[..],
+        &[queue_offset, log_offset].map(u64::to_be_bytes).concat(),
+        &[0; 4],
+        &time_and_host,
+        &time_and_host,
+        &[0; 12],
+        &(body.len() as u32).to_be_bytes(),
+        &body,
+        &[topic.len() as u8],
+        topic.as_bytes(),
+        &[0; 2],
+    ]
+    .concat()
+}
+
+/// Returns a crashed RocketMQ store with 500 commit log files. Each old file has one message and a filler. The last one has 20,000
+/// messages, and a flipped bit in the tenth from the end.
+pub fn five_hundred_log_files() -> Result<OnDisk> {
+    const TOPICS: [&str; 2] = ["payments-settlement-events-europe-west", "Orders"];
+    const FIRST_TIME_MS: u64 = 1_790_000_000_000;
+    let store = OnDisk::new("old", |_| {})?;
+    let write = |path: &str, bytes: &[u8], size: u64| -> Result<()> {
+        let path = store.0.join(path);
+        fs::create_dir_all(path.parent().ok_or("no parent")?)?;
+        let file = File::create(path)?;
+        file.write_all_at(bytes, 0)?;
+        Ok(file.set_len(size)?)
+    };
+    let mut queues = [Vec::new(), Vec::new()];
+    let mut time_ms = FIRST_TIME_MS;
+    for file in 0..500 {
+        let (is_last, mut log) = (file == 499, Vec::new());
+        for number in 0..if is_last { 20_000 } else { 1 } {
+            let (topic, queue) = (TOPICS[number % 2], &mut queues[number % 2]);
+            let offset = file * GIB + log.len() as u64;
+            time_ms += 10;
+            let mut bytes = message(topic, queue.len() as u64 / 20, offset, time_ms);
+            bytes[100] ^= u8::from(number == 19_990);
+            queue.extend(
+                [
+                    &offset.to_be_bytes()[..],
+                    &(bytes.len() as u32).to_be_bytes(),
+                    &[0; 8],
+                ]
+                .concat(),
+            );
+            log.extend(bytes);
+        }
+        if !is_last {
+            let rest = (GIB - log.len() as u64) as u32;
+            log.extend([rest, 0xcbd4_3194].map(u32::to_be_bytes).concat());
+        }
+        write(&format!("commitlog/{:020}", file * GIB), &log, GIB)?;
+    }
+    for (topic, queue) in TOPICS.iter().zip(&queues) {
+        write(
+            &format!("consumequeue/{topic}/0/{:020}", 0),
+            queue,
+            6_000_000,
+        )?;
+    }
+    write(
+        "checkpoint",
+        &[time_ms; 3].map(u64::to_be_bytes).concat(),
+        4096,
+    )?;
+    write("abort", &[], 0)?;
+    write("lock", b"lock", 4)?;
+    write("config/consumerOffset.json", br#"{"offsetTable":{}}"#, 18)?;
+    fs::create_dir(store.0.join("index"))?;
+    Ok(store)
+}
