@@ -18,6 +18,8 @@ use std::collections::BTreeMap;
 
 /// Lost messages that are told one by one; of more, how many of each queue.
 const ONE_BY_ONE: usize = 10_000;
+/// After those, this many destroyed messages still keep their positions, so that a report shows where the damage is.
+const MORE_DESTROYED: usize = 1000;
 
 /// Like [`evidence_within`], without a clock and without reading all of a large log.
 pub fn evidence(
@@ -161,6 +163,8 @@ struct Runs {
     topics: LostTopics,
     clock: Vec<(i64, i64)>,
     first: Vec<Loss>,
+    /// The latest loss keeps its position and time, which show where the losses end.
+    last: Option<Loss>,
     /// By topic and queue.
     others: BTreeMap<(String, i32), Vec<Loss>>,
 }
@@ -177,10 +181,15 @@ impl Runs {
         if loss.is_user() {
             self.topics.add(&loss, &self.clock);
         }
-        if self.first.len() < ONE_BY_ONE {
+        let extra = if loss.readable { 0 } else { MORE_DESTROYED };
+        if self.first.len() < ONE_BY_ONE.saturating_add(extra) {
             self.first.push(loss);
-            return;
+        } else if let Some(previous) = self.last.replace(loss) {
+            self.add_to_run(previous);
         }
+    }
+
+    fn add_to_run(&mut self, loss: Loss) {
         let runs = self.others.entry((loss.topic.clone(), loss.slot.of()));
         let runs = runs.or_default();
         match runs.last_mut() {
@@ -204,7 +213,11 @@ impl Runs {
 
     fn into_rows(self) -> Vec<Loss> {
         let others = self.others.into_values().flatten();
-        self.first.into_iter().chain(others).collect()
+        self.first
+            .into_iter()
+            .chain(others)
+            .chain(self.last)
+            .collect()
     }
 }
 

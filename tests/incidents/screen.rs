@@ -42,8 +42,12 @@ fn the_result_of_every_store_fits_one_screen_and_says_what_to_type_next() {
                     .split_once("\nCause")
                     .unwrap_or_else(|| panic!("{name}:\n{text}"));
                 let (cause, _) = cause.split_once("\nFix").unwrap();
-                let is_file =
-                    |word: &str| store.store.join(word.trim_end_matches([',', '.'])).exists();
+                // Some archives have the store in a folder beside the broker's settings.
+                let roots = [store.store.clone(), store.store.join("store")];
+                let is_file = |word: &str| {
+                    let path = word.trim_end_matches([',', '.']);
+                    roots.iter().any(|root| root.join(path).exists())
+                };
                 assert!(cause.split_whitespace().any(is_file), "{name}:\n{text}");
             }
         }
@@ -106,4 +110,31 @@ fn a_report_warns_of_retention() {
     assert!(summary.to_lowercase().contains("retention"), "{summary}");
     assert!(appendix.contains("log.retention.ms=-1"), "{appendix}");
     assert!(!report.contains('{'), "a slot is empty: {report}");
+}
+
+#[test]
+fn the_diagram_of_a_report_shows_all_the_damage_among_more_than_ten_thousand_losses() {
+    let store = Scratch::unpack("incidents/rocketmq-5.3.3-page-zeroed");
+    let file = store.folder.path().join("report.svg");
+    store.run(&format!("report -o {}", file.display()));
+    let diagram = std::fs::read_to_string(file).unwrap();
+    for text in [">11734463<", ">11739615<", ">21:26:52<"] {
+        assert!(diagram.contains(text), "{text}");
+    }
+}
+
+#[test]
+fn a_store_without_its_commit_log_gets_no_advice_and_a_hint_about_links() {
+    let store = Scratch::unpack("incidents/rocketmq-4.9.7-killed");
+    std::fs::remove_dir_all(store.store.join("commitlog")).unwrap();
+    let result: serde_json::Value =
+        serde_json::from_str(stdout(&store.run("recover --json"))).unwrap();
+    let mut findings = result["findings"].as_array().unwrap().iter();
+    assert!(findings.any(|finding| finding["id"] == "possibly-linked"));
+    assert_eq!(result["advice"]["action"], "unknown");
+    let advice = result["advice"]["sentence"].as_str().unwrap();
+    assert!(
+        advice.contains("symbolic link") && !advice.contains("limit."),
+        "{advice}"
+    );
 }
