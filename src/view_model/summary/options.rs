@@ -3,6 +3,7 @@
 use super::{Context, OptionRow};
 use crate::facts;
 use crate::language::Sentence;
+use crate::recovery::advice::Action;
 use crate::recovery::edit::Edit;
 use crate::recovery::plan::Plan;
 
@@ -24,7 +25,10 @@ pub(super) fn options(context: &Context<'_>) -> Vec<OptionRow> {
             label,
             lost: plan.expect.user_lost().filter(|_| plan.is_served()),
             redelivered: plan.expect.delivered_twice.filter(|_| plan.is_served()),
-            is_advised: index == 0 && context.advised().is_some(),
+            // The unrepaired startup can rank first while the advice is to restore a file or change a setting before it.
+            is_advised: index == 0
+                && context.advised().is_some()
+                && (!plan.is_as_it_is() || context.action == Action::Start),
         }
     };
     context.plans.iter().enumerate().map(row).collect()

@@ -4,6 +4,7 @@ use super::super::{ViewProps, sentence};
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::numbers;
+use storescope::recovery::advice::Action;
 use storescope::view_model::positions;
 use storescope::view_model::route::View;
 use storescope::view_model::summary::{OptionRow, Summary, Warning};
@@ -43,10 +44,12 @@ fn options(view: &ViewProps, summary: &Summary) -> Html {
             .and_then(|plans| plans.get(option.plan))
             .is_some_and(|plan| plan.is_as_it_is())
     };
-    let has_numbers = |rank: usize, option: &OptionRow| rank < MAX_REPAIRS && option.lost.is_some();
+    let is_relevant = |rank: usize, option: &OptionRow| {
+        rank < MAX_REPAIRS && (option.lost.is_some() || summary.action == Action::Restore)
+    };
     let options = summary.options.iter().enumerate();
     let shown = options.filter(|(rank, option)| {
-        option.is_advised || is_unrepaired(option) || has_numbers(*rank, option)
+        option.is_advised || is_unrepaired(option) || is_relevant(*rank, option)
     });
     html! {
         <section class="card" id="options">
