@@ -22,7 +22,7 @@ pub const NAMES_WIDTH: f64 = 150.0;
 pub const LOG_ROW: (f64, f64) = (LOG.y, LOG.height);
 
 /// A store with more queues is shown by topic, until the user filters, sorts or pins.
-const MAX_UNGROUPED_QUEUES: usize = 16;
+const MAX_UNGROUPED_QUEUES: usize = 24;
 const TOPIC_ROWS: usize = 6;
 const QUEUE_ROWS: usize = 8;
 const COMPACT_ROWS: usize = 4;

@@ -268,8 +268,9 @@ fn detail(partition: &PartitionFate, props: &ViewProps) -> Html {
 /// Segments by offset, and the marks on them.
 fn draw(drawing: &Drawing) -> Html {
     let view = format!("0 0 {WIDTH} 34");
+    let titles: Vec<&str> = drawing.bars.iter().map(|bar| bar.title.as_str()).collect();
     html! {
-        <svg class="partition-axis" viewBox={view} width="100%" role="img">
+        <svg class="partition-axis" viewBox={view} width="100%" role="group" aria-label={titles.join("; ")}>
             { for drawing.bars.iter().map(|bar| html! {
                 <rect class={format!("bar bar-{}", bar.tone.word())} fill={fill(bar.tone)} x={bar.x.to_string()} y="8" width={bar.width.to_string()} height="18">
                     <title>{ &bar.title }</title>
