@@ -33,6 +33,7 @@ fn follow(browser: &Browser, rest: &str) -> Result<()> {
 fn records_are_opened_from_a_step_a_file_a_finding_and_a_link() -> Result<()> {
     let (browser, _logs) = open("crc-flip-middle")?;
     // From the step that decided: the batch whose checksum differs.
+    browser.show("recovery")?;
     browser.click("#tab-bytes")?;
     browser.wait_for("the step's doors", |browser| {
         browser.exists("#bytes [data-door='messages']")

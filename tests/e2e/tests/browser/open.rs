@@ -139,7 +139,8 @@ fn who_puts_an_old_store_back_is_told_what_keeps_its_messages() -> Result<()> {
     browser.wait_for("what to do", |browser| {
         Ok(browser.text("#advice")?.contains("fileReservedTime"))
     })?;
-    assert_eq!(browser.data("#advice", "action")?, "configure");
+    assert!(browser.text("#cause")?.contains("Retention will delete"));
+    assert!(!browser.exists("#advice.verdict-verified")?);
     Ok(())
 }
 

@@ -214,6 +214,7 @@ fn where_every_release_comes_to_the_same_the_chip_says_so() -> Result<()> {
     let store = on_disk("same", &golden("5.5.1", "clean-shutdown").store())?;
     let browser = open_page("")?;
     browser.drop_store(&store.0)?;
+    browser.show("recovery")?;
     let chip = "[data-releases][data-same='true']";
     browser.wait_for("the chip", |browser| browser.exists(chip))?;
     assert_eq!(browser.text(chip)?, "the same under 5.5");
@@ -241,6 +242,7 @@ fn kafkas_releases_stand_side_by_side_too() -> Result<()> {
     choose(&browser, "#release-switch", "kafka-2.8.2")?;
     wait_release(&browser, "2.8.2")?;
     assert_eq!(browser.outcome()?["end"]["kind"], "refused");
+    browser.show("recovery")?;
     let chip = "[data-releases^='kafka-3.1'][data-same='false']";
     browser.wait_for("the chip", |browser| browser.exists(chip))?;
     browser.click(chip)?;
@@ -269,6 +271,7 @@ fn a_large_store_is_compared_only_when_it_is_asked_for() -> Result<()> {
     std::fs::File::create(store.0.join("large"))?.set_len(300 << 20)?;
     let browser = open_page("")?;
     browser.drop_store(&store.0)?;
+    browser.show("recovery")?;
     let open = "[data-releases='open']";
     browser.wait_for("that nothing was compared", |browser| browser.exists(open))?;
     browser.click(open)?;

@@ -34,7 +34,7 @@ fn drop_on_page(path: &Path) -> Result<(Browser, String)> {
 
 /// The lines of a report but the one that says when it was made, and the one that leads to a picture beside it: what is copied has none.
 fn lines(report: &str) -> Vec<&str> {
-    let others = ["made: ", "<dt>made</dt>", "]("];
+    let others = ["Created: ", "<dt>Created</dt>", "]("];
     let same = |line: &&str| !line.is_empty() && !others.iter().any(|other| line.contains(other));
     report.lines().filter(same).collect()
 }
