@@ -9,7 +9,9 @@ window.Worker = class extends Worker {
       .replaceAll('"./', `"${new URL(".", location)}`)
       .replace("const early", `Object.assign(CREW, ${window.name || "{}"}); (${count})(); const early`);
     super(URL.createObjectURL(new Blob([own], { type: "text/javascript" })), options);
-    if (options?.name === "recover") this.addEventListener("message", ({ data }) => (window.read = data.read));
+    // The plans follow in the same worker, and their reads are not counted.
+    const note = ({ data }) => data.message?.startsWith('{"Counted"') && (window.read = data.read);
+    if (options?.name === "recover") this.addEventListener("message", note);
 
     function count() {
       const read = { itself: 0, byCrew: 0 };
