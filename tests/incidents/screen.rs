@@ -43,7 +43,7 @@ fn the_result_of_every_store_fits_one_screen_and_says_what_to_type_next() {
                     .unwrap_or_else(|| panic!("{name}:\n{text}"));
                 let (cause, _) = cause.split_once("\nFix").unwrap();
                 // Some archives have the store in a folder beside the broker's settings.
-                let roots = [store.store.clone(), store.store.join("store")];
+                let roots = ["", "store", "data"].map(|folder| store.store.join(folder));
                 let is_file = |word: &str| {
                     let path = word.trim_end_matches([',', '.']);
                     roots.iter().any(|root| root.join(path).exists())

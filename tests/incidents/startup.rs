@@ -106,6 +106,8 @@ fn a_zookeeper_directory_under_kraft_loses_every_partition() {
         finding(&result, "k-not-migrated").unwrap()["facts"]["partitions"],
         2
     );
+    let screen = String::from_utf8(store.run("recover").stdout).unwrap();
+    assert!(screen.contains("written under ZooKeeper"), "{screen}");
     assert!(
         result["losses"]["unreachable"].as_u64() >= Some(30),
         "{}",

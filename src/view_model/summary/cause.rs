@@ -20,7 +20,8 @@ use crate::view_model::{partitions, selection, steps};
 use std::cmp::Reverse;
 
 /// Findings that explain why intact messages are not served, the most specific first. Each has a text `cause.ID`.
-pub(super) const UNREACHABLE: [&str; 15] = [
+pub(super) const UNREACHABLE: [&str; 16] = [
+    "k-not-migrated",
     "k-no-topic-id",
     "k-not-here-deleted",
     "k-not-here",
