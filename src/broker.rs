@@ -10,12 +10,14 @@ mod file_use;
 mod options;
 mod recovered;
 pub mod salvage;
+mod user;
 
 pub use config::BrokerConf;
 pub use errors::{BadRequest, BadSetting};
 pub use file_use::FileUse;
 pub use options::RecoveryOptions;
 pub use recovered::{BrowseContext, LogRecordSpan, RecordKind, RecoveryResult};
+pub use user::BrokerUser;
 
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::filter::Filter;

@@ -284,8 +284,9 @@ impl Brokers {
             self.open_folder(input, main, std::slice::from_ref(main), request, findings);
         if let Some((store, finding)) = broker.join(input, main, folders) {
             let others = folders.iter().filter(|folder| *folder != main);
-            let owners =
-                others.filter_map(|folder| owners::check_ownership(broker, input, folder, &store));
+            let owners = others.filter_map(|folder| {
+                owners::check_ownership(broker, input, folder, &store, request.user)
+            });
             opened.findings.extend(
                 owners
                     .filter(|finding| finding.severity < Severity::Info)
@@ -310,7 +311,8 @@ impl Brokers {
         let broker = self.detect(input, folder);
         let (mut store, open_findings) = broker.open(input, folder, request);
         findings.extend(open_findings);
-        findings.extend(owners::check_ownership(broker, input, folder, &store));
+        let owners = owners::check_ownership(broker, input, folder, &store, request.user);
+        findings.extend(owners);
         findings.extend(archives::report_unlisted(&mut store, |path| {
             broker.is_read(path)
         }));
@@ -404,6 +406,7 @@ pub fn open(input: Store) -> OpenedStore {
 /// Returns true if both options give the same store after opening and editing, so that it need not be opened again.
 pub fn opens_same_store(request: &RecoveryOptions, other: &RecoveryOptions) -> bool {
     finds_same_files(request, other)
+        && request.user == other.user
         && request.edits == other.edits
         && request.actions == other.actions
 }

@@ -1,6 +1,6 @@
 //! The options for one simulated recovery.
 
-use super::BrokerConf;
+use super::{BrokerConf, BrokerUser};
 use crate::recovery::edit::Edit;
 use crate::recovery::lab_action::LabAction;
 use serde::{Deserialize, Serialize};
@@ -32,6 +32,9 @@ pub struct RecoveryOptions {
     /// broker reads them, whereas a bad value from the user is an error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_settings: Option<BTreeSet<String>>,
+    /// The user that runs the broker. Without it, the user is inferred from the owners of the files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user: Option<BrokerUser>,
 }
 
 impl RecoveryOptions {

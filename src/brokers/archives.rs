@@ -100,6 +100,10 @@ fn expand_into_folders(
         }
     };
     let mut opened = input;
+    if !(at_top.is_empty() && nested.is_empty() || has_store(&opened)) {
+        // The owners of the archives are not those of the files in them.
+        opened.accesses = Default::default();
+    }
     unpack(&mut opened, at_top);
     if (1..=MAX_NESTED).contains(&nested.len()) && !has_store(&opened) {
         unpack(&mut opened, nested);

@@ -1,8 +1,9 @@
 //! Finds files and folders that the broker needs and that its user may not read or write.
 //!
-//! No file says which user runs the broker. It is taken to be the one, other than root, who owns most of the files that it writes.
+//! No file says which user runs the broker. Unless the options name one, it is taken to be the user, other than root, who owns most of
+//! the files that the broker writes.
 
-use crate::broker::{Broker, FileUse};
+use crate::broker::{Broker, BrokerUser, FileUse};
 use crate::facts;
 use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::{Fact, Finding, Location, Severity};
@@ -13,19 +14,28 @@ use std::iter::successors;
 
 const ROOT: u32 = 0;
 
-/// Returns a finding if the broker lacks a permission that it needs. `store` was opened from `folder` of the input. A store that is
-/// entirely read-only is taken to be a copy for analysis, and only gets a note.
+/// Returns a finding if the broker lacks a permission that it needs. `store` was opened from `folder` of the input. Unless the
+/// user is named, a store that is entirely read-only is taken to be a copy for analysis, and only gets a note.
 pub(super) fn check_ownership(
     broker: &dyn Broker,
     input: &Store,
     folder: &StorePath,
     store: &Store,
+    named: Option<BrokerUser>,
 ) -> Option<Finding> {
     let accesses = &input.accesses;
-    let top = accesses.get(folder)?;
-    let note = || Finding::new("store-read-only", Severity::Info, None, facts! {});
-    if accesses.is_uniform() {
-        return (accesses.is_read_only_here || !top.allows(top.uid, top.gid)).then(note);
+    let note = |id| Finding::new(id, Severity::Info, None, facts! {});
+    let read_only = || note("store-read-only");
+    let Some(top) = accesses.get(folder) else {
+        return named.map(|_| note("owners-unknown"));
+    };
+    match named {
+        Some(user) if user.uid == ROOT => return None,
+        None if accesses.may_be_replaced => return None,
+        None if accesses.is_uniform() => {
+            return (accesses.is_read_only_here || !top.allows(top.uid, top.gid)).then(read_only);
+        }
+        _ => {}
     }
     let use_of = |path: &StorePath| broker.file_use(store, path);
     let inner = input.files().filter_map(|(path, _)| path.below(folder));
@@ -38,7 +48,11 @@ pub(super) fn check_ownership(
         "" => top,
         inner => accesses.get(&folder.join(inner)).unwrap_or(top),
     };
-    let (uid, gid) = likeliest_user(written.clone().map(access))?;
+    let owners = written.clone().map(access);
+    let (uid, gid) = match named {
+        Some(user) => (user.uid, likeliest_group(user, owners)),
+        None => likeliest_user(owners)?,
+    };
     // If root owns every file, the owners of the folders say nothing.
     let may = |path: &StorePath, allows: fn(Ownership, u32, u32) -> bool| match access(path) {
         own if uid == ROOT => allows(own, own.uid, own.gid),
@@ -46,8 +60,8 @@ pub(super) fn check_ownership(
     };
     let may_read = |path: &StorePath| may(path, Ownership::allows_reading);
     let may_write = |path: &StorePath| may(path, Ownership::allows);
-    if !written.clone().any(may_write) {
-        return Some(note());
+    if named.is_none() && !written.clone().any(may_write) {
+        return Some(read_only());
     }
     let stops_startup = |path: &&StorePath| match use_of(path) {
         FileUse::Unused => false,
@@ -82,7 +96,14 @@ pub(super) fn check_ownership(
     };
     report(MIXED_OWNERS, paths.iter().filter(stops_startup).collect())
         .or_else(|| report(UNSAVED_STATE, paths.iter().filter(fails_later).collect()))
-        .or_else(|| accesses.is_read_only_here.then(note))
+        .or_else(|| (accesses.is_read_only_here && named.is_none()).then(read_only))
+}
+
+fn likeliest_group(user: BrokerUser, files: impl Iterator<Item = Ownership>) -> u32 {
+    let of_own_files = || likeliest_user(files.filter(|file| file.uid == user.uid));
+    user.gid
+        .or_else(|| of_own_files().map(|(_, gid)| gid))
+        .unwrap_or(user.uid)
 }
 
 fn likeliest_user(files: impl Iterator<Item = Ownership>) -> Option<(u32, u32)> {

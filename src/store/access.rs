@@ -39,6 +39,8 @@ pub(crate) struct OwnershipMap {
     differing: BTreeMap<StorePath, Ownership>,
     /// The user who runs storescope may not write to the top folder.
     pub is_read_only_here: bool,
+    /// An archiver may have replaced the owners and modes, so nothing should be inferred from them.
+    pub may_be_replaced: bool,
 }
 
 impl OwnershipMap {

@@ -1,10 +1,10 @@
 //! What stops a startup, or goes wrong after it, outside the log itself. Each comment says what the real broker did.
 
 use crate::advice::{action, incident, json, problems, repair};
-use crate::scratch::Scratch;
+use crate::scratch::{Scratch, cases};
 use crate::settings::{assert_refused, assert_starts, finding, kafka};
 use std::fs::{self, File, Permissions};
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::time::{Duration, UNIX_EPOCH};
 
 const DELAY_OFFSETS: &str = "config/delayOffset.json";
@@ -156,6 +156,49 @@ fn one_read_only_segment_is_a_warning_and_a_read_only_copy_is_a_note() {
 
 fn set_mode(store: &Scratch, path: &str, mode: u32) {
     fs::set_permissions(store.store.join(path), Permissions::from_mode(mode)).unwrap();
+}
+
+/// After `chown -R 0:0` on the entire store, 4.9.7 and 3.9.2 exited as uid 3000. The files look like those of a broker that runs as root.
+#[test]
+fn a_store_that_belongs_to_another_user_is_reported_if_the_user_is_named() {
+    for store in [incident("rocketmq-4.9.7-killed"), kafka("3.8.0", "")] {
+        let owner = fs::metadata(&store.store).unwrap().uid();
+        let mixed =
+            |options: &str| finding(&json(&store, &format!("recover{options}")), "owners-mixed");
+        for options in ["", " --user 0", &format!(" --user {owner}")] {
+            assert_eq!(mixed(options), None, "{options}");
+        }
+        let other = format!(" --user {}", owner + 3000);
+        assert_eq!(mixed(&other).unwrap()["facts"]["owner"], owner.to_string());
+        assert_eq!(action(&store.with(other.trim())), "configure");
+    }
+}
+
+/// This is how Kubernetes prepares a volume for `fsGroup`.
+#[test]
+fn the_group_of_a_named_user_can_give_it_access() {
+    let store = kafka("3.8.0", "");
+    for entry in walkdir::WalkDir::new(&store.store) {
+        fs::set_permissions(entry.unwrap().path(), Permissions::from_mode(0o770)).unwrap();
+    }
+    let meta = fs::metadata(&store.store).unwrap();
+    let has_access = |gid| {
+        let call = format!("check --user {}:{gid}", meta.uid() + 3000);
+        finding(&json(&store, &call), "owners-mixed").is_none()
+    };
+    assert!(has_access(meta.gid()) && !has_access(meta.gid() + 1));
+}
+
+#[test]
+fn a_named_user_gets_a_note_for_a_zip_file_and_must_be_a_number() {
+    let mut store = kafka("3.8.0", "");
+    let refused = store.run("recover --user kafka");
+    assert_eq!(refused.status.code(), Some(3));
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("id NAME"));
+
+    store.store = cases().join("archives/zip64.zip");
+    store.options.clear();
+    assert!(finding(&json(&store, "check --user 3000"), "owners-unknown").is_some());
 }
 
 /// Kafka only reads its snapshots, and replaces its checkpoints by a rename.

@@ -496,6 +496,7 @@ fn every_kind_of_finding_has_a_test() {
                 "not-a-store",
                 "offsets-reused",
                 "owners-mixed",
+                "owners-unknown",
                 "owners-unsaved",
                 "parts-missing",
                 "possibly-linked",

@@ -339,6 +339,7 @@ impl SideBuilder {
         match option {
             "store" => request.store = Some(value.to_owned()),
             "at" => request.at = Some(values::parse_startup_time(value)?),
+            "user" => request.user = Some(values::parse_user(value)?),
             "broker" => request.release = Some(values::normalize_version(value)),
             "set" => {
                 let (key, value) = value

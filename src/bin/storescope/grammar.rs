@@ -45,7 +45,7 @@ impl CommandSpec {
 
 pub const COMPLETIONS: &str = "completions";
 /// The options that select a store and describe its broker.
-pub const STORE_OPTIONS: [&str; 6] = ["store", "broker", "conf", "set", "settings", "at"];
+pub const STORE_OPTIONS: [&str; 7] = ["store", "broker", "conf", "set", "settings", "user", "at"];
 
 pub const COMMANDS: [CommandSpec; 12] = [
     CommandSpec {
@@ -213,7 +213,7 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 26] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 27] = [
     (
         "verbose",
         None,
@@ -323,6 +323,11 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 26] = [
         "settings",
         Some("JSON"),
         "Kafka's topic settings: {\"orders\": {\"retention.ms\": \"-1\"}}",
+    ),
+    (
+        "user",
+        Some("UID[:GID]"),
+        "The user that runs the broker [default: inferred from the owners]",
     ),
     (
         "at",

@@ -107,7 +107,12 @@ pub fn report_unreadable(opened: &OpenedStore) {
 /// Notes input that has no effect, such as a mistyped `--set` key or an unreadable file that the broker does not use.
 pub fn note_ignored_input(args: &Args, outcome: &Outcome) {
     let findings = outcome.findings.iter();
-    let ignored = ["setting-ignored", "setting-topic-unknown", "unlisted-aside"];
+    let ignored = [
+        "owners-unknown",
+        "setting-ignored",
+        "setting-topic-unknown",
+        "unlisted-aside",
+    ];
     for finding in findings.filter(|finding| ignored.contains(&finding.id.as_str())) {
         queue_note(&args.language.finding(finding).to_string());
     }

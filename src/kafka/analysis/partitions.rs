@@ -29,7 +29,7 @@ impl StartupContext<'_> {
             .map(|loading| (&loading.dir, loading))
             .collect();
         let logs = self.loaded_logs();
-        let high_watermarks = self.high_watermarks();
+        let high_watermarks = self.high_watermarks().flatten();
         let folders: BTreeSet<&StorePath> = sums
             .of_folder
             .keys()
@@ -139,26 +139,26 @@ impl StartupContext<'_> {
     }
 
     /// Reads `replication-offset-checkpoint`. The broker reads it not during loading, but when a partition gets its leader.
-    fn high_watermarks(&self) -> Option<CheckpointOffsets> {
+    /// Returns `Some(None)` if the file is malformed.
+    fn high_watermarks(&self) -> Option<Option<CheckpointOffsets>> {
         let file = self
             .store
             .get(&StorePath::new(layout::REPLICATION_OFFSETS))?;
         let bytes = batches::read_small_file(&**file).ok()?;
-        crate::kafka::startup::log_dir::parse_offset_checkpoint(&bytes, &self.policy).ok()
+        Some(crate::kafka::startup::log_dir::parse_offset_checkpoint(&bytes, &self.policy).ok())
     }
 
     /// Reports a malformed `replication-offset-checkpoint` in the directory of a complete broker. When the first partition gets its leader,
     /// the directory goes offline, and a broker without another one exits (`Partition#createLog`, since 1.0).
     pub(super) fn corrupt_high_watermarks_finding(&self, release: &Release) -> Option<Finding> {
         let path = StorePath::new(layout::REPLICATION_OFFSETS);
-        let bytes = batches::read_small_file(&**self.store.get(&path)?).ok()?;
+        let is_malformed = self.high_watermarks()?.is_none();
         self.store.get(&StorePath::new(layout::META_PROPERTIES))?;
         let has_partition = self
             .store
             .dirs()
             .any(|dir| self.partition_name(dir).is_some());
-        let parsed = crate::kafka::startup::log_dir::parse_offset_checkpoint(&bytes, &self.policy);
-        (has_partition && parsed.is_err() && release.is_since("1.0")).then(|| {
+        (has_partition && is_malformed && release.is_since("1.0")).then(|| {
             Finding::startup_blocker(
                 "k-high-watermarks-corrupt",
                 Some(Location::whole(&path, 0)),

@@ -459,9 +459,7 @@ impl Listing {
 
     fn finish(mut self, damage: Option<ArchiveDamage>) -> OpenedArchive {
         // Archivers often replace all owners and modes, so only a mix of owners says something about the store.
-        if !self.store.accesses.has_several_owners() {
-            self.store.accesses = Default::default();
-        }
+        self.store.accesses.may_be_replaced = !self.store.accesses.has_several_owners();
         OpenedArchive {
             store: self.store,
             left_out: self.left_out,

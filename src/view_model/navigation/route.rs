@@ -303,6 +303,7 @@ impl Route {
             FOLDER => self.asked.store = Some(value.to_owned()),
             RELEASE => self.asked.release = Some(value.to_owned()),
             STARTUP_TIME => self.asked.at = value.parse().ok(),
+            USER => self.asked.user = value.parse().ok(),
             TOPICS => self.asked.topics = serde_json::from_str(value).unwrap_or_default(),
             EDITS => self.asked.edits = serde_json::from_str(value).unwrap_or_default(),
             ACTIONS => self.asked.actions = serde_json::from_str(value).unwrap_or_default(),
@@ -344,6 +345,9 @@ impl Route {
         }
         if let Some(at) = self.asked.at {
             add(STARTUP_TIME, at.to_string());
+        }
+        if let Some(user) = self.asked.user {
+            add(USER, user.to_string());
         }
         if let Ok(topics) = serde_json::to_string(&self.asked.topics)
             && !self.asked.topics.is_empty()
@@ -401,6 +405,8 @@ const RELEASE: &str = "release";
 const SETTING: &str = "set.";
 /// The key of the startup time, in Unix milliseconds.
 const STARTUP_TIME: &str = "at";
+/// The key of the user that runs the broker, as `UID` or `UID:GID`.
+const USER: &str = "user";
 /// The key of the per-topic settings.
 const TOPICS: &str = "topics";
 const EDITS: &str = "edits";
@@ -555,6 +561,7 @@ mod tests {
                             ]
                             .into(),
                             store: chosen.as_ref().map(|_| "a/b c".to_owned()),
+                            user: chosen.as_ref().map(|_| "3000:0".parse().unwrap()),
                             edits: vec![Edit::delete(StorePath::new("abort & \"%\" 商店"))],
                             actions: vec![LabAction::Delete {
                                 file: StorePath::new("abort & \"%\" 商店"),

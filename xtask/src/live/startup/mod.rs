@@ -25,7 +25,7 @@ use std::{
     time::Duration,
 };
 
-pub const HEADER: &[&str] = &["kind", "change", "broker", "storescope"];
+pub const HEADER: &[&str] = &["kind", "change", "broker", "storescope", "without --user"];
 const STARTS: &str = "starts";
 const NO_VERDICT: &str = "no verdict";
 const HANG_TIME: Duration = Duration::from_secs(60);
@@ -64,7 +64,9 @@ pub fn run(
         let make = || make_changed_store(setup, &release_folder.join("base"), &folder, seed);
         let (kind, change) = make()?;
         row.cells.extend([kind.into(), change.clone()]);
-        let prediction = predict(program, setup, &folder)?;
+        let unaided = predict(program, setup, &folder, &[])?;
+        let user = permissions::BROKER_USER.to_string();
+        let prediction = predict(program, setup, &folder, &["--user", &user])?;
 
         let answer_file = folder.join("answer");
         let cached = fs::read_to_string(&answer_file).unwrap_or_default();
@@ -73,7 +75,8 @@ pub fn run(
             None => start_broker(setup, installation, &folder)?,
         };
         fs::write(answer_file, format!("{change}\n{answer}"))?;
-        row.cells.extend([answer.into(), prediction.into()]);
+        row.cells
+            .extend([answer, prediction, unaided].map(String::from));
         if prediction != NO_VERDICT && (answer == STARTS) == (prediction == STARTS) {
             return files::remove(&store);
         }
@@ -113,7 +116,7 @@ fn make_changed_store(
     Ok(change)
 }
 
-fn predict(program: &Path, setup: &Setup, folder: &Path) -> Result<&'static str> {
+fn predict(program: &Path, setup: &Setup, folder: &Path, options: &[&str]) -> Result<&'static str> {
     let storescope = Storescope {
         program,
         store: &cluster::store_of(folder, 0),
@@ -124,11 +127,11 @@ fn predict(program: &Path, setup: &Setup, folder: &Path) -> Result<&'static str>
             folder.join(CONF_FILE).into(),
         ],
     };
-    let output = storescope.output("recover", &["--json"])?;
+    let output = storescope.output("recover", &[&["--json"], options].concat())?;
     fs::write(folder.join("recover.json"), &output.stdout)?;
     let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
     let mut findings = result["findings"].as_array().into_iter().flatten();
-    // No file names the broker's user, so this warning is all that storescope can give.
+    // Owners and modes give a warning and no verdict, because ACLs and further groups may allow more.
     let warns_of_owners = result["advice"]["action"] == "configure"
         && findings.any(|finding| finding["id"] == "owners-mixed");
     Ok(match output.status.code() {
