@@ -24,7 +24,7 @@ pub enum AuxiliaryStore {
 }
 
 impl AuxiliaryStore {
-    /// Returns the stable id of this file role in the outcome.
+    /// Returns the stable string that identifies this kind of file in the JSON output.
     pub fn id(self) -> &'static str {
         match self {
             Self::RocksDbQueues => "rocksDbQueues",
@@ -44,7 +44,7 @@ impl AuxiliaryStore {
     /// Classifies a file by the components of its path within the store.
     pub fn from_path(parts: &[&str]) -> Option<Self> {
         Some(match parts {
-            // RocksDB's files are next to the topic directories, unless a setting gives them a separate directory.
+            // RocksDB keeps its files in `consumequeue/`, next to the topic directories, unless a setting gives it a separate directory.
             ["consumequeue", name] if is_rocksdb_file(name) => Self::RocksDbQueues,
             ["consumequeue_rocksdb" | "consumequeue_r", ..] => Self::RocksDbQueues,
             ["rocksdbstore", ..] => Self::RocksDb,

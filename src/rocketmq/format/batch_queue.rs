@@ -11,7 +11,7 @@
 //! | 38 | 4 | compactedOffset | |
 //! | 42 | 4 | reserved | |
 //!
-//! Written if and only if offset ≥ 0, size > 0, msgBaseOffset ≥ 0 and batchSize > 0. Source: `BatchConsumeQueue` (5.0),
+//! An entry counts as written if and only if offset ≥ 0, size > 0, msgBaseOffset ≥ 0 and batchSize > 0. Source: `BatchConsumeQueue` (5.0),
 //! `CQ_STORE_UNIT_SIZE`.
 
 use crate::decode::{Cursor, CursorError, Fields, Value};

@@ -12,7 +12,7 @@ use crate::decode::num::u64_of;
 use std::borrow::Cow;
 use std::io::Read;
 
-/// A few compressed bytes must not be able to exhaust the memory.
+/// The size limit for a decompressed body, so that a small malicious body cannot exhaust memory.
 const MAX_BODY_BYTES: usize = 64 << 20;
 
 /// Returns the body as the application sent it, or `None` if it cannot be decompressed.

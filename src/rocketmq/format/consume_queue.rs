@@ -7,7 +7,8 @@
 //! | 8 | 4 | size | its total size |
 //! | 12 | 8 | tagsCode | hash of the tag; for a delayed message the time it is due |
 //!
-//! An all-zero entry is unwritten. `(0, 2147483647, 0)` pads the front of the first file if the queue starts in the middle of that file.
+//! An all-zero entry is unwritten. If a queue starts in the middle of its first file, the broker pads the front of that file with
+//! `(0, 2147483647, 0)` entries.
 //! Source: `ConsumeQueue` (4.9), `CQ_STORE_UNIT_SIZE`.
 
 use crate::decode::{Cursor, CursorError, Fields, Value};

@@ -27,7 +27,7 @@ pub const MAGIC: i32 = 1;
 pub const FILLER_MAGIC: i32 = -1;
 pub const UNIT: i32 = 32;
 
-/// The directory of data files within a node's directory. The next two constants name its other members.
+/// The name of the subdirectory of a DLedger node's directory that holds the log's data files.
 pub const DATA: &str = "data";
 pub const INDEX: &str = "index";
 pub const CHECKPOINT: &str = "checkpoint";
@@ -56,7 +56,7 @@ impl EntryHeader {
         body.is_ok_and(|body| u64::try_from(self.size) == Ok(body.saturating_add(BODY_AT)))
     }
 
-    /// Serializes this entry's unit for DLedger's index.
+    /// Serializes the 32-byte record (unit) that DLedger's index holds for this entry.
     pub fn unit(self) -> Vec<u8> {
         let parts: [&[u8]; 5] = [
             &self.magic.to_be_bytes(),
@@ -69,21 +69,21 @@ impl EntryHeader {
     }
 }
 
-/// Returns the log offset at which an entry ends, according to its index unit.
+/// Returns the log offset at which an entry ends, according to its 32-byte record (unit) in DLedger's index.
 pub fn entry_end_from_unit(unit: &[u8]) -> Result<i64, CursorError> {
     let mut cursor = Cursor::whole(unit);
     cursor.take(4)?;
     Ok(cursor.i64()?.wrapping_add(cursor.i32()?.into()))
 }
 
-/// Returns the valid entry header at the start of `bytes`, if any. A commit log record never looks like one, so a scanner can safely skip
-/// it.
+/// Returns the valid entry header at the start of `bytes`, if any. A commit log record is never mistaken for a header, so a scanner can
+/// safely skip the header.
 pub fn valid_header(bytes: &[u8]) -> Option<EntryHeader> {
     let found = parse_entry(&mut Cursor::whole(bytes), &mut ()).ok();
     found.filter(|entry| entry.magic == MAGIC && entry.has_consistent_size())
 }
 
-/// Returns true if `bytes` start the filler at the end of a file that has `left` bytes remaining.
+/// Returns true if `bytes` begin with the end-of-file filler. `left` is the number of bytes that remain in the file.
 pub fn is_filler(bytes: &[u8], left: u64) -> bool {
     let mut cursor = Cursor::whole(bytes);
     cursor.i32() == Ok(FILLER_MAGIC)

@@ -17,7 +17,7 @@ use crate::decode::num::u64_of;
 /// The reason why an epoch file cannot be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EpochFileError {
-    /// The broker catches an `IOException` and tries the backup.
+    /// The encoding, the epoch count or the CRC is wrong. The broker catches the `IOException` and tries the backup file.
     Refused,
     /// The line at byte `at` causes an uncaught `NumberFormatException`. An empty or all-zero file fails in this way too.
     NoNumber { at: u64 },

@@ -37,7 +37,7 @@ pub fn salvage(text: &str) -> Value {
 struct Parser<'t> {
     text: &'t str,
     at: usize,
-    /// If true, objects and arrays that are torn off are treated as closed.
+    /// If true, an object or array that is still open where a truncated file ends is treated as closed.
     keeps_torn: bool,
 }
 
@@ -126,7 +126,7 @@ impl<'t> Parser<'t> {
         }
         self.advance();
         let value = self.parse_value(depth.saturating_add(1))?;
-        // The last number of a torn file may have had more digits.
+        // Discard a number at the very end of a truncated file, because some of its digits may be missing.
         let is_torn = matches!(self.peek(), None | Some(0));
         if self.keeps_torn && is_torn && value.is_number() {
             return Err(());

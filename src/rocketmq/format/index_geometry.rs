@@ -32,8 +32,8 @@ pub fn infer_geometry(
         .find_map(|(path, size, header)| find_geometry(store, path, *size, header))
 }
 
-/// Tries every division of a small file into slots and entries. With the right slot count, slot `hash % slots` of every entry holds the
-/// number of that entry or of a later one.
+/// Finds the slot and entry counts of a small index file by trying every pair that matches its size. The slot count is right if, for every
+/// entry, slot `hash % slots` holds the number of that entry or of a later one.
 fn find_geometry(
     store: &Store,
     path: &StorePath,

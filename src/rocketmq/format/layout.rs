@@ -31,7 +31,7 @@ pub enum FileRole {
 }
 
 impl FileRole {
-    /// Returns the stable id of this role in the outcome.
+    /// Returns the stable string that identifies this role in the JSON output.
     pub fn id(&self) -> &'static str {
         match self {
             Self::CommitLog { .. } => "commitLog",
@@ -47,7 +47,8 @@ impl FileRole {
     }
 }
 
-/// Identifies a consume queue. Keys sort by topic and then by queue id, which is the order of the broker state dumps.
+/// Identifies a consume queue. Keys sort by topic and then by queue id, which is the order in the state dumps of real brokers that the
+/// tests compare against.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct QueueKey {
     pub topic: String,
@@ -55,8 +56,8 @@ pub struct QueueKey {
 }
 
 impl QueueKey {
-    /// Returns the queue's directory, such as `consumequeue/TopicA/0`. A directory named `00` means queue 0, whose files the broker looks
-    /// for in `0`.
+    /// Returns the queue's directory, such as `consumequeue/TopicA/0`. Like the broker, this builds the path from the parsed queue id, so
+    /// the files in a directory named `00` are never found.
     pub fn folder(&self) -> StorePath {
         consume_queue_dir()
             .join(&self.topic)
@@ -222,7 +223,7 @@ fn role_of_path(path: &StorePath) -> FileRole {
             start: java::parse_long(name),
         },
         ["consumequeue", topic, queue, name] => match java::parse_int(queue) {
-            // A folder `00` is read as queue 0, whose files are looked for in `0`.
+            // The broker parses a folder name such as `00` as queue 0 but then loads the files in `0`, so it ignores those in `00`.
             Some(id) if id.to_string() == *queue => FileRole::Queue {
                 queue: QueueKey {
                     topic: (*topic).to_owned(),
@@ -265,14 +266,15 @@ pub fn is_root(store: &Store, dir: &StorePath) -> bool {
             .is_some_and(|entries| entries.iter().any(|entry| is_node(&entry.name)))
 }
 
-/// Returns true if the store has RocksDB queues and no queue files. A broker with double write has both.
+/// Returns true if the store has RocksDB queues and no queue files. A broker with `rocksdbCQDoubleWriteEnable` has both.
 pub fn queues_are_in_rocksdb(layout: &Layout) -> bool {
     let has = |wanted: fn(&FileRole) -> bool| layout.files().any(|(_, role)| wanted(role));
     has(|role| *role == FileRole::Beside(AuxiliaryStore::RocksDbQueues))
         && !has(|role| matches!(role, FileRole::Queue { .. }))
 }
 
-/// Returns true if a DLedger log has entries. The log remains after DLedger is disabled, so an explicit setting overrides this evidence.
+/// Returns true if a DLedger log has entries. This only suggests that DLedger is in use: the log stays on disk after DLedger is disabled,
+/// so an explicit setting takes priority.
 pub fn dledger_has_entries(store: &Store, layout: &Layout) -> bool {
     let mut data = layout.files().filter(|(path, role)| {
         **role == FileRole::Beside(AuxiliaryStore::DLedger) && is_dledger_data(path)

@@ -23,8 +23,8 @@
 //! | … | 2 | propertiesLength | a negative length means 0 |
 //! | … | … | properties | name, byte 01, value; pairs are separated by byte 02, and a trailing separator is optional |
 //!
-//! Parsing has three stages, because the broker validates between them: [`parse_frame`] (size and magic), [`parse_head`] (up to and including the body)
-//! and [`parse_tail`] (topic and properties).
+//! Parsing has three stages, because the broker validates between them: [`parse_frame`] (size and magic), [`parse_head`] (up to and
+//! including the body) and [`parse_tail`] (topic and properties).
 //!
 //! Source: `CommitLog.MessageExtEncoder`, `MessageDecoder`; since 5.0 `MessageExtEncoder`, `MessageVersion`.
 
@@ -74,7 +74,7 @@ impl MessageVersion {
     }
 }
 
-/// The position of `magicCode` in a record. This and the next constants allow reading a field without parsing the record.
+/// The position of `magicCode` in a record. The `*_AT` constants allow reading a field without parsing the record.
 pub const MAGIC_AT: u64 = 4;
 pub const QUEUE_OFFSET_AT: u64 = 20;
 pub const PHYSICAL_OFFSET_AT: u64 = 28;
@@ -82,7 +82,7 @@ pub const SYS_FLAG_AT: u64 = 36;
 
 const BORN_HOST_V6: i32 = 1 << 4;
 const STORE_HOST_V6: i32 = 1 << 5;
-/// Releases up to 4.5 ignore these flags and read every host as eight bytes.
+/// The `sysFlag` bits that mark a host as IPv6. Releases up to 4.5 ignore them and read every host as eight bytes.
 const V6_HOSTS: i32 = BORN_HOST_V6 | STORE_HOST_V6;
 const COMPRESSED: i32 = 1;
 const TRANSACTION: i32 = 3 << 2;
@@ -96,11 +96,12 @@ pub enum Transaction {
     Rollback,
 }
 
-/// The `sysFlag` of a filler that keeps its place in a queue. No broker uses or checks the upper sixteen bits.
+/// The `sysFlag` of a placeholder record with which a storescope repair replaces a destroyed message, at the same queue offset. No broker
+/// uses or checks the upper sixteen bits.
 pub(crate) const FILLER_FLAG: i32 = 0x5353 << 16;
 
-/// Returns true for a filler that a repair wrote in place of a destroyed message. A filler outside all queues is marked as rolled
-/// back, which no broker writes.
+/// Returns true for a placeholder record that a storescope repair wrote over destroyed data. A placeholder that belongs to no queue is
+/// flagged as a rolled-back transaction, which no broker writes.
 pub fn is_repair_filler(sys_flag: i32) -> bool {
     transaction(sys_flag) == Transaction::Rollback || sys_flag == FILLER_FLAG
 }
@@ -271,8 +272,8 @@ pub struct RecordHead<'a> {
 
 /// Parses the fields that follow the [`Frame`], up to and including the body.
 ///
-/// `capacity` is the length of the array that the broker copies fields into, if any. With `with_body: false` the body is exempt from that
-/// limit, as it is during dispatch.
+/// The broker copies each variable-length field into an array of `capacity` bytes, and a longer field is an error; `None` means no limit.
+/// With `with_body: false` the body is exempt from that limit, because dispatch skips the body.
 #[inline]
 pub fn parse_head<'a>(
     cursor: &mut Cursor<'a>,
@@ -384,8 +385,8 @@ pub fn parse_tail<'a>(
 
 /// Iterates over the properties that have both a name and a value, in file order (`MessageDecoder.string2messageProperties`).
 ///
-/// The broker keeps the last value of a repeated name. Splitting before UTF-8 decoding gives the same result as the broker, because a
-/// malformed sequence never consumes a separator.
+/// The broker keeps the last value of a repeated name. It decodes UTF-8 before splitting, but splitting the raw bytes gives the same
+/// result, because a malformed sequence never consumes a separator.
 pub fn properties(bytes: &[u8]) -> PropertyIter<'_> {
     PropertyIter { rest: bytes }
 }

@@ -19,7 +19,7 @@ use crate::decode::{Cursor, CursorError, Fields, Value};
 /// The size of an extension entry without its bitmap.
 pub const HEADER: usize = 20;
 
-/// The size value that means that the next entry is in the next file.
+/// The end-of-file marker: a size field of −1, which means that the next entry is in the next file.
 pub const FILE_END: [u8; 2] = (-1i16).to_be_bytes();
 
 /// The highest `tagsCode` value that is an extension address (`MAX_ADDR`).

@@ -33,7 +33,7 @@ pub const LOG_RECORD: u64 = 52;
 
 /// Marks the end of the records in a file (`TimerLog.BLANK_MAGIC_CODE`).
 pub const BLANK_MAGIC: i32 = super::message::BLANK_MAGIC;
-/// Flags a message that is due beyond the wheel's window. `TimerMessageStore` enqueues it again at this record's time.
+/// Flags a message that is due too far in the future to fit in the wheel. `TimerMessageStore` enqueues it again at this record's time.
 pub const MAGIC_ROLL: i32 = 2;
 /// Flags a message that cancels another one and is never delivered itself.
 pub const MAGIC_DELETE: i32 = 4;

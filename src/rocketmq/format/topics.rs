@@ -2,13 +2,13 @@
 //!
 //! Source: `TopicValidator`, `MixAll`, `PopAckConstants`.
 
-/// Messages with a delay level wait here, one queue per level.
+/// The topic that holds delayed messages until they are due, in one queue per delay level.
 pub const SCHEDULE: &str = "SCHEDULE_TOPIC_XXXX";
-/// Messages with a delivery time wait here (5.x).
+/// The topic that holds messages scheduled for an arbitrary delivery time (5.x).
 pub const TIMER: &str = "rmq_sys_wheel_timer";
-/// Transactional messages wait here until the producer commits or rolls back.
+/// The topic that holds transactional (half) messages until the producer commits or rolls back.
 pub const HALF: &str = "RMQ_SYS_TRANS_HALF_TOPIC";
-/// Each record here lists the queue offsets of half messages that are decided.
+/// The topic whose records list the queue offsets of the half messages that have been committed or rolled back.
 pub const OP: &str = "RMQ_SYS_TRANS_OP_HALF_TOPIC";
 /// A system topic that no application reads.
 pub const SELF_TEST: &str = "SELF_TEST_TOPIC";
@@ -38,7 +38,8 @@ pub fn is_retry(topic: &str) -> bool {
     topic.starts_with("%RETRY%") || topic.starts_with("%DLQ%")
 }
 
-/// Parses the body of a record in [`OP`]: one decimal offset up to 5.0, and a comma-separated list since 5.1.
+/// Returns the queue offsets of the committed or rolled-back half messages that a record in [`OP`] lists. Its body is one decimal offset up
+/// to 5.0, and a comma-separated list since 5.1.
 pub fn decided_offsets(body: &[u8]) -> impl Iterator<Item = i64> {
     let numbers = body.split(|byte| *byte == b',');
     numbers.filter_map(|number| std::str::from_utf8(number).ok()?.parse().ok())

@@ -1,8 +1,9 @@
 //! Reports auxiliary stores whose recovery is not simulated: RocksDB queues that no setting explains, batch queues, disabled extension
 //! files, a DLedger log next to a commit log, the messages of compacted topics, and tiered storage.
 //!
-//! Each is recognised by its path and reported in a [`Finding`], which is marked as limiting if the verdict depends on it. The simulation
-//! does not ignore them completely: `SpecialQueues` stops dispatch from creating files for queues that are stored in another form.
+//! Each is recognised by its path and reported in a [`Finding`]. If the verdict depends on the store, the finding is marked as a limit of
+//! the analysis. Dispatch still takes these stores into account: `SpecialQueues` keeps it from creating queue files for queues that are
+//! stored in another form.
 //!
 //! Their byte formats are in `format`, and their display is in `inspect`.
 
@@ -61,7 +62,8 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
     // RocksDB queues need no finding if they are simulated.
     let are_simulated = options.has_rocksdb_queues() && options.release.policy().rocksdb_queues;
     kinds.retain(|auxiliary| !(are_simulated && auxiliary.kind == AuxiliaryStore::RocksDbQueues));
-    // Nor does a double-write copy, which is simulated, disabled, or reported below as an unsupported setting.
+    // A RocksDB copy of the queue files needs no finding here if the double-write setting explains it: the copy is then simulated,
+    // disabled, or reported below as an unsupported setting.
     let is_explained =
         both_forms && options.double_write.enable.is_some() || options.writes_twice();
     kinds.retain(|auxiliary| match auxiliary.kind {
@@ -71,7 +73,7 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
     });
     findings.extend(double_write_limitation(options));
     for auxiliary in &kinds {
-        // A read error only leaves the counts of a finding incomplete.
+        // Read errors are ignored here, because they only make the counts in a finding too low.
         findings.extend(describe_store(store, auxiliary, both_forms));
     }
     findings
@@ -86,7 +88,7 @@ fn double_write_limitation(options: &Options) -> Option<Finding> {
     Some(Finding::new(id, Severity::Warning, None, facts).limiting())
 }
 
-/// Returns the top-level folder of a path. A file at the top level or in `config/` is returned itself.
+/// Returns the top-level folder of a path. For a file at the top level or in `config/`, returns the file's own path.
 fn top_level_folder(path: &StorePath) -> StorePath {
     let first = path.as_str().split('/').next().unwrap_or("");
     match first {
@@ -136,9 +138,9 @@ fn describe_store(store: &Store, auxiliary: &AuxiliaryFiles, both_forms: bool) -
             }));
             findings
         }
-        // These are reported with the wheel, without which they have no effect.
+        // The timer's log and checkpoint have no effect without the timer wheel, so the wheel's findings cover them.
         AuxiliaryStore::TimerLog | AuxiliaryStore::TimerCheckpoint => Vec::new(),
-        // This is reported when the store is opened.
+        // `log_roots` reports commit log files in other folders when the store is opened.
         AuxiliaryStore::LogElsewhere => Vec::new(),
         AuxiliaryStore::Compaction => {
             let holds = |(path, size): &&(StorePath, u64)| {
@@ -147,7 +149,7 @@ fn describe_store(store: &Store, auxiliary: &AuxiliaryFiles, both_forms: bool) -
             if auxiliary.files.iter().any(|file| holds(&file)) {
                 limits("beside-compaction", Severity::Warning, facts)
             } else {
-                // Every 5.x broker creates the folder.
+                // Every 5.x broker creates `compaction/`, so the folder is not reported unless it holds data.
                 Vec::new()
             }
         }
@@ -161,7 +163,8 @@ pub fn timer_unsupported_reason(store: &Store) -> Option<&'static str> {
     if wheels.any(|path| path.starts_with("timerwheel.")) {
         return Some("beside-timer-snapshots");
     }
-    // The timer's progress is stored in `config/`. If a partial copy lacks that folder, the progress is unknown rather than lost.
+    // The timer's checkpoint is in `config/`. A store without `lock` is a partial copy; if it also lacks `config/`, the checkpoint was
+    // probably left out rather than lost.
     let is_complete = store.get(&layout::lock_file()).is_some();
     let has_config = store.is_dir(&layout::config_dir());
     (!is_complete && !has_config).then_some("beside-timer-part")

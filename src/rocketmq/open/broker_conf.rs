@@ -50,7 +50,7 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     is_brokers.then_some(BrokerConf::new(file, settings))
 }
 
-/// Returns true if a setting matters. One that is not simulated limits the verdict only if it is enabled.
+/// Returns false for a feature that is not simulated and is set to `false`, because it then cannot affect the verdict.
 fn affects_recovery(key: &str, value: &str) -> bool {
     !UNSIMULATED_SETTINGS.contains(&key) || !value.trim().eq_ignore_ascii_case("false")
 }

@@ -3,7 +3,7 @@
 use crate::rocketmq::format::layout::CLIENT_OFFSETS;
 use crate::store::{Store, StorePath};
 
-/// Adds the client offset files from anywhere in the input `input` to `store`.
+/// Copies the client offset files, wherever they are in `input`, into `store`.
 pub fn import_client_offsets(input: &Store, store: &mut Store) {
     for (path, file) in input.files() {
         let parts = path.as_str().split('/').collect::<Vec<_>>();

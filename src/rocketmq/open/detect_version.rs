@@ -49,7 +49,7 @@ fn add_abort_evidence(store: &Store, signs: &mut Vec<VersionHint>) {
             place: Some(Location::whole(&abort, 0)),
         });
     } else if store.get(&layout::lock_file()).is_some() {
-        // The lock file shows that the store is complete, so the absence of `abort.bak` is evidence.
+        // The lock file shows that the entire store was provided, so `abort.bak` is really absent. A 5.x broker would have created it.
         signs.push(VersionHint {
             bound: VersionBound::Until("4.9"),
             id: "release-no-abort-backup",
@@ -80,7 +80,7 @@ fn add_checkpoint_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Resul
         });
     }
     if read.logics_msg_timestamp > 0 {
-        // 5.5 writes this timestamp and `logicsPhysicalOffset` in the same flush.
+        // 5.5 writes `logicsMsgTimestamp` and `logicsPhysicalOffset` in the same flush, so a timestamp alone means an older release.
         signs.push(VersionHint {
             bound: VersionBound::Until("5.4"),
             id: "release-no-logics-offset",
@@ -172,7 +172,8 @@ fn add_message_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(
     Ok(())
 }
 
-/// Adds evidence from the newest index file. Up to 4.7.0 every entry also increments the slot count, so the two counts are equal.
+/// Adds evidence from the newest index file. Up to 4.7.0 every entry also increments `hashSlotCount`, so a header with fewer used slots
+/// than entries was written by 4.7.1 or later.
 fn add_index_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let dir = layout::index_dir();
     let newest = store.list(&dir).unwrap_or_default().pop();

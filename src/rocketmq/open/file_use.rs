@@ -1,4 +1,4 @@
-//! Which permissions RocketMQ needs in its store.
+//! Determines which access the broker needs to each file and folder of its store, so that permission problems can be reported.
 //!
 //! Source: `MappedFile#init`, `ConfigManager#load` and `#persist`, `DefaultMessageStore#createTempFile`.
 
@@ -6,7 +6,7 @@ use crate::broker::FileUse;
 use crate::rocketmq::format::layout;
 use crate::store::{Store, StorePath};
 
-/// The files other than the numbered ones that startup opens for writing.
+/// The files that startup opens for writing, in addition to the log, queue and index files, whose names are numbers.
 const OPENED: [&str; 5] = [
     "checkpoint",
     "lock",
@@ -15,13 +15,13 @@ const OPENED: [&str; 5] = [
     "abort.bak",
 ];
 
-/// See [`crate::broker::Broker::file_use`].
+/// Returns the access that the broker needs to a file or folder ([`crate::broker::Broker::file_use`]).
 pub(crate) fn of(store: &Store, path: &StorePath) -> FileUse {
     let name = path.name();
     let abort = store.get(&layout::abort_file());
     match path.as_str() {
         "" if abort.is_none() => FileUse::Written,
-        // Since 5.1 the broker writes its process id into this file.
+        // Since 5.1 the broker writes its process id into `abort`.
         layout::ABORT if abort.is_some_and(|file| file.size() > 0) => FileUse::Written,
         _ if *path == layout::config_dir() => FileUse::Saved,
         _ if store.is_dir(path) => FileUse::Extended,

@@ -2,8 +2,8 @@
 //! all their files as one sequence, sorted by name (`MultiPathMappedFileQueue#load`, 4.9.2). This module therefore puts them into one
 //! `commitlog/`, and reports where they came from.
 //!
-//! The setting names the folders. Without it, all folders with log files are used if there is no `commitlog/`. If there is one, the
-//! other folders are only reported, because they may hold files that an operator moved away.
+//! If `storePathCommitLog` is set, it names the folders to merge. Otherwise, if the store has no `commitlog/`, all folders with log files
+//! are merged. If it has one, the other folders are only reported, because they may hold files that an operator moved away.
 
 use crate::decode::Cursor;
 use crate::facts;
@@ -20,7 +20,8 @@ struct LogFolder {
     names: BTreeSet<String>,
 }
 
-/// Picks the real store among several candidate roots, if it has no log of its own and the others hold only log folders.
+/// Picks the store's root when several folders look like one. Succeeds if exactly one candidate has queues, an index or a checkpoint, and
+/// that candidate has no commit log files; the others are then assumed to hold its log.
 pub fn pick_store_root<'r>(input: &Store, roots: &'r [StorePath]) -> Option<&'r StorePath> {
     let (bare, complete): (Vec<&StorePath>, Vec<&StorePath>) = roots
         .iter()
@@ -178,7 +179,8 @@ fn folders_named_by_setting<'f>(
     chosen
 }
 
-/// Reports the siblings of `commitlog` that contain log files. They are copies, or may be further log folders of the broker.
+/// Reports the siblings of `commitlog` that contain log files. A folder that shares a file name with `commitlog` is a copy; any other may
+/// hold part of the broker's log.
 fn report_other_folders(folders: &[LogFolder], root: &StorePath, own: &StorePath) -> Vec<Finding> {
     let of_own = folders.iter().find(|folder| folder.path == *own);
     let others = folders

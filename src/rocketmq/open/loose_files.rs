@@ -1,7 +1,7 @@
-//! Places files that were provided without their folders, by their name, contents and size.
+//! Sorts files that were provided without their folders into the store's directory layout, by their name, contents and size.
 //!
-//! A commit log file begins with a message or a blank. The first entry of a queue file points to a message, which names the topic and the
-//! queue. An index file is named after a time. A queue file that cannot be placed is reported.
+//! A commit log file begins with a message or the end-of-file filler. The first entry of a queue file points to a message, which names the
+//! topic and the queue. An index file is named after a time. A queue file that cannot be placed is reported.
 
 use crate::decode::num::{long_of, pos_of};
 use crate::decode::{Cursor, java};
@@ -16,7 +16,7 @@ use std::rc::Rc;
 /// The kind of a file that was provided without its folder.
 enum LooseFileKind {
     CommitLog,
-    /// A commit log file under another name, with the offset at which its first message was written.
+    /// A commit log file that was renamed. `start` is its start offset, taken from the `physicalOffset` of its first message.
     Renamed {
         start: i64,
     },
@@ -43,7 +43,7 @@ pub fn place_loose_files(store: &Store) -> (Store, Vec<Finding>) {
             LooseFileKind::Renamed { start } => {
                 let name = layout::file_name(start);
                 let to = layout::commit_log_dir().join(&name);
-                // A file with the proper name wins over its copy.
+                // If the log already has a file with this start offset, the renamed one is a copy and stays outside `commitlog/`.
                 if store.files().any(|(other, _)| other.name() == name) || placed.get(&to).is_some()
                 {
                     placed.insert(StorePath::new(path.name()), file.clone());
@@ -133,7 +133,7 @@ fn recognise(name: &str, file: &dyn ReadAt) -> LooseFileKind {
     }
 }
 
-/// Returns the log offset that the first message of a file names as its own.
+/// Returns the `physicalOffset` field of a file's first message, which is the start offset of a commit log file.
 fn first_offset(file: &dyn ReadAt) -> Option<i64> {
     let mut head = [0; 36];
     file.read_exact_at(0, &mut head).ok()?;

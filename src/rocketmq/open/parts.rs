@@ -1,6 +1,6 @@
 //! Detects which parts of a store were left out of the input.
 //!
-//! The callers decide how that limits the verdict.
+//! The callers decide which conclusions are unreliable without those parts.
 
 use crate::facts;
 use crate::recovery::{Finding, Severity};
@@ -8,7 +8,7 @@ use crate::rocketmq::format::layout;
 use crate::store::{Store, StorePath};
 
 /// Returns the standard files and folders that were not provided. A store with a `lock` file counts as complete, because every broker
-/// creates one and never deletes it. Anything that such a store lacks is really gone.
+/// creates one and never deletes it. Whatever such a store lacks was deleted rather than left out, so the result is empty.
 pub fn missing_parts(store: &Store) -> Vec<StorePath> {
     let has_log = store
         .list(&layout::log_dir(store))
@@ -40,7 +40,7 @@ pub(crate) fn possibly_linked(store: &Store) -> Option<Finding> {
     if is_absent(&log) && has_files(&queues) {
         return Some(finding(Severity::Warning, &log).limiting());
     }
-    // Operators also delete the queues on purpose, and queues in RocksDB have another directory.
+    // A missing `consumequeue/` is no warning: operators also delete it on purpose, and RocksDB queues may use another directory.
     let has_other_queues = || {
         store
             .dirs()
@@ -50,7 +50,8 @@ pub(crate) fn possibly_linked(store: &Store) -> Option<Finding> {
         .then(|| finding(Severity::Info, &queues))
 }
 
-/// Returns true if a finding is valid whatever the queues contain. Most hazards cannot be judged if the queues were not provided.
+/// Returns true if a finding does not depend on the contents of the consume queues. Most hazards cannot be judged if the queues were not
+/// provided.
 pub fn is_valid_without_queues(finding: &Finding) -> bool {
     let of_the_log = [
         "log-hole",

@@ -36,7 +36,7 @@ fn check_settings(request: &RecoveryOptions, release: &Release) -> Option<Findin
     };
     let is_checked = |servers: &&str| !servers.trim().is_empty() || !release.is_since("5.0.0");
     let servers = settings.get(NAME_SERVERS).filter(is_checked);
-    // Without a file, a missing id is unknown and not 0.
+    // A missing `brokerId` defaults to 0, the master's id, only if the role comes from `broker.conf`. Otherwise the id is unknown.
     let id = settings.get("brokerId").and_then(java::parse_long);
     let has_master_id = id.map_or(request.is_from_file("brokerRole"), |id| id <= 0);
     if servers.is_some_and(|servers| !servers.trim_end_matches(';').split(';').all(is_address)) {

@@ -22,17 +22,18 @@ pub(crate) fn replication_role(
             Replication::Follower
         };
     }
-    // `brokerId` says nothing: `BrokerStartup` resets it to 0 unless the role is SLAVE.
+    // `brokerId` is not consulted, because `BrokerStartup` resets it to 0 unless the role is SLAVE.
     match role {
         _ if options.controller_mode => Replication::Follower,
         Some("SLAVE") => Replication::Follower,
         Some("SYNC_MASTER") => Replication::Source,
-        // The default role, ASYNC_MASTER, is the same with and without slaves.
+        // The default role, ASYNC_MASTER, is used both with and without slaves, so it does not show whether replicas exist.
         _ => Replication::Unknown,
     }
 }
 
-/// Returns true for a node that is never elected master. It delivers no staged messages, and copies `config/` from its master.
+/// Returns true for a node that is never elected master. It delivers no delayed, scheduled or transactional messages, and copies `config/`
+/// from its master.
 pub(crate) fn is_fixed_slave(store: &Store, request: &RecoveryOptions, options: &Options) -> bool {
     replication_role(store, request, options) == Replication::Follower
         && !options.controller_mode

@@ -55,7 +55,7 @@ impl StartupContext<'_> {
 
     /// Loads and recovers one compacted queue (`CompactionLog.TopicPartitionLog#init`).
     fn load_compacted_queue(&mut self, key: QueueKey) -> StartupResult {
-        // Folders `1` and `01` are one queue.
+        // Folder names such as `1` and `01` parse to the same queue id, so the queue may already be loaded.
         if self.compacted.iter().any(|loaded| loaded.key == key) {
             return Ok(());
         }

@@ -28,12 +28,12 @@ pub(crate) struct PendingDispatch {
     indexed: u64,
     queues: Vec<usize>,
     index_files: Vec<usize>,
-    /// The store map changes, in order.
+    /// The changes to the store map (the diagram of the store), in the order in which they happened.
     pub changes: Vec<Change>,
 }
 
 impl PendingDispatch {
-    /// Counts one application of a rule that gets no step of its own.
+    /// Counts one application of a rule that is too frequent for a trace step of its own. The count is attached to the next step.
     #[inline]
     pub fn count_rule(&mut self, rule: &'static Rule) {
         match self
@@ -144,7 +144,8 @@ impl StartupContext<'_> {
             .step_with_log(rule, place, facts, changes, tally, log);
     }
 
-    /// Records the processing of the message at `from..to` as a playback sub-step, if sub-steps were requested.
+    /// Records what the message at log offsets `from..to` changed, so that recovery can be played back message by message. Does nothing
+    /// unless such sub-steps were requested.
     pub(crate) fn record_sub_step(&mut self, phase: Phase, from: i64, to: i64) {
         let Some(recorder) = &mut self.moments else {
             return;
@@ -245,7 +246,7 @@ impl StartupContext<'_> {
         let queue = self.queue_of(record);
         let can_write = self.queues_writable || !self.has_rule(&rules::DISPATCH_NO_FILE);
         if can_write && self.put_message_position_info(queue, record)? {
-            // Since 5.5 the timestamp is updated only by the next queue flush, a second after startup.
+            // Since 5.5 (six checkpoint fields), `logicsMsgTimestamp` is updated only by the next queue flush, a second after startup.
             if self.options.release.policy().checkpoint_longs < 6 {
                 self.checkpoint.logics_msg_timestamp = request.store_timestamp;
             }
@@ -362,7 +363,8 @@ impl StartupContext<'_> {
         Ok(written)
     }
 
-    /// Creates a queue file if one is needed (`getLastMappedFile`). A first file covers `expected`; a later one follows the last file.
+    /// Creates a queue file if one is needed (`getLastMappedFile`). A queue's first file is named so that it contains byte offset
+    /// `expected`; any later file follows the last one.
     fn ensure_queue_file(&mut self, no: usize, expected: i64) -> StartupResult<bool> {
         let Some(queue) = self.queues.get(no) else {
             return Ok(false);
@@ -384,7 +386,7 @@ impl StartupContext<'_> {
                 .print(&lines::FOLDER_MADE, || facts! { path = &folder });
         }
         let size_bytes = pos_of(i64::from(size));
-        // A file that loading skipped still exists and is reused with its old content.
+        // The file may already exist if `load()` skipped it. The broker then reuses it with its old content.
         let there = self.disk.find(&path);
         let (file, on_map) = match there {
             Some(file) => {
@@ -428,7 +430,7 @@ impl StartupContext<'_> {
         Ok(true)
     }
 
-    /// Records a step about a queue file, including any pending creation of the queue's lane.
+    /// Records a step about a queue file. It includes the pending store map changes, which may add the lane (row) for a new queue.
     fn record_queue_file_step(
         &mut self,
         rule: &'static Rule,

@@ -52,7 +52,7 @@ impl StartupContext<'_> {
         }
         self.refuse_for_index()?;
         match delay_levels {
-            // In 5.x the broker loads these after the store has loaded.
+            // 5.x loads the timer metrics and the delay offsets after the store has loaded.
             DelayLevelsLoadPhase::BeforeLoad => {
                 self.read_timer_metrics()?;
                 self.load_delay_service().map(drop)
@@ -62,8 +62,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Runs the part of loading that needs only file names, sizes and first messages, and returns the first log file to scan.
-    /// Returns `None` if that depends on the queues, because entire queue files would have to be read.
+    /// Runs the part of loading that needs only file names, sizes and first messages, and returns the first log file to scan. Returns
+    /// `None` if the choice of file depends on the consume queues, because entire queue files would have to be read.
     pub(crate) fn preview_start_file(&mut self) -> StartupResult<Option<usize>> {
         self.ensure_log_is_supported()?;
         self.read_config()?;
@@ -296,7 +296,7 @@ impl StartupContext<'_> {
                 self.store_log.print(&lines::HOLE, || {
                     facts! { before = &dir.join(&before.name), path = &dir.join(&after.name) }
                 });
-                // Overlapping files are reported by the store check instead.
+                // These files overlap rather than leave a gap. The store's consistency check reports that.
                 if after.from < expected {
                     continue;
                 }
@@ -325,7 +325,8 @@ impl StartupContext<'_> {
         size: Option<u64>,
         expected: i32,
     ) -> bool {
-        // A directory's size depends on the file system. If it happens to match, the broker tries to open the directory and fails.
+        // The assumed size of a subdirectory; the real one depends on the file system. If it happens to equal the configured file size, the
+        // broker tries to open the directory as a file and fails.
         const FOLDER: u64 = 4096;
         let found = size.unwrap_or(FOLDER);
         let passes = self.options.release.policy().passes_wrong_length;
@@ -353,7 +354,7 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Returns a file's number on the store map.
+    /// Returns a file's index in the store map (the diagram of the store), or [`OFF_MAP`].
     pub(crate) fn map_number(&self, path: &StorePath) -> usize {
         self.map
             .before
@@ -639,7 +640,7 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Selects the variant of a delay rule for this release. 4.9.2 moved these decisions from before loading to after recovery.
+    /// Returns `first` if this release loads the delay offsets and levels before the commit log (up to 4.9.1), and otherwise `last`.
     fn delay_rule_for_release(&self, first: &'static Rule, last: &'static Rule) -> &'static Rule {
         match self.options.release.policy().delay_levels {
             DelayLevelsLoadPhase::BeforeLog => first,
@@ -647,8 +648,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reproduces `ScheduleMessageService#load` in releases that call it after recovery, so that recovery dispatches without knowing the
-    /// delay levels. Each level gets an in-memory queue.
+    /// Reproduces `ScheduleMessageService#load` in the releases that call it after recovery. Their recovery therefore dispatches without
+    /// knowing the delay levels. Loading also creates an in-memory queue for each level.
     fn load_delays_after_recovery(&mut self) -> StartupResult {
         if let Some(levels) = self.load_delay_service()? {
             self.delays = levels;
@@ -668,8 +669,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Loads the delay offsets and then the levels; a failure of either prevents startup. Returns `None` if the levels are invalid but the
-    /// rule is disabled.
+    /// Loads the delay offsets and then the delay levels; a failure of either prevents startup. Returns `None` if the levels are invalid
+    /// but the rule that refuses them is disabled.
     fn load_delay_service(&mut self) -> StartupResult<Option<DelayLevels>> {
         self.load_delay_offsets()?;
         let rule = self.delay_rule_for_release(&rules::FIRST_DELAY_LEVELS, &rules::DELAY_LEVELS);
@@ -721,7 +722,8 @@ impl StartupContext<'_> {
     }
 }
 
-/// Returns true if loading failed on a non-numeric file name. That exception leaves `load()` immediately.
+/// Returns true if loading failed on a non-numeric file name. Unlike other failures, this one throws an exception, so the broker skips the
+/// remaining log lines of `load()`.
 fn is_file_name_exception<T>(loaded: &StartupResult<T>) -> bool {
     matches!(loaded, Err(StartupError::Refused { rule, .. })
         if [rules::LOG_NAME.id, rules::QUEUE_NAME.id].contains(&rule.id))

@@ -99,7 +99,7 @@ pub(crate) enum StartupError {
         rule: &'static Rule,
         facts: Facts,
     },
-    /// The store uses a form that is not simulated, so there is no verdict. The text `end.<id>` gives the reason.
+    /// The store uses a storage format that is not simulated, so there is no verdict. The localized text with key `end.<id>` explains why.
     Unsupported {
         id: &'static str,
     },
@@ -119,7 +119,7 @@ pub(crate) type StartupResult<T = ()> = Result<T, StartupError>;
 pub(crate) struct StartupContext<'s> {
     pub(crate) store: &'s Store,
     pub(crate) options: &'s Options,
-    /// The rules that apply. They are cached because each message consults many of them.
+    /// The recovery rules of the simulated release. They are cached because each message consults many of them.
     pub(crate) rules: ActiveRules<'s>,
     pub(crate) disk: Overlay,
     pub(crate) recorder: TraceRecorder,
@@ -158,7 +158,7 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) moments: Option<SubStepRecorder>,
 }
 
-/// Holds the initial store map and assigns numbers to new files and lanes.
+/// Holds the store map (the diagram of the store) as it is before startup, and numbers the files and lanes (rows) that startup adds.
 pub(crate) struct MapBuilder {
     pub(crate) before: StoreMap,
     pub(crate) lanes: usize,
@@ -166,14 +166,14 @@ pub(crate) struct MapBuilder {
 }
 
 impl MapBuilder {
-    /// Returns the map number for a newly created file.
+    /// Allocates the store map index for a newly created file.
     pub(crate) fn new_file(&mut self) -> usize {
         let no = self.files;
         self.files = self.files.saturating_add(1);
         no
     }
 
-    /// Returns the map number for a newly created lane.
+    /// Allocates the store map index for the lane (row) of a new queue or index file.
     pub(crate) fn new_lane(&mut self) -> usize {
         let no = self.lanes;
         self.lanes = self.lanes.saturating_add(1);
@@ -181,7 +181,7 @@ impl MapBuilder {
     }
 }
 
-/// The number of the commit log's lane on the store map.
+/// The index of the commit log's lane (row) in the diagram of the store.
 pub(crate) const LOG_LANE: usize = 0;
 
 impl<'s> StartupContext<'s> {
@@ -349,7 +349,7 @@ impl<'s> StartupContext<'s> {
         StartupError::Hangs { rule, facts }
     }
 
-    /// Records a new value of a named offset or timestamp, and returns the change for the trace.
+    /// Records a new value of a tracked offset or timestamp, such as `processOffset`, and returns the change for the trace.
     pub(crate) fn move_mark(&mut self, mark: &Mark, from: Option<i64>, to: Option<i64>) -> Change {
         self.observations.update_mark(mark, from, to);
         Change::Mark {

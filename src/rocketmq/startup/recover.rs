@@ -39,11 +39,11 @@ pub(crate) struct LogScanState {
     pub mode: Option<RecoveryMode>,
     pub start: usize,
     pub start_matched: bool,
-    /// True once a step has recorded that the index timestamp affects the start file.
+    /// True once a step has reported that the checkpoint's index timestamp affects where the scan starts, so it is not reported again.
     pub reported_index_time: bool,
     /// The start offset of the last valid message.
     last_message: Option<i64>,
-    /// The end offset, according to its own fields, of the last message that was not held back as unconfirmed.
+    /// The end (`physicalOffset` plus size) of the last message that crash recovery dispatched. Messages past `confirmOffset` may not be.
     last_confirmed: Option<i64>,
     /// Names of the files that were read, in order.
     pub visited: Vec<String>,
@@ -56,7 +56,7 @@ pub(crate) struct LogScanState {
     pub end_buffer_position: Option<u64>,
     /// `maxPhyOffsetOfConsumeQueue`, if the queues had to be truncated.
     pub queues_ahead: Option<i64>,
-    /// The results for each scanned file, for the byte totals.
+    /// The result for each scanned file, from which the analysis computes how many bytes are kept.
     pub files: Vec<ScannedFile>,
     /// True if the store has no commit log file.
     pub no_log: bool,
@@ -247,7 +247,8 @@ impl StartupContext<'_> {
         Ok((good, end))
     }
 
-    /// Processes one block. This is a separate function because a browser optimises a hot function only for its next call.
+    /// Accepts the valid records of one block, and returns why the scan of the file ends, if it does. This is a separate function because
+    /// browsers switch to optimised WebAssembly code only at a function's next call, never inside a running loop.
     #[inline(never)]
     fn scan_block(
         &mut self,
@@ -284,7 +285,7 @@ impl StartupContext<'_> {
             self.accept_message(&record, path)?;
             self.record_valid_message(file, run, &record);
             at = at.saturating_add(record_len(request.msg_size));
-            // If the rule that accepts messages is disabled, the scan does not advance.
+            // Tests disable the rule `SCAN_ACCEPTED` to see its effect. No message then counts towards the valid length of the file.
             if self.has_rule(&rules::SCAN_ACCEPTED) {
                 scanned.good = at;
             }
@@ -324,8 +325,8 @@ impl StartupContext<'_> {
         self.dispatch(record)
     }
 
-    /// Returns true if normal recovery dispatches this message because it starts after the end of the furthest queue.
-    /// The first undispatched message starts exactly at that end, so the broker's strict comparison skips it permanently.
+    /// Returns true if normal recovery dispatches this message because it starts after the highest log offset that any queue reaches. The
+    /// first undispatched message starts exactly at that offset, so the broker's strict comparison skips it permanently.
     fn is_past_queue_end(&self, request: &DispatchRequest) -> bool {
         let dispatches_past_queues = self.options.release.policy().normal_dispatch
             == NormalDispatch::BehindQueues
@@ -423,9 +424,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Sets `confirmOffset` to the *start* of the last valid message (`setConfirmOffset`).
-    /// Without such a message it is the end of the log before truncation or, after a crash since 5.1.1, the start of the first scanned
-    /// file.
+    /// Sets `confirmOffset` to the *start* of the last valid message (`setConfirmOffset`). If the scan found no valid message, the offset
+    /// is the end of the log before truncation. Since 5.1.1, crash recovery uses the start of the first scanned file instead.
     fn confirm_last_message(&mut self, path: RecoveryMode) {
         if !self.has_rule(&rules::CONFIRM_LAST) {
             return;

@@ -1,8 +1,8 @@
 //! Reproduces `DefaultMessageStore#start`, in which dispatch (`ReputMessageService`) resumes.
 //!
-//! From 4.5 to 4.9, dispatch resumes from the furthest queue and the broker is ready only when it has caught up. It skips data that it
-//! cannot dispatch, or waits for it forever. Since 5.0 it resumes from `confirmOffset`, normally the end of the log, so messages that
-//! recovery did not dispatch are never dispatched.
+//! From 4.5 to 4.9, dispatch resumes at the highest log offset that any consume queue reaches, and the broker is ready only when it has
+//! caught up. It skips data that it cannot dispatch, or waits for it forever. Since 5.0 it resumes from `confirmOffset`, normally the end
+//! of the log, so messages that recovery did not dispatch are never dispatched.
 //!
 //! A node in controller mode (since 5.1.1) waits for its role. The simulation assumes that it becomes master with no other replica in sync.
 
@@ -134,8 +134,8 @@ impl StartupContext<'_> {
 
     /// Truncates a new master's log where dispatch finds no valid message, even if intact messages follow (`truncateInvalidMsg`).
     ///
-    /// `confirmOffset` can be in the middle of a message, because slaves replicate bytes. If the dispatch thread gets there first, it skips
-    /// the rest of the file instead, and consumers miss the same messages.
+    /// `confirmOffset` can be in the middle of a message, because slaves replicate bytes. If the dispatch thread reaches that offset before
+    /// this truncation, it skips the rest of the file instead, and consumers miss the same messages.
     fn truncate_invalid_messages(&mut self, from: i64) -> StartupResult {
         self.observations.reput_from = Some(from);
         if !self.has_rule(&rules::MASTER_CUTS) {
@@ -193,11 +193,11 @@ impl StartupContext<'_> {
         self.recover_topic_queue_table()
     }
 
-    /// Returns the offset at which 4.5 to 4.9 resume dispatch: the end of the furthest queue, or the start of the log
-    /// (`maxPhysicalPosInLogicQueue`).
+    /// Returns the offset at which 4.5 to 4.9 resume dispatch: the highest log offset that any queue reaches, but at least the start of the
+    /// log (`maxPhysicalPosInLogicQueue`).
     ///
-    /// The broker does not check whether that is past the log's end or in a missing file. Its second correction for an offset below the
-    /// log's start can never apply, so it is omitted.
+    /// The broker does not check whether this offset is past the log's end or in a missing file. It raises the offset to the log's start a
+    /// second time, which can have no effect and is omitted here.
     pub(super) fn reput_start(&self) -> i64 {
         if !self.has_rule(&rules::REPUT_FROM) {
             return 0;
@@ -284,8 +284,8 @@ impl StartupContext<'_> {
 
     /// Dispatches from `position` to the file's write position, and returns the offset at which dispatch continues.
     ///
-    /// After a record with inconsistent lengths, three values diverge, as in the broker: the dispatch offset, the count of bytes read, and
-    /// the buffer position.
+    /// The dispatch offset, the count of bytes read and the buffer position are tracked separately, as in the broker. They diverge after a
+    /// record whose field lengths do not add up to its size.
     fn reput_file(
         &mut self,
         file: &MappedFile,

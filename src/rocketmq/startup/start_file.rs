@@ -1,8 +1,8 @@
 //! Chooses the commit log file at which the recovery scan starts (`CommitLog#recoverNormally`, `#recoverAbnormally`,
 //! `#isMappedFileMatchedRecover`).
 //!
-//! Earlier files are neither validated nor dispatched again. The test depends on the release ([`NormalStartFile`], [`CrashStartFile`]), but the
-//! search always goes backwards from the last file.
+//! Earlier files are neither validated nor dispatched again. The criterion for the file depends on the release ([`NormalStartFile`],
+//! [`CrashStartFile`]), but the search always goes backwards from the last file.
 
 use super::common::store_log::{format_timestamp, lines};
 use super::record::check_message::{CheckResult, NeedMore, check_message};
@@ -82,7 +82,7 @@ impl StartupContext<'_> {
         start
     }
 
-    /// Chooses the file that contains the end of the furthest queue. Earlier files are trusted without being read.
+    /// Chooses the log file that contains the highest offset that any consume queue reaches. Earlier files are trusted without being read.
     fn file_at_queue_end(&mut self) -> usize {
         let end = self.observations.queues_max;
         let mut files = self.log.files.iter().enumerate().rev();
@@ -116,9 +116,9 @@ impl StartupContext<'_> {
         Ok(None)
     }
 
-    /// Searches backwards for a file whose first message is valid and already dispatched, in both recovery modes (since 5.3.4).
-    /// After a clean shutdown the oldest file is accepted unread. Since 5.4 the search stops after `commitLogRecoverMaxNum` files, even
-    /// without a match.
+    /// Searches backwards for a file whose first message is valid and already dispatched, in both recovery modes (since 5.3.4). After a
+    /// clean shutdown, a search that reaches the oldest file takes it without reading it. Since 5.4 the search stops after
+    /// `commitLogRecoverMaxNum` files, even without a match.
     fn last_file_by_good_message(&mut self, path: RecoveryMode) -> StartupResult<Option<usize>> {
         let files = self.log.files.len();
         let mut left = self.options.max_recovery_files();
@@ -234,7 +234,8 @@ impl StartupContext<'_> {
                 return Ok(false);
             }
         } else if path == RecoveryMode::Abnormal && logics_offset <= 0 {
-            // The checkpoint was written by an older release. Its queue timestamp is used, without the three-second margin.
+            // The checkpoint has no `logicsPhysicalOffset`, so an older release wrote it. The broker falls back to `logicsMsgTimestamp`,
+            // without the three-second margin that older releases subtract.
             let limit = self.checkpoint.logics_msg_timestamp;
             if self.rule_applies(&rules::START_LOGICS_NEWER, stored_at > limit) {
                 let facts = facts! { path = &log_path, storeTimestamp = stored_at, limit = limit };
@@ -387,7 +388,7 @@ impl StartupContext<'_> {
         Ok(true)
     }
 
-    /// Returns the latest store time that the start file's first message may have.
+    /// Returns the latest store time that a log file's first message may have for the scan to start at that file.
     fn max_start_timestamp(&mut self) -> i64 {
         let index_counts = self.options.message_index_enable && self.options.message_index_safe;
         if !self.rule_applies(&rules::START_INDEX_SAFE, index_counts) {

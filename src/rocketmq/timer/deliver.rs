@@ -1,7 +1,8 @@
 //! Simulates the timer after recovery: re-enqueuing messages from the timer topic, and draining the wheel's slots.
 //!
-//! `BrokerController#start` starts the enqueuing at once, but drains slots only when the broker knows that it is a master. Re-enqueued
-//! messages are therefore in the wheel by then, and one whose slot is before the drain time is never delivered.
+//! `BrokerController#start` starts enqueuing at once, but drains slots only when the broker knows that it is a master. Re-enqueued messages
+//! are therefore in the wheel before draining begins. A message whose slot is older than the time at which draining resumes is never
+//! delivered.
 //!
 //! Source: `TimerMessageStore#enqueue`, `#doEnqueue`, `#dequeue`.
 
@@ -16,13 +17,13 @@ use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::store::ReadError;
 use std::collections::{BTreeSet, BinaryHeap};
 
-/// At most this many messages are examined individually. Any further ones are only counted.
+/// The maximum number of scheduled messages that are read individually. Any further ones are only counted.
 pub const MAX_MESSAGES_READ: i64 = 200_000;
 
 /// A message's entry in a slot of the timer wheel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimerEntry {
-    /// The slot's time.
+    /// The time of the wheel slot that holds the message, in Unix milliseconds.
     pub at: i64,
     pub unit: Unit,
     pub magic: i32,
@@ -59,7 +60,7 @@ pub struct ReenqueuedMessages {
     pub messages: Vec<TimerEntry>,
     /// The number of future messages that the timer will skip, because its read offset is past the end of the queue.
     pub skipped: i64,
-    /// The number of messages beyond the limit that were not examined.
+    /// The number of messages that were not read because of [`MAX_MESSAGES_READ`].
     pub more: i64,
 }
 
@@ -117,7 +118,8 @@ fn enqueue(
     let mut slot_time = due;
     if wait >= steps(window) {
         magic |= MAGIC_ROLL;
-        // Roll earlier if too little time would remain for the next round.
+        // A message due beyond the roll window is parked in an earlier slot and enqueued again from there. It is parked for only half a
+        // window if less than a third of one would remain afterwards.
         let is_short = wait.saturating_sub(steps(window)) < steps(java_div(window, 3));
         let slots = if is_short {
             java_div(window, 2)
@@ -200,7 +202,8 @@ pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
     Ok(out)
 }
 
-/// Reads one slot exactly as the broker does, which resolves a link into a later file within the current file. Returns `None` on a cycle.
+/// Follows one slot's linked list exactly as the broker does: a link that points into a later timer log file is read at the same position
+/// of the current file instead. Returns `None` if the list has a cycle.
 fn dequeue_slot(
     timer: &TimerStore,
     time: i64,

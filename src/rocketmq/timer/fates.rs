@@ -3,7 +3,8 @@
 //! A message that does not come out of the wheel was either delivered earlier, recalled or lost. A delivered message has a copy in the
 //! commit log, under its real topic and with its dequeue time.
 //!
-//! The log is searched for copies only from the due time of the first doubtful message, which after a crash is about the last second.
+//! The commit log is searched for these copies only from the due time of the earliest message that may have been delivered. After a crash,
+//! that is about the last second of the log.
 
 use super::deliver::{DequeuedMessages, MAX_MESSAGES_READ, ReenqueuedMessages, TimerEntry};
 use super::log::scan_file;
@@ -55,14 +56,14 @@ impl DueCount {
     }
 }
 
-/// The relevant records that the timer log holds at startup.
+/// The timer log records at startup that are needed to predict deliveries.
 #[derive(Default)]
 pub struct TimerLogContents {
     /// Records of messages that may still be waiting.
     waiting: Vec<TimerEntry>,
     /// Records of messages that cancel others.
     recalls: Vec<TimerEntry>,
-    /// Commit log ranges in which every message that had to wait has a timer log record.
+    /// The commit log ranges that the timer log covers: every scheduled message in them that had to wait has a timer log record.
     covered: Vec<Range<i64>>,
 }
 
@@ -94,7 +95,7 @@ pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents
 /// A message for which the commit log must be searched for a delivered copy.
 struct DeliveryCheck {
     doubtful: AffectedMessage,
-    /// The number of times that the message comes out of the wheel.
+    /// The number of times that the timer dequeues the message after startup.
     comes: u64,
 }
 
@@ -118,7 +119,7 @@ pub fn classify_messages(
         *times = times.saturating_add(1);
     }
     let mut checks: Vec<DeliveryCheck> = Vec::new();
-    // First, the messages that come out of the wheel.
+    // First, classify the messages that the timer dequeues from the wheel after startup.
     for (timed, times) in comes.values() {
         let is_doubtful = *times > 1 || timed.at <= written || !recalls.is_empty();
         let is_there = match is_doubtful {
@@ -141,14 +142,15 @@ pub fn classify_messages(
                 None => false,
             },
         };
-        // A message that was due before the last write is classified below, once its copies are known.
+        // A message that was due before the broker's last write may already have been delivered. It is classified below, after the commit
+        // log has been searched for its delivered copy.
         if is_there && timed.at >= now {
             fates.waiting.add(timed.at);
         } else if is_there && timed.at > written {
             fates.late.add(timed.at);
         }
     }
-    // Then the messages that do not come out of the wheel.
+    // Then check the messages that the timer never dequeues. Each was delivered earlier, was recalled, or is lost.
     let without =
         |timed: &&TimerEntry| !timed.is_recall() && !comes.contains_key(&timed.unit.offset);
     let missing = timer_log
@@ -217,7 +219,7 @@ fn build_delivery_check(
 #[derive(Default)]
 struct RecalledKeys {
     all: BTreeSet<String>,
-    /// Keys by the time of the slot that holds the recall. A recall affects only messages that come out of the same slot.
+    /// The cancelled keys, by the time of the slot that holds the cancelling message. It can cancel only messages in that same slot.
     by_slot: BTreeMap<i64, BTreeSet<String>>,
 }
 
@@ -317,7 +319,7 @@ fn find_delivered_copies(
     let first = due.clone().map(|message| message.offset).min();
     let keys = due.filter_map(|message| message.facts.uniq_key.clone());
     copies.extend(keys.map(|key| (key, Vec::new())));
-    // A copy comes after its original in the log and was stored no earlier than the due time.
+    // Skip the log files that cannot hold a delivered copy: a copy follows its original and is stored no earlier than the due time.
     let mut from = i64::MIN;
     for (start, path) in records::commit_log_files(original) {
         let Some(file) = original.get(&path) else {

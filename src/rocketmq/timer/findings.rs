@@ -44,7 +44,7 @@ fn hazard_finding(
 
 /// Builds a finding for a list of affected messages, with their count, their due times and the one that is due first.
 fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<Finding> {
-    // POP consumption schedules its own bookkeeping through the timer. Those records are not user messages.
+    // Leave out internal topics: the broker also uses the timer for the bookkeeping records of POP consumers.
     let of_users = messages
         .iter()
         .filter(|message| !topics::is_internal(&message.facts.topic));
@@ -134,7 +134,7 @@ pub fn findings(
         first: Some(first),
     } = fates.waiting
     {
-        // The timer skips a slot that is older than the wheel's look-back window.
+        // `until` is the latest startup time that still delivers the first message, because the timer skips slots that are too old.
         let until = first.saturating_add(timer.wheel.max_lookback_ms());
         let facts = facts! {
             messages = messages,

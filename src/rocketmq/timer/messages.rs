@@ -28,7 +28,7 @@ pub struct TimerProperties {
     pub keys: Option<String>,
     /// `TIMER_DEL_UNIQKEY`: the key of the message that this one cancels.
     pub recalls: Option<String>,
-    /// True if `TIMER_DEQUEUE_MS` is set, which means that the message came out of a timer wheel.
+    /// True if `TIMER_DEQUEUE_MS` is set, which means that the timer wrote this message after dequeuing it from the wheel.
     pub came_out: bool,
 }
 

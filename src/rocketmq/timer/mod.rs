@@ -36,7 +36,7 @@ use std::rc::Rc;
 #[derive(Default)]
 struct TimerOutcome {
     findings: Vec<Finding>,
-    /// The state of the timer store after its `load()`, under the broker's field names.
+    /// The state of `TimerMessageStore` after its `load()`, as JSON with the broker's field names.
     state: Value,
     /// The write position of each timer log file.
     ends: BTreeMap<StorePath, u64>,
@@ -117,7 +117,8 @@ fn start_timer(
         "flushedWhere": timer.process_offset,
         "slots": slots.collect::<Vec<_>>(),
     });
-    // The most recently delivered copies may have been truncated from the log, and the wheel may lag by some seconds.
+    // Also check the messages that were due in the minute before the last write: recovery may have truncated their delivered copies, and
+    // the timer may have been running some seconds late.
     const LATE: i64 = 60_000;
     let since = timer.curr_read_time_ms.min(written.saturating_sub(LATE));
     let known = fates::scan_timer_log(&timer, since)?;

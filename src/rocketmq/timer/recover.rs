@@ -36,7 +36,7 @@ pub struct TimerStore {
     pub curr_read_time_ms: i64,
     /// The queue offset from which the timer topic is read.
     pub curr_queue_offset: i64,
-    /// Where the timer log ends.
+    /// The offset at which the timer log ends after recovery.
     pub process_offset: i64,
 }
 
@@ -106,7 +106,7 @@ pub(crate) fn read_checkpoint(disk: &Overlay) -> Result<TimerCheckpoint, ReadErr
             reader.read_exact_at(0, there)?;
         }
     }
-    // Mapping a short file extends it with zeros.
+    // The bytes that a short file lacks stay zero, because the broker extends the file with zeros when it maps it.
     Ok(timer::parse_checkpoint(&mut Cursor::whole(&bytes), &mut ()).unwrap_or_default())
 }
 
@@ -140,14 +140,15 @@ fn recover_and_revise(
     Ok(offset)
 }
 
-/// Returns the queue offset of the message in the last timer log record. The consume queue takes priority over the message's own field.
+/// Returns the queue offset of the message in the last timer log record. The message's actual position in the consume queue takes priority
+/// over its `queueOffset` field.
 fn revise_queue_offset(
     log: &TimerLog,
     running: &RunningBroker<'_>,
     queue: Option<LogEnds>,
     process_offset: i64,
 ) -> Result<Option<i64>, ReadError> {
-    /// The distance from a record's `offsetPy` field to its end.
+    /// The number of bytes from the start of the `offsetPy` field to the end of a timer log record.
     const BACK: i64 = 24;
     let at = log.read_message_pointer(process_offset.saturating_sub(BACK))?;
     let Some((offset, size)) = at else {

@@ -1,4 +1,5 @@
-//! The timer wheel (`TimerWheel`), with one slot per tick of two weeks. Only slots that are in use are kept in memory.
+//! The timer wheel (`TimerWheel`), with one slot per tick (a second by default) for two weeks. Only slots that are in use are kept in
+//! memory.
 
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, java_rem, long_of, u64_of, usize_of};

@@ -4,12 +4,12 @@
 //! (`CommitLog.FlushRealTimeService`, `FlushConsumeQueueService`, `IndexService`). The checkpoint is always flushed and records the store
 //! times up to which log and queues are safe. A clean shutdown flushes everything.
 //!
-//! The checkpoint can run ahead in two cases: the filler at the end of a log file carries the time of the next file's first message, and in
-//! 4.9 and 5.1 a full index file checkpoints queue entries that were only dispatched. Such data is treated as flushed, which is a possible
-//! outcome.
+//! In two cases the checkpoint can claim data that is not yet flushed: the filler at the end of a log file carries the time of the next
+//! file's first message, and in 4.9 and 5.1 a full index file checkpoints queue entries that were only dispatched. The simulation treats
+//! that data as flushed, which is one of the possible outcomes of a real failure.
 //!
-//! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. The index is treated as flushed, so it can be ahead of the log,
-//! as it can after a real failure.
+//! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. The index is treated as flushed, so it can be
+//! ahead of the log, as it can after a real failure.
 
 use crate::decode::num::{long_of, pos_of};
 use crate::decode::{Cursor, Value};

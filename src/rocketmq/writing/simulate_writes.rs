@@ -58,7 +58,7 @@ pub fn empty_store_edits(store: &Store) -> Vec<Edit> {
     edits
 }
 
-/// Returns the store that results from appending messages and stopping at `until`. `started` must be a successful startup.
+/// Returns the store after the broker appends messages and stops at the write stage `until`. `started` must be a successful startup.
 pub fn simulate_writes(
     started: &RecoveryResult,
     request: &RecoveryOptions,
@@ -87,7 +87,7 @@ pub fn simulate_writes(
     let Some(dispatched) = dispatched.stages.last().map(|stage| stage.after.to_store()) else {
         return Ok(None);
     };
-    // The simulated startup wrote its own checkpoint and `abort`, which must be corrected.
+    // The startup above ran only to dispatch the messages. Set the checkpoint and `abort` to their state at stage `until`.
     let mut edits = Vec::new();
     edits.extend(checkpoint_edit(&ready, until, last_time).ok().flatten());
     if until == WriteStage::Stopped {
@@ -179,13 +179,13 @@ fn append_messages(
     Ok(Some((edit::apply(ready, &edits)?, time)))
 }
 
-/// The maximum number of messages per action, chosen for small stores.
+/// The maximum number of messages that one simulated write appends. The feature is meant for small stores.
 const MAX_MESSAGES: u32 = 1000;
-/// The start time for a store without messages: 2026-01-01.
+/// The time from which store timestamps count if the store has no messages yet: 2026-01-01.
 const FIRST_TIME: i64 = 1_767_225_600_000;
-/// The born host, 10.0.0.2:50911.
+/// The producer's address (`bornHost`) in simulated messages: 10.0.0.2:50911.
 const CLIENT: [u8; 8] = [10, 0, 0, 2, 0, 0, 0xc6, 0xdf];
-/// The store host, 10.0.0.1:10911.
+/// The broker's address (`storeHost`) in simulated messages: 10.0.0.1:10911.
 const BROKER: [u8; 8] = [10, 0, 0, 1, 0, 0, 0x2a, 0x9f];
 
 fn log_file(at: i64, size: i64) -> StorePath {
@@ -255,7 +255,7 @@ fn next_queue_offset(store: &Store, layout: &Layout, queue: &QueueKey) -> Result
             }
         }
     }
-    // Round up, because the last entry ends with a tag hash that may be zero.
+    // Round up to an entire entry: `end` excludes trailing zeros, and the last entry ends with a tag hash that may be zero.
     let unit = i64::from(UNIT);
     let units = end.saturating_add(unit.saturating_sub(1));
     Ok(units.checked_div(unit).unwrap_or(0))

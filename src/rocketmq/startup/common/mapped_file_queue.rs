@@ -5,21 +5,21 @@
 use crate::decode::num::{java_div, java_int, java_rem};
 use crate::store::overlay::FileNo;
 
-/// The map number of a file that the store map does not show.
+/// The value of [`MappedFile::on_map`] for a file that the store map (the diagram of the store) does not show.
 pub const OFF_MAP: usize = usize::MAX;
 
 /// One file of a sequence, with its write and flush positions (`MappedFile`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MappedFile {
     pub file: FileNo,
-    /// The file's number on the store map.
+    /// The file's index in the store map (the diagram of the store), or [`OFF_MAP`].
     pub on_map: usize,
     pub name: String,
     /// `fileFromOffset`: the start offset, parsed from the file name.
     pub from: i64,
     pub wrote: i32,
     pub flushed: i32,
-    /// True if the file was created in an empty queue, so its front needs padding.
+    /// True if the file was created in an empty queue. The broker then pads it with blank entries up to the first message's queue offset.
     pub first_in_queue: bool,
 }
 
@@ -77,7 +77,7 @@ impl MappedFileQueue {
         java_int(java_rem(offset, i64::from(self.file_size)))
     }
 
-    /// Moves the write position of each file that contains `offset` back to it, and returns the changes (first half of
+    /// Truncates each file that contains `offset` by moving its write position back to that offset, and returns the changes (first half of
     /// `truncateDirtyFiles`).
     pub fn rewind_to(&mut self, offset: i64) -> Vec<WritePositionChange> {
         let (size, position) = (self.file_size, self.position_of(offset));
@@ -150,7 +150,7 @@ impl MappedFileQueue {
         first_if_none.then_some(first)
     }
 
-    /// Returns true if a file contains the offset and is written there. Files in the middle may be missing.
+    /// Returns true if the offset is before the write position of the file that contains it. Returns false if that file is missing.
     pub fn is_written_at(&self, offset: i64) -> bool {
         let file = self.find(offset, false);
         file.is_some_and(|file| offset.wrapping_sub(file.from) < i64::from(file.wrote))

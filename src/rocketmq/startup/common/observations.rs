@@ -21,7 +21,8 @@ pub(crate) struct Observations {
     pub last_exit_ok: Option<bool>,
     pub checkpoint_before: Option<(u64, Checkpoint)>,
     pub queues_max: i64,
-    /// `dispatchFromPhyOffset`: the end of the furthest queue, or the end of the RocksDB copy if that is lower.
+    /// `dispatchFromPhyOffset`: the highest log offset that any consume queue reaches, or the end of the queues' RocksDB copy if that is
+    /// lower.
     pub dispatch_from: i64,
     pub dispatched: DispatchCounts,
     pub reput_from_at_start: Option<i64>,
@@ -30,7 +31,7 @@ pub(crate) struct Observations {
     pub waited_from: Option<(i64, i64)>,
     /// `dispatchBehindBytes` at the end of startup (5.x).
     pub reput_behind: i64,
-    /// Delayed messages that were queued without their due time.
+    /// Delayed messages whose queue entries were rebuilt without a due time, so that the broker delivers them immediately.
     pub due_at_once: AffectedMessages,
     /// True if `delayOffset.json` exists but neither it nor its backup is usable.
     pub delay_offsets_lost: bool,
@@ -44,7 +45,7 @@ pub(crate) struct Observations {
 }
 
 impl Observations {
-    /// Records a new value of a named offset or timestamp, and keeps its initial value.
+    /// Records a new value of a mark, which is a tracked offset or timestamp such as `processOffset`. Its initial value is kept too.
     pub fn update_mark(&mut self, mark: &Mark, from: Option<i64>, to: Option<i64>) {
         let moved = self.marks.entry(mark.clone()).or_insert(BeforeAfter {
             before: from,
@@ -53,7 +54,7 @@ impl Observations {
         moved.after = to;
     }
 
-    /// Returns the initial and current value of each named offset or timestamp.
+    /// Returns the initial and current value of each tracked offset or timestamp, such as `processOffset`.
     pub fn marks(&self) -> BTreeMap<Mark, BeforeAfter> {
         self.marks.clone()
     }
@@ -107,7 +108,7 @@ impl Default for PhaseCount {
 }
 
 impl PhaseCount {
-    /// Returns the count in the format of the broker state dump.
+    /// Returns the count as JSON, in the format of the state dumps that the tests take from real brokers.
     pub fn to_json(self) -> Value {
         json!({"messages": self.messages, "firstPhyOffset": self.first, "lastPhyOffset": self.last})
     }
@@ -177,7 +178,7 @@ impl QueueEntryDigest {
         self.sum = self.sum.wrapping_add(other.sum);
     }
 
-    /// Adds the entry that a message should have, according to its own queue offset and physical offset fields.
+    /// Adds the consume queue entry that a message should have, according to its own queue offset and physical offset fields.
     #[inline]
     pub fn add_message(&mut self, request: &DispatchRequest, texts: &[u8]) {
         let queue = Self::queue_hash(request.topic_bytes(texts), request.queue_id);

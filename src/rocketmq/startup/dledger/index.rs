@@ -1,6 +1,7 @@
 //! Verifies and rebuilds DLedger's entry index, which is unrelated to the message key index.
 //!
-//! The unit of entry n is at byte n × 32 of a sequence of files. All units from the first wrong one onwards are rebuilt.
+//! The index has a 32-byte record (unit) per log entry; the unit of entry n is at byte n × 32 of a sequence of files. All units from the
+//! first wrong one onwards are rebuilt.
 
 use crate::decode::num::{pos_of, usize_of};
 use crate::rocketmq::format::dledger::{self, EntryHeader, UNIT};
@@ -14,9 +15,10 @@ pub(crate) struct DLedgerIndex<'s> {
     store: &'s Store,
     dir: StorePath,
     pub files: MappedFileQueue,
-    /// The first entry whose unit was rebuilt.
+    /// The number of the first log entry whose index record had to be rebuilt.
     pub rebuilt_from: Option<i64>,
-    /// A buffer on the last compared input file. It never gets stale, because comparison stops at the first write.
+    /// A read buffer on the original index file that was last compared with the log. It cannot get stale, because nothing is compared after
+    /// the first write to the index.
     window: Option<(FileNo, ReadWindow<'s>)>,
 }
 
@@ -36,7 +38,7 @@ impl<'s> DLedgerIndex<'s> {
         }
     }
 
-    /// Returns true if the unmodified index has a unit that matches the entry.
+    /// Returns true if the original index files have a record (unit) that matches this log entry.
     pub fn matches_entry(&mut self, disk: &Overlay, entry: EntryHeader) -> Result<bool, ReadError> {
         let Some((file, at)) = self.locate_unit(entry.index) else {
             return Ok(false);
@@ -52,7 +54,7 @@ impl<'s> DLedgerIndex<'s> {
         Ok(window.bytes_at(at, unit.len())?.starts_with(&unit))
     }
 
-    /// Verifies or rebuilds the unit of a valid entry. Returns false if the entry's index does not map to a writable position.
+    /// Verifies or rebuilds the index record (unit) of a valid log entry. Returns false if the entry's number maps to no writable position.
     pub fn ensure_unit(
         &mut self,
         disk: &mut Overlay,
@@ -65,7 +67,7 @@ impl<'s> DLedgerIndex<'s> {
             }
             self.truncate(disk, entry.index);
             if self.files.max_offset() != offset {
-                // `rebuildWithPos`: the files do not reach this offset, so all are replaced by one that does.
+                // The index files do not reach `offset`, so the broker replaces them all with one file that contains it (`rebuildWithPos`).
                 self.truncate(disk, -1);
                 self.ensure_file(disk, offset);
                 self.truncate(disk, entry.index);
@@ -89,7 +91,7 @@ impl<'s> DLedgerIndex<'s> {
         Ok(true)
     }
 
-    /// Returns the log offset at which an entry ends, according to its unit.
+    /// Returns the log offset at which an entry ends, according to its index record (unit).
     pub fn entry_end(&self, disk: &Overlay, number: i64) -> Result<Option<i64>, ReadError> {
         let Some((file, at)) = self.locate_unit(number) else {
             return Ok(None);
@@ -99,7 +101,7 @@ impl<'s> DLedgerIndex<'s> {
         Ok(dledger::entry_end_from_unit(unit).ok())
     }
 
-    /// Truncates the index just before the unit of entry `number` (`truncateOffset`).
+    /// Truncates the index just before the record (unit) of entry `number` (`truncateOffset`).
     pub fn truncate(&mut self, disk: &mut Overlay, number: i64) {
         self.files.rewind_to(unit_offset(number));
         for gone in self.files.take_files_after(unit_offset(number)) {
@@ -107,7 +109,7 @@ impl<'s> DLedgerIndex<'s> {
         }
     }
 
-    /// Deletes the files that end before the unit of entry `number` (`resetOffset`).
+    /// Deletes the index files that end before the record (unit) of entry `number` (`resetOffset`).
     pub fn delete_files_before(&mut self, disk: &mut Overlay, number: i64) {
         let size = i64::from(self.files.file_size);
         self.files.files.retain(|file| {
@@ -119,7 +121,7 @@ impl<'s> DLedgerIndex<'s> {
         });
     }
 
-    /// Returns the file and position of an entry's unit (`getData`).
+    /// Returns the file and position of a log entry's index record (`getData`).
     fn locate_unit(&self, number: i64) -> Option<(FileNo, u64)> {
         let offset = unit_offset(number);
         let file = self.files.find(offset, offset == 0)?;

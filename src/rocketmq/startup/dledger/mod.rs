@@ -69,7 +69,7 @@ impl DLedgerState<'_> {
 }
 
 impl<'s> StartupContext<'s> {
-    /// Returns the DLedger directory if the log is there and its recovery is simulated for these settings.
+    /// Returns the DLedger node directory if it holds the store's log and its recovery is simulated for these settings.
     pub(crate) fn supported_dledger_dir(&self) -> Option<StorePath> {
         let options = self.options;
         let is_mixed = options.has_rocksdb_queues()
@@ -298,7 +298,7 @@ impl<'s> StartupContext<'s> {
             return Err(self.refuse(&rules::DLEDGER_TOO_FAR, Some(place), facts));
         }
         if let Some(first) = self.log.files.first().filter(|_| state.end_index != -1) {
-            // The broker trusts this header even if the file was not scanned.
+            // The broker takes the begin index from the first header of the first file, even if the scan has not validated that file.
             let begin_index = self
                 .first_dledger_entry(first)?
                 .map_or(0, |entry| entry.index);
@@ -321,7 +321,7 @@ impl<'s> StartupContext<'s> {
         Ok(())
     }
 
-    /// Returns the log offset at which an entry ends, according to its index unit. A missing unit fails startup.
+    /// Returns the log offset at which an entry ends, according to DLedger's index. Startup fails if the index lacks the entry.
     fn dledger_entry_end(&mut self, state: &DLedgerState<'s>, number: i64) -> StartupResult<i64> {
         let end = state.index.entry_end(&self.disk, number)?;
         let end = end.filter(|_| number >= state.begin_index.max(0));

@@ -54,8 +54,9 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Dispatches messages up to the first invalid one, even uncommitted or truncated ones (after a crash, since 5.2).
-    /// Returns the end offset that the broker computes, which is too low because it omits the entry headers of the last file.
+    /// Dispatches the log again after a crash (since 5.2), up to the first invalid message. This includes uncommitted entries and entries
+    /// that recovery has just truncated. Returns the end offset that the broker computes, which is too low because it omits the entry
+    /// headers of the last file.
     fn redispatch_dledger(&mut self) -> StartupResult<i64> {
         let files = self.log.files.clone();
         let mut start = 0;
@@ -174,8 +175,8 @@ impl StartupContext<'_> {
         })
     }
 
-    /// Reproduces `DefaultMessageStore#start` before an election. 4.9 resumes from the furthest queue and waits until all committed entries
-    /// are dispatched; 5.x assumes that they already are.
+    /// Reproduces `DefaultMessageStore#start` before an election. 4.9 resumes dispatch at the highest log offset in any consume queue and
+    /// waits until all committed entries are dispatched; 5.x assumes that they already are.
     pub(crate) fn start_without_leader(&mut self) -> StartupResult {
         let max = self.max_phy_offset();
         let waits = !self.has_rule(&rules::DLEDGER_REPUT_FROM);
@@ -188,7 +189,7 @@ impl StartupContext<'_> {
         let change = self.move_mark(&REPUT_FROM_OFFSET, None, Some(from));
         let facts = facts! { offset = from, max = max, behind = max.saturating_sub(from).max(0) };
         self.record_step(rule, None, facts, vec![change]);
-        // The buffer is thread-local, and dispatch does not run on the thread of `load()`.
+        // The broker's reusable copy buffer is thread-local. Dispatch runs on another thread than `load()`, so it starts with a new one.
         self.buffer.reset();
         if !waits {
             return Ok(());
@@ -263,8 +264,8 @@ impl StartupContext<'_> {
         Ok(from)
     }
 
-    /// Dispatches the committed entries of a file from position `at`, and returns the offset at which dispatch continues.
-    /// As in a commit log, a message with inconsistent lengths advances the offset by its size but does not count as read.
+    /// Dispatches the committed entries of a file from position `at`, and returns the offset at which dispatch continues. As with a plain
+    /// commit log, the broker skips a message with inconsistent lengths but does not add its size to the bytes read.
     fn reput_entries(&mut self, file: &MappedFile, mut at: u64) -> StartupResult<i64> {
         let mut from = file.from.wrapping_add(long_of(at));
         let Some(data) = self.store.get(&self.disk.path(file.file)) else {

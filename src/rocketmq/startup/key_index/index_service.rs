@@ -1,7 +1,7 @@
 //! Loads and rebuilds the message key index, a list of hash table files (`IndexService` and `IndexFile`, as of 4.9).
 //!
-//! After a crash, loading deletes every file that is newer than the checkpoint's index timestamp. Recovery then re-indexes only the
-//! messages from its start file onwards, so the entries of earlier messages are lost.
+//! After a crash, loading deletes every file that is newer than the checkpoint's index timestamp. Recovery then re-indexes only the commit
+//! log files that it scans, so the entries of earlier messages are lost.
 
 use super::lazy_rebuild::{
     DispatchRecord, PendingIndexEntries, RebuiltIndexFile, SlotState, key_hashes,
@@ -37,7 +37,7 @@ pub(crate) struct IndexFile {
 }
 
 impl IndexFile {
-    /// Returns the end of the index file as shown on the store map.
+    /// Returns the file's entry count and the log offset of its last entry, for the diagram of the store.
     pub fn end(&self) -> LaneEnd {
         LaneEnd {
             entries: self.header.entries(),
@@ -55,7 +55,7 @@ pub(crate) struct IndexService {
     /// The deleted files, kept to determine which entries are lost.
     destroyed: Vec<DeletedIndexFile>,
     rebuilt: u64,
-    /// The directory inside `index/` at which loading stopped.
+    /// The subdirectory of `index/` that made loading fail, because the broker cannot open it as a file.
     stopped_at: Option<StorePath>,
 }
 
@@ -96,7 +96,7 @@ impl IndexService {
     }
 }
 
-/// Returns the log offset of an index file's first entry, for the store map, or −1 if there is none.
+/// Returns the log offset of an index file's first entry, for the diagram of the store, or −1 if there is none.
 pub(crate) fn begin_phy_offset(store: &Store, path: &StorePath) -> i64 {
     match store.get(path).map(|file| read_header(path, &**file)) {
         Some(Ok(Some(header))) if header.index_count > 1 => header.begin_phy_offset,
@@ -352,7 +352,7 @@ impl StartupContext<'_> {
             if full.end_timestamp > 0 {
                 header.begin_timestamp = full.end_timestamp;
                 header.end_timestamp = full.end_timestamp;
-                // The full file is flushed, and the checkpoint with it.
+                // The broker flushes the full index file and then advances the checkpoint's index timestamp to that file's end.
                 let from = self.checkpoint.index_msg_timestamp;
                 self.checkpoint.index_msg_timestamp = full.end_timestamp;
                 let change =
@@ -402,7 +402,8 @@ impl StartupContext<'_> {
         Ok(self.index.files.len().checked_sub(1))
     }
 
-    /// Adds a key to index file `at`, or to a new file if that is full (`IndexService#putKey`). `before` counts the record's earlier keys.
+    /// Adds a key to index file `at`, or to a new file if that is full (`IndexService#putKey`), and returns the file that was used.
+    /// `before` is the number of this message's keys that are already indexed.
     fn put_key(
         &mut self,
         at: usize,

@@ -84,7 +84,7 @@ pub(crate) fn key_hashes<'r>(
 
 /// The entries added to one index file since it was opened, remembered as ranges of commit log records.
 pub(crate) struct PendingIndexEntries {
-    /// The file as it was opened.
+    /// The content of the index file before this startup added entries.
     pub opened: Rc<dyn ReadAt>,
     pub header: IndexHeader,
     slots: SlotTable,
@@ -97,7 +97,7 @@ struct RecordRun {
     log: FileNo,
     from: u64,
     to: u64,
-    /// The number of entries of the first record that went into the previous index file.
+    /// The number of the first record's keys to skip, because they went into the previous index file before that became full.
     skip: usize,
     entries: u64,
     /// The range of the records' `physicalOffset` fields.
@@ -115,7 +115,7 @@ impl PendingIndexEntries {
         }
     }
 
-    /// Starts the entries of a record. The first `skip` of them went into the previous index file.
+    /// Registers the commit log record whose keys are added next. Its first `skip` keys went into the previous index file.
     pub fn begin_record(&mut self, record: &DispatchRecord<'_>, skip: usize) {
         let to = record.at.saturating_add(u64_of(record.request.read));
         let offset = record.request.commit_log_offset;
@@ -156,7 +156,7 @@ pub(crate) enum SlotState {
     Free,
     /// The slot holds the number of an existing entry.
     Taken,
-    /// The slot holds a number that is out of range.
+    /// The slot holds an entry number that is negative or past the file's last entry.
     OutOfRange,
 }
 
@@ -171,10 +171,10 @@ impl SlotState {
     }
 }
 
-/// The states of a file's hash slots. Startup needs only the states, not the values.
+/// The states of a file's hash slots. Startup needs to know only whether a slot is in use, not which entry it points to.
 struct SlotTable {
     opened: Rc<dyn ReadAt>,
-    /// Each page is loaded on first use.
+    /// The slot states, in pages of [`SLOTS_PER_PAGE`]. Each page is read from the file on first use.
     pages: Vec<Option<Box<[SlotState]>>>,
 }
 
@@ -217,7 +217,7 @@ impl SlotTable {
             std::mem::replace(previous, SlotState::Taken)
         });
         if before == SlotState::OutOfRange {
-            // The number may have come into range since the page was loaded.
+            // Entries may have been added since the page was loaded, so the slot's entry number may be valid by now. Check it again.
             let number = self.read_slots(slot, 1)?.first().copied();
             return Ok(SlotState::classify(number.unwrap_or(0), count));
         }
@@ -234,7 +234,8 @@ impl SlotTable {
     }
 }
 
-/// Returns the seconds between the file's begin timestamp and a store time: first unclamped, then as the broker stores them.
+/// Returns the seconds between the file's begin timestamp and a store time: both the raw difference and the clamped value that the broker
+/// stores as `timeDiff`.
 pub(crate) fn seconds_since_file_start(header: &IndexHeader, store_timestamp: i64) -> (i64, i64) {
     let seconds = java_div(store_timestamp.wrapping_sub(header.begin_timestamp), 1000);
     let bounded = if header.begin_timestamp <= 0 {
@@ -258,7 +259,7 @@ pub(crate) struct RebuiltIndexFile {
 }
 
 impl RebuiltIndexFile {
-    /// Creates the lazy file. `log` returns a commit log file with the content that startup read.
+    /// Creates the index file without generating its content yet. `log` looks up a commit log file as it was when startup read it.
     pub fn new(
         puts: &PendingIndexEntries,
         header: IndexHeader,

@@ -38,7 +38,8 @@ impl StartupContext<'_> {
         self.refuse_unreadable(loaded.last())
     }
 
-    /// `TimerMessageStore#load` (5.x) runs after the store has recovered. The file holds only statistics, but it can stop the startup.
+    /// Loads `config/timermetrics`, which `TimerMessageStore#load` (5.x) reads after the store has recovered. The file holds only
+    /// statistics, but startup fails if the broker cannot load it.
     pub(crate) fn read_timer_metrics(&mut self) -> StartupResult {
         if !self.options.timer.wheel_enable {
             return Ok(());
@@ -70,7 +71,7 @@ pub struct LoadedConfig {
     pub said: Value,
     /// The locations of syntax errors in the file, its backup, or both.
     pub unreadable: Vec<Location>,
-    /// The copies that exist but are empty.
+    /// The paths of the file and its backup, where they exist but are empty.
     pub empty: Vec<StorePath>,
     /// True if the broker deletes the unusable file during this startup.
     pub deleted: bool,

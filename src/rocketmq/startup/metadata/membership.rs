@@ -14,7 +14,7 @@ use crate::store::{ReadError, Store, StorePath};
 /// The result of loading `epochFileCheckpoint` or its backup.
 #[derive(Clone, Debug, PartialEq)]
 pub enum EpochLoadResult {
-    /// The epochs were loaded from the file `from`. If neither copy has any, the list is empty and startup continues.
+    /// The epochs were loaded from the file `from`. If neither the file nor its backup has any, the list is empty and startup continues.
     Taken {
         epochs: Epochs,
         from: Option<StorePath>,
@@ -53,7 +53,7 @@ pub enum RegistrationState {
     Has(BrokerIdentity),
     /// The node has requested this id and will ask the controller to confirm it.
     Applies(BrokerIdentity),
-    /// The node will request a new id.
+    /// The node has no usable identity file, so it will request a new id from the controller.
     Asks,
 }
 
@@ -71,7 +71,7 @@ pub fn read_identity(store: &Store) -> Result<RegistrationState, ReadError> {
     Ok(applied.map_or(RegistrationState::Asks, RegistrationState::Applies))
 }
 
-/// The read limit for these files. No real epoch or identity file is this large.
+/// The read limit for an epoch or identity file. No real one is this large.
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
 fn read_small_file(store: &Store, path: &StorePath) -> Result<Option<Vec<u8>>, ReadError> {

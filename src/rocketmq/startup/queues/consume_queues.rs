@@ -48,16 +48,16 @@ pub(crate) struct ConsumeQueue {
     pub key: QueueKey,
     pub files: MappedFileQueue,
     pub extension: Option<Box<QueueExtension>>,
-    /// `maxPhysicOffset`: the log offset at which the last entry's message ends, or in 4.4 starts.
+    /// `maxPhysicOffset`: the log offset at which the last entry's message ends. In 4.4 it is the offset at which that message starts.
     pub max_physic_offset: i64,
-    /// `minLogicOffset`, in bytes.
+    /// `minLogicOffset`: the byte offset in the queue of the first entry that consumers can read.
     pub min_logic_offset: i64,
     /// The next queue offset, if the queue is in RocksDB. For a file-based queue it follows from the write position.
     pub next_in_rocksdb: Option<i64>,
     pub lane: usize,
     /// The end of the queue at the last recorded step, if the queue has changed since.
     pub end_at_last_step: Option<LaneEnd>,
-    /// True once an out-of-order entry has been recorded as a step.
+    /// True once a step has reported an out-of-order entry in this queue. Further ones are only counted.
     pub reported_out_of_order: bool,
     pub rebuilt: u64,
     pub cut: u64,
@@ -72,7 +72,8 @@ impl ConsumeQueue {
         (summary.furthest < offset && !disk.is_written(file)).then_some(summary)
     }
 
-    /// Counts the leading entries that the file summaries show to point at or after log offset `offset`.
+    /// Counts the entries at the front of the queue that point at or after log offset `offset`. Only the cached file summaries are used, so
+    /// the count may be too low.
     pub fn count_known_at_or_after(&self, offset: i64, disk: &Overlay) -> i64 {
         let of_file = |file: &MappedFile| {
             let summary = self.summary_below(i64::MAX, file.file, disk)?;
@@ -115,7 +116,7 @@ impl ConsumeQueue {
             .then_some((file, position))
     }
 
-    /// Returns the end of the queue as shown on the store map.
+    /// Returns the queue's next offset and the log offset that it reaches, for the diagram of the store.
     pub fn end(&self) -> LaneEnd {
         LaneEnd {
             entries: self.max_offset_in_queue(),
@@ -168,7 +169,7 @@ pub(crate) struct ConsumeQueues {
     /// Maps a topic to its index. Every message needs a lookup, and consecutive messages usually share a topic, so the last hit is cached.
     by_topic: HashMap<Vec<u8>, usize, FixedState>,
     last_topic: Cell<usize>,
-    /// `consumeQueueTable`, in the order of the broker state dumps.
+    /// The broker's `consumeQueueTable`, sorted by topic and queue id as in the state dumps of real brokers.
     sorted: BTreeMap<QueueKey, usize>,
 }
 
@@ -273,7 +274,7 @@ impl ConsumeQueues {
     }
 }
 
-/// Returns the log offset in a queue file's first entry, for the store map, or −1 if there is no such entry.
+/// Returns the log offset in a queue file's first entry, for the diagram of the store, or −1 if there is no such entry.
 pub(crate) fn first_log_offset(store: &Store, path: &StorePath) -> i64 {
     let mut bytes = [0; 20];
     let read = store
@@ -578,7 +579,7 @@ impl StartupContext<'_> {
         units.at = summary.bytes();
         while summary.bytes() < of_file.size {
             let Some(unit) = units.next()? else {
-                // This cannot happen for a loaded file, whose size has been checked.
+                // The file ends within an entry. This cannot happen for a loaded file, because loading checks its size.
                 return Ok(false);
             };
             if self.rule_applies(&rules::QUEUE_END, !unit.is_valid()) {
@@ -590,7 +591,7 @@ impl StartupContext<'_> {
         scan.last_address = summary.last_address.or(scan.last_address);
         if let Some(last) = summary.last {
             scan.max_physic_offset = Some(self.max_physic_offset_for(last));
-            // With this rule disabled, the summary may include invalid entries and must not be reused.
+            // If the rule `QUEUE_END` is disabled, the summary may include invalid entries and must not be reused.
             scan.summaries.extend(
                 self.has_rule(&rules::QUEUE_END)
                     .then_some((file.file, summary)),

@@ -36,7 +36,7 @@ impl StartupContext<'_> {
             if let Some(stopped) = stopped {
                 let mut changes = stopped.changes;
                 changes.extend(lane_changes(lane, before, after, (lost, LaneMove::Cut)));
-                // An unchanged queue is only counted and gets no step of its own.
+                // A queue that lost nothing gets no trace step of its own; its rule is only counted.
                 if changes.is_empty() {
                     self.dispatched.count_rule(stopped.rule);
                     continue;
@@ -89,7 +89,8 @@ impl StartupContext<'_> {
             let scanned = self.scan_last_file(queue, &last, phy_offset)?;
             let goes_too = deleted && size <= UNIT && self.has_rule(&rules::LOGIC_GOES_TOO);
             if let Some(unit) = scanned.only.filter(|_| goes_too) {
-                // The broker never resets its "file deleted" flag, so after reading a one-entry file to its end it deletes that file too.
+                // The broker never resets its "delete this file" flag. Once it has deleted a later file, it therefore also deletes a valid
+                // file that holds only one entry.
                 if let Some(queue) = self.queues.get_mut(no) {
                     queue.max_physic_offset = unit.end();
                 }
@@ -130,8 +131,8 @@ impl StartupContext<'_> {
                         changes,
                     }));
                 }
-                // A one-entry file is read to its end without meeting a stop condition and is then picked again, so the broker loops
-                // forever.
+                // If queue files hold only one entry, the broker reads the last file to its end without meeting a stop condition. It then
+                // picks the same file again, and loops forever.
                 None if self.rule_applies(&rules::LOGIC_ENDLESS, size <= UNIT) => {
                     return Err(self.hang(
                         &rules::LOGIC_ENDLESS,
@@ -139,7 +140,8 @@ impl StartupContext<'_> {
                         facts! { queue = Fact::queue(label) },
                     ));
                 }
-                // The file was read to its end. Only an unchecked first entry can have moved the queue's end.
+                // The file was read to its end without a reason to stop. The queue's end can then have moved only because the broker does
+                // not validate a file's first entry.
                 None => {
                     return Ok(Some(TruncationStop {
                         rule: &rules::LOGIC_FIRST_KEPT,
@@ -157,7 +159,7 @@ impl StartupContext<'_> {
         };
         let label = queue.key.label();
         if let Some(gone) = queue.files.files.pop() {
-            // The broker resets the file's positions to 0 before it reads the first entry.
+            // The log line shows write and flush positions of 0, because the broker resets them before it reads the file's first entry.
             let path = self.disk.path(gone.file);
             self.print_deleted(&path, 0, 0);
             self.store_log
@@ -178,7 +180,7 @@ impl StartupContext<'_> {
     ) -> StartupResult<LastFileScan> {
         let mut units = UnitReader::new(self.disk.reader(file.file));
         let mut scanned = LastFileScan::default();
-        // All summarized entries are kept, so only the last one needs to be read.
+        // The cached summary shows that all entries it covers point before `phy_offset` and are kept, so skip to the last of them.
         if let Some(front) = queue.summary_below(phy_offset, file.file, &self.disk) {
             scanned.wrote = front.units.saturating_sub(1).saturating_mul(UNIT);
             units.at = pos_of(scanned.wrote.into());
@@ -260,7 +262,7 @@ fn count_removed_units(before: LaneEnd, after: LaneEnd, first: i64) -> i64 {
     before.entries.saturating_sub(kept).max(0)
 }
 
-/// Returns the store map changes for a move of a queue's end. A queue that loses all its files restarts at offset 0.
+/// Returns the changes to the diagram of the store when a queue's end moves. A queue that loses all its files restarts at offset 0.
 fn lane_changes(
     lane: usize,
     from: LaneEnd,

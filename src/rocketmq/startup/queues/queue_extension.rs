@@ -110,7 +110,7 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Fails startup for an entry that extends past the available data. The buffer's exception propagates to `load()`.
+    /// Fails startup for an extension entry that extends past the available data. Java's `ByteBuffer` throws, which makes `load()` fail.
     fn refuse_extension_overrun(&mut self, file: &MappedFile, at: u64) -> Option<StartupError> {
         let path = self.disk.path(file.file);
         let place = Location::before(&path, at, 2);
@@ -195,7 +195,7 @@ impl StartupContext<'_> {
             let (file, from, at) = (last.file, last.from, i64::from(last.wrote));
             let end = last.wrote.saturating_add(unit.size.into());
             if end > size.saturating_sub(END_BLANK) {
-                // If even the end-of-file marker does not fit, the buffer throws and the queue entry gets the plain tag code.
+                // If even the end-of-file marker does not fit, Java's `ByteBuffer` throws and the queue entry gets the plain tag code.
                 if size.saturating_sub(last.wrote) < 2 {
                     break;
                 }
@@ -211,8 +211,8 @@ impl StartupContext<'_> {
         Ok(None)
     }
 
-    /// Creates an extension file if one is needed (`getLastMappedFile(0)`). The files of a lost queue were never loaded, so they are
-    /// overwritten from the start.
+    /// Creates an extension file if one is needed (`getLastMappedFile(0)`). If a queue's directory is missing, its extension files are
+    /// never loaded, so the broker overwrites them from the start.
     fn ensure_extension_file(&mut self, no: usize) {
         let from = self
             .extension(no)
@@ -242,7 +242,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reports queues that were flushed further than their extensions. New messages will reuse the addresses in their last entries.
+    /// Reports queues whose last entries point past the end of their extension files, because the queue was flushed further. New messages
+    /// will reuse those extension addresses.
     pub(crate) fn report_short_extensions(&mut self) -> StartupResult {
         let mut short = Vec::new();
         for queue in self.queues.iter() {

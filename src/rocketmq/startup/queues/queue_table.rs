@@ -57,8 +57,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Sets a queue's minimum offset to its first entry that points into the log (`correctMinOffset`, 4.9). Only the first file is
-    /// searched.
+    /// Sets a queue's minimum offset to its first entry whose message is still in the commit log (`correctMinOffset`, 4.9). Only the first
+    /// file is searched.
     fn correct_min_offset(&mut self, no: usize, min_phy_offset: i64) -> StartupResult {
         let Some(queue) = self.queues.get(no) else {
             return Ok(());
@@ -125,8 +125,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Reproduces `correctMinOffset` of 5.x. The last entry shows whether any entry points into the log; a binary search of the first file,
-    /// which assumes ordered entries, then finds the first one.
+    /// Reproduces `correctMinOffset` of 5.x. If the last entry's message is still in the commit log, a binary search of the first queue
+    /// file finds the first entry whose message is. The search assumes that the entries are in log order.
     fn correct_min_offset_by_bisection(&mut self, no: usize, min_phy_offset: i64) -> StartupResult {
         let Some(queue) = self.queues.get(no) else {
             return Ok(());
@@ -142,7 +142,7 @@ impl StartupContext<'_> {
             }
             return self.reset_queue_without_files(no);
         };
-        // Up to 5.5.0, the correction is skipped if the minimum equals the maximum.
+        // Up to 5.5.0, the broker also skips the correction for an empty queue, whose minimum offset equals its maximum.
         let passed = min > max || (min == max && !self.has_rule(&rules::MIN_OFFSET_EMPTY));
         if passed {
             self.print_min_offset(&lines::QUEUE_NOT_VALID, no, min);
@@ -248,7 +248,7 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns the position of the first entry at or after `start` that points into the log.
+    /// Returns the position of the first entry at or after `start` whose message is still in the commit log.
     fn find_first_unit_in_log(
         &self,
         file: &MappedFile,
@@ -325,7 +325,7 @@ impl StartupContext<'_> {
                     continue;
                 }
                 Some(magic) if MessageVersion::from_magic(magic) == Some(MessageVersion::V1) => {}
-                // This code in the broker does not know message version 2, so startup fails.
+                // `compensateForHA` accepts only the magic code of a version 1 message, so even a valid version 2 message fails startup.
                 magic if self.has_rule(&rules::UNCONFIRMED_MAGIC) => {
                     let found = crate::decode::num::u32_bits(magic.unwrap_or(0));
                     let facts = facts! { path = &path, offset = here, found = found };

@@ -41,7 +41,7 @@ impl SpecialQueues {
         self.rocksdb || self.batch.contains(topic)
     }
 
-    /// Returns true if the queues are in RocksDB and are simulated there.
+    /// Returns true if the queues are in RocksDB and the simulation supports that for this release.
     pub fn are_in_rocksdb(&self) -> bool {
         self.rocksdb && self.is_simulated
     }

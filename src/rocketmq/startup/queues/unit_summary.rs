@@ -18,7 +18,7 @@ use std::collections::VecDeque;
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct UnitSummary {
     pub units: i32,
-    /// The lowest log offset that the entries point to, or `i64::MIN` if one is blank. `furthest` is the highest.
+    /// The lowest log offset that the entries point to, or `i64::MIN` if one is a padding entry. `furthest` is the highest.
     pub nearest: i64,
     pub furthest: i64,
     pub places: QueueEntryDigest,
@@ -68,7 +68,7 @@ impl UnitSummary {
     }
 }
 
-/// Describes a queue file and, as a stripe scanner, summarizes each run of valid entries in it.
+/// Summarizes the runs of valid entries in one queue file. Worker threads each apply it to a part (stripe) of the file.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct QueueFileScanner {
     /// The hash of the queue's topic and id.

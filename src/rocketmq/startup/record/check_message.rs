@@ -24,7 +24,7 @@ use std::sync::LazyLock;
 pub struct CheckOptions<'c> {
     /// `checkCRC`: whether checksums are verified.
     pub crc: bool,
-    /// `readBody`: recovery copies the body, and dispatch skips it.
+    /// `readBody`: whether the body is read. Recovery reads it, and dispatch skips it.
     pub body: bool,
     /// `checkDupInfo`: require the `DUP_INFO` property. The broker sets it with `duplicationEnable`.
     pub dup_info: bool,
@@ -52,9 +52,9 @@ impl CheckOptions<'_> {
 pub struct CopyBuffer(Option<i32>);
 
 impl CopyBuffer {
-    /// A new array for each record, as up to 5.5.0.
+    /// The broker allocates a new array for each record (up to 5.5.0).
     pub const PER_RECORD: Self = Self(None);
-    /// One array for all records, as since 5.5.1.
+    /// The broker reuses one array for all records (since 5.5.1).
     pub const REUSED: Self = Self(Some(0));
 
     /// Grows the reused array for a record of this size. A record above `maxCheckMessageReuseBufferSize` (1 MiB) gets its own array
@@ -98,7 +98,7 @@ pub struct InvalidRecord {
 }
 
 /// The largest array that HotSpot allocates. Below this limit, `new byte[totalSize]` depends on the heap size, which the files do not
-/// reveal. The broker's start script sets 8 GiB, which is always enough.
+/// reveal. The simulation assumes the 8 GiB heap of the broker's start script, which is always enough.
 const MAX_ARRAY: i32 = i32::MAX - 2;
 
 /// Validates the record at the cursor. `Err` means that the caller must supply more bytes of the file.
@@ -213,7 +213,7 @@ fn validate_record(
         .then_some(check.buffer.capacity(frame.total_size));
     let v6_hosts = check.has_rule(&rules::CHECK_V6_HOSTS);
     let head = message::parse_head_for_release(cursor, capacity, check.body, v6_hosts, &mut ())?;
-    // With forceVerifyPropCRC the body is left to the property CRC, which covers it.
+    // With `forceVerifyPropCRC` the body CRC is not checked, because the CRC in the properties covers the body too.
     if check.body && check.crc && head.body_len > 0 && !check.property_crc {
         let computed = rocketmq_crc32(head.body);
         let stored = num::u32_bits(head.body_crc);
@@ -296,7 +296,7 @@ fn check_remaining(cursor: &mut Cursor<'_>, check: CheckOptions<'_>) -> Result<(
     Err(reject.into())
 }
 
-/// Checks that `DUP_INFO` has two parts. A record without any properties is exempt.
+/// Checks that the `DUP_INFO` property has two parts separated by `_`. A record without any properties is exempt.
 fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
     if properties.is_empty() {
         return Ok(());
@@ -318,8 +318,9 @@ fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
 /// `CommitLog.CRC32_RESERVED_LEN`: the last bytes of a record, which hold its property CRC.
 const PROPERTY_CRC_LEN: usize = 20;
 
-/// Compares the CRC of the record, excluding its last twenty bytes, with the ten digits stored there, least significant first.
-/// The record is assumed to end at the parser's position and to start `totalSize` bytes earlier.
+/// Verifies the CRC that `forceVerifyPropCRC` requires. It is stored in the `__CRC32#` property as ten decimal digits, least significant
+/// first, and covers all but the last twenty bytes of the record. The record is assumed to end at the parser's position and to start
+/// `totalSize` bytes earlier.
 fn check_property_crc(
     read: &[u8],
     total_size: i32,

@@ -116,7 +116,8 @@ impl DispatchRequest {
         self.properties_for_release(record, false)
     }
 
-    /// Extracts the properties. With `splits_values`, a value that contains the name-value separator is ignored, as up to 4.9.0.
+    /// Extracts the properties. With `splits_values`, a value that contains the name-value separator is ignored, as releases up to 4.9.0
+    /// do.
     #[inline(always)]
     pub(crate) fn properties_for_release<'r>(
         &self,

@@ -56,7 +56,7 @@ pub(crate) struct RecordValidator {
     pub without: Option<String>,
 }
 
-/// Validates that bytes form an intact message, independently of any broker's settings.
+/// The options for checking whether bytes form an intact message, independently of any broker's settings.
 pub(crate) static INTEGRITY_VALIDATOR: RecordValidator = RecordValidator {
     crc: true,
     dup_info: false,
@@ -82,7 +82,8 @@ impl RecordValidator {
         }
     }
 
-    /// Packs the requests of the valid records in the buffer. Returns their total length and the reason for stopping.
+    /// Appends the dispatch request of each valid record in `buffer` to `packed`. Returns the total length of those records and the reason
+    /// for stopping.
     fn scan_valid_records(
         &self,
         buffer: ScanBuffer<'_>,
@@ -114,8 +115,9 @@ enum StopReason {
     End(BlockEnd),
 }
 
-/// Workers can scan independently because the copy buffer only grows, and a record that is valid with a short buffer is valid with any. The
-/// sequential scan determines why the valid records end.
+/// Lets worker threads validate parts (stripes) of a file independently. A worker need not know how large the broker's copy buffer has
+/// grown, because a record that is valid with a short buffer is valid with any longer one. The sequential scan determines why the valid
+/// records end.
 impl StripeScanner for RecordValidator {
     fn first_in(&self, bytes: &[u8], _: u64) -> Option<usize> {
         message::find_magic(bytes.get(usize_of(message::MAGIC_AT)..)?)
@@ -191,7 +193,8 @@ impl<'f> LogScanner<'f> {
             let bytes = &self.bytes;
             let buffer = ScanBuffer { bytes, left, until };
             match self.checking.scan_valid_records(buffer, &mut packed) {
-                // Read an extra block, which most likely covers the fields after the body.
+                // The first record does not fit in the buffer. Read one block more than it asks for, to cover the fields after its body
+                // too.
                 (0, StopReason::Needs(more)) => want = more.saturating_add(block),
                 (good, StopReason::End(end)) => break (good, Some(end)),
                 (good, _) => break (good, None),
@@ -234,7 +237,7 @@ mod tests {
         }
     }
 
-    /// Mirroring tools send stored messages as bodies, and intact records can follow a torn one.
+    /// Both cases occur in real logs: mirroring tools send stored messages as bodies, and intact records can follow a torn one.
     #[test]
     fn scan_ignores_records_inside_bodies_and_after_the_end_for_any_stripe_size() {
         let inner = encode_message("Inner", b"x", "");

@@ -34,7 +34,7 @@ pub enum RejectReason {
     HugeSize {
         stored: i32,
     },
-    /// A part is longer than `totalSize`, or negative (`IndexOutOfBoundsException`).
+    /// A field's length is negative or greater than `totalSize` (`IndexOutOfBoundsException`).
     Part {
         name: &'static str,
         len: i32,

@@ -20,7 +20,7 @@ use crate::rocketmq::startup::record::log_scanner::record_len;
 use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::store::{ReadWindow, StorePath};
 
-/// The maximum size of the messages in one step, so that playback can stop at many points in a large file.
+/// The number of message bytes after which the scan starts a new trace step, so that playback can stop at many points in a large file.
 const RUN_BYTES: u64 = 64 << 20;
 
 impl StartupContext<'_> {
@@ -287,8 +287,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Prints the warnings of the queue flush that follows the scan since 5.2. A queue whose last file is full has its end outside all
-    /// files.
+    /// Prints the "Offset not matched" warnings of the queue flush that follows the scan since 5.2. The broker logs one for each queue
+    /// whose last file is full, because that queue's end offset is in none of its files.
     pub(super) fn print_queue_flush_warnings(&mut self) {
         if self.options.release.policy().truncation == TruncationOrder::LogThenQueues {
             return;

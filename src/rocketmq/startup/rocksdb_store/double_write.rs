@@ -26,7 +26,7 @@ pub(crate) struct RocksDbCopy {
     /// The end offset of the last message written to the copy, or 0 if there is none.
     pub max_phy_offset: i64,
     pub queues: BTreeMap<QueueKey, CopiedQueue>,
-    /// `extraSearchCommitLogFilesForRecovery`: how many more files the scan may go back so that the copy catches up.
+    /// `extraSearchCommitLogFilesForRecovery`: how many files earlier the log scan may still start so that the copy catches up.
     files_back: i32,
 }
 
@@ -108,7 +108,7 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Lowers the dispatch offset after a clean shutdown so that the copy also gets the messages that it lacks
+    /// Lowers the dispatch offset after a clean shutdown so that the RocksDB copy of the queues also gets the messages that it lacks
     /// (`getDispatchFromPhyOffset`).
     pub(crate) fn dispatch_from_copy(&mut self) {
         let end = self.copy.as_ref().map(|copy| copy.max_phy_offset);
@@ -122,9 +122,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns true if the copy needs the scan to start before a file that suffices for the file-based queues
-    /// (`isMappedFileMatchedRecover`).
-    /// `offset` is the `physicalOffset` of the file's first message.
+    /// Returns true if the scan must start before the log file `path`, because the RocksDB copy lags behind the file-based queues
+    /// (`isMappedFileMatchedRecover`). `offset` is the `physicalOffset` of the file's first message.
     pub(crate) fn copy_needs_earlier_file(
         &mut self,
         path: &StorePath,
@@ -151,7 +150,8 @@ impl StartupContext<'_> {
         Ok(goes_back)
     }
 
-    /// Adds an entry to the copy at the message's queue offset and makes it the queue's last, independently of the file-based queue.
+    /// Adds an entry to the RocksDB copy at the message's queue offset and makes it the queue's last entry, independently of the file-based
+    /// queue.
     #[inline(never)]
     pub(crate) fn put_in_copy(&mut self, request: &DispatchRequest, topic: &str) {
         let is_enabled = self.has_rule(&rules::COPY_PUT);
@@ -167,8 +167,8 @@ impl StartupContext<'_> {
         self.dispatched.count_rule(&rules::COPY_PUT);
     }
 
-    /// Truncates the copy to the end of the log (`truncateDirty`). Only stored entries need searching, because a copy that the scan has
-    /// written to no longer appears to be ahead.
+    /// Truncates the RocksDB copy of the queues to the end of the log (`truncateDirty`). Only the original database is searched: if the
+    /// scan had dispatched anything, the copy's end would be within the log and nothing would be truncated.
     pub(crate) fn truncate_copy(&mut self, log_end: i64) -> StartupResult {
         let is_enabled = self.has_rule(&rules::COPY_CUT);
         let is_ahead = |copy: &&mut RocksDbCopy| is_enabled && copy.max_phy_offset > log_end;
@@ -190,7 +190,7 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Recreates the copy's database because there is no commit log. The broker keeps the old queue ends in memory.
+    /// Recreates the database of the RocksDB queue copy because there is no commit log. The broker keeps the old queue ends in memory.
     pub(crate) fn destroy_copy(&mut self) {
         let is_enabled = self.has_rule(&rules::COPY_CUT);
         if let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) {
@@ -202,8 +202,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Resets each RocksDB queue that ends at a different offset than its queue files. It restarts empty at the files' end offset
-    /// (`verifyAndInitOffsetForAllStore`).
+    /// Empties each queue in the RocksDB copy whose next offset differs from that of the file-based queue, and restarts it at the
+    /// file-based queue's offset (`verifyAndInitOffsetForAllStore`).
     pub(crate) fn align_copy_with_files(&mut self) -> StartupResult {
         let is_enabled = self.has_rule(&rules::COPY_ANEW);
         let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) else {
@@ -225,7 +225,7 @@ impl StartupContext<'_> {
         for (_, facts) in &apart {
             self.record_step(&rules::COPY_ANEW, None, facts.clone(), Vec::new());
         }
-        // A queue that was absent from the copy is not an error.
+        // A mismatch fails startup if consumers read from the RocksDB copy, unless the queue was simply absent from the copy.
         match apart.into_iter().find(|(found, _)| *found > 0) {
             Some((_, facts))
                 if self.rule_applies(&rules::COPY_APART, self.options.reads_copy()) =>
@@ -236,7 +236,7 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Adds findings for the entries that the copy lacks or has in excess, which matter if consumers are switched to it.
+    /// Reports the entries that the RocksDB copy lacks or has in excess of the queue files. They matter once consumers read from the copy.
     pub(crate) fn report_copy_differences(&mut self) {
         let Some(copy) = &self.copy else {
             return;

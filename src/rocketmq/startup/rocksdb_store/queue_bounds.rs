@@ -24,8 +24,8 @@ pub(crate) enum TruncationResult {
     To(PhyAndCqOffset),
     /// The queue is unchanged, because it has no other entry.
     Stays,
-    /// The first entry is past the end of the log too, so the broker throws. Since 5.3.2 it only logs the error, and the queue keeps
-    /// entries whose messages are gone.
+    /// The queue's first entry also points past the end of the log, so the broker throws. Since 5.3.2 it only logs the error, and the queue
+    /// keeps entries whose messages are gone.
     Throws,
 }
 
@@ -50,8 +50,8 @@ impl QueueBounds {
         min.cq
     }
 
-    /// Returns the queue offset of the first entry that points into the log, and corrects the stored minimum (`getMinCqOffset`,
-    /// `correctMinCqOffset`).
+    /// Returns the queue offset of the first entry whose message is still in the commit log, and corrects the stored minimum
+    /// (`getMinCqOffset`, `correctMinCqOffset`).
     pub fn min_cq_offset(&mut self, log_min: i64, unit_at: UnitLookup<'_>) -> StartupResult<i64> {
         let known = self.min_in_memory.or(self.min);
         if let Some(min) = known.filter(|min| min.phy >= log_min) {
@@ -92,8 +92,8 @@ impl QueueBounds {
     }
 }
 
-/// Reproduces `binarySearchInCQ`, which stops at an entry that points exactly to `phy`.
-/// For [`SearchTarget::Before`] the result is then the last earlier entry that it happened to probe, which may not be the immediate predecessor.
+/// Reproduces `binarySearchInCQ`, which stops at an entry that points exactly to `phy`. For [`SearchTarget::Before`] the result is then the
+/// highest earlier entry that the search happened to probe, which may not be the immediate predecessor.
 fn binary_search_in_queue(
     unit_at: UnitLookup<'_>,
     (low, high): (i64, i64),

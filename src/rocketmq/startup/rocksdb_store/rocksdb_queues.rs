@@ -7,7 +7,8 @@
 //! The simulation assumes that the broker's writer thread keeps up with the scan, as it does unless the log is tiny. Up to 5.3.1 only the
 //! queues of known topics are truncated; all topics are assumed to be known.
 //!
-//! Later analysis reads the entries through virtual queue files, which are not part of the store.
+//! The analysis reads the entries through virtual queue files: views that present the RocksDB entries in the format of consume queue files.
+//! They are not part of the store.
 
 use super::queue_bounds::{QueueBounds, TruncationResult};
 use crate::decode::Cursor;
@@ -271,7 +272,7 @@ impl StartupContext<'_> {
     /// deleted.
     pub(crate) fn truncate_rocksdb_queues(&mut self, process_offset: i64) -> StartupResult {
         let ahead = self.rocksdb.as_mut().filter(|rocksdb| {
-            // If the scan dispatched anything, this offset is within the log and nothing is truncated.
+            // Dispatch overwrites `max_phy_offset`. If the scan dispatched anything, it is within the log and nothing is truncated.
             rocksdb.max_phy_offset > process_offset
         });
         let Some(rocksdb) = ahead else {
@@ -383,7 +384,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Attaches only the virtual files that contain entries, because a corrupt message may have put one entry far past all others.
+    /// Gives a queue the virtual files (views of its RocksDB entries) for queue offsets `min..next`. Files without entries are left out,
+    /// because a corrupt message may have put one entry far past all others.
     fn attach_virtual_files(&mut self, no: usize, min: i64, next: i64) -> StartupResult {
         if next <= 0 {
             return Ok(());
@@ -462,7 +464,8 @@ pub(super) fn read_queue_bounds(
     Ok((end, queues))
 }
 
-/// Fails if the newest table file of offsets is damaged at the maximum physical offset. Recovery reads that first, so `load()` fails too.
+/// Fails if the record of the maximum physical offset is unreadable because the newest SST file of the `offset` column family is damaged.
+/// Recovery reads that record first, so the broker's `load()` fails too.
 pub(super) fn verify_max_offset_readable(database: Database) -> Result<Database, DatabaseError> {
     if let Some(family) = database.family(format::OFFSETS)
         && let Err(DatabaseError::Damaged { file, why }) = family.get(&format::end_key())
@@ -473,8 +476,8 @@ pub(super) fn verify_max_offset_readable(database: Database) -> Result<Database,
     Ok(database)
 }
 
-/// Returns a finding for a damaged table file that a background compaction will hit during or after startup.
-/// Only the ends of the queues are probed, because the files that hold them are compacted next.
+/// Returns a finding for a damaged SST file that a background compaction will hit during or after startup. Only the ends of the queues are
+/// probed, because the files that hold them are compacted next.
 pub(super) fn find_damaged_table(
     store: &Store,
     database: &Database,

@@ -47,7 +47,7 @@ macro_rules! lines {
 }
 
 lines! {
-    // In any phase: deleting a file, creating a directory, or an offset outside all files
+    // Lines printed in any phase: deleting a file, creating a directory, or an offset outside all files
     UNMAPPED {
         Info Store R4_4_0 "unmap file[REF:0] $STORE/{path} OK";
     }
@@ -177,7 +177,7 @@ lines! {
     LOAD_OVER {
         Info Store R4_4_0 "load over, and the max phy offset = {offset}";
     }
-    // 5.x prints this line even if the files failed to load.
+    // 5.x prints "load over" even if the files failed to load.
     LOAD_OVER_REFUSED {
         Info Store R5_0_0 "load over, and the max phy offset = {offset}";
     }
@@ -236,7 +236,7 @@ lines! {
     }
     PROPERTY_CRC_MISSING {
         Warn Store R5_3_1 to R5_4_0 "CommitLog#checkAndDispatchMessage: failed to check message CRC, not found CRC in properties";
-        // The rest of the line is the message, in hex.
+        // The real line continues with the message in hex, which is not reproduced.
         Warn Store R5_5_0 "CommitLog#checkAndDispatchMessage: failed to check message CRC, not found CRC in properties. topic={topic}";
     }
     LENGTHS {
@@ -327,7 +327,7 @@ lines! {
         Info Store R5_3_1 "Correcting. Key:{queue}, start read Offset: {offset}";
     }
 
-    // start()
+    // Lines printed by `DefaultMessageStore#start`
     REPUT_FROM {
         Info Store R4_5_2 to R4_9_8 "[SetReputOffset] maxPhysicalPosInLogicQueue={offset} clMinOffset={min} clMaxOffset={max} clConfirmedOffset={confirmed}";
     }

@@ -1,5 +1,5 @@
-//! Reproduces the lines that the broker writes to `store.log` and `storeerror.log` during startup, so that a real line can be matched to
-//! its step.
+//! Reproduces the lines that the broker writes to `store.log` and `storeerror.log` during startup, so that a line in a real broker's log
+//! can be matched to the simulated recovery step that prints it.
 //!
 //! Recovery code names a line and supplies its values, and the `lines` module has the wording of each release. Lines of threads that take
 //! no part in recovery are not reproduced.
@@ -21,7 +21,8 @@ pub(crate) struct StoreLog {
     release: SupportedRelease,
     waiting: PendingLines<SupportedRelease>,
     transcript: Option<Vec<String>>,
-    /// The phase (`load` or `start`) and the thread name, as they appear in the dumps of real brokers.
+    /// The phase (`load` or `start`) and the thread name, which prefix each line of the transcript as in the logs recorded from real
+    /// brokers.
     phase_and_thread: (&'static str, &'static str),
     /// The current `MessageStoreState`, for the state transition lines.
     state: &'static str,
@@ -44,7 +45,8 @@ impl StoreLog {
         self.phase_and_thread = (phase, thread);
     }
 
-    /// Prints a line if the release has it. The values are computed only if the line is kept, because a scan may print one per message.
+    /// Adds a line to the simulated log if the simulated release prints it. The values are computed only if the line is kept, because a
+    /// scan may print one per message.
     #[inline]
     pub fn print(&mut self, line: &'static LineTemplate, values: impl FnOnce() -> Facts) {
         let Some(row) = line.row(self.release) else {
@@ -67,7 +69,7 @@ impl StoreLog {
             "store.log" => "RocketmqStore",
             _ => "RocketmqStoreError",
         };
-        // The transcript has an exception on the same line as its message.
+        // The transcript has one line per log statement, so an exception's stack trace is joined onto the line of its message.
         let (text, _) = fill_template(row.text, &values);
         let text = text.replace("\n\t", " ").replace('\n', " | ");
         let level = row.level.as_str();

@@ -39,7 +39,7 @@ impl StartupContext<'_> {
             RejectReason::PropertyCrc { computed, .. } => {
                 let mut body = [0; 4];
                 if let Some(file) = self.store.get(path) {
-                    // A read error here would already have stopped the scan.
+                    // The error can be ignored: the scan has just read these bytes, and a read error would have stopped it.
                     let _ = file.read_exact_at(at.saturating_add(8), &mut body);
                 }
                 let body = i32::from_be_bytes(body);
