@@ -8,27 +8,27 @@ use serde_json::{Map, Value};
 pub fn parse(text: &str) -> Result<Value, usize> {
     let unmarked = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
     let blank = unmarked.trim_start_matches([' ', '\n', '\r', '\t', '\x0c', '\x08']);
-    if blank.is_empty() || blank.starts_with(END) {
+    if blank.is_empty() || blank.starts_with(END_OF_INPUT) {
         return Ok(Value::Null);
     }
     let mut reader = Parser::new(text);
     let value = reader.parse_value(0).map_err(|()| reader.at)?;
     reader.skip_whitespace();
     match reader.peek() {
-        Some(byte) if char::from(byte) != END => Err(reader.at),
+        Some(byte) if char::from(byte) != END_OF_INPUT => Err(reader.at),
         _ if value.is_object() || value.is_null() => Ok(value),
         _ => Err(0),
     }
 }
 
 /// fastjson treats this character as the end of input.
-const END: char = '\x1a';
+const END_OF_INPUT: char = '\x1a';
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// Returns the part of the value that precedes the first syntax error. For a torn file this is often nearly everything.
 pub fn salvage(text: &str) -> Value {
     let mut reader = Parser::new(text);
-    reader.keeps_torn = true;
+    reader.accepts_truncation = true;
     reader.skip_whitespace();
     reader.parse_value(0).unwrap_or_default()
 }
@@ -38,7 +38,7 @@ struct Parser<'t> {
     text: &'t str,
     at: usize,
     /// If true, an object or array that is still open where a truncated file ends is treated as closed.
-    keeps_torn: bool,
+    accepts_truncation: bool,
 }
 
 /// The nesting limit, which protects the stack from malicious input. No real configuration file reaches it.
@@ -55,7 +55,7 @@ impl<'t> Parser<'t> {
             } else {
                 0
             },
-            keeps_torn: false,
+            accepts_truncation: false,
         }
     }
 
@@ -101,7 +101,7 @@ impl<'t> Parser<'t> {
         while !self.at_closing_bracket(b'}')? {
             match self.parse_member(depth) {
                 Ok((key, value)) => members.insert(key, value),
-                Err(()) if self.keeps_torn => break,
+                Err(()) if self.accepts_truncation => break,
                 Err(()) => return Err(()),
             };
         }
@@ -128,7 +128,7 @@ impl<'t> Parser<'t> {
         let value = self.parse_value(depth.saturating_add(1))?;
         // Discard a number at the very end of a truncated file, because some of its digits may be missing.
         let is_torn = matches!(self.peek(), None | Some(0));
-        if self.keeps_torn && is_torn && value.is_number() {
+        if self.accepts_truncation && is_torn && value.is_number() {
             return Err(());
         }
         Ok((key, value))
@@ -155,7 +155,7 @@ impl<'t> Parser<'t> {
                     return Ok(true);
                 }
                 Some(_) => return Ok(false),
-                None if self.keeps_torn => return Ok(true),
+                None if self.accepts_truncation => return Ok(true),
                 None => {
                     self.at = start;
                     return Err(());

@@ -42,7 +42,7 @@ pub const MESSAGE_MAGIC_V2: i32 = -626_843_477;
 pub const BLANK_MAGIC: i32 = -875_286_124;
 
 /// The size of a record without its hosts, body, topic, topic length and properties.
-const FIXED: i32 = 4 + 4 + 4 + 4 + 4 + 8 + 8 + 4 + 8 + 8 + 4 + 8 + 4 + 2;
+const FIXED_FIELDS_LEN: i32 = 4 + 4 + 4 + 4 + 4 + 8 + 8 + 4 + 8 + 8 + 4 + 8 + 4 + 2;
 
 /// The record format version (`MessageVersion`). V1 stores the topic length in one byte, V2 in two.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -159,7 +159,7 @@ pub fn expected_length(
     topic_len: i32,
     properties_len: i32,
 ) -> i32 {
-    FIXED
+    FIXED_FIELDS_LEN
         .wrapping_add(version.topic_length_len())
         .wrapping_add(born_host_len(sys_flag))
         .wrapping_add(store_host_len(sys_flag))
@@ -190,8 +190,8 @@ impl From<CursorError> for RecordParseError {
 /// Returns the position of the first message magic code in `bytes`.
 pub fn find_magic(bytes: &[u8]) -> Option<usize> {
     // The magic codes of both versions start with these three bytes.
-    let alike = memchr::memmem::find_iter(bytes, &[0xda, 0xa3, 0x20]);
-    alike
+    let candidates = memchr::memmem::find_iter(bytes, &[0xda, 0xa3, 0x20]);
+    candidates
         .into_iter()
         .find(|at| matches!(bytes.get(at.saturating_add(3)), Some(0xa7 | 0xab)))
 }

@@ -21,7 +21,7 @@
 //! | 40 | 4 | topicHash | |
 //! | 44 | 8 | reserved | |
 //!
-//! Source: `WheelSlot`, `TimerWheel`, `TimerLog`, `TimerCheckpoint` (5.5.1).
+//! Source: `Slot`, `TimerWheel`, `TimerLog`, `TimerCheckpoint` (5.5.1).
 
 use crate::decode::num::u32_bits;
 use crate::decode::{Cursor, CursorError, Fields, Value};

@@ -74,7 +74,7 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
     findings.extend(double_write_limitation(options));
     for auxiliary in &kinds {
         // Read errors are ignored here, because they only make the counts in a finding too low.
-        findings.extend(describe_store(store, auxiliary, both_forms));
+        findings.extend(findings_for_store(store, auxiliary, both_forms));
     }
     findings
 }
@@ -97,26 +97,28 @@ fn top_level_folder(path: &StorePath) -> StorePath {
     }
 }
 
-fn describe_store(store: &Store, auxiliary: &AuxiliaryFiles, both_forms: bool) -> Vec<Finding> {
+fn findings_for_store(store: &Store, auxiliary: &AuxiliaryFiles, both_forms: bool) -> Vec<Finding> {
     let place = auxiliary
         .files
         .first()
         .map(|(path, size)| Location::whole(path, *size));
-    let limits =
+    let limiting_finding =
         |id, severity, facts| vec![Finding::new(id, severity, place.clone(), facts).limiting()];
     let mut facts = auxiliary.facts();
     match auxiliary.kind {
         AuxiliaryStore::RocksDbQueues if both_forms => {
-            limits("beside-rocksdb-too", Severity::Warning, facts)
+            limiting_finding("beside-rocksdb-too", Severity::Warning, facts)
         }
-        AuxiliaryStore::RocksDbQueues => limits("beside-rocksdb-queues", Severity::Warning, facts),
+        AuxiliaryStore::RocksDbQueues => {
+            limiting_finding("beside-rocksdb-queues", Severity::Warning, facts)
+        }
         AuxiliaryStore::RocksDb => {
             vec![Finding::new("beside-rocksdb", Severity::Info, place, facts)]
         }
         AuxiliaryStore::BatchQueue => {
             let read = count_batch_units(store, auxiliary);
             facts.extend(facts! { units = read.units, messages = read.messages });
-            limits("beside-batch-queues", Severity::Warning, facts)
+            limiting_finding("beside-batch-queues", Severity::Warning, facts)
         }
         AuxiliaryStore::QueueExtension => vec![Finding::new(
             "beside-extension",
@@ -127,14 +129,14 @@ fn describe_store(store: &Store, auxiliary: &AuxiliaryFiles, both_forms: bool) -
         AuxiliaryStore::DLedger => {
             let read = count_dledger_entries(store);
             facts.extend(facts! { entries = read.entries, end = read.end });
-            limits("beside-dledger", Severity::Warning, facts)
+            limiting_finding("beside-dledger", Severity::Warning, facts)
         }
         AuxiliaryStore::TimerWheel => {
-            let mut findings = wheels_of_wrong_length(auxiliary);
+            let mut findings = wrong_wheel_size_findings(auxiliary);
             let unsupported = timer_unsupported_reason(store);
             findings.extend(unsupported.into_iter().flat_map(|id| {
                 let facts = facts.clone();
-                limits(id, Severity::Info, facts)
+                limiting_finding(id, Severity::Info, facts)
             }));
             findings
         }
@@ -143,17 +145,17 @@ fn describe_store(store: &Store, auxiliary: &AuxiliaryFiles, both_forms: bool) -
         // `log_roots` reports commit log files in other folders when the store is opened.
         AuxiliaryStore::LogElsewhere => Vec::new(),
         AuxiliaryStore::Compaction => {
-            let holds = |(path, size): &&(StorePath, u64)| {
+            let holds_data = |(path, size): &&(StorePath, u64)| {
                 *size > 0 && !path.name().starts_with("position-checkpoint")
             };
-            if auxiliary.files.iter().any(|file| holds(&file)) {
-                limits("beside-compaction", Severity::Warning, facts)
+            if auxiliary.files.iter().any(|file| holds_data(&file)) {
+                limiting_finding("beside-compaction", Severity::Warning, facts)
             } else {
                 // Every 5.x broker creates `compaction/`, so the folder is not reported unless it holds data.
                 Vec::new()
             }
         }
-        AuxiliaryStore::TieredStorage => limits("beside-tiered", Severity::Info, facts),
+        AuxiliaryStore::TieredStorage => limiting_finding("beside-tiered", Severity::Info, facts),
     }
 }
 
@@ -171,7 +173,7 @@ pub fn timer_unsupported_reason(store: &Store) -> Option<&'static str> {
 }
 
 /// Reports a timer wheel of the wrong size. It stops startup, because `TimerWheel` throws after the store is loaded.
-fn wheels_of_wrong_length(auxiliary: &AuxiliaryFiles) -> Vec<Finding> {
+fn wrong_wheel_size_findings(auxiliary: &AuxiliaryFiles) -> Vec<Finding> {
     let wrong = |(path, size): &(StorePath, u64)| {
         (*size != 0 && *size != timer::WHEEL_LENGTH).then(|| {
             Finding::new(

@@ -18,39 +18,39 @@ const SAMPLED_MESSAGES: usize = 200;
 
 /// Returns the releases that can have written the store, with the evidence.
 pub fn detect_version(store: &Store) -> Result<DetectedVersion<SupportedRelease>, ReadError> {
-    let mut signs = Vec::new();
-    add_abort_evidence(store, &mut signs);
-    add_checkpoint_evidence(store, &mut signs)?;
-    add_message_evidence(store, &mut signs)?;
-    add_index_evidence(store, &mut signs)?;
-    Ok(DetectedVersion::from_hints(signs))
+    let mut hints = Vec::new();
+    add_abort_evidence(store, &mut hints);
+    add_checkpoint_evidence(store, &mut hints)?;
+    add_message_evidence(store, &mut hints)?;
+    add_index_evidence(store, &mut hints)?;
+    Ok(DetectedVersion::from_hints(hints))
 }
 
 /// Adds evidence from `abort`. 4.x leaves it empty. 5.x writes its process id there, and keeps the old contents in `abort.bak` forever.
-fn add_abort_evidence(store: &Store, signs: &mut Vec<VersionHint>) {
+fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     let (abort, backup) = (layout::abort_file(), layout::abort_backup_file());
     let size = store.get(&abort).map(|file| file.size());
     if let Some(size @ 1..) = size {
-        signs.push(VersionHint {
+        hints.push(VersionHint {
             bound: VersionBound::Since("5.0"),
             id: "release-abort-pid",
             place: Some(Location::whole(&abort, size)),
         });
     } else if let Some(file) = store.get(&backup) {
-        signs.push(VersionHint {
+        hints.push(VersionHint {
             bound: VersionBound::Since("5.0"),
             id: "release-abort-backup",
             place: Some(Location::whole(&backup, file.size())),
         });
     } else if size == Some(0) {
-        signs.push(VersionHint {
+        hints.push(VersionHint {
             bound: VersionBound::Until("4.9"),
             id: "release-abort-empty",
             place: Some(Location::whole(&abort, 0)),
         });
     } else if store.get(&layout::lock_file()).is_some() {
         // The lock file shows that the entire store was provided, so `abort.bak` is really absent. A 5.x broker would have created it.
-        signs.push(VersionHint {
+        hints.push(VersionHint {
             bound: VersionBound::Until("4.9"),
             id: "release-no-abort-backup",
             place: Some(Location::missing(&backup)),
@@ -59,13 +59,13 @@ fn add_abort_evidence(store: &Store, signs: &mut Vec<VersionHint>) {
 }
 
 /// Adds evidence from the checkpoint, to which later releases appended fields.
-fn add_checkpoint_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(), ReadError> {
+fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let path = layout::checkpoint_file();
     let Some(read) = read_checkpoint(store, &path)? else {
         return Ok(());
     };
     if read.logics_physical_offset != 0 {
-        signs.push(VersionHint {
+        hints.push(VersionHint {
             bound: VersionBound::Since("5.5"),
             id: "release-logics-offset",
             place: Some(Location::before(&path, 40, 8)),
@@ -73,7 +73,7 @@ fn add_checkpoint_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Resul
         return Ok(());
     }
     if read.confirm_phy_offset != 0 || read.master_flushed_offset != 0 {
-        signs.push(VersionHint {
+        hints.push(VersionHint {
             bound: VersionBound::Since("5.0"),
             id: "release-confirm-offset",
             place: Some(Location::before(&path, 24, 16)),
@@ -81,7 +81,7 @@ fn add_checkpoint_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Resul
     }
     if read.logics_msg_timestamp > 0 {
         // 5.5 writes `logicsMsgTimestamp` and `logicsPhysicalOffset` in the same flush, so a timestamp alone means an older release.
-        signs.push(VersionHint {
+        hints.push(VersionHint {
             bound: VersionBound::Until("5.4"),
             id: "release-no-logics-offset",
             place: Some(Location::before(&path, 40, 8)),
@@ -100,7 +100,7 @@ fn read_checkpoint(store: &Store, path: &StorePath) -> Result<Option<Checkpoint>
 }
 
 /// Adds evidence from the newest messages: their format version, the terminator of their properties, and the property CRC.
-fn add_message_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(), ReadError> {
+fn add_message_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let dir = layout::commit_log_dir();
     let mut entries = store.list(&dir).unwrap_or_default();
     entries.reverse();
@@ -121,10 +121,10 @@ fn add_message_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(
         if samples.is_empty() {
             continue;
         }
-        let is_of_4 = signs
+        let is_4x = hints
             .iter()
             .any(|sign| matches!(sign.bound, VersionBound::Until("4.9")))
-            && !signs
+            && !hints
                 .iter()
                 .any(|sign| matches!(sign.bound, VersionBound::Since(_)));
         let with = |wanted: fn(&MessageFeatures) -> bool| {
@@ -133,7 +133,7 @@ fn add_message_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(
         };
         let mut sign = |bound, id, place: Option<Location>| {
             if place.is_some() {
-                signs.push(VersionHint { bound, id, place });
+                hints.push(VersionHint { bound, id, place });
             }
         };
         sign(
@@ -144,7 +144,7 @@ fn add_message_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(
         let closed = with(|features| features.properties_closed == Some(true));
         let open = with(|features| features.properties_closed == Some(false));
         // Properties end with a separator up to 4.9.0, and again since 5.2.
-        match (is_of_4, closed, open) {
+        match (is_4x, closed, open) {
             (true, closed, None) => {
                 sign(
                     VersionBound::Until("4.9.0"),
@@ -174,7 +174,7 @@ fn add_message_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(
 
 /// Adds evidence from the newest index file. Up to 4.7.0 every entry also increments `hashSlotCount`, so a header with fewer used slots
 /// than entries was written by 4.7.1 or later.
-fn add_index_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(), ReadError> {
+fn add_index_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let dir = layout::index_dir();
     let newest = store.list(&dir).unwrap_or_default().pop();
     let Some(path) = newest.map(|entry| dir.join(&entry.name)) else {
@@ -185,7 +185,7 @@ fn add_index_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(),
     };
     let header = index_file::read_header(&path, &**file)?;
     if header.is_some_and(|header| i64::from(header.hash_slot_count) < header.entries()) {
-        signs.push(VersionHint {
+        hints.push(VersionHint {
             bound: VersionBound::Since("4.7.1"),
             id: "release-slots-counted",
             place: Some(Location::before(&path, 32, 8)),

@@ -7,7 +7,7 @@ use crate::rocketmq::format::layout;
 use crate::store::{Store, StorePath};
 
 /// The files that startup opens for writing, in addition to the log, queue and index files, whose names are numbers.
-const OPENED: [&str; 5] = [
+const OPENED_FOR_WRITING: [&str; 5] = [
     "checkpoint",
     "lock",
     "timerwheel",
@@ -25,7 +25,9 @@ pub(crate) fn of(store: &Store, path: &StorePath) -> FileUse {
         layout::ABORT if abort.is_some_and(|file| file.size() > 0) => FileUse::Written,
         _ if *path == layout::config_dir() => FileUse::Saved,
         _ if store.is_dir(path) => FileUse::Extended,
-        _ if name.bytes().all(|byte| byte.is_ascii_digit()) || OPENED.contains(&name) => {
+        _ if name.bytes().all(|byte| byte.is_ascii_digit())
+            || OPENED_FOR_WRITING.contains(&name) =>
+        {
             FileUse::Written
         }
         _ if path.parent() == layout::config_dir() && name.contains(".json") => FileUse::Saved,

@@ -97,7 +97,7 @@ pub fn merge_log_folders(
 
 /// Returns the folders that contain log files, inside or outside the store, except those that belong to another store.
 fn log_folders(input: &Store, root: &StorePath) -> Vec<LogFolder> {
-    let is_of_else = |path: &StorePath| {
+    let holds_other_data = |path: &StorePath| {
         let parts: Vec<&str> = path.as_str().split('/').collect();
         let inside = path.below(root).unwrap_or("");
         let inside: Vec<&str> = inside.split('/').chain(["0", "0"]).collect();
@@ -112,7 +112,7 @@ fn log_folders(input: &Store, root: &StorePath) -> Vec<LogFolder> {
     };
     let folders = input
         .dirs()
-        .filter(|path| !is_of_else(path) && belongs(path));
+        .filter(|path| !holds_other_data(path) && belongs(path));
     folders
         .filter_map(|path| {
             let names = log_file_names(input, path);
@@ -182,13 +182,13 @@ fn folders_named_by_setting<'f>(
 /// Reports the siblings of `commitlog` that contain log files. A folder that shares a file name with `commitlog` is a copy; any other may
 /// hold part of the broker's log.
 fn report_other_folders(folders: &[LogFolder], root: &StorePath, own: &StorePath) -> Vec<Finding> {
-    let of_own = folders.iter().find(|folder| folder.path == *own);
+    let main_folder = folders.iter().find(|folder| folder.path == *own);
     let others = folders
         .iter()
         .filter(|folder| folder.path != *own && folder.path.parent() == *root);
     others
         .map(|folder| {
-            let is_copy = of_own.is_some_and(|own| !own.names.is_disjoint(&folder.names));
+            let is_copy = main_folder.is_some_and(|own| !own.names.is_disjoint(&folder.names));
             if is_copy {
                 folder_finding("log-copy", Severity::Info, folder, root)
             } else {

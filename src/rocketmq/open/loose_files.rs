@@ -35,7 +35,7 @@ pub fn place_loose_files(store: &Store) -> (Store, Vec<Finding>) {
     let mut queues: Vec<(StorePath, Rc<dyn ReadAt>, i64)> = Vec::new();
     let mut count = 0usize;
     for (path, file) in store.files() {
-        match recognise(path.name(), &**file) {
+        match classify_file(path.name(), &**file) {
             LooseFileKind::CommitLog => {
                 placed.insert(layout::commit_log_dir().join(path.name()), file.clone());
                 count = count.saturating_add(1);
@@ -62,7 +62,7 @@ pub fn place_loose_files(store: &Store) -> (Store, Vec<Finding>) {
         }
     }
     for (path, file, first) in queues {
-        match queue_of(&placed, first) {
+        match queue_of_message_at(&placed, first) {
             Some(queue) => {
                 placed.insert(queue.folder().join(path.name()), file.clone());
                 count = count.saturating_add(1);
@@ -93,7 +93,7 @@ fn unplaced_finding(path: &StorePath, size: u64) -> Finding {
     )
 }
 
-fn recognise(name: &str, file: &dyn ReadAt) -> LooseFileKind {
+fn classify_file(name: &str, file: &dyn ReadAt) -> LooseFileKind {
     match name {
         "checkpoint" => return LooseFileKind::Named("checkpoint"),
         "abort" => return LooseFileKind::Named("abort"),
@@ -102,8 +102,8 @@ fn recognise(name: &str, file: &dyn ReadAt) -> LooseFileKind {
         _ => {}
     }
     if !name.bytes().all(|byte| byte.is_ascii_digit()) {
-        return first_offset(file).map_or(LooseFileKind::Unknown, |start| LooseFileKind::Renamed {
-            start,
+        return first_physical_offset(file).map_or(LooseFileKind::Unknown, |start| {
+            LooseFileKind::Renamed { start }
         });
     }
     let mut window = ReadWindow::with_block(file, 64);
@@ -134,7 +134,7 @@ fn recognise(name: &str, file: &dyn ReadAt) -> LooseFileKind {
 }
 
 /// Returns the `physicalOffset` field of a file's first message, which is the start offset of a commit log file.
-fn first_offset(file: &dyn ReadAt) -> Option<i64> {
+fn first_physical_offset(file: &dyn ReadAt) -> Option<i64> {
     let mut head = [0; 36];
     file.read_exact_at(0, &mut head).ok()?;
     let frame = message::parse_frame(&mut Cursor::whole(&head), &mut ()).ok()?;
@@ -143,7 +143,7 @@ fn first_offset(file: &dyn ReadAt) -> Option<i64> {
 }
 
 /// Returns the topic and the queue id of the message at a log offset.
-fn queue_of(store: &Store, offset: i64) -> Option<layout::QueueKey> {
+fn queue_of_message_at(store: &Store, offset: i64) -> Option<layout::QueueKey> {
     let dir = layout::commit_log_dir();
     store.list(&dir)?.iter().find_map(|entry| {
         let start = java::parse_long(&entry.name)?;

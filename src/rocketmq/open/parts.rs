@@ -53,13 +53,13 @@ pub(crate) fn possibly_linked(store: &Store) -> Option<Finding> {
 /// Returns true if a finding does not depend on the contents of the consume queues. Most hazards cannot be judged if the queues were not
 /// provided.
 pub fn is_valid_without_queues(finding: &Finding) -> bool {
-    let of_the_log = [
+    let log_only_ids = [
         "log-hole",
         "hazard-hang",
         "hazard-skipped",
         "hazard-strangers",
     ];
-    finding.hazard.is_none() || of_the_log.contains(&finding.id.as_str())
+    finding.hazard.is_none() || log_only_ids.contains(&finding.id.as_str())
 }
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.

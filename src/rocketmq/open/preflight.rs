@@ -19,7 +19,7 @@ pub fn findings(store: &Store, request: &RecoveryOptions, release: &Release) -> 
         .into_iter()
         .chain(Finding::malformed_setting(&request.settings))
         .chain(check_settings(request, release))
-        .chain(empty_pool(request))
+        .chain(check_thread_pools(request))
         .chain(check_ports(request, release))
         .collect()
 }
@@ -70,7 +70,7 @@ pub(crate) fn dledger_without_peers(store: &Store, request: &RecoveryOptions) ->
     is_unmet.then(|| Finding::unmet_setting("enableDLegerCommitLog=true", "dLegerPeers"))
 }
 
-fn empty_pool(request: &RecoveryOptions) -> Option<Finding> {
+fn check_thread_pools(request: &RecoveryOptions) -> Option<Finding> {
     let mut lines = request.settings.iter();
     let (key, _) = lines.find(|(key, value)| file::is_empty_pool(key, value))?;
     Some(Finding::invalid_setting(key, "INT >= 1".to_owned()))

@@ -238,7 +238,7 @@ impl StartupContext<'_> {
             return self.put_in_rocksdb(record);
         }
         if self.copy.is_some() {
-            self.put_in_copy(request, &record.topic());
+            self.put_in_rocksdb_copy(request, &record.topic());
         }
         if !self.special_queues.is_empty() && self.special_queues.contains(&record.topic()) {
             return Ok(());
@@ -335,14 +335,14 @@ impl StartupContext<'_> {
                 .map_or(0, |queue| queue.files.max_offset());
             if self.rule_applies(&rules::DISPATCH_PLACE_TAKEN, expected < current) {
                 self.dispatched.count_rule(&rules::DISPATCH_PLACE_TAKEN);
-                self.print_misplaced(&lines::PLACE_TAKEN, no, expected, current);
+                self.print_entry_offset_mismatch(&lines::PLACE_TAKEN, no, expected, current);
                 return Ok(true);
             }
             if expected != current {
                 if !self.has_rule(&rules::DISPATCH_OUT_OF_ORDER) {
                     return Ok(true);
                 }
-                self.print_misplaced(&lines::OUT_OF_ORDER, no, expected, current);
+                self.print_entry_offset_mismatch(&lines::OUT_OF_ORDER, no, expected, current);
                 self.report_out_of_order(no, expected, current);
             }
         }
@@ -497,7 +497,7 @@ impl StartupContext<'_> {
     }
 
     /// Prints a log line with the expected and actual byte offsets of a queue entry.
-    fn print_misplaced(
+    fn print_entry_offset_mismatch(
         &mut self,
         line: &'static LineTemplate,
         no: usize,

@@ -41,7 +41,7 @@ impl StartupContext<'_> {
         let last_exit_ok = self.last_exit_ok();
         self.load_delays_before_log()?;
         let loaded = self.load_files();
-        self.print_refusal(&loaded);
+        self.print_load_over_after_failure(&loaded);
         loaded?;
         self.load_checkpoint()?;
         self.load_index(last_exit_ok)?;
@@ -50,7 +50,7 @@ impl StartupContext<'_> {
         for line in [&lines::RECOVERED, &lines::LOAD_OVER] {
             self.store_log.print(line, || facts! { offset = offset });
         }
-        self.refuse_for_index()?;
+        self.refuse_if_index_failed()?;
         match delay_levels {
             // 5.x loads the timer metrics and the delay offsets after the store has loaded.
             DelayLevelsLoadPhase::BeforeLoad => {
@@ -67,7 +67,7 @@ impl StartupContext<'_> {
     pub(crate) fn preview_start_file(&mut self) -> StartupResult<Option<usize>> {
         self.ensure_log_is_supported()?;
         self.read_config()?;
-        let path = match self.last_exit_ok() {
+        let mode = match self.last_exit_ok() {
             true => RecoveryMode::Normal,
             false => RecoveryMode::Abnormal,
         };
@@ -75,13 +75,13 @@ impl StartupContext<'_> {
         self.load_files()?;
         self.load_checkpoint()?;
         let normal_start = self.options.release.policy().normal_start;
-        let depends_on_queues = path == RecoveryMode::Normal
+        let depends_on_queues = mode == RecoveryMode::Normal
             && normal_start != NormalStartFile::ThirdLastFile
             || self.rocksdb.is_some();
         if self.log.files.is_empty() || depends_on_queues {
             return Ok(None);
         }
-        self.choose_start_file(path).map(Some)
+        self.choose_start_file(mode).map(Some)
     }
 
     /// Loads the commit log files and then the queue files.
@@ -100,7 +100,9 @@ impl StartupContext<'_> {
         let has_log = log.is_ok();
         let queues = log.and_then(|()| match self.special_queues.are_in_rocksdb() {
             true => self.load_rocksdb_queues(),
-            false => self.load_consume_queues().and_then(|()| self.load_copy()),
+            false => self
+                .load_consume_queues()
+                .and_then(|()| self.load_rocksdb_copy()),
         });
         if is_file_name_exception(&queues) {
             return queues;
@@ -124,7 +126,7 @@ impl StartupContext<'_> {
         queues
     }
 
-    fn print_refusal(&mut self, loaded: &StartupResult) {
+    fn print_load_over_after_failure(&mut self, loaded: &StartupResult) {
         if loaded.is_err() && !is_file_name_exception(loaded) {
             let offset = self.log.max_offset();
             self.store_log
@@ -327,8 +329,8 @@ impl StartupContext<'_> {
     ) -> bool {
         // The assumed size of a subdirectory; the real one depends on the file system. If it happens to equal the configured file size, the
         // broker tries to open the directory as a file and fails.
-        const FOLDER: u64 = 4096;
-        let found = size.unwrap_or(FOLDER);
+        const DIRECTORY_SIZE: u64 = 4096;
+        let found = size.unwrap_or(DIRECTORY_SIZE);
         let passes = self.options.release.policy().passes_wrong_length;
         if !passes || !self.has_wrong_size(rule, Some(found), expected) {
             return false;
@@ -562,7 +564,7 @@ impl StartupContext<'_> {
         if longs > 5 {
             self.checkpoint.logics_physical_offset = read.logics_physical_offset;
         }
-        let changes = self.checkpoint_marks();
+        let changes = self.record_checkpoint_values();
         self.print_checkpoint(&path, &read);
         self.record_step(
             &rules::CHECKPOINT_READ,
@@ -608,7 +610,7 @@ impl StartupContext<'_> {
         }
     }
 
-    fn checkpoint_marks(&mut self) -> Vec<Change> {
+    fn record_checkpoint_values(&mut self) -> Vec<Change> {
         let checkpoint = self.checkpoint;
         vec![
             self.move_mark(

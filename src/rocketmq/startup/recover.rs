@@ -121,18 +121,18 @@ impl StartupContext<'_> {
         self.recover_commit_log(RecoveryMode::Abnormal)
     }
 
-    fn recover_commit_log(&mut self, path: RecoveryMode) -> StartupResult {
-        self.scan.mode = Some(path);
-        self.print_max_recovery_files(path);
+    fn recover_commit_log(&mut self, mode: RecoveryMode) -> StartupResult {
+        self.scan.mode = Some(mode);
+        self.print_max_recovery_files(mode);
         if self.log.files.is_empty() {
-            return self.recover_without_log(path);
+            return self.recover_without_log(mode);
         }
-        let start = self.choose_start_file(path)?;
-        if path == RecoveryMode::Normal {
-            self.dispatch_from_copy();
+        let start = self.choose_start_file(mode)?;
+        if mode == RecoveryMode::Normal {
+            self.lower_dispatch_offset_to_copy();
         }
-        let process_offset = self.scan_log(start, path)?;
-        self.truncate_log_and_queues(process_offset, path)
+        let process_offset = self.scan_log(start, mode)?;
+        self.truncate_log_and_queues(process_offset, mode)
     }
 
     /// Returns the total size of the commit log files before file number `start`.
@@ -142,9 +142,9 @@ impl StartupContext<'_> {
     }
 
     /// Handles a store without a commit log. The queues are normally deleted, and the index files remain with dangling entries.
-    fn recover_without_log(&mut self, path: RecoveryMode) -> StartupResult {
+    fn recover_without_log(&mut self, mode: RecoveryMode) -> StartupResult {
         self.scan.no_log = true;
-        if self.rule_applies(&rules::NO_LOG_QUEUES_KEPT, path == RecoveryMode::Normal) {
+        if self.rule_applies(&rules::NO_LOG_QUEUES_KEPT, mode == RecoveryMode::Normal) {
             let place = Some(Location::missing(&layout::commit_log_dir()));
             let facts = facts! { queues = self.queues.len() };
             self.record_step(&rules::NO_LOG_QUEUES_KEPT, place, facts, Vec::new());
@@ -157,21 +157,21 @@ impl StartupContext<'_> {
     }
 
     /// Scans from the start file and returns the offset at which the valid messages end.
-    fn scan_log(&mut self, start: usize, path: RecoveryMode) -> StartupResult<i64> {
+    fn scan_log(&mut self, start: usize, mode: RecoveryMode) -> StartupResult<i64> {
         self.scan.start = start;
         self.report_progress(self.bytes_before(start));
         let mut at = start;
         let mut process_offset = 0;
         while let Some(file) = self.log.files.get(at).cloned() {
             self.scan.visited.push(file.name.clone());
-            let (good, end) = self.scan_file(&file, path)?;
+            let (good, end) = self.scan_file(&file, mode)?;
             process_offset = file.from.wrapping_add(long_of(good));
             match end {
                 FileScanEnd::Bad { at, bad } => {
                     if let Some(ended) = self.refuse_if_out_of_memory(&file, at, &bad) {
                         return Err(ended);
                     }
-                    self.record_scan_stop(&file, at, &bad, path);
+                    self.record_scan_stop(&file, at, &bad, mode);
                     self.scan.end_buffer_position = Some(at.saturating_add(u64_of(bad.stopped_at)));
                     self.scan.ended_by = self.has_rule(&rules::SCAN_END).then_some("end");
                     break;
@@ -182,7 +182,7 @@ impl StartupContext<'_> {
                         let over = self.has_rule(&rules::SCAN_OVER);
                         self.scan.ended_by = Some(if over { "over" } else { "end" });
                         self.print_file_line(
-                            match path {
+                            match mode {
                                 RecoveryMode::Normal => &lines::OVER_NORMALLY,
                                 RecoveryMode::Abnormal => &lines::OVER_ABNORMALLY,
                             },
@@ -206,7 +206,7 @@ impl StartupContext<'_> {
     fn scan_file(
         &mut self,
         file: &MappedFile,
-        path: RecoveryMode,
+        mode: RecoveryMode,
     ) -> StartupResult<(u64, FileScanEnd)> {
         let log_path = self.disk.path(file.file);
         let Some(bytes_of_file) = self.store.get(&log_path).cloned() else {
@@ -231,7 +231,7 @@ impl StartupContext<'_> {
                 .next(self.buffer)
                 .map_err(|error| error.in_file(scanned.path.as_str()))?;
             let stop = block.good.stop;
-            if let Some(end) = self.scan_block(file, path, block, &mut scanned, &mut run)? {
+            if let Some(end) = self.scan_block(file, mode, block, &mut scanned, &mut run)? {
                 break end;
             }
             if stop.saturating_sub(reported) >= PROGRESS_BYTES {
@@ -253,7 +253,7 @@ impl StartupContext<'_> {
     fn scan_block(
         &mut self,
         file: &MappedFile,
-        path: RecoveryMode,
+        mode: RecoveryMode,
         block: ScannedBlock,
         scanned: &mut ScannedFile,
         run: &mut MessageRun,
@@ -261,7 +261,7 @@ impl StartupContext<'_> {
         let splits_values = self.options.release.policy().splits_values;
         let mut at = block.good.start;
         for (ref request, texts) in block.messages() {
-            if self.has_offset_outside_file(file, request, path) {
+            if self.has_offset_outside_file(file, request, mode) {
                 let bad = InvalidRecord {
                     reject: RejectReason::OffsetField {
                         stored: request.commit_log_offset,
@@ -282,7 +282,7 @@ impl StartupContext<'_> {
                 splits_values,
                 parsed_properties: OnceCell::new(),
             };
-            self.accept_message(&record, path)?;
+            self.accept_message(&record, mode)?;
             self.record_valid_message(file, run, &record);
             at = at.saturating_add(record_len(request.msg_size));
             // Tests disable the rule `SCAN_ACCEPTED` to see its effect. No message then counts towards the valid length of the file.
@@ -297,7 +297,7 @@ impl StartupContext<'_> {
     }
 
     /// Accepts a valid message and dispatches it if the recovery mode requires that.
-    fn accept_message(&mut self, record: &DispatchRecord<'_>, path: RecoveryMode) -> StartupResult {
+    fn accept_message(&mut self, record: &DispatchRecord<'_>, mode: RecoveryMode) -> StartupResult {
         let request = record.request;
         self.buffer.grow_for(request.msg_size);
         if message::has_v6_host(request.sys_flag) {
@@ -306,7 +306,7 @@ impl StartupContext<'_> {
         if request.version == message::MessageVersion::V2 {
             self.dispatched.count_rule(&rules::CHECK_TOPIC_OF_TWO_BYTES);
         }
-        match path {
+        match mode {
             RecoveryMode::Normal if self.is_past_queue_end(request) => {
                 self.dispatched.count_rule(&rules::SCAN_BEHIND_QUEUES);
             }
@@ -361,11 +361,11 @@ impl StartupContext<'_> {
         &self,
         file: &MappedFile,
         request: &DispatchRequest,
-        path: RecoveryMode,
+        mode: RecoveryMode,
     ) -> bool {
         let offset = request.commit_log_offset;
         let end = file.from.wrapping_add(i64::from(self.log.file_size));
-        path == RecoveryMode::Abnormal
+        mode == RecoveryMode::Abnormal
             && self.options.check_commit_log_offset_on_recover
             && self.rule_applies(
                 &rules::CHECK_OFFSET_FIELD,
@@ -377,7 +377,7 @@ impl StartupContext<'_> {
     fn truncate_log_and_queues(
         &mut self,
         process_offset: i64,
-        path: RecoveryMode,
+        mode: RecoveryMode,
     ) -> StartupResult {
         let process_offset = if self.has_rule(&rules::PROCESS_OFFSET) {
             process_offset
@@ -393,11 +393,11 @@ impl StartupContext<'_> {
             vec![change],
         );
         if self.options.waits_for_role() {
-            self.clamp_confirm_offset(process_offset, path);
+            self.clamp_confirm_offset(process_offset, mode);
         } else {
-            self.confirm_last_message(path);
+            self.confirm_last_message(mode);
         }
-        if path == RecoveryMode::Abnormal {
+        if mode == RecoveryMode::Abnormal {
             self.print_queue_flush_warnings();
         }
         match self.options.release.policy().truncation {
@@ -417,7 +417,7 @@ impl StartupContext<'_> {
             }
             TruncationOrder::QueuesMeasuredAgainThenLog => {
                 self.truncate_queues(self.queues.max_physic_offset(), process_offset)?;
-                self.truncate_copy(process_offset)?;
+                self.truncate_rocksdb_copy(process_offset)?;
                 self.truncate_log(process_offset);
                 Ok(())
             }
@@ -426,11 +426,11 @@ impl StartupContext<'_> {
 
     /// Sets `confirmOffset` to the *start* of the last valid message (`setConfirmOffset`). If the scan found no valid message, the offset
     /// is the end of the log before truncation. Since 5.1.1, crash recovery uses the start of the first scanned file instead.
-    fn confirm_last_message(&mut self, path: RecoveryMode) {
+    fn confirm_last_message(&mut self, mode: RecoveryMode) {
         if !self.has_rule(&rules::CONFIRM_LAST) {
             return;
         }
-        let none_found = match (path, self.options.release.policy().confirm_offset) {
+        let none_found = match (mode, self.options.release.policy().confirm_offset) {
             (RecoveryMode::Abnormal, ConfirmOffset::LastMessageOrStart) => self
                 .log
                 .files
@@ -452,9 +452,9 @@ impl StartupContext<'_> {
 
     /// Clamps the checkpoint's `confirmOffset` to the log, in controller mode. After a crash the upper bound is the end of the last
     /// dispatched message.
-    fn clamp_confirm_offset(&mut self, process_offset: i64, path: RecoveryMode) {
+    fn clamp_confirm_offset(&mut self, process_offset: i64, mode: RecoveryMode) {
         let scanned_from = self.log.files.get(self.scan.start);
-        let limit = match path {
+        let limit = match mode {
             RecoveryMode::Normal => process_offset,
             RecoveryMode::Abnormal => {
                 let start = scanned_from.map_or(0, |file| file.from);

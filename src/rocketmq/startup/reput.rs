@@ -41,16 +41,16 @@ impl StartupContext<'_> {
         match self.options.release.policy().reput_start {
             _ if self.dledger.is_some() => self.start_without_leader()?,
             ReputStart::LogEnd => self.resume_from_log_end(),
-            ReputStart::FurthestQueue => self.catch_up()?,
+            ReputStart::FurthestQueue => self.resume_from_furthest_queue()?,
             ReputStart::ConfirmOffset => self.resume_from_confirm_offset()?,
         }
         self.store_log.print_plain(&lines::LOG_STARTED);
-        self.align_copy_with_files()?;
+        self.align_rocksdb_copy_with_files()?;
         self.store_log.print_plain(&lines::QUEUES_STARTED);
         self.create_abort_file()?;
         self.become_master()?;
         self.become_leader()?;
-        self.report_copy_differences();
+        self.report_rocksdb_copy_differences();
         self.store_log.transition_to("RUNNING", true);
         self.write_checkpoint()?;
         self.write_index()
@@ -151,12 +151,12 @@ impl StartupContext<'_> {
         self.scan.master_cut = Some(from);
         self.set_confirm_offset(from);
         self.truncate_dirty_logic_files(from)?;
-        self.truncate_copy(from)?;
+        self.truncate_rocksdb_copy(from)?;
         self.truncate_log(from);
         Ok(())
     }
 
-    fn catch_up(&mut self) -> StartupResult {
+    fn resume_from_furthest_queue(&mut self) -> StartupResult {
         let from = self.reput_start();
         self.observations.reput_from = Some(from);
         self.observations.reput_from_at_start = Some(from);
@@ -214,9 +214,9 @@ impl StartupContext<'_> {
         let mut run = ReputRun { from, messages: 0 };
         // If file names are not multiples of the file size, dispatch can jump backwards. Its next move depends only on the offset, so a
         // repeated offset is an endless loop.
-        let mut been_at = HashSet::new();
+        let mut visited_offsets = HashSet::new();
         while from < self.log.max_offset() {
-            if !been_at.insert(from) {
+            if !visited_offsets.insert(from) {
                 self.record_reput_run(&mut run, from);
                 if !self.has_rule(&rules::REPUT_ROUND) {
                     return Ok(());

@@ -19,17 +19,19 @@ use crate::store::{ReadWindow, StorePath};
 
 impl StartupContext<'_> {
     /// Returns the index of the first commit log file to scan.
-    pub(crate) fn choose_start_file(&mut self, path: RecoveryMode) -> StartupResult<usize> {
+    pub(crate) fn choose_start_file(&mut self, mode: RecoveryMode) -> StartupResult<usize> {
         let policy = self.options.release.policy();
-        let start = match (path, policy.normal_start, policy.match_test) {
+        let start = match (mode, policy.normal_start, policy.match_test) {
             (RecoveryMode::Normal, NormalStartFile::ThirdLastFile, _) => {
                 return Ok(self.third_last_file());
             }
             (RecoveryMode::Normal, NormalStartFile::FileAtQueues, _) => {
                 return Ok(self.file_at_queue_end());
             }
-            (RecoveryMode::Abnormal, _, CrashStartFile::StoreTime) => self.last_file_by_time()?,
-            _ => self.last_file_by_good_message(path)?,
+            (RecoveryMode::Abnormal, _, CrashStartFile::StoreTime) => {
+                self.last_file_before_checkpoint()?
+            }
+            _ => self.last_file_with_dispatched_first_message(mode)?,
         };
         self.scan.start_matched = start.is_some();
         Ok(match start {
@@ -55,8 +57,8 @@ impl StartupContext<'_> {
     }
 
     /// Prints the name of the start file, which the broker logs only after a crash.
-    fn print_start_file(&mut self, at: usize, path: RecoveryMode) {
-        if let (RecoveryMode::Abnormal, Some(file)) = (path, self.log.files.get(at).cloned()) {
+    fn print_start_file(&mut self, at: usize, mode: RecoveryMode) {
+        if let (RecoveryMode::Abnormal, Some(file)) = (mode, self.log.files.get(at).cloned()) {
             self.print_file_line(&lines::START_FILE, &file);
         }
     }
@@ -107,7 +109,7 @@ impl StartupContext<'_> {
         start
     }
 
-    fn last_file_by_time(&mut self) -> StartupResult<Option<usize>> {
+    fn last_file_before_checkpoint(&mut self) -> StartupResult<Option<usize>> {
         for at in (0..self.log.files.len()).rev() {
             if self.first_message_predates_checkpoint(at)? {
                 return Ok(Some(at));
@@ -119,15 +121,18 @@ impl StartupContext<'_> {
     /// Searches backwards for a file whose first message is valid and already dispatched, in both recovery modes (since 5.3.4). After a
     /// clean shutdown, a search that reaches the oldest file takes it without reading it. Since 5.4 the search stops after
     /// `commitLogRecoverMaxNum` files, even without a match.
-    fn last_file_by_good_message(&mut self, path: RecoveryMode) -> StartupResult<Option<usize>> {
+    fn last_file_with_dispatched_first_message(
+        &mut self,
+        mode: RecoveryMode,
+    ) -> StartupResult<Option<usize>> {
         let files = self.log.files.len();
         let mut left = self.options.max_recovery_files();
         for at in (0..files).rev() {
-            if path == RecoveryMode::Normal && at == 0 {
+            if mode == RecoveryMode::Normal && at == 0 {
                 break;
             }
             left = left.saturating_sub(1);
-            if self.first_message_is_dispatched(at, path)? {
+            if self.first_message_is_dispatched(at, mode)? {
                 return Ok(Some(at));
             }
             if self.rule_applies(&rules::START_LIMIT, left <= 0) {
@@ -139,7 +144,7 @@ impl StartupContext<'_> {
                     .map(|file| self.file_location(file.file));
                 let shown = place.as_ref().map(|place| Fact::from(&place.file));
                 let looked_at = files.saturating_sub(at);
-                self.print_start_file(at, path);
+                self.print_start_file(at, mode);
                 self.record_step(
                     &rules::START_LIMIT,
                     place,
@@ -161,7 +166,7 @@ impl StartupContext<'_> {
     fn first_message_is_dispatched(
         &mut self,
         at: usize,
-        path: RecoveryMode,
+        mode: RecoveryMode,
     ) -> StartupResult<bool> {
         let Some(file) = self.log.files.get(at) else {
             return Ok(false);
@@ -226,14 +231,14 @@ impl StartupContext<'_> {
             if self.starts_after_rocksdb_queues(&log_path, offset) {
                 return Ok(false);
             }
-        } else if path == RecoveryMode::Abnormal && by_time {
+        } else if mode == RecoveryMode::Abnormal && by_time {
             let limit = self.checkpoint.min_timestamp();
             if self.rule_applies(&rules::START_NEWER, stored_at > limit) {
                 let facts = facts! { path = &log_path, storeTimestamp = stored_at, limit = limit };
                 self.record_step(&rules::START_NEWER, Some(time), facts, Vec::new());
                 return Ok(false);
             }
-        } else if path == RecoveryMode::Abnormal && logics_offset <= 0 {
+        } else if mode == RecoveryMode::Abnormal && logics_offset <= 0 {
             // The checkpoint has no `logicsPhysicalOffset`, so an older release wrote it. The broker falls back to `logicsMsgTimestamp`,
             // without the three-second margin that older releases subtract.
             let limit = self.checkpoint.logics_msg_timestamp;
@@ -243,7 +248,7 @@ impl StartupContext<'_> {
                 return Ok(false);
             }
         } else {
-            let limit = match path {
+            let limit = match mode {
                 RecoveryMode::Normal => self.observations.queues_max,
                 RecoveryMode::Abnormal => logics_offset,
             };
@@ -256,7 +261,7 @@ impl StartupContext<'_> {
         }
         // 5.4 consults the index before the RocksDB copy, and 5.5 after it. The order matters because each file that the copy rejects
         // counts towards `combineCQMaxExtraSearchCommitLogFiles`.
-        if !by_time && self.copy_needs_earlier_file(&log_path, offset)? {
+        if !by_time && self.rocksdb_copy_needs_earlier_file(&log_path, offset)? {
             return Ok(false);
         }
         let index_counts = self.options.message_index_enable && self.options.message_index_safe;
@@ -267,7 +272,7 @@ impl StartupContext<'_> {
             return Ok(false);
         }
         if index_counts {
-            let normally = if path == RecoveryMode::Normal {
+            let normally = if mode == RecoveryMode::Normal {
                 "true"
             } else {
                 "false"
@@ -276,13 +281,13 @@ impl StartupContext<'_> {
                 facts! { time = stored_at, offset = offset, limit = limit, shown = normally }
             });
         }
-        if by_time && self.copy_needs_earlier_file(&log_path, offset)? {
+        if by_time && self.rocksdb_copy_needs_earlier_file(&log_path, offset)? {
             return Ok(false);
         }
         if !self.has_rule(&rules::START_OFFSET_MATCHED) {
             return Ok(false);
         }
-        self.print_start_file(at, path);
+        self.print_start_file(at, mode);
         let place = Location::before(&log_path, message::PHYSICAL_OFFSET_AT, 8);
         let facts = facts! { path = &log_path, offset = offset };
         self.record_step(&rules::START_OFFSET_MATCHED, Some(place), facts, Vec::new());

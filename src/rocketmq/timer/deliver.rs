@@ -167,7 +167,7 @@ pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
         .collect();
     let mut log = timer.log.reader();
     let mut out = DequeuedMessages::default();
-    let mut tangled: BTreeSet<i64> = BTreeSet::new();
+    let mut irregular_slots: BTreeSet<i64> = BTreeSet::new();
     while let Some((pos, time)) = next.pop() {
         let record = match pos {
             -1 => None,
@@ -177,7 +177,7 @@ pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
             continue;
         };
         if record.prev_pos >= pos {
-            tangled.insert(time);
+            irregular_slots.insert(time);
             continue;
         }
         out.messages.push(TimerEntry {
@@ -186,8 +186,12 @@ pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
         });
         next.push((record.prev_pos, time));
     }
-    out.messages.retain(|timed| !tangled.contains(&timed.at));
-    for (time, slot) in slots.iter().filter(|(time, _)| tangled.contains(time)) {
+    out.messages
+        .retain(|timed| !irregular_slots.contains(&timed.at));
+    for (time, slot) in slots
+        .iter()
+        .filter(|(time, _)| irregular_slots.contains(time))
+    {
         match dequeue_slot(timer, *time, slot.last_pos)? {
             Some(messages) => out.messages.extend(messages),
             None => {
@@ -196,8 +200,8 @@ pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
             }
         }
     }
-    if let Some(circle) = out.cycle_at {
-        out.messages.retain(|timed| timed.at < circle);
+    if let Some(cycle_time) = out.cycle_at {
+        out.messages.retain(|timed| timed.at < cycle_time);
     }
     Ok(out)
 }
@@ -213,13 +217,13 @@ fn dequeue_slot(
     let mut log = timer.log.reader();
     let mut messages = Vec::new();
     let mut seen: BTreeSet<i64> = BTreeSet::new();
-    let mut at_hand: Option<i64> = None;
+    let mut current_file_start: Option<i64> = None;
     let mut next = last;
     while next != -1 {
-        if at_hand.is_none_or(|start| start > next) {
-            at_hand = files.find(next, false).map(|file| file.from);
+        if current_file_start.is_none_or(|start| start > next) {
+            current_file_start = files.find(next, false).map(|file| file.from);
         }
-        let Some(start) = at_hand else {
+        let Some(start) = current_file_start else {
             break;
         };
         let pos = start.saturating_add(i64::from(files.position_of(next)));

@@ -96,7 +96,7 @@ pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents
 struct DeliveryCheck {
     doubtful: AffectedMessage,
     /// The number of times that the timer dequeues the message after startup.
-    comes: u64,
+    dequeues: u64,
 }
 
 /// Predicts the delivery of every scheduled message. Messages due before `since` are assumed to be delivered.
@@ -106,21 +106,26 @@ pub fn classify_messages(
     timer: &TimerStore,
     running: &RunningBroker<'_>,
     timer_log: &TimerLogContents,
-    (again, out): (&ReenqueuedMessages, &DequeuedMessages),
+    (reenqueued, dequeued): (&ReenqueuedMessages, &DequeuedMessages),
     (since, written, now): (i64, i64, i64),
 ) -> Result<TimerFates, ReadError> {
     let mut messages = MessageReader::new(running);
     let unrecorded = find_unrecorded(timer, running, timer_log, since)?;
-    let recalls = collect_recalls(&mut messages, timer_log, (again, out), &unrecorded)?;
+    let recalls = collect_recalls(
+        &mut messages,
+        timer_log,
+        (reenqueued, dequeued),
+        &unrecorded,
+    )?;
     let mut fates = TimerFates::default();
-    let mut comes: BTreeMap<i64, (TimerEntry, u64)> = BTreeMap::new();
-    for timed in out.messages.iter().filter(|timed| !timed.is_recall()) {
-        let (_, times) = comes.entry(timed.unit.offset).or_insert((*timed, 0));
+    let mut dequeues: BTreeMap<i64, (TimerEntry, u64)> = BTreeMap::new();
+    for timed in dequeued.messages.iter().filter(|timed| !timed.is_recall()) {
+        let (_, times) = dequeues.entry(timed.unit.offset).or_insert((*timed, 0));
         *times = times.saturating_add(1);
     }
     let mut checks: Vec<DeliveryCheck> = Vec::new();
     // First, classify the messages that the timer dequeues from the wheel after startup.
-    for (timed, times) in comes.values() {
+    for (timed, times) in dequeues.values() {
         let is_doubtful = *times > 1 || timed.at <= written || !recalls.is_empty();
         let is_there = match is_doubtful {
             false => messages.location(timed.unit).is_some(),
@@ -152,11 +157,11 @@ pub fn classify_messages(
     }
     // Then check the messages that the timer never dequeues. Each was delivered earlier, was recalled, or is lost.
     let without =
-        |timed: &&TimerEntry| !timed.is_recall() && !comes.contains_key(&timed.unit.offset);
+        |timed: &&TimerEntry| !timed.is_recall() && !dequeues.contains_key(&timed.unit.offset);
     let missing = timer_log
         .waiting
         .iter()
-        .chain(&again.messages)
+        .chain(&reenqueued.messages)
         .filter(without);
     let mut missing: BTreeMap<i64, TimerEntry> =
         missing.map(|timed| (timed.unit.offset, *timed)).collect();
@@ -177,7 +182,7 @@ pub fn classify_messages(
     }
     let delivered = find_delivered_copies(original, &checks, written)?;
     let log_end = running.memory.log.max_offset();
-    for DeliveryCheck { doubtful, comes } in checks {
+    for DeliveryCheck { doubtful, dequeues } in checks {
         let key = doubtful.facts.uniq_key.as_ref();
         let copies = key.and_then(|key| delivered.get(key)).into_iter().flatten();
         let copies: Vec<i64> = copies
@@ -186,12 +191,12 @@ pub fn classify_messages(
             .collect();
         let kept = copies.iter().filter(|copy| **copy < log_end).count();
         // A delivered copy that recovery truncates is reported separately, as a lost message.
-        if comes > 0 && copies.is_empty() && doubtful.due <= written && doubtful.due < now {
+        if dequeues > 0 && copies.is_empty() && doubtful.due <= written && doubtful.due < now {
             fates.late.add(doubtful.due);
         }
-        if comes == 0 && copies.is_empty() {
+        if dequeues == 0 && copies.is_empty() {
             fates.lost.push(doubtful);
-        } else if comes > 1 || (comes == 1 && kept > 0) {
+        } else if dequeues > 1 || (dequeues == 1 && kept > 0) {
             fates.twice.push(doubtful);
         }
     }
@@ -202,7 +207,7 @@ fn build_delivery_check(
     messages: &MessageReader<'_>,
     timed: &TimerEntry,
     facts: TimerProperties,
-    comes: u64,
+    dequeues: u64,
 ) -> Option<DeliveryCheck> {
     Some(DeliveryCheck {
         doubtful: AffectedMessage {
@@ -211,7 +216,7 @@ fn build_delivery_check(
             place: messages.location(timed.unit)?,
             facts,
         },
-        comes,
+        dequeues,
     })
 }
 
@@ -237,18 +242,18 @@ impl RecalledKeys {
 fn collect_recalls(
     messages: &mut MessageReader<'_>,
     timer_log: &TimerLogContents,
-    (again, out): (&ReenqueuedMessages, &DequeuedMessages),
+    (reenqueued, dequeued): (&ReenqueuedMessages, &DequeuedMessages),
     unrecorded: &[TimerEntry],
 ) -> Result<RecalledKeys, ReadError> {
     let mut recalls = RecalledKeys::default();
-    let recorded = timer_log.recalls.iter().chain(&again.messages);
+    let recorded = timer_log.recalls.iter().chain(&reenqueued.messages);
     for timed in recorded.chain(unrecorded).filter(|timed| timed.is_recall()) {
         let message = messages.read(timed.unit)?;
         let key = message.and_then(|message| message.facts.recalls);
         recalls.all.extend(key);
     }
-    let out = out.messages.iter();
-    for timed in out.filter(|timed| timed.is_recall() && !timed.needs_roll()) {
+    let dequeued = dequeued.messages.iter();
+    for timed in dequeued.filter(|timed| timed.is_recall() && !timed.needs_roll()) {
         let message = messages.read(timed.unit)?;
         let key = message.and_then(|message| message.facts.recalls);
         recalls.by_slot.entry(timed.at).or_default().extend(key);

@@ -17,9 +17,9 @@ use crate::store::overlay::Overlay;
 /// The maximum number of locations that a finding lists.
 const MAX_LISTED_LOCATIONS: usize = 20;
 
-fn timer_releases(does: impl Fn(SupportedRelease) -> bool) -> Vec<String> {
+fn releases_with_timer_wheel(is_affected: impl Fn(SupportedRelease) -> bool) -> Vec<String> {
     let known = SupportedRelease::PROVED.iter().copied();
-    let known = known.filter(|known| known.policy().has_timer_wheel && does(*known));
+    let known = known.filter(|known| known.policy().has_timer_wheel && is_affected(*known));
     known.map(|known| known.name().to_owned()).collect()
 }
 
@@ -34,7 +34,7 @@ fn hazard_finding(
     let place = place.or_else(|| Some(Location::whole(&wheel_file(), 0)));
     let mut finding = Finding::new(id, severity, place, facts);
     finding.hazard = Some(Hazard {
-        releases: timer_releases(|_| true),
+        releases: releases_with_timer_wheel(|_| true),
         messages: Some(messages),
         places,
         ..Hazard::default()
@@ -77,8 +77,8 @@ pub fn wrong_log_size_finding(disk: &Overlay, path: &StorePath, size: i32) -> Fi
 pub fn findings(
     timer: &TimerStore,
     fates: &TimerFates,
-    again: &ReenqueuedMessages,
-    circle: Option<i64>,
+    reenqueued: &ReenqueuedMessages,
+    cycle_at: Option<i64>,
     now: Option<i64>,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
@@ -87,7 +87,7 @@ pub fn findings(
         "hazard-timer-twice",
         &fates.twice,
     ));
-    if let Some(time) = circle {
+    if let Some(time) = cycle_at {
         let facts = facts! { time = time };
         findings.push(hazard_finding(
             "hazard-timer-circle",
@@ -97,9 +97,9 @@ pub fn findings(
             0,
         ));
     }
-    if again.skipped > 0 {
-        let facts = facts! { messages = again.skipped, offset = timer.curr_queue_offset };
-        let messages = pos_of(again.skipped);
+    if reenqueued.skipped > 0 {
+        let facts = facts! { messages = reenqueued.skipped, offset = timer.curr_queue_offset };
+        let messages = pos_of(reenqueued.skipped);
         findings.push(hazard_finding(
             "hazard-timer-passed-by",
             Severity::Warning,
@@ -112,10 +112,10 @@ pub fn findings(
         let place = Some(Location::whole(&wheel_file(), 0));
         Finding::new(id, Severity::Info, place, facts)
     };
-    if again.more > 0 {
+    if reenqueued.more > 0 {
         findings.push(info(
             "timer-more",
-            facts! { messages = again.more, looked = MAX_MESSAGES_READ },
+            facts! { messages = reenqueued.more, looked = MAX_MESSAGES_READ },
         ));
     }
     if let DueCount {

@@ -119,22 +119,24 @@ fn start_timer(
     });
     // Also check the messages that were due in the minute before the last write: recovery may have truncated their delivered copies, and
     // the timer may have been running some seconds late.
-    const LATE: i64 = 60_000;
-    let since = timer.curr_read_time_ms.min(written.saturating_sub(LATE));
-    let known = fates::scan_timer_log(&timer, since)?;
-    let again = deliver::reenqueue(&mut timer, running, &options.timer, now)?;
-    let out = deliver::dequeue_all(&timer)?;
-    let both = (&again, &out);
+    const DELIVERY_MARGIN_MS: i64 = 60_000;
+    let since = timer
+        .curr_read_time_ms
+        .min(written.saturating_sub(DELIVERY_MARGIN_MS));
+    let timer_log = fates::scan_timer_log(&timer, since)?;
+    let reenqueued = deliver::reenqueue(&mut timer, running, &options.timer, now)?;
+    let dequeued = deliver::dequeue_all(&timer)?;
+    let both = (&reenqueued, &dequeued);
     let fates = fates::classify_messages(
         original,
         &timer,
         running,
-        &known,
+        &timer_log,
         both,
         (since, written, now),
     )?;
     Ok(TimerOutcome {
-        findings: findings::findings(&timer, &fates, &again, out.cycle_at, at),
+        findings: findings::findings(&timer, &fates, &reenqueued, dequeued.cycle_at, at),
         state,
         ends,
         undelivered: fates.lost.iter().map(|message| message.offset).collect(),

@@ -149,8 +149,8 @@ fn revise_queue_offset(
     process_offset: i64,
 ) -> Result<Option<i64>, ReadError> {
     /// The number of bytes from the start of the `offsetPy` field to the end of a timer log record.
-    const BACK: i64 = 24;
-    let at = log.read_message_pointer(process_offset.saturating_sub(BACK))?;
+    const POINTER_TO_RECORD_END: i64 = 24;
+    let at = log.read_message_pointer(process_offset.saturating_sub(POINTER_TO_RECORD_END))?;
     let Some((offset, size)) = at else {
         return Ok(None);
     };

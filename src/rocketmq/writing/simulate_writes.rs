@@ -121,7 +121,7 @@ fn append_messages(
     };
     let mut queue_offset = next_queue_offset(ready, &layout, &queue_key)?;
     let last = outcome.map.clock.last().map(|(_, time)| *time);
-    let mut time = last.unwrap_or(FIRST_TIME);
+    let mut time = last.unwrap_or(FIRST_STORE_TIME_MS);
     let (mut at, mut edits) = (end, Vec::new());
     for number in 0..message.count.clamp(1, MAX_MESSAGES) {
         time = time.saturating_add(1000);
@@ -136,9 +136,9 @@ fn append_messages(
                 physical_offset,
                 sys_flag: 0,
                 born_timestamp: time.saturating_sub(3),
-                born_host: Host(&CLIENT),
+                born_host: Host(&BORN_HOST),
                 store_timestamp: time,
-                store_host: Host(&BROKER),
+                store_host: Host(&STORE_HOST),
                 reconsume_times: 0,
                 prepared_transaction_offset: 0,
                 body_len: 0,
@@ -182,11 +182,11 @@ fn append_messages(
 /// The maximum number of messages that one simulated write appends. The feature is meant for small stores.
 const MAX_MESSAGES: u32 = 1000;
 /// The time from which store timestamps count if the store has no messages yet: 2026-01-01.
-const FIRST_TIME: i64 = 1_767_225_600_000;
+const FIRST_STORE_TIME_MS: i64 = 1_767_225_600_000;
 /// The producer's address (`bornHost`) in simulated messages: 10.0.0.2:50911.
-const CLIENT: [u8; 8] = [10, 0, 0, 2, 0, 0, 0xc6, 0xdf];
+const BORN_HOST: [u8; 8] = [10, 0, 0, 2, 0, 0, 0xc6, 0xdf];
 /// The broker's address (`storeHost`) in simulated messages: 10.0.0.1:10911.
-const BROKER: [u8; 8] = [10, 0, 0, 1, 0, 0, 0x2a, 0x9f];
+const STORE_HOST: [u8; 8] = [10, 0, 0, 1, 0, 0, 0x2a, 0x9f];
 
 fn log_file(at: i64, size: i64) -> StorePath {
     let start = at.saturating_sub(at.checked_rem(size).unwrap_or(0));

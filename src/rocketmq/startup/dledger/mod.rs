@@ -96,11 +96,11 @@ impl<'s> StartupContext<'s> {
         folder: StorePath,
         last_exit_ok: bool,
     ) -> StartupResult {
-        let path = match last_exit_ok {
+        let mode = match last_exit_ok {
             true => RecoveryMode::Normal,
             false => RecoveryMode::Abnormal,
         };
-        self.scan.mode = Some(path);
+        self.scan.mode = Some(mode);
         self.log = self.load_dledger_files(&folder.join(dledger::DATA), self.log.file_size)?;
         let index_dir = folder.join(dledger::INDEX);
         let index = self.load_dledger_files(&index_dir, self.options.dledger_index_file_size)?;
@@ -121,7 +121,7 @@ impl<'s> StartupContext<'s> {
         self.truncate_dledger(&mut state, end)?;
         self.read_dledger_checkpoint(&mut state)?;
         self.dledger = Some(state);
-        self.reconcile_queues_with_dledger(path)
+        self.reconcile_queues_with_dledger(mode)
     }
 
     /// Reproduces `MmapFileList#load` and `#checkSelf`. Unlike the commit log, DLedger skips no file and tolerates no gap.

@@ -26,8 +26,8 @@ use std::ops::Range;
 
 impl StartupContext<'_> {
     /// Truncates the queues to the recovered DLedger log. After a crash, 5.2 and later first dispatch the log again.
-    pub(super) fn reconcile_queues_with_dledger(&mut self, path: RecoveryMode) -> StartupResult {
-        if !self.rule_applies(&rules::DLEDGER_AGAIN, path == RecoveryMode::Abnormal) {
+    pub(super) fn reconcile_queues_with_dledger(&mut self, mode: RecoveryMode) -> StartupResult {
+        if !self.rule_applies(&rules::DLEDGER_AGAIN, mode == RecoveryMode::Abnormal) {
             return self.truncate_queues(self.observations.queues_max, self.log.max_offset());
         }
         let (before, checkpointed) = (
@@ -195,7 +195,7 @@ impl StartupContext<'_> {
             return Ok(());
         }
         match self.reput_committed()? {
-            reached if reached < max => Err(self.hang_before_master(reached)),
+            reached if reached < max => Err(self.hang_before_becoming_master(reached)),
             _ => self.recover_topic_queue_table(),
         }
     }
@@ -220,7 +220,7 @@ impl StartupContext<'_> {
         let reached = self.reput_committed()?;
         let is_ready = last == -1 || is_committed && reached == self.max_phy_offset();
         if self.rule_applies(&rules::DLEDGER_STUCK, !is_ready) {
-            return Err(self.hang_before_master(reached));
+            return Err(self.hang_before_becoming_master(reached));
         }
         let change = self.move_mark(
             &REPUT_FROM_OFFSET,
@@ -232,7 +232,7 @@ impl StartupContext<'_> {
         self.recover_topic_queue_table()
     }
 
-    fn hang_before_master(&mut self, reached: i64) -> StartupError {
+    fn hang_before_becoming_master(&mut self, reached: i64) -> StartupError {
         if let Err(ended) = self.write_index() {
             return ended;
         }

@@ -241,7 +241,7 @@ impl StartupContext<'_> {
     }
 
     /// Fails startup if the index did not load (since 5.1). The broker does this only after recovery has already modified the files.
-    pub(crate) fn refuse_for_index(&mut self) -> StartupResult {
+    pub(crate) fn refuse_if_index_failed(&mut self) -> StartupResult {
         match self.index.stopped_at.clone() {
             Some(path) if self.has_rule(&rules::INDEX_FOLDER_REFUSED) => Err(self.refuse(
                 &rules::INDEX_FOLDER_REFUSED,
@@ -460,8 +460,9 @@ impl StartupContext<'_> {
         });
         let slot = key_hash.checked_rem(self.index.slots).unwrap_or(0);
         let previous = puts.put(slot, header.index_count)?;
-        let is_strange = self.rule_applies(&rules::INDEX_SLOT, previous == SlotState::OutOfRange);
-        if is_strange {
+        let is_out_of_range =
+            self.rule_applies(&rules::INDEX_SLOT, previous == SlotState::OutOfRange);
+        if is_out_of_range {
             self.dispatched.count_rule(&rules::INDEX_SLOT);
         }
         let (offset, time) = (
@@ -482,7 +483,7 @@ impl StartupContext<'_> {
                 });
             }
             let counts_slots = self.options.release.policy().counts_slots;
-            let opens_slot = is_strange || previous == SlotState::Free || !counts_slots;
+            let opens_slot = is_out_of_range || previous == SlotState::Free || !counts_slots;
             index.header.count(offset, time, opens_slot);
         }
         Ok(())

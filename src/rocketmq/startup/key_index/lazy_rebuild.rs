@@ -66,16 +66,16 @@ pub(crate) fn key_hashes<'r>(
     request: &DispatchRequest,
     topic: &[u8],
     properties: &DispatchProperties<'r>,
-    in_force: ActiveRules<'_>,
+    active_rules: ActiveRules<'_>,
 ) -> impl Iterator<Item = i32> + use<'r> {
     let topic = java::hash_utf8(0, topic);
     let of_key = java::hash_onto(topic, "#");
     let rolled_back = transaction(request.sys_flag) == Transaction::Rollback;
-    let is_left_out = rolled_back && in_force.has(&rules::INDEX_ROLLBACK);
+    let is_left_out = rolled_back && active_rules.has(&rules::INDEX_ROLLBACK);
     let keys = properties.uniq_key().into_iter().chain(properties.keys());
     let tag = properties
         .tags()
-        .filter(|_| in_force.has(&rules::INDEX_TAGS));
+        .filter(|_| active_rules.has(&rules::INDEX_TAGS));
     keys.map(move |key| java::hash_utf8(of_key, key))
         .chain(tag.map(|tag| java::hash_utf8(java::hash_onto(topic, "#T#"), tag)))
         .map(index_file::key_hash)
@@ -254,8 +254,8 @@ pub(crate) struct RebuiltIndexFile {
     /// The number of hash slots.
     slots: i32,
     runs: Vec<(Rc<dyn ReadAt>, RecordRun)>,
-    checking: RecordValidator,
-    made: OnceCell<Result<Rc<dyn ReadAt>, ReadError>>,
+    validator: RecordValidator,
+    generated: OnceCell<Result<Rc<dyn ReadAt>, ReadError>>,
 }
 
 impl RebuiltIndexFile {
@@ -264,7 +264,7 @@ impl RebuiltIndexFile {
         puts: &PendingIndexEntries,
         header: IndexHeader,
         slots: i32,
-        checking: RecordValidator,
+        validator: RecordValidator,
         log: impl Fn(FileNo) -> Option<Rc<dyn ReadAt>>,
     ) -> Self {
         let runs = puts.runs.iter();
@@ -276,8 +276,8 @@ impl RebuiltIndexFile {
             runs: runs
                 .filter_map(|run| Some((log(run.log)?, run.clone())))
                 .collect(),
-            checking,
-            made: OnceCell::new(),
+            validator,
+            generated: OnceCell::new(),
         }
     }
 
@@ -288,16 +288,16 @@ impl RebuiltIndexFile {
         offsets: &RangeInclusive<i64>,
         visit: &mut dyn FnMut(i32, i64, i64) -> Result<(), ReadError>,
     ) -> Result<(), ReadError> {
-        let rules = self.checking.options().rules;
-        let splits_values = self.checking.release.policy().splits_values;
+        let rules = self.validator.options().rules;
+        let splits_values = self.validator.release.policy().splits_values;
         let overlaps = |run: &RecordRun| {
             run.offsets.start() <= offsets.end() && offsets.start() <= run.offsets.end()
         };
         for (log, run) in self.runs.iter().filter(|(_, it)| overlaps(it)) {
-            let mut scanner = LogScanner::sequential(&**log, self.checking.clone(), run.from);
+            let mut scanner = LogScanner::sequential(&**log, self.validator.clone(), run.from);
             let (mut skip, mut left) = (run.skip, run.entries);
             while left > 0 {
-                let block = scanner.next(self.checking.buffer)?;
+                let block = scanner.next(self.validator.buffer)?;
                 for (request, texts) in block.messages() {
                     let properties = request.properties_for_release(texts, splits_values);
                     let topic = request.topic_bytes(texts);
@@ -319,8 +319,8 @@ impl RebuiltIndexFile {
     }
 
     fn contents(&self) -> Result<&Rc<dyn ReadAt>, ReadError> {
-        let made = self.made.get_or_init(|| self.generate());
-        made.as_ref().map_err(Clone::clone)
+        let generated = self.generated.get_or_init(|| self.generate());
+        generated.as_ref().map_err(Clone::clone)
     }
 
     /// Generates the file by applying `IndexFile#putKey` to each added entry.
@@ -332,14 +332,14 @@ impl RebuiltIndexFile {
         let Some(file) = disk.find(&path) else {
             return Ok(self.opened.clone());
         };
-        let rules = self.checking.options().rules;
+        let rules = self.validator.options().rules;
         let mut header = self.opened_header;
         self.for_each_added_entry(&(i64::MIN..=i64::MAX), &mut |key_hash, phy_offset, time| {
             let slot = slot_at(key_hash.checked_rem(self.slots).unwrap_or(0));
             let count = header.index_count;
             let previous = disk.exchange(file, slot, count.to_be_bytes())?;
             let previous = i32::from_be_bytes(previous);
-            let is_strange = SlotState::classify(previous, count) == SlotState::OutOfRange;
+            let is_out_of_range = SlotState::classify(previous, count) == SlotState::OutOfRange;
             let (seconds, bounded) = seconds_since_file_start(&header, time);
             let entry = IndexEntry {
                 key_hash,
@@ -349,7 +349,7 @@ impl RebuiltIndexFile {
                 } else {
                     seconds
                 }),
-                prev_index: if is_strange && rules.has(&rules::INDEX_SLOT) {
+                prev_index: if is_out_of_range && rules.has(&rules::INDEX_SLOT) {
                     0
                 } else {
                     previous
@@ -379,7 +379,7 @@ impl ReadAt for RebuiltIndexFile {
 
     fn data_from(&self, offset: u64) -> Option<u64> {
         match self.contents() {
-            Ok(made) => made.data_from(offset),
+            Ok(generated) => generated.data_from(offset),
             Err(_) => (offset < self.size()).then_some(offset),
         }
     }

@@ -411,7 +411,11 @@ impl StartupContext<'_> {
     fn prefetch_queue_summaries(&self, numbers: &[usize]) -> SummaryPrefetcher {
         let queues = numbers.iter().filter_map(|no| self.queues.get(*no));
         let files = queues.flat_map(|queue| {
-            let read = queue.files.files.iter().skip(self.files_skipped(queue));
+            let read = queue
+                .files
+                .files
+                .iter()
+                .skip(self.skipped_file_count(queue));
             read.map(|file| (file.file, queue.scanner_for(file)))
         });
         SummaryPrefetcher::new(files.collect())
@@ -428,7 +432,7 @@ impl StartupContext<'_> {
         let label = queue.key.label();
         let lane = queue.lane;
         let files = queue.files.files.len();
-        let scan = self.read_queue(queue, ahead)?;
+        let scan = self.scan_queue(queue, ahead)?;
         self.print_queue_scan(no, &scan);
         if scan.skipped > 0 {
             self.record_step(
@@ -531,7 +535,7 @@ impl StartupContext<'_> {
         );
     }
 
-    fn files_skipped(&self, queue: &ConsumeQueue) -> usize {
+    fn skipped_file_count(&self, queue: &ConsumeQueue) -> usize {
         match self.has_rule(&rules::QUEUE_LAST_THREE) {
             true => queue.files.files.len().saturating_sub(3),
             false => 0,
@@ -539,12 +543,12 @@ impl StartupContext<'_> {
     }
 
     /// Scans a queue from its third-last file to the first invalid entry.
-    fn read_queue(
+    fn scan_queue(
         &self,
         queue: &ConsumeQueue,
         ahead: &mut SummaryPrefetcher,
     ) -> StartupResult<QueueScan> {
-        let (files, skipped) = (&queue.files.files, self.files_skipped(queue));
+        let (files, skipped) = (&queue.files.files, self.skipped_file_count(queue));
         let mut scan = QueueScan {
             process_offset: 0,
             max_physic_offset: None,
@@ -558,7 +562,7 @@ impl StartupContext<'_> {
             scan.last = at;
             scan.process_offset = file.from;
             let summary = ahead.take(file.file, &self.disk);
-            if !self.read_queue_file(queue, file, summary, &mut scan)? {
+            if !self.scan_queue_file(queue, file, summary, &mut scan)? {
                 break;
             }
         }
@@ -567,7 +571,7 @@ impl StartupContext<'_> {
 
     /// Scans one queue file, starting after the entries that are already summarized. Returns true if the file is full of valid entries.
     #[inline(never)]
-    fn read_queue_file(
+    fn scan_queue_file(
         &self,
         queue: &ConsumeQueue,
         file: &MappedFile,

@@ -87,8 +87,8 @@ impl StartupContext<'_> {
                 return Ok(None);
             };
             let scanned = self.scan_last_file(queue, &last, phy_offset)?;
-            let goes_too = deleted && size <= UNIT && self.has_rule(&rules::LOGIC_GOES_TOO);
-            if let Some(unit) = scanned.only.filter(|_| goes_too) {
+            let is_also_deleted = deleted && size <= UNIT && self.has_rule(&rules::LOGIC_GOES_TOO);
+            if let Some(unit) = scanned.sole_entry.filter(|_| is_also_deleted) {
                 // The broker never resets its "delete this file" flag. Once it has deleted a later file, it therefore also deletes a valid
                 // file that holds only one entry.
                 if let Some(queue) = self.queues.get_mut(no) {
@@ -116,13 +116,13 @@ impl StartupContext<'_> {
                 file.wrote = scanned.wrote;
                 file.flushed = scanned.wrote;
             }
-            if scanned.believed_first {
+            if scanned.kept_invalid_first {
                 self.dispatched.count_rule(&rules::LOGIC_FIRST_KEPT);
             }
             match scanned.stopped_by {
                 Some((rule, at)) => {
                     return Ok(Some(TruncationStop {
-                        rule: if scanned.believed_first {
+                        rule: if scanned.kept_invalid_first {
                             &rules::LOGIC_FIRST_KEPT
                         } else {
                             rule
@@ -202,7 +202,7 @@ impl StartupContext<'_> {
                         scanned.stopped_by = Some((&rules::LOGIC_UNIT_BAD, at));
                         return Ok(scanned);
                     }
-                    scanned.believed_first = true;
+                    scanned.kept_invalid_first = true;
                 }
             } else if self.rule_applies(&rules::LOGIC_UNIT_BAD, !unit.is_valid()) {
                 scanned.stopped_by = Some((&rules::LOGIC_UNIT_BAD, at));
@@ -211,7 +211,7 @@ impl StartupContext<'_> {
                 scanned.stopped_by = Some((&rules::LOGIC_UNIT_DIRTY, at));
                 return Ok(scanned);
             }
-            scanned.only = (at == 0).then_some(unit);
+            scanned.sole_entry = (at == 0).then_some(unit);
             scanned.wrote = scanned.wrote.saturating_add(UNIT);
             scanned.max_physic_offset = Some(self.max_physic_offset_for(unit));
         }
@@ -224,7 +224,7 @@ impl StartupContext<'_> {
         if self.rocksdb.is_some() {
             self.destroy_rocksdb_queues();
         }
-        self.destroy_copy();
+        self.destroy_rocksdb_copy();
         let mut changes = Vec::new();
         for no in self.queues.indices_in_broker_order() {
             let Some(queue) = self.queues.get_mut(no) else {
@@ -292,8 +292,8 @@ struct LastFileScan {
     max_physic_offset: Option<i64>,
     first_dirty: Option<Unit>,
     /// The file's entry, if it has exactly one.
-    only: Option<Unit>,
-    believed_first: bool,
+    sole_entry: Option<Unit>,
+    kept_invalid_first: bool,
     stopped_by: Option<(&'static Rule, u64)>,
 }
 

@@ -21,7 +21,7 @@ use crate::store::ReadWindow;
 /// The space reserved in every file for the end-of-file marker (`END_BLANK_DATA_LENGTH`).
 const END_BLANK: i32 = 4;
 /// The number of attempts to append an extension entry (`retryTimes`).
-const TRIES: usize = 3;
+const MAX_APPEND_ATTEMPTS: usize = 3;
 
 impl StartupContext<'_> {
     fn extension(&self, no: usize) -> Option<&MappedFileQueue> {
@@ -184,7 +184,7 @@ impl StartupContext<'_> {
         }
         let unit = ExtUnit::plain(record.tags_code(), record.request.store_timestamp);
         let size = self.options.mapped_file_size_consume_queue_ext;
-        for _ in 0..TRIES {
+        for _ in 0..MAX_APPEND_ATTEMPTS {
             self.ensure_extension_file(no);
             let Some(last) = self
                 .extension_mut(no)

@@ -108,9 +108,9 @@ pub fn check_message(
     check: CheckOptions<'_>,
 ) -> Result<CheckResult, NeedMore> {
     let claimed = cursor.clone().i32().unwrap_or(0);
-    let judged = validate_record(cursor, check);
+    let result = validate_record(cursor, check);
     let stopped_at = cursor.pos();
-    match judged {
+    match result {
         Ok(checked) => Ok(checked),
         Err(CheckFailure::NeedMore(bytes)) => Err(NeedMore(bytes)),
         Err(CheckFailure::Reject(RejectReason::Underflow { .. }))

@@ -104,13 +104,13 @@ impl RecordValidator {
                 Err(NeedMore(more)) => return (good, StopReason::Needs(more)),
             }
         }
-        (good, StopReason::FarEnough)
+        (good, StopReason::ReachedLimit)
     }
 }
 
 /// The reason why the scan of a buffer stopped.
 enum StopReason {
-    FarEnough,
+    ReachedLimit,
     Needs(usize),
     End(BlockEnd),
 }
@@ -127,7 +127,7 @@ impl StripeScanner for RecordValidator {
         let (good, halt) = self.scan_valid_records(buffer, packed);
         let needs = match halt {
             StopReason::Needs(more) => Some(more),
-            StopReason::FarEnough | StopReason::End(_) => None,
+            StopReason::ReachedLimit | StopReason::End(_) => None,
         };
         ScanProgress { good, needs }
     }

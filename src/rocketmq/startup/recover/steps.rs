@@ -25,9 +25,9 @@ const RUN_BYTES: u64 = 64 << 20;
 
 impl StartupContext<'_> {
     /// Prints the log line with the value of `commitLogRecoverMaxNum`.
-    pub(super) fn print_max_recovery_files(&mut self, path: RecoveryMode) {
+    pub(super) fn print_max_recovery_files(&mut self, mode: RecoveryMode) {
         let files = self.options.max_recovery_files();
-        let line = match path {
+        let line = match mode {
             RecoveryMode::Normal => &lines::MOST_FILES_NORMALLY,
             RecoveryMode::Abnormal => &lines::MOST_FILES_ABNORMALLY,
         };
@@ -137,7 +137,7 @@ impl StartupContext<'_> {
         let path = self.disk.path(file.file);
         let offset = file.from.wrapping_add(long_of(at));
         let place = self.rejected_bytes_location(&path, at, bad);
-        self.warn_of_heap(&path, at, offset, bad.claimed);
+        self.warn_if_size_may_exceed_heap(&path, at, offset, bad.claimed);
         let mut facts = self.reject_facts(&path, at, &bad.reject);
         facts.insert("offset".into(), offset.into());
         facts.insert("path".into(), (&path).into());
@@ -171,12 +171,18 @@ impl StartupContext<'_> {
     }
 
     /// Adds a warning if a record's size field makes the broker allocate an array that may exceed its heap.
-    pub(crate) fn warn_of_heap(&mut self, path: &StorePath, at: u64, offset: i64, stored: i32) {
+    pub(crate) fn warn_if_size_may_exceed_heap(
+        &mut self,
+        path: &StorePath,
+        at: u64,
+        offset: i64,
+        stored: i32,
+    ) {
         /// Every broker is assumed to have at least this much heap.
-        const HEAP: i32 = 256 << 20;
+        const MIN_HEAP_BYTES: i32 = 256 << 20;
         // Since 5.3.2 the broker compares the size with the rest of the file before it allocates.
         let allocates = rules::CHECK_HUGE_SIZE.is_in(self.options.release.number());
-        if allocates && stored > HEAP && stored < i32::MAX - 1 {
+        if allocates && stored > MIN_HEAP_BYTES && stored < i32::MAX - 1 {
             self.observations.findings.push(Finding::new(
                 "heap",
                 Severity::Warning,

@@ -68,7 +68,7 @@ impl CopiedQueue {
 
 impl StartupContext<'_> {
     /// Opens the RocksDB copy (`CombineConsumeQueueStore#load`). In 5.3 (`enableRocksdbCQWrite`) a failure is only logged.
-    pub(crate) fn load_copy(&mut self) -> StartupResult {
+    pub(crate) fn load_rocksdb_copy(&mut self) -> StartupResult {
         if !self.rule_applies(&rules::COPY_OPENED, self.options.simulates_double_write()) {
             return Ok(());
         }
@@ -110,7 +110,7 @@ impl StartupContext<'_> {
 
     /// Lowers the dispatch offset after a clean shutdown so that the RocksDB copy of the queues also gets the messages that it lacks
     /// (`getDispatchFromPhyOffset`).
-    pub(crate) fn dispatch_from_copy(&mut self) {
+    pub(crate) fn lower_dispatch_offset_to_copy(&mut self) {
         let end = self.copy.as_ref().map(|copy| copy.max_phy_offset);
         let files = self.observations.queues_max;
         if let Some(end) =
@@ -124,7 +124,7 @@ impl StartupContext<'_> {
 
     /// Returns true if the scan must start before the log file `path`, because the RocksDB copy lags behind the file-based queues
     /// (`isMappedFileMatchedRecover`). `offset` is the `physicalOffset` of the file's first message.
-    pub(crate) fn copy_needs_earlier_file(
+    pub(crate) fn rocksdb_copy_needs_earlier_file(
         &mut self,
         path: &StorePath,
         offset: i64,
@@ -153,7 +153,7 @@ impl StartupContext<'_> {
     /// Adds an entry to the RocksDB copy at the message's queue offset and makes it the queue's last entry, independently of the file-based
     /// queue.
     #[inline(never)]
-    pub(crate) fn put_in_copy(&mut self, request: &DispatchRequest, topic: &str) {
+    pub(crate) fn put_in_rocksdb_copy(&mut self, request: &DispatchRequest, topic: &str) {
         let is_enabled = self.has_rule(&rules::COPY_PUT);
         let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) else {
             return;
@@ -169,7 +169,7 @@ impl StartupContext<'_> {
 
     /// Truncates the RocksDB copy of the queues to the end of the log (`truncateDirty`). Only the original database is searched: if the
     /// scan had dispatched anything, the copy's end would be within the log and nothing would be truncated.
-    pub(crate) fn truncate_copy(&mut self, log_end: i64) -> StartupResult {
+    pub(crate) fn truncate_rocksdb_copy(&mut self, log_end: i64) -> StartupResult {
         let is_enabled = self.has_rule(&rules::COPY_CUT);
         let is_ahead = |copy: &&mut RocksDbCopy| is_enabled && copy.max_phy_offset > log_end;
         let Some(copy) = self.copy.as_mut().filter(is_ahead) else {
@@ -191,7 +191,7 @@ impl StartupContext<'_> {
     }
 
     /// Recreates the database of the RocksDB queue copy because there is no commit log. The broker keeps the old queue ends in memory.
-    pub(crate) fn destroy_copy(&mut self) {
+    pub(crate) fn destroy_rocksdb_copy(&mut self) {
         let is_enabled = self.has_rule(&rules::COPY_CUT);
         if let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) {
             copy.database = Database::default();
@@ -204,7 +204,7 @@ impl StartupContext<'_> {
 
     /// Empties each queue in the RocksDB copy whose next offset differs from that of the file-based queue, and restarts it at the
     /// file-based queue's offset (`verifyAndInitOffsetForAllStore`).
-    pub(crate) fn align_copy_with_files(&mut self) -> StartupResult {
+    pub(crate) fn align_rocksdb_copy_with_files(&mut self) -> StartupResult {
         let is_enabled = self.has_rule(&rules::COPY_ANEW);
         let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) else {
             return Ok(());
@@ -237,7 +237,7 @@ impl StartupContext<'_> {
     }
 
     /// Reports the entries that the RocksDB copy lacks or has in excess of the queue files. They matter once consumers read from the copy.
-    pub(crate) fn report_copy_differences(&mut self) {
+    pub(crate) fn report_rocksdb_copy_differences(&mut self) {
         let Some(copy) = &self.copy else {
             return;
         };
