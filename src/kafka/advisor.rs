@@ -1,4 +1,4 @@
-//! Judges a Kafka startup by what applications receive after it.
+//! Assesses the impact of a Kafka startup on applications: the records that consumers lose, receive twice or get stuck at.
 
 use super::analysis::consumer::{LoadedBroker, ServedPartition};
 use super::analysis::losses::{self, CommittedRanges, ConsumerDefects};
@@ -60,11 +60,12 @@ impl Advisor for KafkaAdvisor {
             return Ok(unaffected);
         };
         let ready = stage.after.to_store();
-        // Internal topics are always assessed, because they hold the committed offsets and transaction outcomes of the other topics.
-        let of_users = loaded.partitions.iter().filter(|log| {
+        // Only user topics can be unaffected. Internal topics hold the committed offsets and transaction outcomes of the other topics, so
+        // they are always assessed.
+        let user_logs = loaded.partitions.iter().filter(|log| {
             !log.is_stray && !layout::INTERNAL_TOPICS.contains(&log.name.topic.as_str())
         });
-        for log in of_users {
+        for log in user_logs {
             let segments = losses::input_segments(original, loaded.policy.read_mode, &log.dir)?;
             let changed = segments.iter().position(|segment| {
                 ready
@@ -72,7 +73,8 @@ impl Advisor for KafkaAdvisor {
                     .is_none_or(|after| !Rc::ptr_eq(after, &segment.file))
             });
             let has_open = !log.all_open.is_empty();
-            // The segment before the first changed one shows which transactions are open there.
+            // The segment before the first changed one is assessed too, because it shows which transactions are open where the changes
+            // begin.
             let kept = changed
                 .or(has_open.then_some(segments.len()))
                 .map_or(segments.len(), |first| first.saturating_sub(1));
@@ -132,12 +134,13 @@ impl Advisor for KafkaAdvisor {
 
         let mut positions =
             consumer_offsets::consumer_offsets(trial.edited, trial.started, request)?;
-        // If followers fetch the truncated data again, the commits and records that look lost are back before any group resumes.
+        // If this node is a follower for all affected partitions, it fetches the truncated data again before any group resumes, so no
+        // committed offset or record is lost.
         if lost.is_empty() && !refetched.is_empty() {
             positions.groups.clear();
             positions.findings.clear();
         }
-        let clean_up = request
+        let forecast = request
             .at
             .map(|at| retention::predict_deletions(trial.edited, trial.started, at))
             .unwrap_or_default();
@@ -148,7 +151,7 @@ impl Advisor for KafkaAdvisor {
         let metadata_lost = metadata_truncated
             .filter(|_| !loaded.has_other_controllers)
             .and_then(|finding| finding.facts.get("offsets")?.as_number());
-        let filled = filled_partitions(trial);
+        let filled = partitions_with_filler(trial);
         let effects = Effects {
             redelivered: positions.delivered_twice(),
             aborted_delivered: scanned.defects.aborted_delivered,
@@ -161,7 +164,7 @@ impl Advisor for KafkaAdvisor {
                     .count(),
             ),
             transactions_changed: scanned.defects.transactions_changed,
-            deleted_by_retention: clean_up.log_files_deleted(),
+            deleted_by_retention: forecast.log_files_deleted(),
             replicas_diverge: u64_of(
                 filled
                     .iter()
@@ -205,14 +208,14 @@ impl Advisor for KafkaAdvisor {
         let findings = outcome
             .findings
             .iter()
-            .chain(&clean_up.findings)
+            .chain(&forecast.findings)
             .chain(&positions.findings);
         let prerequisite = Prerequisite::first(
             PREREQUISITES,
             findings.filter(|finding| !is_resent(finding)),
         );
-        let prerequisite = forgotten_topics_advice(trial, loaded).or(prerequisite);
-        let unread = unconsumed_expiry_advice(&clean_up, &logs, &scanned.committed);
+        let prerequisite = lost_metadata_advice(trial, loaded).or(prerequisite);
+        let unread = unconsumed_expiry_advice(&forecast, &logs, &scanned.committed);
         let is_urgent = prerequisite
             .as_ref()
             .is_some_and(|first| first.action != AdvisedAction::Start);
@@ -266,7 +269,7 @@ pub(super) fn scan_losses(
     };
     let committed =
         consumer_offsets::committed_offsets(original, request, loaded.policy.coordinator)?;
-    // One row per location is enough. A damaged batch may claim millions of records.
+    // Keep one loss per file location, because a damaged batch may claim millions of records.
     let mut damaged: Vec<Loss> = Vec::new();
     let visit = &mut |loss: Loss| {
         let is_new = damaged.last().is_none_or(|last| last.place != loss.place);
@@ -283,7 +286,9 @@ pub(super) fn scan_losses(
             .is_some_and(|place| defects.stopping.contains(&place.file.parent()))
     });
     let blocking = match started.stages.last().filter(|_| !damaged.is_empty()) {
-        Some(last) => repairs::count_blocking(&last.after.to_store(), &loaded.policy, &damaged)?,
+        Some(last) => {
+            repairs::count_stuck_locations(&last.after.to_store(), &loaded.policy, &damaged)?
+        }
         None => 0,
     };
     Ok(LossScan {
@@ -293,8 +298,8 @@ pub(super) fn scan_losses(
     })
 }
 
-/// Returns the folders of the partitions into which the repairs write filler.
-fn filled_partitions(trial: &StartupTrial<'_>) -> BTreeSet<StorePath> {
+/// Returns the folders of the partitions in which the repairs overwrite lost records with placeholder batches.
+fn partitions_with_filler(trial: &StartupTrial<'_>) -> BTreeSet<StorePath> {
     let remedies = trial
         .remedies
         .iter()
@@ -307,14 +312,11 @@ fn filled_partitions(trial: &StartupTrial<'_>) -> BTreeSet<StorePath> {
         .collect()
 }
 
-/// Advises to restore the metadata if an earlier startup has renamed every partition to `-stray` for lack of it.
-fn forgotten_topics_advice(
-    trial: &StartupTrial<'_>,
-    loaded: &LoadedBroker,
-) -> Option<Prerequisite> {
+/// Advises restoring the metadata log if an earlier startup renamed every partition to `-stray` because their metadata was lost.
+fn lost_metadata_advice(trial: &StartupTrial<'_>, loaded: &LoadedBroker) -> Option<Prerequisite> {
     let mut findings = trial.started.outcome.findings.iter();
     let strays = findings.find(|finding| finding.id == stray::ALREADY_STRAY)?;
-    stray::has_forgotten_topics(trial.edited, loaded).then(|| Prerequisite {
+    stray::has_lost_topic_metadata(trial.edited, loaded).then(|| Prerequisite {
         action: AdvisedAction::Restore,
         finding: Finding {
             id: "k-topics-forgotten".to_owned(),
@@ -323,9 +325,9 @@ fn forgotten_topics_advice(
     })
 }
 
-/// Advises to change retention first if it deletes records that a group has not consumed yet.
+/// Advises changing the retention settings before startup if retention would delete records that a group has not consumed yet.
 fn unconsumed_expiry_advice(
-    clean_up: &RetentionForecast,
+    forecast: &RetentionForecast,
     logs: &BTreeMap<&StorePath, &ServedPartition>,
     committed: &CommittedRanges,
 ) -> Option<Prerequisite> {
@@ -341,12 +343,12 @@ fn unconsumed_expiry_advice(
             .map_or(log.end, |(next, _)| *next);
         Some(*committed.get(log.dir.as_str())?.start() < end)
     };
-    let mut deleted = clean_up
+    let mut deleted = forecast
         .files
         .iter()
-        .filter(|(_, goes)| goes.because != DeletionReason::Useless);
+        .filter(|(_, deletion)| deletion.because != DeletionReason::Useless);
     deleted.find(|(path, _)| is_unread(path) == Some(true))?;
-    let finding = clean_up
+    let finding = forecast
         .findings
         .iter()
         .find(|finding| finding.id == RETENTION)?;

@@ -123,7 +123,7 @@ impl broker::Broker for Kafka {
     }
 
     fn file_use(&self, store: &Store, path: &StorePath) -> FileUse {
-        open::file_use::of(store, path)
+        open::file_use::required_access(store, path)
     }
 
     fn gather(&self, input: &Store) -> Option<(Store, Vec<Finding>)> {
@@ -157,12 +157,13 @@ impl broker::Broker for Kafka {
         with_state: bool,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<RecoveryResult, BadRequest> {
-        let (release, signs) = Release::choose(request.release.as_deref(), store, detect_release)?;
+        let (release, version_findings) =
+            Release::choose(request.release.as_deref(), store, detect_release)?;
         let mut recovered =
             analysis::recover_without(store, request, release, with_state, None, progress)?;
-        recovered.outcome.findings.splice(0..0, signs);
+        recovered.outcome.findings.splice(0..0, version_findings);
         if let Some(at) = request.at.filter(|_| recovered.outcome.end.is_loaded()) {
-            let blocked = analysis::retention::blocked_finding(store, &recovered, at);
+            let blocked = analysis::retention::blocked_retention_finding(store, &recovered, at);
             recovered.outcome.findings.extend(blocked);
         }
         Ok(recovered)
@@ -173,17 +174,17 @@ impl broker::Broker for Kafka {
         Ok(analysis::preview(store, request, &release)?)
     }
 
-    /// The listing cannot show how many bytes startup reads. File contents may also point to a later release than the file names do; in
-    /// that case only the first step, the check for the clean shutdown file, is certain.
+    /// Previews startup from file names and sizes alone, so the number of bytes to read is left unknown. File contents may point to a later
+    /// release than the names do. If that is possible, only the first step, the check for the clean shutdown file, is returned.
     fn glance(&self, listed: &Store, request: &RecoveryOptions) -> Result<Preview, BadRequest> {
         let (release, _) = Release::choose(request.release.as_deref(), listed, detect_release)?;
-        let mut glanced = analysis::preview(listed, request, &release)?;
-        glanced.reads = None;
+        let mut preview = analysis::preview(listed, request, &release)?;
+        preview.reads = None;
         if request.release.is_none() && release.known != Release::assumed().known {
-            glanced.steps.truncate(1);
-            glanced.is_refused = false;
+            preview.steps.truncate(1);
+            preview.is_refused = false;
         }
-        Ok(glanced)
+        Ok(preview)
     }
 
     fn matrix(&self) -> Vec<matrix::TestedRelease> {

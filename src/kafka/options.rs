@@ -21,7 +21,7 @@ pub(crate) struct Options {
     topics: BTreeMap<String, TopicSettings>,
     /// The value of `offsets.retention.minutes`, if it is set.
     offsets_retention: Option<i64>,
-    /// The settings of [`EXPIRATION_SETTINGS`] that are set, in milliseconds.
+    /// The values of those [`EXPIRATION_SETTINGS`] that are configured, in milliseconds.
     expirations: BTreeMap<&'static str, i64>,
     /// Producers whose last timestamp is at or before this time have expired.
     producers_since: Option<i64>,
@@ -166,7 +166,9 @@ impl TopicSettings {
             index_interval_bytes: self.index_interval_bytes,
             segment_index_bytes: pos_of(self.segment_index_bytes),
             preallocated: self.preallocate.then(|| pos_of(self.segment_bytes)),
-            largest_message: policy.checks_largest.then_some(self.max_message_bytes),
+            largest_message: policy
+                .checks_max_message_size
+                .then_some(self.max_message_bytes),
         }
     }
 }
@@ -235,9 +237,9 @@ impl Options {
 
     /// Sets the startup time, which decides which producers have expired. From 3.4, producers have their own expiration setting; earlier
     /// releases keep them as long as transactional ids.
-    pub(super) fn set_startup_time(&mut self, at: i64, has_producers_own: bool) {
+    pub(super) fn set_startup_time(&mut self, at: i64, has_producer_expiration: bool) {
         let [of_transactions, of_producers] = EXPIRATION_SETTINGS;
-        let (setting, usual) = match has_producers_own {
+        let (setting, usual) = match has_producer_expiration {
             true => (of_producers, 24 * HOUR),
             false => (of_transactions, 7 * 24 * HOUR),
         };
@@ -279,7 +281,8 @@ pub(super) fn resolve(
     let (mut ignored, mut offsets_retention) = (Vec::new(), None);
     let mut expirations = BTreeMap::new();
     for (key, value) in &request.settings {
-        // The broker exits on an invalid line in its file. The outcome shows how it would start without that line.
+        // Skip lines of `server.properties` that are unused or invalid. An invalid line makes the broker exit and is reported separately,
+        // so the simulation shows how the broker would start without it.
         let is_used = SETTINGS.contains(&key.as_str());
         if request.is_from_file(key)
             && (!is_used || file::violated_constraint(key, value, request).is_some())

@@ -1,8 +1,9 @@
 //! The supported Kafka releases and how their recovery differs. Each release is a set of policies, so the startup code tests a policy and
 //! never a version number.
 //!
-//! Each row is a release whose real log loader was run on the named scenarios and on random seeds; `also` lists other releases that behaved
-//! identically. An unlisted release uses the nearest earlier row, and the verdict says so.
+//! The real log loader of each supported release was run on the named test scenarios and on randomly generated ones. A release's `also`
+//! list names other releases that behaved identically. An unlisted release uses the rules of the nearest earlier one, and the verdict says
+//! so.
 //!
 //! | release | what changed |
 //! |---|---|
@@ -50,7 +51,7 @@ use crate::recovery::versions::release::{self, RuleSetVersions};
 /// A requested version such as `3.9.2`, together with the supported release whose rules are used for it.
 pub type Release = release::Release<SupportedRelease>;
 
-/// The releases that have rules of their own, oldest first.
+/// The releases whose recovery differs from that of their predecessor, oldest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SupportedRelease {
     R0_8_2,
@@ -147,29 +148,30 @@ pub(crate) enum EpochLoading {
 /// How older releases differ in handling producer state, with the most recently changed behaviour first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ProducerQuirks {
-    /// The last stable offset recorded for an aborted transaction comes from the first open transaction, even if that is the same
-    /// producer's.
-    pub waits_for_own: bool,
+    /// The last stable offset in an aborted transaction's index entry is the start of the first other open transaction, even if the same
+    /// producer owns it. Otherwise only other producers' transactions count.
+    pub counts_own_transactions: bool,
     /// The number of offsets in a batch is derived from its sequence numbers.
     pub counts_sequences: bool,
     /// Overwriting a snapshot truncates the file to its new length.
     pub shortens_snapshots: bool,
     /// A control batch without records fails startup.
     pub empty_marker_throws: bool,
-    pub replay: ReplaySnapshots,
+    pub replay: ReplaySnapshotPolicy,
     /// Only the last batch or marker of each producer is kept.
     pub keeps_one_batch: bool,
     /// A snapshot that is truncated or has an unknown version fails startup.
-    pub bad_snapshot_refuses: bool,
+    pub bad_snapshot_is_fatal: bool,
     /// A producer that has no batch in a snapshot is loaded with one batch that has no sequence numbers.
-    pub holds_no_batch_as_one: bool,
-    /// The rebuild's target offset limits the read of every segment, not only of the segment that contains that offset.
+    pub loads_placeholder_batch: bool,
+    /// When producer state is rebuilt, the end offset of the replay is looked up in every segment and limits how far each is read.
+    /// Otherwise it limits only the segment that contains it.
     pub reads_each_segment_to_offset: bool,
 }
 
 /// Which snapshots a release writes while it rebuilds producer state, either up to a segment or for the entire log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ReplaySnapshots {
+pub(crate) enum ReplaySnapshotPolicy {
     /// A snapshot is written at each segment, but none at the end of the replay.
     WithoutLast,
     /// A snapshot is written at each segment and at the end of a replay up to a segment, but none at the log end.
@@ -180,7 +182,7 @@ pub(crate) enum ReplaySnapshots {
 
 /// The hash table implementation that holds the producers. It determines their order in a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ProducerTable {
+pub(crate) enum ProducerHashTable {
     Scala2_12,
     Scala2_13,
     Java,
@@ -192,23 +194,23 @@ pub(crate) struct LegacyPolicy {
     /// A missing offset index is rebuilt from the log. Otherwise it stays empty.
     pub rebuilds_missing_index: bool,
     pub has_time_index: bool,
-    /// A missing time index is created with no capacity, until its segment becomes the active one.
-    pub cuts_new_time_index: bool,
+    /// A missing time index is created with size 0, and grows only when its segment becomes the active one.
+    pub creates_empty_time_index: bool,
     pub deleted: DeletedDirParsing,
     /// A size below the smallest message fails an offset search at once, and not only when the search has to skip that message.
-    pub minds_size_first: bool,
+    pub checks_size_first: bool,
     /// A `.swap` segment replaces all segments that it covers. Otherwise it is just renamed to the segment of the same name.
     pub replaces_swapped: bool,
     /// Indexes are checked before recovery and rebuilt if corrupt. Otherwise they are checked afterwards, and a corrupt one fails startup.
     pub checks_indexes_first: bool,
     /// An unreadable recovery point checkpoint fails startup.
-    pub bad_checkpoint_refuses: bool,
+    pub bad_checkpoint_is_fatal: bool,
 }
 
 /// How a release parses the name of a folder that ends in `-delete`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DeletedDirParsing {
-    /// The name is parsed like any other, which fails because the partition is not a number.
+    /// The release does not know the suffix. It parses the name like any other, which fails because the partition is not a number.
     Unknown,
     /// The partition's name ends at the first dot, so a topic with a dot in its name fails startup.
     ToFirstDot,
@@ -227,7 +229,7 @@ pub(crate) enum CoordinatorPolicy {
     /// From 2.1: offsets expire a fixed time after the group's last member leaves.
     Manager,
     /// From 3.5: records written by a newer release are skipped.
-    ManagerOfDowngrades,
+    ManagerSkippingUnknown,
     /// From 4.0: each partition has a state machine. A partition that fails to load serves no group.
     Shards,
 }
@@ -249,7 +251,7 @@ impl CoordinatorPolicy {
 
     /// Returns true if records of an unknown type or version are skipped.
     pub fn skips_unknown_records(self) -> bool {
-        matches!(self, Self::ManagerOfDowngrades | Self::Shards)
+        matches!(self, Self::ManagerSkippingUnknown | Self::Shards)
     }
 
     /// Returns the newest value version of an offset commit or group record that the coordinator can read.
@@ -258,7 +260,7 @@ impl CoordinatorPolicy {
             Self::Offsets => 0,
             Self::OffsetsAndGroups | Self::PerCommitExpiry => 1,
             Self::Manager => 3,
-            Self::ManagerOfDowngrades | Self::Shards => 4,
+            Self::ManagerSkippingUnknown | Self::Shards => 4,
         }
     }
 
@@ -280,28 +282,28 @@ pub(crate) struct Policy {
     pub old: Option<LegacyPolicy>,
     pub read_mode: SegmentReadMode,
     pub entries: OffsetIndexing,
-    pub old_producers: ProducerQuirks,
+    pub producer_quirks: ProducerQuirks,
     /// An empty log begins at the checkpointed log start offset. Otherwise it begins at 0.
     pub begins_at_log_start: bool,
     pub epochs: EpochLoading,
-    /// A segment that is split during loading leaves its files on disk, marked for deletion.
+    /// When a segment is split during loading, its original files stay on disk with the `.deleted` suffix.
     pub split_leaves_files: bool,
     /// Invalid UTF-8 in a text file is decoded as replacement characters instead of causing an error.
-    pub reads_any_text: bool,
+    pub tolerates_invalid_utf8: bool,
     /// The release recognises `-future` folders.
     pub knows_future: bool,
     /// A failing log directory goes offline. Otherwise the failure ends startup.
-    pub gives_up_directories: bool,
-    /// The end offset of a log that is marked for deletion is read. Otherwise it is 0.
+    pub takes_directories_offline: bool,
+    /// The log end offset of a partition in a `-delete` folder is read from its last segment. Otherwise it is 0.
     pub reads_end_of_deleted: bool,
     /// The clean shutdown file is deleted after loading instead of before.
-    pub flag_removed_after_loading: bool,
+    pub removes_shutdown_file_after_loading: bool,
     /// After recovery, the recovery point moves to the log end offset, with or without damage. Otherwise it is unchanged.
-    pub walk_moves_recovery_point: bool,
+    pub advances_recovery_point: bool,
     /// When all segments are deleted because the log start offset is after the end, leader epochs and producer state are cleared too.
-    pub empties_all_with_segments: bool,
+    pub clears_state_with_segments: bool,
     /// Recovery treats a message larger than `max.message.bytes` as corrupt.
-    pub checks_largest: bool,
+    pub checks_max_message_size: bool,
     pub swap: SwapFileHandling,
     /// Leader epochs are truncated to the log start offset after loading, and not to the checkpointed one.
     pub epochs_begin_at_first_segment: bool,
@@ -314,11 +316,12 @@ pub(crate) struct Policy {
     pub indexes: IndexMapping,
     /// The lowest leader epoch that segment recovery restores.
     pub first_epoch: i32,
-    /// The producer state before a recovered segment is rebuilt as if each segment were the first.
+    /// While producer state is rebuilt up to a segment that needs recovery, each replayed segment starts from empty producer entries and
+    /// ignores what earlier segments established.
     pub replays_by_segment: bool,
-    /// A marker with no preceding records ends a transaction that begins at the marker itself.
+    /// A transaction marker whose producer has no open transaction completes an empty transaction that begins at the marker.
     pub ends_empty_transactions: bool,
-    pub table: ProducerTable,
+    pub table: ProducerHashTable,
     /// Markers keep a producer's state alive. Otherwise the state is dropped with the producer's last record, and markers do not update its
     /// last timestamp.
     pub markers_keep_producers: bool,
@@ -336,14 +339,14 @@ pub(crate) struct Policy {
     pub reads_from_base: bool,
     /// Only the first byte of an aborted transaction's two-byte version is read.
     pub reads_only_first_version_byte: bool,
-    /// An append considers an index entry for each batch, instead of once for the entire append.
+    /// An append checks after each batch whether an index entry is due. Otherwise it checks once for the entire append.
     pub index_by_batch: bool,
     /// A clean shutdown flushes even if the recovery point equals the log end offset.
     pub always_flushes: bool,
     /// The contents of `.kafka_cleanshutdown`.
     pub clean_shutdown_content: &'static str,
-    /// The topic of the KRaft metadata log. `LogManager` has to skip it, so it parses all folder names before it loads any log. If this is
-    /// `None`, each name is parsed by the job that loads the folder.
+    /// The topic of the KRaft metadata log, or `None` before KRaft. `LogManager` has to skip this topic, so it parses all folder names
+    /// before it loads any log. Before KRaft, each name is parsed by the job that loads the folder.
     pub metadata_topic: Option<&'static str>,
     /// Truncated leader epochs are written to their file after loading has finished.
     pub epochs_flush_later: bool,
@@ -491,30 +494,30 @@ impl SupportedRelease {
         let of_2_8 = Policy {
             release: self,
             old: None,
-            read_mode: SegmentReadMode::BatchesByOldZstd,
+            read_mode: SegmentReadMode::BatchesWithLenientZstd,
             entries: OffsetIndexing::LastFromEnd,
-            old_producers: ProducerQuirks {
-                waits_for_own: false,
+            producer_quirks: ProducerQuirks {
+                counts_own_transactions: false,
                 counts_sequences: false,
                 shortens_snapshots: false,
                 empty_marker_throws: false,
-                replay: ReplaySnapshots::Complete,
+                replay: ReplaySnapshotPolicy::Complete,
                 keeps_one_batch: false,
-                bad_snapshot_refuses: false,
-                holds_no_batch_as_one: false,
+                bad_snapshot_is_fatal: false,
+                loads_placeholder_batch: false,
                 reads_each_segment_to_offset: false,
             },
             begins_at_log_start: true,
             epochs: EpochLoading::OneByOne,
             split_leaves_files: false,
-            reads_any_text: false,
+            tolerates_invalid_utf8: false,
             knows_future: true,
-            gives_up_directories: true,
+            takes_directories_offline: true,
             reads_end_of_deleted: false,
-            flag_removed_after_loading: false,
-            walk_moves_recovery_point: false,
-            empties_all_with_segments: true,
-            checks_largest: false,
+            removes_shutdown_file_after_loading: false,
+            advances_recovery_point: false,
+            clears_state_with_segments: true,
+            checks_max_message_size: false,
             swap: SwapFileHandling::Recovered,
             epochs_begin_at_first_segment: true,
             epochs_from_rebuilds: false,
@@ -524,7 +527,7 @@ impl SupportedRelease {
             first_epoch: 0,
             replays_by_segment: false,
             ends_empty_transactions: false,
-            table: ProducerTable::Scala2_13,
+            table: ProducerHashTable::Scala2_13,
             markers_keep_producers: true,
             logs_every_missing_index: true,
             bad_number_is_malformed: true,
@@ -545,7 +548,7 @@ impl SupportedRelease {
             coordinator: CoordinatorPolicy::Manager,
         };
         let of_3_9 = Policy {
-            table: ProducerTable::Java,
+            table: ProducerHashTable::Java,
             read_mode: SegmentReadMode::Batches,
             swap: SwapFileHandling::Renamed,
             epochs_begin_at_first_segment: false,
@@ -564,7 +567,7 @@ impl SupportedRelease {
             knows_stray: true,
             renames_strays: true,
             has_local_log_start: true,
-            coordinator: CoordinatorPolicy::ManagerOfDowngrades,
+            coordinator: CoordinatorPolicy::ManagerSkippingUnknown,
             ..of_2_8
         };
         let of_3_6 = Policy {
@@ -578,8 +581,8 @@ impl SupportedRelease {
             ..of_3_6
         };
         let of_3_4 = Policy {
-            table: ProducerTable::Scala2_13,
-            read_mode: SegmentReadMode::BatchesByOldZstd,
+            table: ProducerHashTable::Scala2_13,
+            read_mode: SegmentReadMode::BatchesWithLenientZstd,
             knows_remote_cache: false,
             coordinator: CoordinatorPolicy::Manager,
             ..of_3_5
@@ -596,9 +599,9 @@ impl SupportedRelease {
             ..of_3_9
         };
         let of_2_7 = Policy {
-            flag_removed_after_loading: true,
-            walk_moves_recovery_point: true,
-            empties_all_with_segments: false,
+            removes_shutdown_file_after_loading: true,
+            advances_recovery_point: true,
+            clears_state_with_segments: false,
             metadata_topic: None,
             replays_by_segment: true,
             ends_empty_transactions: true,
@@ -618,17 +621,17 @@ impl SupportedRelease {
         };
         let of_2_4 = Policy {
             markers_keep_producers: false,
-            old_producers: ProducerQuirks {
-                holds_no_batch_as_one: true,
-                ..of_2_5.old_producers
+            producer_quirks: ProducerQuirks {
+                loads_placeholder_batch: true,
+                ..of_2_5.producer_quirks
             },
             ..of_2_5
         };
         let of_2_3 = Policy {
-            table: ProducerTable::Scala2_12,
-            old_producers: ProducerQuirks {
+            table: ProducerHashTable::Scala2_12,
+            producer_quirks: ProducerQuirks {
                 reads_each_segment_to_offset: true,
-                ..of_2_4.old_producers
+                ..of_2_4.producer_quirks
             },
             ..of_2_4
         };
@@ -638,27 +641,27 @@ impl SupportedRelease {
         };
         let of_2_1 = Policy {
             begins_at_log_start: false,
-            old_producers: ProducerQuirks {
-                waits_for_own: true,
-                ..of_2_2.old_producers
+            producer_quirks: ProducerQuirks {
+                counts_own_transactions: true,
+                ..of_2_2.producer_quirks
             },
             ..of_2_2
         };
         let of_2_1_0 = Policy {
             first_epoch: 0,
-            old_producers: ProducerQuirks {
+            producer_quirks: ProducerQuirks {
                 counts_sequences: true,
-                ..of_2_1.old_producers
+                ..of_2_1.producer_quirks
             },
             ..of_2_1
         };
         let of_2_0 = Policy {
             read_mode: SegmentReadMode::BatchesWithoutZstd,
             entries: OffsetIndexing::Last,
-            reads_any_text: true,
-            old_producers: ProducerQuirks {
+            tolerates_invalid_utf8: true,
+            producer_quirks: ProducerQuirks {
                 shortens_snapshots: true,
-                ..of_2_1_0.old_producers
+                ..of_2_1_0.producer_quirks
             },
             coordinator: CoordinatorPolicy::PerCommitExpiry,
             ..of_2_1_0
@@ -666,17 +669,17 @@ impl SupportedRelease {
         let of_2_0_0 = Policy {
             epochs: EpochLoading::Appended,
             split_leaves_files: true,
-            old_producers: ProducerQuirks {
+            producer_quirks: ProducerQuirks {
                 empty_marker_throws: true,
-                ..of_2_0.old_producers
+                ..of_2_0.producer_quirks
             },
             ..of_2_0
         };
         let of_1_1 = Policy {
             entries: OffsetIndexing::First,
-            old_producers: ProducerQuirks {
-                replay: ReplaySnapshots::WithoutLogEnd,
-                ..of_2_0_0.old_producers
+            producer_quirks: ProducerQuirks {
+                replay: ReplaySnapshotPolicy::WithoutLogEnd,
+                ..of_2_0_0.producer_quirks
             },
             ..of_2_0_0
         };
@@ -690,52 +693,52 @@ impl SupportedRelease {
             ..of_1_1_0
         };
         let of_0_11 = Policy {
-            gives_up_directories: false,
+            takes_directories_offline: false,
             reads_end_of_deleted: true,
-            walk_moves_recovery_point: false,
-            old_producers: ProducerQuirks {
-                replay: ReplaySnapshots::WithoutLast,
+            advances_recovery_point: false,
+            producer_quirks: ProducerQuirks {
+                replay: ReplaySnapshotPolicy::WithoutLast,
                 keeps_one_batch: true,
-                ..of_1_0.old_producers
+                ..of_1_0.producer_quirks
             },
             ..of_1_0
         };
         let old_of_0_10 = LegacyPolicy {
             rebuilds_missing_index: true,
             has_time_index: true,
-            cuts_new_time_index: true,
+            creates_empty_time_index: true,
             deleted: DeletedDirParsing::ToLastDot,
-            minds_size_first: true,
+            checks_size_first: true,
             replaces_swapped: true,
             checks_indexes_first: true,
-            bad_checkpoint_refuses: false,
+            bad_checkpoint_is_fatal: false,
         };
         let of_0_10 = Policy {
             old: Some(old_of_0_10),
             read_mode: SegmentReadMode::Messages,
             entries: OffsetIndexing::First,
-            reads_any_text: true,
-            gives_up_directories: false,
-            checks_largest: true,
-            flag_removed_after_loading: true,
+            tolerates_invalid_utf8: true,
+            takes_directories_offline: false,
+            checks_max_message_size: true,
+            removes_shutdown_file_after_loading: true,
             metadata_topic: None,
             coordinator: CoordinatorPolicy::PerCommitExpiry,
             ..of_2_8
         };
         let old_of_0_10_1 = LegacyPolicy {
-            cuts_new_time_index: false,
+            creates_empty_time_index: false,
             deleted: DeletedDirParsing::Unknown,
             ..old_of_0_10
         };
         let of_0_10_1 = Policy {
             old: Some(old_of_0_10_1),
-            read_mode: SegmentReadMode::MessagesToTheFirstShort,
+            read_mode: SegmentReadMode::MessagesUntilShortLength,
             ..of_0_10
         };
         let old_of_0_10_0 = LegacyPolicy {
             rebuilds_missing_index: false,
             has_time_index: false,
-            minds_size_first: false,
+            checks_size_first: false,
             ..old_of_0_10_1
         };
         match self {
@@ -744,22 +747,22 @@ impl SupportedRelease {
                     rebuilds_missing_index: true,
                     replaces_swapped: false,
                     checks_indexes_first: false,
-                    bad_checkpoint_refuses: true,
+                    bad_checkpoint_is_fatal: true,
                     ..old_of_0_10_0
                 }),
-                read_mode: SegmentReadMode::UnpackedMessages,
+                read_mode: SegmentReadMode::EagerV0Messages,
                 coordinator: CoordinatorPolicy::Offsets,
                 ..of_0_10_1
             },
             Self::R0_9_0 => Policy {
                 old: Some(old_of_0_10_0),
-                read_mode: SegmentReadMode::OldestMessages,
+                read_mode: SegmentReadMode::LazyV0Messages,
                 coordinator: CoordinatorPolicy::OffsetsAndGroups,
                 ..of_0_10_1
             },
             Self::R0_10_0_0 => Policy {
                 old: Some(old_of_0_10_0),
-                read_mode: SegmentReadMode::MessagesOneByOneInV0,
+                read_mode: SegmentReadMode::MessagesWithLazyV0,
                 coordinator: CoordinatorPolicy::OffsetsAndGroups,
                 ..of_0_10_1
             },
@@ -775,14 +778,14 @@ impl SupportedRelease {
                     deleted: DeletedDirParsing::ToFirstDot,
                     ..old_of_0_10
                 }),
-                read_mode: SegmentReadMode::MessagesUpToCuts,
+                read_mode: SegmentReadMode::MessagesAcceptingTruncation,
                 ..of_0_10
             },
             Self::R0_10_2 => of_0_10,
             Self::R0_11_0_0 => Policy {
-                old_producers: ProducerQuirks {
-                    bad_snapshot_refuses: true,
-                    ..of_0_11.old_producers
+                producer_quirks: ProducerQuirks {
+                    bad_snapshot_is_fatal: true,
+                    ..of_0_11.producer_quirks
                 },
                 ..of_0_11
             },
@@ -839,7 +842,7 @@ pub(crate) enum SegmentReadMode {
     /// From 3.5: record batches of all formats.
     Batches,
     /// 2.1 to 3.4: record batches. The zstd library ignores a few bytes after the last frame.
-    BatchesByOldZstd,
+    BatchesWithLenientZstd,
     /// 1.1.1 and 2.0: record batches, without zstd.
     BatchesWithoutZstd,
     /// 0.11 to 1.1.0: record batches, without zstd. A size near 2 GiB passes the bounds check, and reading that batch fails startup.
@@ -847,34 +850,35 @@ pub(crate) enum SegmentReadMode {
     /// 0.10.2.2: v0 and v1 messages.
     Messages,
     /// 0.10.2.0 and 0.10.2.1: messages. A truncated compressed stream counts as complete.
-    MessagesUpToCuts,
+    MessagesAcceptingTruncation,
     /// 0.10.1: messages. A length below the minimum silently ends the segment.
-    MessagesToTheFirstShort,
+    MessagesUntilShortLength,
     /// 0.10.0.1: like 0.10.1, and the messages in a wrapper must have the wrapper's magic.
     MessagesOfOneMagic,
     /// 0.10.0.0: like 0.10.0.1, but a v0 wrapper is decompressed lazily.
-    MessagesOneByOneInV0,
+    MessagesWithLazyV0,
     /// 0.9: like 0.10.0.0, with v0 messages only.
-    OldestMessages,
+    LazyV0Messages,
     /// 0.8: like 0.9, but reading the first message of a wrapper decompresses all of them.
-    UnpackedMessages,
+    EagerV0Messages,
 }
 
 impl SegmentReadMode {
     /// Returns true if the release predates record batches and reads only v0 and v1 messages.
     pub fn is_legacy(self) -> bool {
-        self.ends_at_short_length() || matches!(self, Self::Messages | Self::MessagesUpToCuts)
+        self.ends_at_short_length()
+            || matches!(self, Self::Messages | Self::MessagesAcceptingTruncation)
     }
 
     /// Returns true if a length below the minimum ends the segment without an error.
     pub fn ends_at_short_length(self) -> bool {
         matches!(
             self,
-            Self::MessagesToTheFirstShort
+            Self::MessagesUntilShortLength
                 | Self::MessagesOfOneMagic
-                | Self::MessagesOneByOneInV0
-                | Self::OldestMessages
-                | Self::UnpackedMessages
+                | Self::MessagesWithLazyV0
+                | Self::LazyV0Messages
+                | Self::EagerV0Messages
         )
     }
 

@@ -31,8 +31,8 @@ const MAX_FETCH_BYTES: u64 = 1 << 20;
 pub(crate) struct DeliveredOffsets {
     pub offsets: OffsetSet,
     /// The received offsets that are transaction markers, which the client does not pass to the application.
-    ends: OffsetSet,
-    /// The offsets at which the consumer is stuck until it is moved on.
+    markers: OffsetSet,
+    /// The offsets that the consumer cannot get past unless an operator skips them.
     pub stops: OffsetSet,
 }
 
@@ -49,7 +49,7 @@ pub(crate) struct ServedPartition {
     pub replication: Replication,
     /// The start offset of each leader epoch.
     pub epochs: BTreeMap<i32, i64>,
-    /// True if the partition is a stray, which is loaded but not served.
+    /// True if the cluster metadata does not assign the partition to this broker, which loads it but does not serve it.
     pub is_stray: bool,
 }
 
@@ -91,9 +91,9 @@ pub(crate) struct LoadedBroker {
     pub options: Options,
     pub policy: Policy,
     pub rules: ActiveRules<'static>,
-    /// See [`Replicas::has_other_controllers`].
+    /// True if another controller can resend any metadata that this node truncates. See [`Replicas::has_other_controllers`].
     pub has_other_controllers: bool,
-    /// Metadata records that a repair has replaced without knowing what they were.
+    /// The number of destroyed metadata records that a repair has replaced with placeholders.
     pub replaced_metadata: u64,
 }
 
@@ -163,9 +163,9 @@ impl FetchedRange {
 
 struct Consumer {
     position: i64,
-    given: DeliveredOffsets,
-    /// The file and position of the last batch that yielded no record, and the offset from which it failed. This avoids decoding the batch
-    /// again for each of its offsets.
+    delivered: DeliveredOffsets,
+    /// The last batch that failed to yield a record: its file, its position, and the fetch offset at which it failed. Remembering it avoids
+    /// decoding the batch again for each of its offsets.
     empty: Option<(StorePath, u64, i64)>,
     /// The worker threads that decode the current segment. They are reused from one fetch to the next.
     ahead: Option<(StorePath, Option<VerifiedBatches>)>,
@@ -174,61 +174,61 @@ struct Consumer {
 /// The reason why a consumer cannot advance.
 enum ConsumerError {
     /// The broker or the client throws an exception.
-    Here,
+    Stuck,
     /// An input file could not be read.
-    Unread(ReadError),
+    Read(ReadError),
 }
 
 impl From<BrokerException> for ConsumerError {
     fn from(thrown: BrokerException) -> Self {
         match thrown {
-            BrokerException::Read(error) => Self::Unread(error),
-            _ => Self::Here,
+            BrokerException::Read(error) => Self::Read(error),
+            _ => Self::Stuck,
         }
     }
 }
 
-/// Reads a partition from its log start offset to its end. `known` holds the offsets of intact batches. After many offsets that yield
-/// nothing, the consumer jumps to the next of them, because a damaged offset can be arbitrarily large.
+/// Reads a partition from its log start offset to its end, as a consumer does. `intact` holds the offsets of intact batches. A damaged
+/// header can claim an arbitrarily large offset, so after many empty fetches the consumer jumps to the next intact offset.
 pub(crate) fn consume(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
-    known: &OffsetSet,
+    intact: &OffsetSet,
 ) -> Result<DeliveredOffsets, ReadError> {
     const MAX_EMPTY_FETCHES: u32 = 4096;
     let mut consumer = Consumer {
         position: log.start,
-        given: DeliveredOffsets::default(),
+        delivered: DeliveredOffsets::default(),
         empty: None,
         ahead: None,
     };
-    let mut in_vain = 0;
+    let mut empty_fetches = 0;
     // Decreasing offsets can send the consumer back, so visited offsets are tracked to avoid a loop.
-    let mut been = OffsetSet::default();
-    while consumer.position < log.end && !been.contains(consumer.position) {
+    let mut visited = OffsetSet::default();
+    while consumer.position < log.end && !visited.contains(consumer.position) {
         let from = consumer.position;
-        been.add(from, from);
-        if let Err(ConsumerError::Unread(error)) = consumer.poll(broker, log, MAX_FETCH_BYTES) {
+        visited.add(from, from);
+        if let Err(ConsumerError::Read(error)) = consumer.poll(broker, log, MAX_FETCH_BYTES) {
             return Err(error);
         }
         // After any progress the consumer fetches again, even if this fetch ended in an error.
         if consumer.position != from {
-            in_vain = 0;
+            empty_fetches = 0;
             continue;
         }
         let last = consumer.last_blocked_offset(broker, log)?;
-        consumer.given.stops.add(from, last);
-        been.add(from, last);
+        consumer.delivered.stops.add(from, last);
+        visited.add(from, last);
         consumer.position = last.saturating_add(1);
-        in_vain = MAX_EMPTY_FETCHES.min(in_vain).saturating_add(1);
-        if in_vain > MAX_EMPTY_FETCHES {
-            match known.first_at_or_after(consumer.position) {
+        empty_fetches = MAX_EMPTY_FETCHES.min(empty_fetches).saturating_add(1);
+        if empty_fetches > MAX_EMPTY_FETCHES {
+            match intact.first_at_or_after(consumer.position) {
                 Some(next) => consumer.position = next,
                 None => break,
             }
         }
     }
-    Ok(consumer.given)
+    Ok(consumer.delivered)
 }
 
 /// Returns the offset of the first record that a consumer receives when it resumes at `offset`, or the log end offset if it has to wait.
@@ -240,18 +240,18 @@ pub(crate) fn first_delivered_offset(
 ) -> Result<Option<i64>, ReadError> {
     let mut consumer = Consumer {
         position: offset,
-        given: DeliveredOffsets::default(),
+        delivered: DeliveredOffsets::default(),
         empty: None,
         ahead: None,
     };
     while consumer.position < log.end {
         let from = consumer.position;
         let polled = consumer.poll(broker, log, 1);
-        if let Err(ConsumerError::Unread(error)) = polled {
+        if let Err(ConsumerError::Read(error)) = polled {
             return Err(error);
         }
-        let first = consumer.given.offsets.first_at_or_after(from);
-        if let Some(first) = first.filter(|first| !consumer.given.ends.contains(*first)) {
+        let first = consumer.delivered.offsets.first_at_or_after(from);
+        if let Some(first) = first.filter(|first| !consumer.delivered.markers.contains(*first)) {
             return Ok(Some(first));
         }
         if polled.is_err() || consumer.position <= from {
@@ -268,7 +268,7 @@ fn with_batch_at<T>(
     offset: i64,
     read: impl Fn(&mut BatchReader<'_>, &Batch) -> StartupResult<T>,
 ) -> Result<Option<T>, ReadError> {
-    let mut look = || {
+    let mut read_first_batch = || {
         let Some(fetched) = fetch(broker, log, offset, 1)? else {
             return Ok(None);
         };
@@ -276,7 +276,7 @@ fn with_batch_at<T>(
         let batch = batches.next()?;
         batch.map(|batch| read(&mut batches, &batch)).transpose()
     };
-    match look() {
+    match read_first_batch() {
         Ok(value) => Ok(value),
         Err(BrokerException::Read(error)) => Err(error),
         Err(_) => Ok(None),
@@ -316,7 +316,7 @@ pub(crate) fn last_stable_offset(
 pub(crate) fn can_consume_next_batch(batches: &mut BatchReader<'_>) -> Result<bool, ReadError> {
     let mut consumer = Consumer {
         position: i64::MIN,
-        given: DeliveredOffsets::default(),
+        delivered: DeliveredOffsets::default(),
         empty: None,
         ahead: None,
     };
@@ -327,13 +327,13 @@ pub(crate) fn can_consume_next_batch(batches: &mut BatchReader<'_>) -> Result<bo
     };
     match decoded {
         Ok(()) => Ok(true),
-        Err(ConsumerError::Here) => Ok(false),
-        Err(ConsumerError::Unread(error)) => Err(error),
+        Err(ConsumerError::Stuck) => Ok(false),
+        Err(ConsumerError::Read(error)) => Err(error),
     }
 }
 
-/// Fetches up to `max_bytes` bytes, but at least one batch. The search begins in the last segment whose base offset is at or below `offset`, and
-/// continues in later segments until one has a batch.
+/// Fetches up to `max_bytes` bytes, but at least one batch. The search begins in the last segment whose base offset is at or below
+/// `offset`, and continues in later segments until one has a batch.
 pub(crate) fn fetch(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
@@ -360,8 +360,8 @@ pub(crate) fn fetch(
 }
 
 impl Consumer {
-    /// Returns the last offset for which the broker sends the batch that blocks the consumer. A few damaged bytes can claim billions of
-    /// offsets, so this uses a binary search: a higher offset never yields an earlier batch.
+    /// Returns the highest fetch offset for which the broker still sends the batch that blocks the consumer. A few damaged bytes can claim
+    /// billions of offsets, so this uses a binary search, which works because a higher offset never yields an earlier batch.
     fn last_blocked_offset(
         &self,
         broker: &mut StartupContext<'_>,
@@ -373,8 +373,8 @@ impl Consumer {
         };
         let mut last_if_sent = |offset| {
             with_batch_at(broker, log, offset, |batches, batch| {
-                let is_it = (batches.path(), batch.position) == (path, *position);
-                Ok(is_it.then_some(batch.last_offset(path)?))
+                let is_blocking_batch = (batches.path(), batch.position) == (path, *position);
+                Ok(is_blocking_batch.then_some(batch.last_offset(path)?))
             })
         };
         let Some(last) = last_if_sent(same)?.flatten() else {
@@ -436,12 +436,12 @@ impl Consumer {
             && (known, *position) == (path, batch.position)
             && *offset <= from
         {
-            return Err(ConsumerError::Here);
+            return Err(ConsumerError::Stuck);
         }
         let path = path.clone();
         let taken = self.consume_batch(batches, batch);
-        // Each legacy message has its own checksum, so messages after a corrupt one can still be read.
-        if batch.is_v2() && matches!(taken, Err(ConsumerError::Here)) && self.position == from {
+        // Remember only a failed v2 batch. Each legacy message has its own checksum, so messages after a corrupt one can still be read.
+        if batch.is_v2() && matches!(taken, Err(ConsumerError::Stuck)) && self.position == from {
             self.empty = Some((path, batch.position, from));
         }
         taken
@@ -454,7 +454,7 @@ impl Consumer {
         batch: &Batch,
     ) -> Result<(), ConsumerError> {
         if !batch.has_known_magic() {
-            return Err(ConsumerError::Here);
+            return Err(ConsumerError::Stuck);
         }
         if !batch.is_v2() {
             for (offset, crc_valid) in batches.messages(batch)? {
@@ -462,13 +462,13 @@ impl Consumer {
             }
             return Ok(());
         }
-        if batches.is_known_dense(batch) {
+        if batches.is_known_to_have_every_offset(batch) {
             let last = batch.last_offset(batches.path())?;
             if batch.is_control() {
-                self.given.ends.add(batch.offset, last);
+                self.delivered.markers.add(batch.offset, last);
             }
             if last >= self.position {
-                self.given
+                self.delivered
                     .offsets
                     .add(batch.offset.max(self.position), last);
                 self.position = last.saturating_add(1);
@@ -484,10 +484,10 @@ impl Consumer {
         for record in &read.records {
             self.consume_record(record.offset, true)?;
             if batch.is_control() {
-                self.given.ends.add(record.offset, record.offset);
+                self.delivered.markers.add(record.offset, record.offset);
             }
         }
-        read.fault.map_or(Ok(()), |_| Err(ConsumerError::Here))
+        read.fault.map_or(Ok(()), |_| Err(ConsumerError::Stuck))
     }
 
     fn consume_record(&mut self, offset: i64, crc_valid: bool) -> Result<(), ConsumerError> {
@@ -495,9 +495,9 @@ impl Consumer {
             return Ok(());
         }
         if !crc_valid {
-            return Err(ConsumerError::Here);
+            return Err(ConsumerError::Stuck);
         }
-        self.given.offsets.add(offset, offset);
+        self.delivered.offsets.add(offset, offset);
         self.position = offset.saturating_add(1);
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! What the transaction coordinator decided, according to the partitions of `__transaction_state` on this node.
+//! Reads the transaction coordinator's commit and abort decisions from the partitions of `__transaction_state` on this node.
 
 use super::offset_evidence::intact_batch_at;
 use crate::kafka::contents::next_batch::IntactBatchFinder;
@@ -10,7 +10,8 @@ use crate::store::{ReadError, Store};
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-/// A producer stamps a record before it adds the partition to its transaction, and its clock may differ a little from the broker's.
+/// How much earlier than its transaction's start a record's timestamp may be. A producer stamps a record before it adds the partition to
+/// the transaction, and its clock may differ a little from the broker's.
 const CLOCK_SLACK_MS: i64 = 5000;
 
 /// One transaction as the coordinator knows it.
@@ -18,11 +19,11 @@ const CLOCK_SLACK_MS: i64 = 5000;
 pub(crate) struct TransactionDecision {
     partitions: Vec<(String, i32)>,
     started_ms: i64,
-    /// `i64::MAX` while the transaction is ongoing.
+    /// When the coordinator decided to commit or abort, or `i64::MAX` while the transaction is ongoing.
     decided_ms: i64,
-    /// `None` while the transaction is ongoing.
+    /// True for a commit, false for an abort, and `None` while the transaction is ongoing.
     pub commit: Option<bool>,
-    /// The coordinator has written all markers and will not write them again.
+    /// True if the coordinator has written all markers and will not write them again.
     pub is_complete: bool,
 }
 
@@ -66,9 +67,9 @@ impl<'s> CoordinatorLog<'s> {
 
     /// Returns the transaction that a batch with the timestamp `time_ms` belongs to.
     ///
-    /// Producers may set any timestamp, so `time_ms` counts only if it falls within the transaction. `previous_marker_ms` is the broker's
-    /// timestamp on the producer's last marker before the batch. It identifies the transaction too, provided that the coordinator's log goes
-    /// back that far. Returns `None` if the two times lead to different outcomes.
+    /// Two times can identify the transaction. `time_ms` does so only if it falls within the transaction, because producers may set any
+    /// timestamp. `previous_marker_ms`, the broker's timestamp on the producer's last marker before the batch, does so if the coordinator's
+    /// log goes back that far. Returns `None` if the two times lead to different outcomes.
     pub fn find(
         &self,
         producer: i64,
@@ -126,7 +127,8 @@ fn read_decisions(store: &Store) -> Result<BTreeMap<i64, Vec<TransactionDecision
 }
 
 fn apply_record(decisions: &mut Vec<TransactionDecision>, record: TransactionRecord) {
-    // Records of one transaction share its start time. If the times differ, the records that ended the previous one are lost.
+    // All records of one transaction have the same start time. If an incomplete transaction is followed by a record with another start
+    // time, the records that completed it are lost.
     let current =
         decisions.pop_if(|last| !last.is_complete && last.started_ms == record.started_ms);
     if let Some(previous) = decisions.last_mut() {

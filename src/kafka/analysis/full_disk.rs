@@ -11,7 +11,7 @@ use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The suffix of a new text file until it is complete and replaces the old one.
+/// The suffix of the temporary file that the broker writes and then renames to replace a text file.
 const TEMP_SUFFIX: &str = ".tmp";
 /// The size of an empty producer snapshot: version, checksum and count.
 const MIN_SNAPSHOT_BYTES: u64 = 10;
@@ -43,27 +43,26 @@ pub(crate) fn half_written_findings(
         }
     }
     if is_full {
-        for dead in deletable_files(store, log_starts) {
-            let place = Location::whole(&dead.path, dead.largest);
-            let facts =
-                facts! { path = Fact::path(dead.all), files = dead.files, bytes = dead.bytes };
+        for deletable in deletable_files(store, log_starts) {
+            let place = Location::whole(&deletable.path, deletable.largest);
+            let facts = facts! { path = Fact::path(deletable.pattern), files = deletable.files, bytes = deletable.bytes };
             notes.add("k-may-go", Severity::Info, place, facts);
         }
     }
-    let mut found = notes.finish();
-    for finding in found
+    let mut findings = notes.finish();
+    for finding in findings
         .iter_mut()
         .filter(|finding| finding.id == "k-half-written")
     {
         finding.hazard = Some(Hazard::default());
     }
-    found
+    findings
 }
 
 /// A folder, or a group of files that differ only in their extension, that can be deleted.
 struct DeletableGroup {
     /// A shell pattern that matches the group, such as `orders-0/00000000000000000000.*.deleted`.
-    all: String,
+    pattern: String,
     /// The largest file of the group.
     path: StorePath,
     largest: u64,
@@ -92,7 +91,7 @@ fn deletable_files(store: &Store, log_starts: Option<&CheckpointOffsets>) -> Vec
                 bases.contains(&base) && next.is_some_and(|next| next <= start)
             })
     };
-    let mut dead: BTreeMap<String, DeletableGroup> = BTreeMap::new();
+    let mut deletable: BTreeMap<String, DeletableGroup> = BTreeMap::new();
     for (path, file) in store.files() {
         let (dir, name, size) = (path.parent(), path.name(), file.size());
         let Some(partition) = layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL) else {
@@ -108,23 +107,25 @@ fn deletable_files(store: &Store, log_starts: Option<&CheckpointOffsets>) -> Vec
             true => name.rsplit_once('.').map_or("", |(_, ending)| ending),
             false => "",
         };
-        let (all, path) = match (is_folder, ending) {
+        let (pattern, path) = match (is_folder, ending) {
             (true, _) => (dir.to_string(), dir),
             (false, "") => (format!("{dir}/{stem}.*"), path.clone()),
             (false, ending) => (format!("{dir}/{stem}.*.{ending}"), path.clone()),
         };
-        let of_name = dead.entry(all.clone()).or_insert_with(|| DeletableGroup {
-            all,
-            path: path.clone(),
-            largest: 0,
-            files: 0,
-            bytes: 0,
-        });
-        if size > of_name.largest {
-            (of_name.path, of_name.largest) = (path, size);
+        let group = deletable
+            .entry(pattern.clone())
+            .or_insert_with(|| DeletableGroup {
+                pattern,
+                path: path.clone(),
+                largest: 0,
+                files: 0,
+                bytes: 0,
+            });
+        if size > group.largest {
+            (group.path, group.largest) = (path, size);
         }
-        of_name.files = of_name.files.saturating_add(1);
-        of_name.bytes = of_name.bytes.saturating_add(size);
+        group.files = group.files.saturating_add(1);
+        group.bytes = group.bytes.saturating_add(size);
     }
-    dead.into_values().collect()
+    deletable.into_values().collect()
 }

@@ -1,6 +1,7 @@
 //! Finds transactions that are open in a partition after startup although the coordinator has finished with them.
 //!
-//! No marker will come for such a transaction. `read_committed` consumers stop at it, or it takes the outcome of the producer's next one.
+//! The coordinator will write no marker for these transactions. Each one either blocks `read_committed` consumers, or is committed or
+//! aborted together with the producer's next transaction.
 
 use super::consumer::{OpenTransaction, ServedPartition};
 use super::coordinator_log::CoordinatorLog;
@@ -31,7 +32,8 @@ pub(crate) fn hanging_findings(
                 .iter()
                 .any(|fate| fate.name == log.dir.as_str() && fate.cut_bytes() > 0)
         };
-        // A follower may simply not have fetched the marker yet.
+        // A missing marker is conclusive only if this node has the only copy or has just truncated the log. A follower may simply not have
+        // fetched the marker yet.
         let applies = match log.replication {
             Replication::OnlyCopy => true,
             Replication::Follower => false,
@@ -53,7 +55,8 @@ fn is_hanging(
     after: &CoordinatorLog<'_>,
 ) -> Result<bool, ReadError> {
     let Some(latest) = after.transactions_of(open.producer)?.and_then(<[_]>::last) else {
-        // Either another node is the coordinator, or startup truncates all that this one knew.
+        // After startup, this node has no coordinator record of the producer. If it had one before, startup truncated it and the
+        // transaction hangs. Otherwise another node is the coordinator.
         return Ok(before.transactions_of(open.producer)?.is_some());
     };
     let own = after.find(open.producer, &log.name, open.last_timestamp, None)?;

@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 #[derive(Default)]
 pub(crate) struct ByteTotals {
     pub ledger: Ledger,
-    /// The ranges of the store map's axis that hold truncated data.
+    /// The byte ranges that hold truncated data, as positions on the store map (all segments laid end to end).
     pub dirty: Vec<(i64, i64)>,
     pub of_folder: BTreeMap<StorePath, PartitionTotals>,
 }
@@ -124,9 +124,9 @@ impl PartitionTotals {
             self.unread = self.unread.saturating_add(size);
             return Ok(None);
         }
-        let was_walked =
+        let was_validated =
             base.is_some_and(|base| broker.observations.was_validated(&path.parent(), base));
-        if was_walked && let Some(segment) = segment {
+        if was_validated && let Some(segment) = segment {
             let messages = match segment.record_count_before(left) {
                 Some(known) => known,
                 None => count_records(file, path, left)?,
@@ -209,7 +209,8 @@ impl PartitionTotals {
         from: u64,
     ) -> Result<u64, ReadError> {
         let size = file.size();
-        // A run of zeros shorter than a batch prefix belongs to the last record, because a record without headers ends in a zero.
+        // Fewer trailing zeros than a batch's 12-byte prefix count as part of the last record, because a record without headers ends in a
+        // zero byte.
         let end = match end_of_data(file, from)? {
             end if size.saturating_sub(end) < LOG_OVERHEAD => size,
             end => end,

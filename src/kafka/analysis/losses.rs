@@ -1,8 +1,8 @@
 //! Lists the lost records: those that the input files show to have existed, minus those that a consumer receives after startup.
 //!
-//! Records before the log start offset were deleted on purpose and are not losses. Neither are records before the first segment, which look
-//! the same.
-//! Records after the last one in the files have a row only if a consumer group has committed a higher offset.
+//! Records before the log start offset were deleted on purpose and are not losses. Records before the first segment are not counted either,
+//! because they cannot be told apart from deliberately deleted ones. Records after the last one in the files are reported only if a
+//! consumer group has committed a higher offset.
 
 use super::consumer::{DeliveredOffsets, LoadedBroker, ServedPartition, consume};
 use super::coordinator_log::CoordinatorLog;
@@ -49,7 +49,8 @@ pub(crate) type CommittedRanges = BTreeMap<String, RangeInclusive<i64>>;
 pub(crate) struct ConsumerDefects {
     /// The folders of partitions in which a consumer gets stuck.
     pub stopping: BTreeSet<StorePath>,
-    /// See [`crate::recovery::result::effects::Effects`].
+    /// Counts of the aborted records that consumers receive, the committed records that they do not, and the transactions affected. See
+    /// [`crate::recovery::result::effects::Effects`].
     pub aborted_delivered: u64,
     pub committed_hidden: u64,
     pub transactions_changed: u64,
@@ -124,25 +125,25 @@ pub(crate) fn scan_consumer_view(
     };
     let (ready, coordinator) = (stage.after.to_store(), CoordinatorLog::new(original));
     let mut broker = loaded.read_context(original, &stage.after, progress);
-    // The log is read twice: once for the evidence in the files, and once as a consumer.
+    // The progress total doubles because the log is read twice: once to find the offsets that existed, and once as a consumer.
     broker.read.of = broker.read.of.saturating_mul(2);
     // Consumers never read `-future`, `-delete` or `-stray` folders.
     let read = loaded.partitions.iter();
     for served in read.filter(|served| served.name.mark == DirSuffix::None) {
         let mut served = served.clone();
-        let dropped = input_segments(original, loaded.policy.read_mode, &served.dir)?;
-        let Some(first) = dropped.first() else {
+        let originals = input_segments(original, loaded.policy.read_mode, &served.dir)?;
+        let Some(first) = originals.first() else {
             continue;
         };
         if served.segments.contains_key(&first.base) {
-            // Earlier segments are left out of `original` when a large log is assessed.
+            // Begin at the first segment in `original`, because the caller leaves out the earlier, unaffected segments of a large log.
             served.start = served.start.max(first.base);
         }
-        let told = scan_known_offsets(&dropped, loaded.policy.read_mode, &mut |bytes| {
+        let runs = scan_known_offsets(&originals, loaded.policy.read_mode, &mut |bytes| {
             broker.progress(bytes)
         })?;
         let mut known = OffsetSet::default();
-        for run in told
+        for run in runs
             .iter()
             .filter(|run| matches!(run.first.by, OffsetEvidence::Batch(..)))
         {
@@ -151,16 +152,16 @@ pub(crate) fn scan_consumer_view(
         let history = TransactionHistory::read(
             original,
             &served.name,
-            &dropped,
-            &told,
+            &originals,
+            &runs,
             loaded.policy.read_mode,
             &coordinator,
         )?;
-        let given = match served.is_stray {
+        let delivered = match served.is_stray {
             true => DeliveredOffsets::default(),
             false => consume(&mut broker, &mut served, &known)?,
         };
-        if !given.stops.is_empty() {
+        if !delivered.stops.is_empty() {
             defects.stopping.insert(served.dir.clone());
         }
         if !served.is_stray && history.spans().next().is_some() {
@@ -171,17 +172,17 @@ pub(crate) fn scan_consumer_view(
             );
         }
         let mut collector = LossCollector {
-            dropped: &dropped,
+            originals: &originals,
             broker: &broker,
             committed: committed.get(served.dir.as_str()),
             served,
             history,
-            done: given.offsets,
-            stops: given.stops,
+            done: delivered.offsets,
+            stops: delivered.stops,
             visit,
         };
-        collector.report_runs(&told)?;
-        collector.report_committed_past_end(highest_offset(&told));
+        collector.report_runs(&runs)?;
+        collector.report_committed_past_end(highest_offset(&runs));
     }
     Ok(defects)
 }
@@ -189,7 +190,7 @@ pub(crate) fn scan_consumer_view(
 /// Returns the segments of a partition in the input. A `.swap` segment from an interrupted compaction replaces the segments that it covers.
 pub(crate) fn input_segments(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     dir: &StorePath,
 ) -> Result<Vec<InputSegment>, ReadError> {
     let swap = format!("{}{}", layout::LOG, layout::SWAP);
@@ -207,8 +208,8 @@ pub(crate) fn input_segments(
         }
     }
     for segment in swapped {
-        let told = scan_known_offsets(std::slice::from_ref(&segment), reading, &mut drop)?;
-        let last = highest_offset(&told).unwrap_or(segment.base);
+        let runs = scan_known_offsets(std::slice::from_ref(&segment), read_mode, &mut drop)?;
+        let last = highest_offset(&runs).unwrap_or(segment.base);
         segments.retain(|old| !(segment.base..=last).contains(&old.base));
         segments.push(segment);
     }
@@ -216,31 +217,31 @@ pub(crate) fn input_segments(
     Ok(segments)
 }
 
-fn highest_offset(told: &[BatchRun]) -> Option<i64> {
-    told.iter().map(|run| run.last).max()
+fn highest_offset(runs: &[BatchRun]) -> Option<i64> {
+    runs.iter().map(|run| run.last).max()
 }
 
 /// Collects the lost records of one partition.
 struct LossCollector<'a, 's> {
     broker: &'a StartupContext<'s>,
-    dropped: &'a [InputSegment],
+    originals: &'a [InputSegment],
     served: ServedPartition,
     history: TransactionHistory,
     committed: Option<&'a RangeInclusive<i64>>,
-    /// The offsets that are delivered or already reported. A batch can occur twice in a log.
+    /// The offsets that are delivered or already reported as lost. They are tracked because a batch can occur twice in a log.
     done: OffsetSet,
     stops: OffsetSet,
     visit: &'a mut dyn FnMut(Loss),
 }
 
 impl LossCollector<'_, '_> {
-    fn report_runs(&mut self, told: &[BatchRun]) -> Result<(), ReadError> {
-        let end = highest_offset(told).map_or(0, |last| last.saturating_add(1));
+    fn report_runs(&mut self, runs: &[BatchRun]) -> Result<(), ReadError> {
+        let end = highest_offset(runs).map_or(0, |last| last.saturating_add(1));
         // A log start offset after all data is an error, not a deliberate deletion, so those records count as lost.
         let start = Some(self.served.start).filter(|start| *start <= end);
         let from =
-            |told: &KnownOffsetRange| start.map_or(told.first, |start| told.first.max(start));
-        for run in told {
+            |range: &KnownOffsetRange| start.map_or(range.first, |start| range.first.max(start));
+        for run in runs {
             if self
                 .done
                 .missing_ranges(from(&run.first), run.last)
@@ -248,17 +249,18 @@ impl LossCollector<'_, '_> {
             {
                 continue;
             }
-            for told in run.ranges(self.dropped, self.broker.policy.read_mode) {
-                let told = told?;
-                self.report_undelivered(&told, from(&told))?;
+            for range in run.ranges(self.originals, self.broker.policy.read_mode) {
+                let range = range?;
+                self.report_undelivered(&range, from(&range))?;
             }
         }
         Ok(())
     }
 
-    /// A group cannot commit an offset that the partition never reached. A follower, however, may not have fetched that far.
+    /// Reports the offsets between the end of the files and the highest committed offset as lost, because a group cannot commit an offset
+    /// that never existed. Followers are exempt, since they may not have fetched that far.
     fn report_committed_past_end(&mut self, last: Option<i64>) {
-        let newest = self.dropped.last().map_or(0, |segment| segment.base);
+        let newest = self.originals.last().map_or(0, |segment| segment.base);
         let first = last.map_or(newest, |last| last.saturating_add(1).max(newest));
         let Some(highest) = self.committed.map(|committed| *committed.end()) else {
             return;
@@ -276,14 +278,14 @@ impl LossCollector<'_, '_> {
         }
     }
 
-    fn report_undelivered(&mut self, told: &KnownOffsetRange, from: i64) -> Result<(), ReadError> {
-        for (from, last) in self.done.missing_ranges(from, told.last) {
-            match &told.by {
+    fn report_undelivered(&mut self, range: &KnownOffsetRange, from: i64) -> Result<(), ReadError> {
+        for (from, last) in self.done.missing_ranges(from, range.last) {
+            match &range.by {
                 OffsetEvidence::Batch(path, batch) => {
                     self.report_batch_records(from, last, path, batch, None)?
                 }
                 OffsetEvidence::Neighbours(path, batch) => {
-                    self.report_batch_records(from, last, path, batch, Some(told.first))?;
+                    self.report_batch_records(from, last, path, batch, Some(range.first))?;
                 }
                 OffsetEvidence::Header(place) => {
                     self.report_unreadable(from, last, Some(place), true)
@@ -311,7 +313,7 @@ impl LossCollector<'_, '_> {
             _ if has_header => (LossFate::Damaged, LossEvidence::Record),
             _ => (LossFate::Gone, LossEvidence::Gap),
         };
-        // The records of a missing file are indistinguishable, so they share one row.
+        // Nothing is known about the individual records of a missing file, so they are reported as one loss.
         if place.is_none() {
             let loss = self.new_loss(first, fate, None);
             self.emit(Loss {
@@ -333,15 +335,15 @@ impl LossCollector<'_, '_> {
         }
     }
 
-    /// Reports the records of a batch with a valid checksum. Such a batch can still be undecodable, if it was written that way or its
-    /// checksum was recomputed. `begins` is the batch's true base offset, if the stored one is wrong.
+    /// Reports the records of a batch with a valid checksum. The batch can still be undecodable, if it was written that way or its checksum
+    /// was recomputed. `true_base` is the batch's real base offset, if the stored one is wrong.
     fn report_batch_records(
         &mut self,
         first: i64,
         last: i64,
         path: &StorePath,
         batch: &Batch,
-        begins: Option<i64>,
+        true_base: Option<i64>,
     ) -> Result<(), ReadError> {
         if batch.is_control() {
             return Ok(());
@@ -354,7 +356,7 @@ impl LossCollector<'_, '_> {
             _ => batch.offset,
         };
         let is_aborted = self.history.is_aborted(batch);
-        let moved = begins.map_or(0, |begins| begins.wrapping_sub(stored_offset));
+        let moved = true_base.map_or(0, |true_base| true_base.wrapping_sub(stored_offset));
         let mut next = first;
         for record in &read.records {
             let offset = record.offset.wrapping_add(moved);
@@ -362,7 +364,7 @@ impl LossCollector<'_, '_> {
                 continue;
             }
             next = offset.saturating_add(1);
-            // If this batch can be decoded, then another batch is what blocks the consumer.
+            // The record counts as damaged only if its own batch fails to decode. Otherwise another batch is what blocks the consumer.
             let is_broken = read.fault.is_some() && self.stops.contains(offset);
             let fate = match (is_cut, is_broken || moved != 0) {
                 (true, _) => LossFate::Cut,
@@ -380,7 +382,7 @@ impl LossCollector<'_, '_> {
                 ..loss
             });
         }
-        // Only the records themselves show which offsets remain in a compacted batch.
+        // Report the offsets that could not be decoded, except in a compacted batch, where it is unknown which of them still had a record.
         let is_possible = last.abs_diff(first) < max_records_in(batch.size);
         if read.fault.is_some() && !batch.is_compacted() && is_possible {
             let fate = if is_cut {
@@ -436,7 +438,7 @@ impl LossCollector<'_, '_> {
     }
 
     fn decode_records(&self, path: &StorePath, batch: &Batch) -> Result<DecodedRecords, ReadError> {
-        let segment = self.dropped.iter().find(|segment| segment.path == *path);
+        let segment = self.originals.iter().find(|segment| segment.path == *path);
         let Some(InputSegment { file, .. }) = segment else {
             return Ok(DecodedRecords::default());
         };

@@ -1,11 +1,11 @@
-//! Findings about the KRaft metadata log, in addition to the steps of its recovery.
+//! Findings about the KRaft metadata log: truncation, missing records and an unsupported `metadata.version`.
 
 use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::open::cluster::read_property;
 use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::detect_version::release_line;
+use crate::kafka::open::detect_version::release_line_for_metadata_version;
 use crate::kafka::release::Release;
 use crate::kafka::startup::StartupContext;
 use crate::recovery::result::partition::PartitionFate;
@@ -78,7 +78,7 @@ pub(crate) fn truncation_finding(partitions: &[PartitionFate]) -> Option<Finding
     (end < was).then_some(finding)
 }
 
-/// Reports an unsupported `metadata.version`. A node exits when it replays one that a later release introduced, or that 4.0 dropped.
+/// Reports an unsupported `metadata.version`. A node exits when it replays a level that a later release introduced, or that 4.0 dropped.
 pub(crate) fn unsupported_version_finding(
     image: &ClusterImage,
     release: &Release,
@@ -86,7 +86,7 @@ pub(crate) fn unsupported_version_finding(
     /// The level of 3.3-IV3, the oldest that 4.0 supports.
     const OLDEST_SINCE_4: i64 = 7;
     let level = image.version_level?;
-    let needs = match release_line(level) {
+    let needs = match release_line_for_metadata_version(level) {
         Some(line) if !release.is_since(line) => format!(">= {line}"),
         _ if level < OLDEST_SINCE_4 && release.is_since("4.0") => "<= 3.9".to_owned(),
         _ => return None,
@@ -100,8 +100,8 @@ pub(crate) fn unsupported_version_finding(
     ))
 }
 
-/// Reports missing metadata records. The log still opens; whether the node survives shows only when it replays the log, which depends on
-/// the other nodes.
+/// Reports missing metadata records. The log still opens, but the node may fail later when it replays the log. That depends on the other
+/// nodes, so the simulation cannot predict it.
 pub(crate) fn incomplete_finding(image: &ClusterImage) -> Option<Finding> {
     let place = image.first_hole.clone()?;
     let facts = facts! { path = &place.file, at = place.offset };
@@ -109,7 +109,8 @@ pub(crate) fn incomplete_finding(image: &ClusterImage) -> Option<Finding> {
     Some(finding.limiting())
 }
 
-/// Returns the metadata log problem that the simulated startup found and that checking segments one by one cannot find.
+/// Returns a finding about the metadata log for the integrity check. It comes from the simulated startup, because checking segments one by
+/// one does not reveal a gap in the log or a failure to open it.
 pub(crate) fn finding_for_check(outcome: &Outcome) -> Option<Finding> {
     let mut rows = outcome.partitions.iter();
     let Some(rule) = &rows.find(|row| row.name == layout::METADATA_DIR)?.rule else {

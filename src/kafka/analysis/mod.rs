@@ -63,7 +63,7 @@ use std::rc::Rc;
 
 /// Simulates a broker's startup on a log directory and returns the full result.
 ///
-/// `without_rule` disables one rule of the decision table, to show what depends on it.
+/// `without_rule` disables one rule of the decision table in `kafka::rules`, to show which results depend on that rule.
 pub fn recover_without(
     store: &Store,
     request: &RecoveryOptions,
@@ -109,10 +109,10 @@ pub fn recover_without(
         refetches_metadata.then(|| ClusterImage::read_past_damage(store).ok().flatten());
     match refetched.flatten().as_ref().or(image.as_ref()) {
         Some(image) => {
-            let of_broker = image.of_broker(read_node_id(store));
+            let broker_configs = image.of_broker(read_node_id(store));
             chosen
                 .options
-                .apply_cluster_configs(&of_broker, &image.configs, request);
+                .apply_cluster_configs(&broker_configs, &image.configs, request);
         }
         None => chosen
             .options
@@ -135,7 +135,7 @@ pub fn recover_without(
         image.as_ref().filter(|_| !refetches_metadata),
     );
     let partitions = broker.partition_fates(&sums);
-    let marks = broker.key_offsets();
+    let marks = broker.partition_offset_summary();
     let files = broker.file_fates(&end);
     let mut findings = broker.general_findings(&chosen.ignored, &end);
     findings.extend(match opens_metadata {
@@ -174,7 +174,7 @@ pub fn recover_without(
             .iter()
             .any(|log| log.oldest_open_transaction().is_some())
         {
-            // An unreadable coordinator log does not change the startup, and counting the losses reports it.
+            // Errors are ignored here: an unreadable coordinator log does not affect startup, and the scan for lost records reports it.
             let hanging = hanging::hanging_findings(
                 store,
                 &broker.disk.to_store(),
@@ -185,7 +185,7 @@ pub fn recover_without(
         }
     }
     findings.sort_by_key(|finding| finding.severity);
-    let mut state = with_state.then(|| broker.state_tree(&end));
+    let mut state = with_state.then(|| broker.state_json(&end));
     if end.kind == EndKind::Started {
         let closed = broker.shut_down();
         stages.push(Stage {
@@ -196,7 +196,7 @@ pub fn recover_without(
         {
             state.insert(
                 "afterClose".to_owned(),
-                broker.closed_tree(&loaded.after, &closed),
+                broker.state_after_shutdown_json(&loaded.after, &closed),
             );
         }
     }
@@ -292,9 +292,9 @@ fn startup_end(loaded: &StartupResult, offline: Option<&RuleFailure>) -> Startup
 }
 
 impl StartupContext<'_> {
-    /// Returns the log start offset, recovery point and log end offset of every partition. The names have no prefix if there is only one
-    /// partition.
-    fn key_offsets(&self) -> BTreeMap<Mark, BeforeAfter> {
+    /// Returns the log start offset, recovery point and log end offset of every partition. Each key is prefixed with the partition's name,
+    /// unless there is only one partition.
+    fn partition_offset_summary(&self) -> BTreeMap<Mark, BeforeAfter> {
         let mut marks = BTreeMap::new();
         let is_single = self.logs.len() == 1;
         for log in &self.logs {
@@ -461,13 +461,13 @@ fn absent_partitions_finding(broker: &StartupContext<'_>) -> Option<Finding> {
 
 /// Reports producers whose state expired while the broker was down.
 fn expired_producers_finding(broker: &StartupContext<'_>) -> Option<Finding> {
-    let facts = facts! { producers = broker.observations.forgotten_producers.len() };
-    let is_any = !broker.observations.forgotten_producers.is_empty();
+    let facts = facts! { producers = broker.observations.expired_producers.len() };
+    let is_any = !broker.observations.expired_producers.is_empty();
     is_any.then(|| Finding::new("k-producers-forgotten", Severity::Info, None, facts))
 }
 
-/// If a clean shutdown made startup skip recovery, returns the sets of files to delete to force it. The first set forces recovery from the
-/// recovery points, and the second forces it for all segments.
+/// Returns the files to delete to force recovery, if a clean shutdown made startup skip it. Deleting the first set of files forces recovery
+/// from the recovery points, and deleting the second forces it for all segments.
 fn files_that_skip_recovery(trace: &Trace) -> Vec<Vec<StorePath>> {
     let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
     let points = StorePath::new(layout::RECOVERY_POINTS);

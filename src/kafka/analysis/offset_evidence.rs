@@ -38,7 +38,7 @@ pub(crate) struct KnownOffsetRange {
 pub(crate) enum OffsetEvidence {
     /// An intact batch states its own offsets.
     Batch(StorePath, Batch),
-    /// The batch is intact except for its base offset, and the neighbouring batches leave exactly this range free.
+    /// The batch is intact but has a wrong base offset. Its true offsets are the ones that the neighbouring batches leave unused.
     Neighbours(StorePath, Batch),
     /// The header of a damaged batch names the offsets.
     Header(Location),
@@ -46,8 +46,8 @@ pub(crate) enum OffsetEvidence {
     Gap(Option<Location>),
 }
 
-/// An offset range plus the intact batches that follow it in the same file with consecutive offsets. A log has millions of batches and few
-/// are needed individually, so they are not stored.
+/// An offset range plus the intact batches that follow it in the same file with consecutive offsets. The following batches are not stored
+/// but read again on demand, because a log has millions of them.
 pub(crate) struct BatchRun {
     pub first: KnownOffsetRange,
     /// The last offset of the run.
@@ -85,7 +85,7 @@ impl BatchRun {
     pub fn ranges<'s>(
         &self,
         segments: &'s [InputSegment],
-        reading: SegmentReadMode,
+        read_mode: SegmentReadMode,
     ) -> impl Iterator<Item = Result<KnownOffsetRange, ReadError>> + use<'s> {
         let Range { start, end } = self.others;
         let segment = match &self.first.by {
@@ -96,7 +96,7 @@ impl BatchRun {
         };
         let others = segment.map(|InputSegment { path, file, .. }| {
             let mut batches = BatchReader::new(&**file, path, start, end)
-                .with_read_mode(reading)
+                .with_read_mode(read_mode)
                 .with_workers(&**file, start..end);
             std::iter::from_fn(move || {
                 let at = batches.position();
@@ -128,14 +128,14 @@ struct OffsetScanner {
 /// Scans the segments of a partition and returns the known offsets in log order. `read` is called with the size of each scanned segment.
 pub(crate) fn scan_known_offsets(
     segments: &[InputSegment],
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     read: &mut dyn FnMut(u64),
 ) -> Result<Vec<BatchRun>, ReadError> {
     let mut scanner = OffsetScanner::default();
     for (number, segment) in segments.iter().enumerate() {
         let next_segment = segments.get(number.saturating_add(1));
         scanner.next_segment_base = next_segment.map(|segment| segment.base);
-        scanner.scan_segment(segment, reading)?;
+        scanner.scan_segment(segment, read_mode)?;
         read(segment.file.size());
     }
     let is_compacted = scanner.is_compacted;
@@ -181,10 +181,10 @@ pub(crate) fn intact_batch_at(
             return Ok(Some(IntactBatch { batch, base, last }));
         }
         let messages = batches.messages(&batch)?;
-        let is_sound = messages.iter().all(|(_, is_sound)| *is_sound);
+        let crc_valid = messages.iter().all(|(_, crc_valid)| *crc_valid);
         let ends = messages.first().zip(messages.last());
         Ok(ends
-            .filter(|_| is_sound)
+            .filter(|_| crc_valid)
             .map(|((base, _), (last, _))| IntactBatch {
                 batch,
                 base: *base,
@@ -202,12 +202,12 @@ impl OffsetScanner {
     fn scan_segment(
         &mut self,
         segment: &InputSegment,
-        reading: SegmentReadMode,
+        read_mode: SegmentReadMode,
     ) -> Result<(), ReadError> {
         let InputSegment { base, path, file } = segment;
         let in_file = |error: ReadError| error.in_file(path.as_str());
         let end = end_of_data(&**file, 0).map_err(in_file)?;
-        let open = || BatchReader::new(&**file, path, 0, file.size()).with_read_mode(reading);
+        let open = || BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode);
         let (mut batches, mut ahead) = (open().with_workers(&**file, 0..file.size()), open());
         let mut search = IntactBatchFinder::new(&**file, path);
         // The previous segment may end early, or a segment between the two may be missing.
@@ -244,11 +244,11 @@ impl OffsetScanner {
             return;
         }
         let gone = offset.abs_diff(next);
-        let is_believed = match &self.unreadable {
+        let is_plausible = match &self.unreadable {
             Some(place) => gone <= max_records_in(place.length),
             None => gone <= MAX_MISSING_OFFSETS,
         };
-        if self.may_have_gap && is_believed {
+        if self.may_have_gap && is_plausible {
             self.push_range(KnownOffsetRange {
                 first: next,
                 last: offset.saturating_sub(1),
@@ -277,8 +277,8 @@ impl OffsetScanner {
         self.runs.push(known.into());
     }
 
-    /// Handles an intact batch with an unexpected base offset, which no checksum covers. The stored offset is considered wrong if it is out
-    /// of order and the neighbours leave exactly as many offsets free as the batch has.
+    /// Handles an intact batch with an unexpected base offset. The checksum does not cover that field, so it may be damaged. It is
+    /// considered wrong if it is out of order and the neighbouring batches leave exactly as many offsets unused as the batch has.
     fn add_unexpected_batch(
         &mut self,
         path: &StorePath,
@@ -302,7 +302,8 @@ impl OffsetScanner {
                 self.advance_to(intact.base);
                 self.add_intact_batch(path, intact);
             }
-            // In a compacted log, there is no way to know which of the free offsets the batch had.
+            // The neighbours leave more offsets unused than the batch has, as in a compacted log. Its true offsets cannot be determined, so
+            // it is not recorded.
             _ if following.is_some_and(|after| after.saturating_sub(next) > span) => {}
             // The batch is recorded with its stored offsets, and the expected offset does not advance.
             _ => self.push_range(intact.into_range(path)),
@@ -341,7 +342,7 @@ impl OffsetScanner {
         self.may_have_gap = true;
         self.unreadable = Some(place.clone());
         let following = intact_batch_at(ahead, path, to)?.map(|intact| intact.base);
-        // A batch that is torn at the end of the file is assumed to have had the length that it states.
+        // Bound the number of records by the damaged bytes. For a batch that is torn at the end of the file, use the size in its header.
         let stated_size = header.as_ref().map_or(0, |header| header.size);
         let max_records = match to == size {
             true => max_records_in(stated_size).min(u64_of(record::MAX_RECORDS)),
@@ -378,8 +379,8 @@ impl OffsetScanner {
     }
 }
 
-/// Returns the position of the next intact batch with plausible offsets. The offsets are checked because incompressible messages inside a
-/// wrapper are stored verbatim and look like batches, but can have any offset.
+/// Returns the position of the next intact batch with plausible offsets. The offsets are checked because a compressed legacy message can
+/// hold incompressible inner messages verbatim, and those look like batches but can have any offset.
 fn next_plausible_batch(
     segment: &InputSegment,
     ahead: &mut BatchReader<'_>,
@@ -405,7 +406,7 @@ fn offsets_in_header(batch: &Batch, next: i64) -> Option<(i64, i64)> {
         let length = batch.header.length().ok()?;
         let is_likely = length >= legacy::MIN_MESSAGE_SIZE && (0..=1).contains(&magic);
         let before = batch.offset.checked_sub(next)?;
-        // A wrapper states only its last offset, and must be long enough to hold the records before it.
+        // A compressed legacy message states only its last offset, and must be long enough to hold the records before that offset.
         let is_near = (0..i64::from(length)).contains(&before);
         return (is_likely && is_near).then_some((batch.offset, batch.offset));
     }

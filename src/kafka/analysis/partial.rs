@@ -22,11 +22,11 @@ pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding>
         .iter()
         .filter_map(|log| Some((&log.dir, log.producers.first_unstable_offset()?)));
     let open: BTreeMap<&StorePath, i64> = open.collect();
-    let loadings = broker.observations.loadings.iter();
-    for log in loadings.filter_map(|loading| PartitionFiles::new(broker, &loading.dir)) {
-        if let Some((absence, walked)) = log.missing_segments_finding() {
+    let partition_loads = broker.observations.partition_loads.iter();
+    for log in partition_loads.filter_map(|loading| PartitionFiles::new(broker, &loading.dir)) {
+        if let Some((absence, finding)) = log.missing_segments_finding() {
             limits.push((absence, log.dir));
-            reports.push(walked);
+            reports.push(finding);
         } else if !log.is_metadata() {
             unread.extend(
                 (log.start > log.checkpointed_offset(&broker.observations.log_starts))
@@ -38,7 +38,7 @@ pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding>
             open.get(log.dir)
                 .and_then(|first| log.missing_transaction_start_finding(*first)),
         );
-        reports.extend(log.indexes());
+        reports.extend(log.missing_index_finding());
     }
     if let Some((absence, dir)) = limits.into_iter().min() {
         reports.insert(0, absence.limit(dir));
@@ -141,7 +141,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
     }
 
     /// Reports missing offset indexes. A segment without one is recovered, and possibly truncated, regardless of the recovery point.
-    fn indexes(&self) -> Option<Finding> {
+    fn missing_index_finding(&self) -> Option<Finding> {
         let mut missing = self.segments.difference(&self.indexes);
         let path = layout::segment_file(self.dir, *missing.next()?, layout::INDEX, "");
         let facts = facts! { segments = missing.count().saturating_add(1) };
@@ -150,18 +150,18 @@ impl<'b, 's> PartitionFiles<'b, 's> {
 
     /// Returns the offset at which recovery begins, or `None` if a clean shutdown skips it.
     fn recovery_start(&self) -> Option<i64> {
-        let seen = &self.broker.observations;
+        let observations = &self.broker.observations;
         match self.is_metadata() {
             true => Some(0),
-            false => seen
+            false => observations
                 .clean_shutdown_file
                 .is_none()
-                .then(|| self.checkpointed_offset(&seen.recovery_points)),
+                .then(|| self.checkpointed_offset(&observations.recovery_points)),
         }
     }
 
-    /// Returns the log start offset on the broker, which is where retention moves the first leader epoch. The log start checkpoint can be a
-    /// minute older, so by itself it can only prove that nothing is missing.
+    /// Returns the log start offset that the partition had on the broker. Retention moves the start of the first leader epoch to that
+    /// offset. The log start checkpoint can be a minute out of date, so by itself it can only prove that no segment is missing.
     fn original_log_start(&self) -> Option<i64> {
         let checkpointed = self.checkpointed_offset(&self.broker.observations.log_starts);
         if checkpointed >= self.start {
@@ -172,7 +172,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
             .store
             .get(&self.dir.join(layout::LEADER_EPOCHS))?;
         let epochs = checkpoint::entries(&read_small_file(&**file).ok()?, epoch_entry).ok()?;
-        // An epoch that begins after the first segment proves nothing, because legacy messages have no epoch.
+        // A first epoch that begins after the first segment does not show the log start, because earlier legacy messages have no epoch.
         let (_, first) = epochs.first().filter(|(_, first)| *first <= self.start)?;
         Some(checkpointed.max(*first))
     }

@@ -22,9 +22,9 @@ use std::collections::{BTreeMap, BTreeSet};
 impl StartupContext<'_> {
     /// Returns the result for every partition of the directory, worst first.
     pub(crate) fn partition_fates(&self, sums: &ByteTotals) -> Vec<PartitionFate> {
-        let loadings: BTreeMap<&StorePath, &PartitionLoad> = self
+        let partition_loads: BTreeMap<&StorePath, &PartitionLoad> = self
             .observations
-            .loadings
+            .partition_loads
             .iter()
             .map(|loading| (&loading.dir, loading))
             .collect();
@@ -34,12 +34,12 @@ impl StartupContext<'_> {
             .of_folder
             .keys()
             .filter(|dir| self.partition_name(dir).is_some())
-            .chain(loadings.keys().copied())
+            .chain(partition_loads.keys().copied())
             .collect();
         let mut partitions: Vec<PartitionFate> = folders
             .into_iter()
             .map(|dir| {
-                let loading = loadings.get(dir).copied();
+                let loading = partition_loads.get(dir).copied();
                 let part = sums.of_folder.get(dir).copied().unwrap_or_default();
                 self.partition_fate(
                     dir,
@@ -148,8 +148,8 @@ impl StartupContext<'_> {
         Some(crate::kafka::startup::log_dir::parse_offset_checkpoint(&bytes, &self.policy).ok())
     }
 
-    /// Reports a malformed `replication-offset-checkpoint` in the directory of a complete broker. When the first partition gets its leader,
-    /// the directory goes offline, and a broker without another one exits (`Partition#createLog`, since 1.0).
+    /// Reports a malformed `replication-offset-checkpoint` in a full log directory (one with `meta.properties`). When the first partition
+    /// gets its leader, the directory goes offline, and a broker with no other directory exits (`Partition#createLog`, since 1.0).
     pub(super) fn corrupt_high_watermarks_finding(&self, release: &Release) -> Option<Finding> {
         let path = StorePath::new(layout::REPLICATION_OFFSETS);
         let is_malformed = self.high_watermarks()?.is_none();

@@ -46,11 +46,11 @@ pub(crate) fn predict_deletions(
     started: &RecoveryResult,
     at: i64,
 ) -> RetentionForecast {
-    let mut clean_up = RetentionForecast::default();
+    let mut forecast = RetentionForecast::default();
     let mut stages = started.stages.iter();
     let ready = stages.find(|stage| stage.name == StageName::Load);
     let (Some(loaded), Some(ready)) = (started.memory.downcast_ref::<LoadedBroker>(), ready) else {
-        return clean_up;
+        return forecast;
     };
     let progress = &mut |_| {};
     let mut broker = loaded.read_context(original, &ready.after, progress);
@@ -63,23 +63,23 @@ pub(crate) fn predict_deletions(
         let last = partition.segments.values().next_back();
         newest = newest.max(last.and_then(|last| newest_record_timestamp(&mut broker, last)));
     }
-    let was_away = |ms: i64| ms >= 0 && newest.is_some_and(|newest| at.saturating_sub(newest) > ms);
+    let was_idle = |ms: i64| ms >= 0 && newest.is_some_and(|newest| at.saturating_sub(newest) > ms);
     let mut sum = RetentionTotals::default();
     for partition in partitions() {
         let retention = loaded.options.retention(&partition.name.topic);
         let old = expired_segments(&mut broker, partition, retention, at);
-        let is_emptied = was_away(retention.ms) && old.len() == partition.segments.len();
-        sum.add(&mut broker, partition, &old, is_emptied);
+        let is_emptied = was_idle(retention.ms) && old.len() == partition.segments.len();
+        sum.add_partition(&mut broker, partition, &old, is_emptied);
         for old in old {
             let because = old.because;
-            let goes = ScheduledDeletion {
+            let deletion = ScheduledDeletion {
                 because,
                 waits: false,
             };
             let base = old.segment.base_offset;
             let files = layout::SEGMENT_EXTENSIONS
                 .map(|of| layout::segment_file(&partition.dir, base, of, ""));
-            clean_up.files.extend(files.map(|path| (path, goes)));
+            forecast.files.extend(files.map(|path| (path, deletion)));
         }
     }
     if let Some(first) = &sum.first {
@@ -93,13 +93,14 @@ pub(crate) fn predict_deletions(
         };
         let place = Some(Location::whole(place, 0));
         let finding = Finding::new("k-retention", Severity::Info, place, facts);
-        clean_up.add_finding(finding, sum.emptied.is_some());
+        forecast.add_finding(finding, sum.emptied.is_some());
     }
-    clean_up
+    forecast
 }
 
-/// Reports partitions in which retention by time stops at a segment with a timestamp in the future, and so keeps all later ones too.
-pub(crate) fn blocked_finding(
+/// Reports partitions in which a segment has a timestamp in the future. Time-based retention stops at that segment, so it deletes none of
+/// the later ones either.
+pub(crate) fn blocked_retention_finding(
     original: &Store,
     started: &RecoveryResult,
     at: i64,
@@ -147,7 +148,7 @@ pub(crate) fn blocked_finding(
 }
 
 impl RetentionTotals {
-    fn add(
+    fn add_partition(
         &mut self,
         broker: &mut StartupContext<'_>,
         partition: &ServedPartition,

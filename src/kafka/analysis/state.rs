@@ -17,7 +17,7 @@ use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Reads an entire file. That is affordable because only tests request the state.
+/// Reads an entire file into memory. The cost does not matter, because only tests request the state dump.
 fn read_all(file: &dyn ReadAt) -> Vec<u8> {
     batches::read_small_file(file).unwrap_or_default()
 }
@@ -72,7 +72,7 @@ fn files_of(disk: &Overlay, dir: &StorePath) -> FilesByName {
         .collect()
 }
 
-fn producer_tree(id: i64, producer: &ProducerEntry, old: ProducerQuirks) -> Value {
+fn producer_json(id: i64, producer: &ProducerEntry, old: ProducerQuirks) -> Value {
     let first_sequence = |last: i32, delta: i32| match old.counts_sequences {
         true => last.wrapping_sub(delta),
         false => decrement_sequence(last, delta),
@@ -101,7 +101,7 @@ fn producer_tree(id: i64, producer: &ProducerEntry, old: ProducerQuirks) -> Valu
     })
 }
 
-fn snapshot_tree(file: &dyn ReadAt, old: ProducerQuirks) -> Value {
+fn snapshot_json(file: &dyn ReadAt, old: ProducerQuirks) -> Value {
     match snapshot::read(&read_all(file)) {
         Ok(entries) => {
             let by_id: BTreeMap<i64, Value> = entries
@@ -109,7 +109,7 @@ fn snapshot_tree(file: &dyn ReadAt, old: ProducerQuirks) -> Value {
                 .map(|entry| {
                     (
                         entry.producer_id,
-                        producer_tree(
+                        producer_json(
                             entry.producer_id,
                             &ProducerEntry::from_snapshot_entry(entry, old),
                             old,
@@ -123,7 +123,7 @@ fn snapshot_tree(file: &dyn ReadAt, old: ProducerQuirks) -> Value {
     }
 }
 
-fn checkpoint_tree(read: &OffsetCheckpoint) -> Value {
+fn checkpoint_json(read: &OffsetCheckpoint) -> Value {
     match (&read.offsets, read.was_there) {
         (_, false) => Value::Null,
         (Some(offsets), true) => json!(offsets),
@@ -142,7 +142,7 @@ fn value_or_error(value: StartupResult<Value>) -> Value {
 
 impl StartupContext<'_> {
     /// Returns the state directly after loading.
-    pub(crate) fn state_tree(&mut self, end: &StartupEnd) -> Value {
+    pub(crate) fn state_json(&mut self, end: &StartupEnd) -> Value {
         let result = match (&end.kind, &self.offline) {
             (EndKind::Started, _) => "ok",
             (_, Some(offline)) if end.rule.as_deref() == Some(offline.rule.id) => "offline",
@@ -162,17 +162,17 @@ impl StartupContext<'_> {
         put("cleanShutdownFile", json!(flag));
         put(
             "recoveryPoints",
-            checkpoint_tree(&self.observations.recovery_points),
+            checkpoint_json(&self.observations.recovery_points),
         );
         put(
             "logStartOffsets",
-            checkpoint_tree(&self.observations.log_starts),
+            checkpoint_json(&self.observations.log_starts),
         );
         put("result", result.into());
         if result == "exception" {
             put("exception", json!([{"rule": end.rule}]));
         }
-        let states = self.log_trees(result == "exception");
+        let states = self.all_logs_json(result == "exception");
         let dirs: BTreeSet<String> = self
             .store
             .list(&root)
@@ -184,7 +184,7 @@ impl StartupContext<'_> {
         let original = Overlay::over(self.store);
         let partitions: Vec<Value> = dirs
             .iter()
-            .map(|dir| self.partition_tree(&original, &root.join(dir), states.get(dir)))
+            .map(|dir| self.partition_json(&original, &root.join(dir), states.get(dir)))
             .collect();
         put("partitions", partitions.into());
         let root_files: Map<String, Value> = files_of(&self.disk, &root)
@@ -196,8 +196,9 @@ impl StartupContext<'_> {
         Value::Object(tree)
     }
 
-    /// Returns the state of every log in use. Reading it maps lazily loaded indexes, so the disk is restored afterwards.
-    fn log_trees(&mut self, failed: bool) -> BTreeMap<String, Value> {
+    /// Returns the state of every log in use. Reading the state maps lazily loaded indexes, which can create files, so the simulated disk
+    /// is restored afterwards.
+    fn all_logs_json(&mut self, failed: bool) -> BTreeMap<String, Value> {
         let mut trees = BTreeMap::new();
         if failed {
             return trees;
@@ -206,7 +207,7 @@ impl StartupContext<'_> {
         let logs = std::mem::take(&mut self.logs);
         for log in &logs {
             if !matches!(log.name.mark, DirSuffix::Delete | DirSuffix::Stray) {
-                trees.insert(log.dir.as_str().to_owned(), self.log_tree(log));
+                trees.insert(log.dir.as_str().to_owned(), self.log_json(log));
             }
         }
         self.logs = logs;
@@ -214,11 +215,11 @@ impl StartupContext<'_> {
         trees
     }
 
-    fn log_tree(&mut self, log: &PartitionLog) -> Value {
+    fn log_json(&mut self, log: &PartitionLog) -> Value {
         let segments: Vec<Value> = log
             .segments
             .values()
-            .map(|segment| self.segment_tree((**segment).clone()))
+            .map(|segment| self.segment_json((**segment).clone()))
             .collect();
         let epochs: Vec<Value> = log
             .epochs
@@ -230,7 +231,7 @@ impl StartupContext<'_> {
             .producers
             .by_id()
             .into_iter()
-            .map(|(id, entry)| producer_tree(id, entry, self.policy.old_producers))
+            .map(|(id, entry)| producer_json(id, entry, self.policy.producer_quirks))
             .collect();
         let mut tree = json!({
             "logStartOffset": log.log_start,
@@ -255,7 +256,7 @@ impl StartupContext<'_> {
         tree
     }
 
-    fn segment_tree(&mut self, mut segment: LogSegment) -> Value {
+    fn segment_json(&mut self, mut segment: LogSegment) -> Value {
         let next = segment.read_next_offset(self).map(Value::from);
         let timestamp = segment
             .max_timestamp(self)
@@ -323,7 +324,7 @@ impl StartupContext<'_> {
         })
     }
 
-    fn partition_tree(&self, original: &Overlay, dir: &StorePath, state: Option<&Value>) -> Value {
+    fn partition_json(&self, original: &Overlay, dir: &StorePath, state: Option<&Value>) -> Value {
         let before = files_of(original, dir);
         let after = files_of(&self.disk, dir);
         let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
@@ -362,7 +363,7 @@ impl StartupContext<'_> {
             .iter()
             .filter(|(name, _)| name.ends_with(layout::SNAPSHOT))
             .map(|(name, file)| {
-                let tree = snapshot_tree(&**file, self.policy.old_producers);
+                let tree = snapshot_json(&**file, self.policy.producer_quirks);
                 (name.clone(), tree)
             })
             .collect();
@@ -412,7 +413,11 @@ impl StartupContext<'_> {
     }
 
     /// Returns the state after an immediate clean shutdown: the checkpoints, the clean shutdown file and the changed partition files.
-    pub(crate) fn closed_tree(&self, loaded: &Overlay, closed: &StartupResult) -> Value {
+    pub(crate) fn state_after_shutdown_json(
+        &self,
+        loaded: &Overlay,
+        closed: &StartupResult,
+    ) -> Value {
         let root = StorePath::new("");
         let text = |name: &str| {
             let file = self.disk.find(&root.join(name))?;

@@ -39,7 +39,8 @@ pub(crate) fn find_strays(
     if !(is_kraft_meta(store, &meta) || is_of_zookeeper && preflight::runs_kraft(request)) {
         return BTreeMap::new();
     }
-    // A migration uses separate controllers, and leaves the topics in the broker's copy of the metadata.
+    // A migration from ZooKeeper uses separate controllers and puts the topics into the broker's copy of the metadata. So no migration has
+    // happened if that copy has no topics or, without a copy, if this node is itself a controller.
     let is_not_migrated = is_of_zookeeper
         && image.map_or(preflight::has_role(request, "controller"), |image| {
             image.topic_ids().is_empty()
@@ -53,7 +54,7 @@ pub(crate) fn find_strays(
         .logs
         .iter()
         .filter(|log| log.name.mark == DirSuffix::None && log.log_end > log.log_start);
-    let aside = logs.filter_map(|log| {
+    let strays = logs.filter_map(|log| {
         let has_no_id = store
             .get(&log.dir.join(layout::PARTITION_METADATA))
             .is_none();
@@ -67,7 +68,7 @@ pub(crate) fn find_strays(
         };
         Some((log.dir.clone(), why))
     });
-    aside.collect()
+    strays.collect()
 }
 
 /// The id of the finding about partitions that an earlier startup renamed to `-stray`.
@@ -75,8 +76,9 @@ pub(crate) const ALREADY_STRAY: &str = "k-strays";
 
 /// Returns true if the broker serves no user partition although it is the only controller.
 ///
-/// No reassignment or deletion can happen while that node is down, so its stray partitions mean that metadata was lost.
-pub(crate) fn has_forgotten_topics(store: &Store, loaded: &LoadedBroker) -> bool {
+/// While the only controller is down, no partition can be reassigned or deleted. Its stray partitions therefore mean that metadata was
+/// lost.
+pub(crate) fn has_lost_topic_metadata(store: &Store, loaded: &LoadedBroker) -> bool {
     let is_served = |log: &ServedPartition| {
         log.name.mark == DirSuffix::None
             && log.end > log.start
@@ -93,10 +95,10 @@ pub(crate) fn already_stray_finding(partitions: &[ServedPartition]) -> Option<Fi
     let strays = partitions
         .iter()
         .filter(|log| log.name.mark == DirSuffix::Stray && log.end > log.start);
-    let of_users = strays
+    let user_partition = strays
         .clone()
         .find(|log| !layout::INTERNAL_TOPICS.contains(&log.name.topic.as_str()));
-    let first = of_users.or(strays.clone().next())?;
+    let first = user_partition.or(strays.clone().next())?;
     let records = strays.clone().fold(0i64, |sum, log| {
         sum.saturating_add(log.end.saturating_sub(log.start))
     });
@@ -119,10 +121,10 @@ pub(crate) const FINDING_IDS: [&str; 4] = [
     "k-not-migrated",
 ];
 
-/// Returns one finding for each reason that occurs in `aside`.
+/// Returns one finding for each reason that occurs in `reasons`.
 pub(crate) fn stray_findings(
     broker: &StartupContext<'_>,
-    aside: &BTreeMap<StorePath, StrayReason>,
+    reasons: &BTreeMap<StorePath, StrayReason>,
 ) -> Vec<Finding> {
     let [no_topic_id, stray, deleted, not_migrated] = FINDING_IDS;
     let strays = match broker.policy.knows_stray {
@@ -137,7 +139,7 @@ pub(crate) fn stray_findings(
     .map(|(why, id)| {
         let logs = broker.logs.iter();
         let logs: Vec<&PartitionLog> = logs
-            .filter(|log| aside.get(&log.dir) == Some(&why))
+            .filter(|log| reasons.get(&log.dir) == Some(&why))
             .collect();
         let first = logs.first()?;
         let records = logs.iter().fold(0i64, |sum, log| {

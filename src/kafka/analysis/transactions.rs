@@ -5,7 +5,7 @@
 //! 1. Its marker follows with no damage in between.
 //! 2. The transaction index lists it as aborted.
 //! 3. The coordinator's log has the decision.
-//! 4. The transaction index reaches past the damage and does not list it, so it was not aborted there.
+//! 4. The transaction index has an entry after the damage and does not list the transaction, so the destroyed marker was not an ABORT.
 //!
 //! Otherwise the outcome is unknown. A repair then writes ABORT, because hiding committed records can be undone from the original
 //! files, and delivering aborted ones cannot.
@@ -30,7 +30,7 @@ pub(crate) enum TransactionOutcome {
     Aborted,
     /// The transaction had not ended when the broker stopped.
     Open,
-    /// Its marker may be destroyed, and nothing says what it was.
+    /// The transaction's marker may have been destroyed, and no other source shows whether it committed or aborted.
     Unknown,
 }
 
@@ -48,7 +48,7 @@ pub(crate) struct TransactionSpan {
     previous_marker_ms: Option<i64>,
 }
 
-/// A marker that the log needs and no longer has.
+/// A COMMIT or ABORT marker that has been lost from the log.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct MissingMarker {
     pub producer: i64,
@@ -56,7 +56,7 @@ pub(crate) struct MissingMarker {
     pub coordinator_epoch: i32,
     pub commit: bool,
     pub time_ms: i64,
-    /// The first offset of the damage in which it belongs, or the end of the log.
+    /// Where the marker belongs: the first offset of the damaged range, or the end of the log.
     pub offset: i64,
 }
 
@@ -75,7 +75,7 @@ impl TransactionHistory {
         name: &PartitionDirName,
         segments: &[InputSegment],
         runs: &[BatchRun],
-        reading: SegmentReadMode,
+        read_mode: SegmentReadMode,
         coordinator: &CoordinatorLog<'_>,
     ) -> Result<Self, ReadError> {
         let mut history = Self::default();
@@ -85,7 +85,7 @@ impl TransactionHistory {
         else {
             return Ok(history);
         };
-        let scan = TransactionScan::from_runs(segments, runs, reading)?;
+        let scan = TransactionScan::from_runs(segments, runs, read_mode)?;
         let evidence = OutcomeEvidence {
             name,
             index: read_aborted_transactions(store, &first.path.parent())?,
@@ -93,7 +93,7 @@ impl TransactionHistory {
             coordinator,
         };
         for events in scan.producers.values() {
-            history.resolve(events, &scan, &evidence)?;
+            history.resolve_outcomes(events, &scan, &evidence)?;
         }
         Ok(history)
     }
@@ -122,8 +122,9 @@ impl TransactionHistory {
         (batch.offset <= span.last).then_some(span.outcome)
     }
 
-    /// Works backwards through one producer's events, because a span without a marker of its own shares the outcome of what follows.
-    fn resolve(
+    /// Determines the outcome of each of a producer's spans and records the missing markers. It works backwards, because a span without a
+    /// marker of its own shares the outcome of the event after it.
+    fn resolve_outcomes(
         &mut self,
         events: &ProducerEvents,
         scan: &TransactionScan,
@@ -213,7 +214,7 @@ pub(crate) fn read_aborted_transactions(
     Ok(aborted)
 }
 
-/// What is known about a partition's transactions apart from its log.
+/// The sources for a transaction's outcome other than its marker: the transaction indexes and the coordinator's log.
 struct OutcomeEvidence<'e> {
     name: &'e PartitionDirName,
     index: Vec<AbortedTxn>,
@@ -222,7 +223,8 @@ struct OutcomeEvidence<'e> {
 }
 
 impl OutcomeEvidence<'_> {
-    /// Returns the outcome of a span that `gaps` or the end of the log follow, and whether its marker must have been written.
+    /// Returns the outcome of a span that is followed by `gaps` or by the end of the log. The flag is true if the span's marker must have
+    /// been written.
     fn outcome(
         &self,
         span: &TransactionSpan,
@@ -315,14 +317,14 @@ impl TransactionScan {
     fn from_runs(
         segments: &[InputSegment],
         runs: &[BatchRun],
-        reading: SegmentReadMode,
+        read_mode: SegmentReadMode,
     ) -> Result<Self, ReadError> {
         let mut scan = Self::default();
         let mut previous: Option<(&InputSegment, u64)> = None;
         let mut reader: Option<BatchReader<'_>> = None;
-        // Offsets in the current gap that a damaged batch's header shows to be data.
+        // The number of offsets in the current gap that are known from a damaged batch's header to have held data and not a marker.
         let mut data_offsets = 0u64;
-        for range in runs.iter().flat_map(|run| run.ranges(segments, reading)) {
+        for range in runs.iter().flat_map(|run| run.ranges(segments, read_mode)) {
             let range = range?;
             let (path, batch) = match &range.by {
                 OffsetEvidence::Batch(path, batch) | OffsetEvidence::Neighbours(path, batch) => {
@@ -345,7 +347,7 @@ impl TransactionScan {
             };
             let skipped = match (same, previous) {
                 (Some((_, end)), _) => batch.position.saturating_sub(end),
-                // An entire segment may be missing between the two.
+                // The previous batch is in another file, and an entire segment may be missing in between.
                 (None, Some(_)) => u64::MAX,
                 (None, None) => 0,
             };
@@ -365,7 +367,7 @@ impl TransactionScan {
                         0,
                         segment.file.size(),
                     )
-                    .with_read_mode(reading),
+                    .with_read_mode(read_mode),
                 );
             }
             if let Some(reader) = reader.as_mut().filter(|_| batch.is_transactional()) {
@@ -399,7 +401,7 @@ impl TransactionScan {
         let (gaps, records) = (self.gaps.len(), pos_of(count.into()));
         let events = self.producers.entry(producer).or_default();
         if batch.is_control() {
-            // The key is a version and the type, and the value is a version and the coordinator's epoch.
+            // A marker's key holds a version and the marker type. Its value holds a version and the coordinator's epoch.
             if let Some(record) = records_of(reader, batch)?.records.first() {
                 let commit = record.key.as_deref().and_then(|key| key.get(2..4)) == Some(&[0, 1]);
                 let epoch = record

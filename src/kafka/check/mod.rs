@@ -31,26 +31,26 @@ pub fn audit(store: &Store, outcome: &Outcome, progress: &mut dyn FnMut(Progress
         store,
         progress,
         read: Progress { bytes: 0, of },
-        seen: CheckTotals::default(),
+        totals: CheckTotals::default(),
         notes: FindingCollector::default(),
     };
-    let unread = audit.run().err();
+    let unread = audit.check_all_files().err();
     let mut findings = audit.notes.finish();
     for finding in &mut findings {
         finding.decisive = is_decisive(finding, outcome);
     }
-    let of_start = outcome.hazards().filter(|hazard| !hazard.is_later());
-    findings.extend(of_start.cloned());
+    let startup_hazards = outcome.hazards().filter(|hazard| !hazard.is_later());
+    findings.extend(startup_hazards.cloned());
     findings.extend(metadata::finding_for_check(outcome));
     findings.sort_by_key(|finding| finding.severity);
-    CheckReport::new(&outcome.broker, audit.seen, findings, unread)
+    CheckReport::new(&outcome.broker, audit.totals, findings, unread)
 }
 
 struct IntegrityCheck<'s> {
     store: &'s Store,
     progress: &'s mut dyn FnMut(Progress),
     read: Progress,
-    seen: CheckTotals,
+    totals: CheckTotals,
     notes: FindingCollector,
 }
 
@@ -82,7 +82,7 @@ fn is_decisive(finding: &Finding, outcome: &Outcome) -> bool {
 }
 
 impl IntegrityCheck<'_> {
-    fn run(&mut self) -> Result<(), ReadError> {
+    fn check_all_files(&mut self) -> Result<(), ReadError> {
         for (path, file) in self.store.files() {
             if is_segment(path) {
                 let batches = self.check_segment(path, &**file)?;
@@ -208,13 +208,13 @@ impl IntegrityCheck<'_> {
         }
         *expected = last.wrapping_add(1);
         let covered = if batch.is_v2() { 21 } else { 16 };
-        self.seen.messages = self
-            .seen
+        self.totals.messages = self
+            .totals
             .messages
             .saturating_add(u64_of(records.records.len()));
-        self.seen.message_bytes = self.seen.message_bytes.saturating_add(batch.size);
-        self.seen.covered_bytes = self
-            .seen
+        self.totals.message_bytes = self.totals.message_bytes.saturating_add(batch.size);
+        self.totals.covered_bytes = self
+            .totals
             .covered_bytes
             .saturating_add(batch.size.saturating_sub(covered));
         spans.push(BatchSpan {
@@ -257,7 +257,7 @@ impl IntegrityCheck<'_> {
             for (no, entry) in bytes.chunks(34).enumerate() {
                 let at = u64_of(no).saturating_mul(ABORTED_TXN);
                 let read = aborted_txn(&mut Cursor::whole(entry), &mut ());
-                self.seen.entries = self.seen.entries.saturating_add(1);
+                self.totals.entries = self.totals.entries.saturating_add(1);
                 if read.is_ok_and(|txn| txn.version == 0 && txn.last_offset >= base) {
                     continue;
                 }
@@ -286,12 +286,13 @@ impl IntegrityCheck<'_> {
             let read = cursor.i32().and_then(|offset| Ok((offset, cursor.i32()?)));
             let (relative, position) = read.unwrap_or((-1, -1));
             let offset = base.wrapping_add(i64::from(relative));
-            self.seen.entries = self.seen.entries.saturating_add(1);
+            self.totals.entries = self.totals.entries.saturating_add(1);
             let found = batches
                 .binary_search_by_key(&pos_of(i64::from(position)), |batch| batch.position)
                 .ok()
                 .and_then(|no| batches.get(no));
-            // Up to 0.10 an entry holds the first offset. Later it holds the last offset of the append, which may span several batches.
+            // Up to 0.10, an entry holds the batch's first offset. In later releases it holds the last offset of the append, which may span
+            // several batches.
             let is_last = || {
                 batches
                     .binary_search_by_key(&offset, |batch| batch.last)
@@ -317,7 +318,7 @@ impl IntegrityCheck<'_> {
             let at = u64_of(no).saturating_mul(TIME_ENTRY);
             let mut cursor = Cursor::whole(entry);
             let read = cursor.i64().and_then(|time| Ok((time, cursor.i32()?)));
-            self.seen.entries = self.seen.entries.saturating_add(1);
+            self.totals.entries = self.totals.entries.saturating_add(1);
             match read {
                 Ok(now) if now.0 > before.0 && now.1 >= before.1 => before = now,
                 _ => {

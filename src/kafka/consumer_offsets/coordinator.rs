@@ -142,10 +142,10 @@ impl CoordinatorState {
             return Ok(());
         }
         let ended = self.pending.remove(&producer).unwrap_or_default();
-        for (read, commit) in ended.into_iter().filter(|_| kind == COMMIT) {
-            let known = self.commits.get(&read);
+        for (commit_key, commit) in ended.into_iter().filter(|_| kind == COMMIT) {
+            let known = self.commits.get(&commit_key);
             if known.is_none_or(|known| known.record < commit.record) {
-                self.commits.insert(read, commit);
+                self.commits.insert(commit_key, commit);
             }
         }
         Ok(())
@@ -223,7 +223,7 @@ impl CoordinatorState {
 
     fn apply_commit(
         &mut self,
-        read: CommitKey,
+        key: CommitKey,
         commit: Option<OffsetCommit>,
         transaction: Option<i64>,
     ) {
@@ -232,34 +232,33 @@ impl CoordinatorState {
             match transaction {
                 Some(producer) if !shards => {
                     let of_producer = self.pending.entry(producer).or_default();
-                    of_producer.remove(&read);
+                    of_producer.remove(&key);
                 }
                 _ => {
-                    self.commits.remove(&read);
+                    self.commits.remove(&key);
                 }
             }
             if shards {
                 for pending in self.pending.values_mut() {
-                    pending.remove(&read);
+                    pending.remove(&key);
                 }
             }
             return;
         };
-        if shards && !self.groups.contains_key(&read.group) {
-            self.groups
-                .insert(read.group.clone(), GroupState::default());
+        if shards && !self.groups.contains_key(&key.group) {
+            self.groups.insert(key.group.clone(), GroupState::default());
         }
         let to = match transaction {
             Some(producer) => self.pending.entry(producer).or_default(),
             None => &mut self.commits,
         };
-        to.insert(read, commit);
+        to.insert(key, commit);
     }
 
     /// Returns true if the coordinator's next expiry run, within ten minutes, deletes this committed offset.
     pub fn is_expired(
         &self,
-        read: &CommitKey,
+        key: &CommitKey,
         commit: &OffsetCommit,
         now: i64,
         retention: i64,
@@ -272,19 +271,19 @@ impl CoordinatorState {
                 commit.expires_at.unwrap_or(end) < now
             }
             CoordinatorPolicy::Manager
-            | CoordinatorPolicy::ManagerOfDowngrades
+            | CoordinatorPolicy::ManagerSkippingUnknown
             | CoordinatorPolicy::Shards => {
                 let simple = GroupState::default();
-                let group = match self.groups.get(&read.group) {
+                let group = match self.groups.get(&key.group) {
                     Some(group) => group,
-                    // The group's own record was deleted, so nothing expires its remaining commits.
+                    // The group's metadata record was deleted, so a 4.x coordinator never expires the group's remaining commits.
                     None if self.by == CoordinatorPolicy::Shards => return false,
                     None => &simple,
                 };
-                if self.by == CoordinatorPolicy::Shards && self.is_pending(read) {
+                if self.by == CoordinatorPolicy::Shards && self.is_pending(key) {
                     return false;
                 }
-                let Some(since) = group.retention_start(&read.topic, commit) else {
+                let Some(since) = group.retention_start(&key.topic, commit) else {
                     return false;
                 };
                 match commit.expires_at {
@@ -295,9 +294,9 @@ impl CoordinatorState {
         }
     }
 
-    fn is_pending(&self, read: &CommitKey) -> bool {
+    fn is_pending(&self, key: &CommitKey) -> bool {
         let mut pending = self.pending.values();
-        pending.any(|pending| pending.contains_key(read))
+        pending.any(|pending| pending.contains_key(key))
     }
 }
 

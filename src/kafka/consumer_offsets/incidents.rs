@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The default of `transaction.max.timeout.ms`, after which the coordinator aborts any transaction.
 const MAX_TRANSACTION_MS: i64 = 900_000;
 
-/// Returns a partition's name, such as `orders-0`, as a message value.
+/// Returns a partition's name, such as `orders-0`, as an argument for a finding's text.
 fn partition_fact(topic: &str, partition: i32) -> Fact {
     Fact::queue(format!("{topic}-{partition}"))
 }
@@ -105,7 +105,7 @@ pub(super) fn report_changed_offsets(
     for (group, totals) in totals_by_group(rows, expiry_count("again")) {
         let skipped = skipped.get(group).map_or(0, |totals| totals.messages);
         if totals.messages == 0 && skipped == 0 {
-            continue; // Both reset policies resume at the same offset.
+            continue; // Skip the group, because `earliest` and `latest` resume at the same offset.
         }
         let facts = facts! {
             group = Fact::group(group),
@@ -119,11 +119,11 @@ pub(super) fn report_changed_offsets(
 }
 
 /// Reports that some partitions of `__consumer_offsets` are on other brokers, so groups may be missing from the result.
-pub(super) fn report_remote_groups(notes: &mut FindingCollector, of_groups: &[ServedPartition]) {
-    let numbers = of_groups.iter().map(|log| i64::from(log.name.partition));
+pub(super) fn report_remote_groups(notes: &mut FindingCollector, offsets_logs: &[ServedPartition]) {
+    let numbers = offsets_logs.iter().map(|log| i64::from(log.name.partition));
     let least = numbers.max().map_or(1, |last| last.saturating_add(1));
-    if long_len(of_groups.len()) < least {
-        let facts = facts! { partitions = of_groups.len() };
+    if long_len(offsets_logs.len()) < least {
+        let facts = facts! { partitions = offsets_logs.len() };
         let place = Location::whole(&StorePath::new(layout::GROUPS_TOPIC), 0);
         notes.add("k-groups-elsewhere", Severity::Info, place, facts);
     }

@@ -1,4 +1,5 @@
-//! Reads a partition of `__consumer_offsets` in two ways: as the coordinator loads it after startup, and as the unmodified files have it.
+//! Reads a partition of `__consumer_offsets` in two ways: as the coordinator loads it after startup, and from all intact batches of the
+//! unmodified files.
 //!
 //! [`super::coordinator`] applies the records.
 
@@ -22,12 +23,12 @@ const MIN_MESSAGE_BYTES: u64 = 26;
 const SAVE_INTERVAL: i64 = 16_384;
 
 /// The offsets at which a 4.x coordinator last saved its state. They must increase (`SnapshottableCoordinator#updateLastWrittenOffset`).
-struct CoordinatorLoadProgress {
+struct CoordinatorSavePoints {
     written: i64,
     committed: i64,
 }
 
-impl CoordinatorLoadProgress {
+impl CoordinatorSavePoints {
     /// Advances to `next`, the offset after a batch, in a log that ends at `end`.
     fn record_loaded_batch(&mut self, next: i64, end: i64) -> Result<(), RejectedRecord> {
         if next < end && next.saturating_sub(self.committed) < SAVE_INTERVAL {
@@ -61,18 +62,18 @@ pub(super) fn load_as_coordinator(
     let mut at = None;
     let failed = match load_into(&mut groups, &mut at, broker, log) {
         Ok(()) => return Ok((groups, None)),
-        Err(LoadError::By(BrokerException::Read(error))) => return Err(error),
-        Err(LoadError::By(BrokerException::Corrupt(failure) | BrokerException::Fatal(failure))) => {
-            CoordinatorFailure {
-                place: failure.place,
-                why: "a batch that cannot be read",
-            }
-        }
-        Err(LoadError::By(_)) => CoordinatorFailure {
+        Err(LoadError::Exception(BrokerException::Read(error))) => return Err(error),
+        Err(LoadError::Exception(
+            BrokerException::Corrupt(failure) | BrokerException::Fatal(failure),
+        )) => CoordinatorFailure {
+            place: failure.place,
+            why: "a batch that cannot be read",
+        },
+        Err(LoadError::Exception(_)) => CoordinatorFailure {
             place: at,
             why: "a segment that cannot be read",
         },
-        Err(LoadError::At(RejectedRecord(why))) => CoordinatorFailure { place: at, why },
+        Err(LoadError::Rejected(RejectedRecord(why))) => CoordinatorFailure { place: at, why },
     };
     if !by.keeps_commits_before_damage() {
         groups = CoordinatorState::new(by);
@@ -81,19 +82,19 @@ pub(super) fn load_as_coordinator(
 }
 
 enum LoadError {
-    By(BrokerException),
-    At(RejectedRecord),
+    Exception(BrokerException),
+    Rejected(RejectedRecord),
 }
 
 impl From<BrokerException> for LoadError {
     fn from(thrown: BrokerException) -> Self {
-        Self::By(thrown)
+        Self::Exception(thrown)
     }
 }
 
 impl From<RejectedRecord> for LoadError {
     fn from(refused: RejectedRecord) -> Self {
-        Self::At(refused)
+        Self::Rejected(refused)
     }
 }
 
@@ -104,7 +105,7 @@ fn load_into(
     log: &mut ServedPartition,
 ) -> Result<(), LoadError> {
     let (mut position, end) = (log.start, log.end);
-    let mut kept = CoordinatorLoadProgress {
+    let mut kept = CoordinatorSavePoints {
         written: 0,
         committed: -1,
     };
@@ -115,7 +116,7 @@ fn load_into(
             return Err(RejectedRecord("an offset that leads back to an earlier one").into());
         }
         let Some(fetched) = fetch(broker, log, position, LOAD_BUFFER_BYTES)? else {
-            // The fetch returned nothing, at which releases before 0.11 throw a `ClassCastException`.
+            // The fetch returned nothing. Releases before 0.11 throw a `ClassCastException` in this case.
             return match broker.policy.read_mode.is_legacy() {
                 true => Err(RejectedRecord("no record reaches the log end offset").into()),
                 false => Ok(()),

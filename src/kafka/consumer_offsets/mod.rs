@@ -50,14 +50,14 @@ pub fn consumer_offsets(
         });
     };
     let progress = &mut |_| {};
-    let of_consumers = loaded.partitions.iter();
-    let of_consumers = of_consumers.filter(|log| log.name.mark == DirSuffix::None);
+    let served = loaded.partitions.iter();
+    let served = served.filter(|log| log.name.mark == DirSuffix::None);
     let name = |log: &ServedPartition| (log.name.topic.clone(), log.name.partition);
     let fates = &started.outcome.partitions;
     let cut = fates.iter().filter(|fate| fate.cut_bytes() > 0);
     let mut analysis = OffsetAnalysis {
         broker: loaded.read_context(original, &stage.after, progress),
-        logs: of_consumers.map(|log| (name(log), log.clone())).collect(),
+        logs: served.map(|log| (name(log), log.clone())).collect(),
         at: request.at,
         retention: loaded.options.offsets_retention(&loaded.policy),
         truncated: cut.map(|fate| fate.name.as_str()).collect(),
@@ -69,8 +69,8 @@ pub fn consumer_offsets(
     let groups = analysis.group_rows(&input_segments)?;
     incidents::report_strays(&mut analysis.notes, loaded.partitions.iter());
     incidents::report_hanging_transactions(&mut analysis.notes, analysis.logs.values(), &topics);
-    let of_start = started.outcome.findings.iter();
-    let mut findings: Vec<Finding> = of_start
+    let startup_findings = started.outcome.findings.iter();
+    let mut findings: Vec<Finding> = startup_findings
         .filter(|finding| FINDING_IDS.contains(&&*finding.id))
         .cloned()
         .collect();
@@ -91,13 +91,15 @@ pub(crate) fn committed_offsets(
     request: &RecoveryOptions,
     by: CoordinatorPolicy,
 ) -> Result<CommittedRanges, ReadError> {
-    let mut of_groups = segments(original, request);
-    of_groups.retain(|segment| {
+    let mut offsets_segments = segments(original, request);
+    offsets_segments.retain(|segment| {
         parse_dir_name(segment.path.parent().as_str(), &[])
             .is_some_and(|name| name.topic == GROUPS_TOPIC)
     });
     let mut committed = CommittedRanges::new();
-    for partition in of_groups.chunk_by(|one, other| one.path.parent() == other.path.parent()) {
+    for partition in
+        offsets_segments.chunk_by(|one, other| one.path.parent() == other.path.parent())
+    {
         for (read, commit) in load::replay_intact_batches(partition.iter(), by)?
             .commits()
             .iter()
@@ -167,12 +169,12 @@ impl OffsetAnalysis<'_> {
         &mut self,
         input_segments: &[SegmentFile<'_>],
     ) -> Result<Vec<GroupProgress>, ReadError> {
-        let of_groups = self.logs.range((GROUPS_TOPIC.to_owned(), i32::MIN)..);
-        let of_groups = of_groups.take_while(|((topic, _), _)| topic == GROUPS_TOPIC);
-        let of_groups: Vec<ServedPartition> = of_groups.map(|(_, log)| log.clone()).collect();
-        incidents::report_remote_groups(&mut self.notes, &of_groups);
+        let offsets_logs = self.logs.range((GROUPS_TOPIC.to_owned(), i32::MIN)..);
+        let offsets_logs = offsets_logs.take_while(|((topic, _), _)| topic == GROUPS_TOPIC);
+        let offsets_logs: Vec<ServedPartition> = offsets_logs.map(|(_, log)| log.clone()).collect();
+        incidents::report_remote_groups(&mut self.notes, &offsets_logs);
         let mut rows = Vec::new();
-        for mut log in of_groups {
+        for mut log in offsets_logs {
             let dir = log.dir.clone();
             let own = input_segments.iter();
             let own = own.filter(|segment| segment.path.parent() == dir);
@@ -214,15 +216,17 @@ impl OffsetAnalysis<'_> {
         let mut rows = Vec::new();
         for read in reads {
             let commit = after.get(&read);
-            let was = before.commits().get(&read);
-            let was = was.filter(|was| commit.is_none_or(|commit| commit.record < was.record));
-            let is_over = |commit: &OffsetCommit| {
+            let lost_commit = before.commits().get(&read);
+            let lost_commit = lost_commit.filter(|lost_commit| {
+                commit.is_none_or(|commit| commit.record < lost_commit.record)
+            });
+            let is_expired = |commit: &OffsetCommit| {
                 let expires = |now| groups.is_expired(&read, commit, now, self.retention);
                 self.at.is_some_and(expires)
             };
-            let is_over = commit.is_some_and(is_over);
-            let mut row = self.group_row(&read, commit, was)?;
-            if let Some(offset) = row.consumer_offset.filter(|_| is_over) {
+            let is_expired = commit.is_some_and(is_expired);
+            let mut row = self.group_row(&read, commit, lost_commit)?;
+            if let Some(offset) = row.consumer_offset.filter(|_| is_expired) {
                 let log = self.logs.get(&(read.topic.clone(), read.partition));
                 row.next = resume::with_expiry(row.next, offset, log);
             }
@@ -242,21 +246,21 @@ impl OffsetAnalysis<'_> {
         &mut self,
         read: &CommitKey,
         commit: Option<&OffsetCommit>,
-        was: Option<&OffsetCommit>,
+        lost_commit: Option<&OffsetCommit>,
     ) -> Result<GroupProgress, ReadError> {
         let offset = commit.map(|commit| commit.offset);
         let log = self.logs.get_mut(&(read.topic.clone(), read.partition));
         let end = log.as_ref().map(|log| log.end);
         let mut last_time = None;
         let next = match (commit, log) {
-            (None, log) => resume::without_commit(log.as_deref(), was),
+            (None, log) => resume::without_commit(log.as_deref(), lost_commit),
             (Some(_), None) => resume::on_other_broker(),
             (Some(commit), Some(log)) => {
                 let had = commit.offset.saturating_sub(1);
                 if (log.start..log.end).contains(&had) {
                     last_time = timestamp_at(&mut self.broker, log, had)?;
                 }
-                resume::resume_point(&mut self.broker, log, commit, was)?
+                resume::resume_point(&mut self.broker, log, commit, lost_commit)?
             }
         };
         Ok(GroupProgress {

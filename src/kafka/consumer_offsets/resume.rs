@@ -13,12 +13,12 @@ use crate::kafka::startup::StartupContext;
 use crate::recovery::Facts;
 use crate::store::ReadError;
 
-/// Returns where a group resumes after `commit`. `was` is a newer commit that startup truncated, if there is one.
+/// Returns where a group resumes after `commit`. `lost_commit` is a newer commit that startup truncated, if there is one.
 pub(super) fn resume_point(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
     commit: &OffsetCommit,
-    was: Option<&OffsetCommit>,
+    lost_commit: Option<&OffsetCommit>,
 ) -> Result<NextDelivery, ReadError> {
     let (start, end) = (log.start, log.end);
     // A client that knows the leader epoch of its last record first asks for that epoch's end offset, to detect truncation.
@@ -48,7 +48,7 @@ pub(super) fn resume_point(
     let Some(next) = first_delivered_offset(broker, log, offset)? else {
         return Ok(without_resume_offset("k-stops", facts! { offset = offset }));
     };
-    let had = was.map(|was| was.offset.min(end));
+    let had = lost_commit.map(|lost_commit| lost_commit.offset.min(end));
     let had = had.filter(|had| *had > offset);
     let again = had
         .map(|had| offset_span(broker, log, offset, had))
@@ -84,10 +84,12 @@ fn epoch_end_offset(log: &ServedPartition, epoch: i32) -> i64 {
 /// Returns the result for a group that has no committed offset.
 pub(super) fn without_commit(
     log: Option<&ServedPartition>,
-    was: Option<&OffsetCommit>,
+    lost_commit: Option<&OffsetCommit>,
 ) -> NextDelivery {
-    match (was, log) {
-        (Some(was), _) => without_resume_offset("k-no-position", facts! { offset = was.offset }),
+    match (lost_commit, log) {
+        (Some(lost_commit), _) => {
+            without_resume_offset("k-no-position", facts! { offset = lost_commit.offset })
+        }
         (None, Some(log)) => without_resume_offset(
             "k-never-committed",
             facts! { start = log.start, end = log.end },
@@ -101,8 +103,8 @@ pub(super) fn on_other_broker() -> NextDelivery {
     without_resume_offset("k-elsewhere", facts! {})
 }
 
-/// Returns the result for an offset that expires unless the group's members return first; the group then resets to one end of the log. If
-/// `next` already has no resume offset, it is returned unchanged.
+/// Returns the next delivery for a committed offset that expires unless the group's members reconnect first. After expiry, the group resets
+/// to one end of the log. If `next` already has no resume offset, it is returned unchanged.
 pub(super) fn with_expiry(
     next: NextDelivery,
     offset: i64,

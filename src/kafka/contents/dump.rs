@@ -104,7 +104,8 @@ fn dump_batch(
     put("pos", batch.position.into());
     put("size", batch.size.into());
     put("magic", batch.magic.into());
-    // Releases before 0.11 have no base offset field. Decompressing a wrapper to get it could throw and hide the other fields.
+    // Releases before 0.11 have no base offset field, so the stored offset is used. Decompressing the message to find its first offset
+    // could throw, and the other fields would then not be dumped.
     let base = match batches.is_legacy() {
         true => Ok(batch.offset),
         false => batches.base_offset(batch),
@@ -155,7 +156,7 @@ fn describe_v2(
     put("crc", crc.into());
     let is_valid = batch.size >= batch::HEADER_U64 && batch::computed_crc(bytes) == crc;
     put("valid", is_valid.into());
-    // From here Kafka reads from the loaded batch, so it cannot see bytes after the batch's end.
+    // Kafka reads the remaining fields from an in-memory copy of the batch, so they cannot come from bytes after the batch's end.
     let own: BatchHeader = header.limited_to(batch.size);
     let attributes = own.attributes().ok()?;
     if has_unknown_codec {
@@ -192,11 +193,11 @@ fn describe_v2(
     Some(())
 }
 
-/// Emits the fields of a v0 or v1 message. `by_old_classes` means a release before 0.11, which does not know zstd.
+/// Emits the fields of a v0 or v1 message. `is_legacy_release` is true for a release before 0.11, which does not know zstd.
 fn describe_legacy(
     batch: &Batch,
     bytes: &[u8],
-    by_old_classes: bool,
+    is_legacy_release: bool,
     put: &mut impl FnMut(&str, Json),
 ) -> Option<()> {
     let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
@@ -204,7 +205,7 @@ fn describe_legacy(
     put("crc", message.crc()?.into());
     put("valid", message.is_valid().into());
     let codec = message.codec()?;
-    if by_old_classes && codec == Codec::Zstd {
+    if is_legacy_release && codec == Codec::Zstd {
         return None;
     }
     put("codec", codec.name().into());

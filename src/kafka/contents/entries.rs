@@ -31,21 +31,21 @@ pub fn list(
 ) -> Result<EntryList, ReadError> {
     let path = StorePath::new(name);
     let (columns, files): (&[&str], _) = match (kind, IndexFileKind::from_path(&path)) {
-        (LaneKind::Index, Some((holds, _))) => (holds.columns(), vec![path]),
+        (LaneKind::Index, Some((index_kind, _))) => (index_kind.columns(), vec![path]),
         (LaneKind::Index, None) => (&[], Vec::new()),
         _ => (&PARTITION_COLUMNS, indexes_of(store, &path)),
     };
     let mut pieces = Vec::new();
     let mut first = 0;
     for file in files {
-        let Some((holds, _)) = IndexFileKind::from_path(&file) else {
+        let Some((index_kind, _)) = IndexFileKind::from_path(&file) else {
             continue;
         };
-        let count = written_entries(store, &file, holds)?;
+        let count = written_entries(store, &file, index_kind)?;
         pieces.push(EntryRun {
             file,
             start: 0,
-            step: holds.entry_size(),
+            step: index_kind.entry_size(),
             first,
             count,
         });
@@ -60,7 +60,8 @@ pub fn list(
     })
 }
 
-/// Returns the name of the list of this kind that a file belongs to.
+/// Returns the name of the entry list that shows `path`: the index file itself for `LaneKind::Index`, or its partition for
+/// `LaneKind::Queue`.
 pub fn list_of(kind: LaneKind, path: &StorePath) -> Option<String> {
     let is_log = path.name().ends_with(layout::LOG);
     match kind {
@@ -98,7 +99,7 @@ pub fn for_each_entry(
     let mut logs = SegmentLogs::new(store, recovered, request, list.image);
     let mut row = 0u64;
     for piece in &list.pieces {
-        let (Some(file), Some((holds, base))) = (
+        let (Some(file), Some((index_kind, base))) = (
             store.get(&piece.file),
             IndexFileKind::from_path(&piece.file),
         ) else {
@@ -110,7 +111,7 @@ pub fn for_each_entry(
             let bytes = window.bytes_at(at, size);
             let bytes = bytes.map_err(|error| error.in_file(piece.file.as_str()))?;
             Ok::<_, ReadError>(IndexEntry::read(
-                holds,
+                index_kind,
                 base,
                 bytes.get(..size).unwrap_or(bytes),
             ))
@@ -126,7 +127,7 @@ pub fn for_each_entry(
             let place = Location::before(&piece.file, start, length).in_snapshot(list.image);
             let entry = read(&mut window, start)?;
             let number = piece.first.saturating_add(long_of(at));
-            let judged = match (&entry, log.as_mut()) {
+            let check = match (&entry, log.as_mut()) {
                 (None, _) => EntryCheck::invalid_entry("short", facts! {}),
                 (Some(entry), _) if entry.is_unwritten() => EntryCheck {
                     note: Some(Explanation::new("unwritten", facts! {})),
@@ -140,9 +141,9 @@ pub fn for_each_entry(
                 number,
                 place,
                 fields,
-                target: judged.target,
-                note: judged.note,
-                wrong: judged.wrong,
+                target: check.target,
+                note: check.note,
+                wrong: check.wrong,
             };
             if !visit(row, entry_row) {
                 return Ok(());
@@ -247,21 +248,21 @@ impl SegmentLog<'_> {
     ) -> Result<EntryCheck, ReadError> {
         match (*entry, before.copied()) {
             (IndexEntry::Offset { offset, position }, before) => {
-                let rises = match before {
+                let is_ascending = match before {
                     Some(IndexEntry::Offset { offset: lower, .. }) => lower < offset,
                     _ => true,
                 };
-                self.check_offset_entry(offset, position, rises)
+                self.check_offset_entry(offset, position, is_ascending)
             }
             (IndexEntry::Time { timestamp, offset }, before) => {
-                let rises = match before {
+                let is_ascending = match before {
                     Some(IndexEntry::Time {
                         timestamp: older,
                         offset: lower,
                     }) => older < timestamp && lower <= offset,
                     _ => true,
                 };
-                self.check_time_entry(timestamp, offset, rises)
+                self.check_time_entry(timestamp, offset, is_ascending)
             }
             (IndexEntry::Aborted(txn), _) => self.check_aborted_entry(&txn, base),
         }
@@ -273,7 +274,7 @@ impl SegmentLog<'_> {
         &mut self,
         offset: i64,
         position: i32,
-        rises: bool,
+        is_ascending: bool,
     ) -> Result<EntryCheck, ReadError> {
         let at = pos_of(i64::from(position));
         let found = if position < 0 {
@@ -302,7 +303,7 @@ impl SegmentLog<'_> {
         let wrong = if offset != found.base && !(offset > found.base && ends) {
             let facts = facts! { offset = offset, base = found.base, last = found.last };
             Some(Explanation::new("k-entry-offset", facts))
-        } else if !rises {
+        } else if !is_ascending {
             Some(Explanation::new("k-entry-back", facts! { offset = offset }))
         } else {
             self.truncation_warning(&found)
@@ -319,7 +320,7 @@ impl SegmentLog<'_> {
         &mut self,
         timestamp: i64,
         offset: i64,
-        rises: bool,
+        is_ascending: bool,
     ) -> Result<EntryCheck, ReadError> {
         let Some(found) = self.batch_containing(offset)? else {
             return Ok(EntryCheck::invalid_entry(
@@ -331,7 +332,7 @@ impl SegmentLog<'_> {
         let wrong = if latest != timestamp {
             let facts = facts! { says = timestamp, latest = latest };
             Some(Explanation::new("k-entry-time", facts))
-        } else if !rises {
+        } else if !is_ascending {
             Some(Explanation::new("k-time-back", facts! { offset = offset }))
         } else {
             self.truncation_warning(&found)

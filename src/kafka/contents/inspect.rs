@@ -80,10 +80,10 @@ fn batch_fields(
         return Ok(tree);
     }
     if let Some(batch) = batch
-        && let Some(meaning) = InternalRecordKind::from_batch(path, &batch)
+        && let Some(record_kind) = InternalRecordKind::from_batch(path, &batch)
     {
         let mut batches = BatchReader::new(file, path, at, file.size());
-        record_fields::append_internal_records(&mut tree, &mut batches, &batch, meaning)?;
+        record_fields::append_internal_records(&mut tree, &mut batches, &batch, record_kind)?;
     }
     Ok(tree)
 }
@@ -188,7 +188,7 @@ fn text_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
     Ok(tree)
 }
 
-/// Returns the batches within `bytes` of the offset `around` on the store map's axis.
+/// Returns the batches within `bytes` of `around`, which is a byte position on the store map (all segments laid end to end).
 pub fn records(
     store: &Store,
     outcome: &Outcome,

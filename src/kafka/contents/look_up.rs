@@ -130,7 +130,7 @@ impl<'s> FetchTracer<'s> {
         log: &StorePath,
         kind: MappedIndexKind,
     ) -> Result<Option<(StorePath, MappedIndex)>, ReadError> {
-        let (extension, holds) = match kind {
+        let (extension, index_kind) = match kind {
             MappedIndexKind::Offset => (layout::INDEX, IndexFileKind::Offsets),
             MappedIndexKind::Time => (layout::TIME_INDEX, IndexFileKind::Times),
         };
@@ -144,7 +144,7 @@ impl<'s> FetchTracer<'s> {
             return Ok(None);
         };
         // A running broker treats trailing zeros as free space.
-        let written = index_file::written_entries(self.store, &path, holds)?;
+        let written = index_file::written_entries(self.store, &path, index_kind)?;
         index.entries = index.entries.min(written);
         Ok(Some((path, index)))
     }
@@ -320,7 +320,7 @@ impl<'s> FetchTracer<'s> {
                         Some(place),
                     );
                 }
-                // The broker would use the file's modification time, which is not available here.
+                // The segment has no time index entry. The broker would use the file's modification time, which is not available here.
                 None => self.add_step(
                     "segment-untimed",
                     facts! { path = &path, base = base },
@@ -364,8 +364,8 @@ impl<'s> FetchTracer<'s> {
             let Some(batch) = none_if_thrown(batches.next())?.flatten() else {
                 break None;
             };
-            let is_young = batch.max_timestamp(path).is_ok_and(|latest| latest >= time);
-            if is_young {
+            let reaches_time = batch.max_timestamp(path).is_ok_and(|latest| latest >= time);
+            if reaches_time {
                 let records = records_with_locations(&mut batches, &batch, path)?;
                 let has = |record: &crate::kafka::format::record::Record| {
                     record.timestamp >= time && record.offset >= start

@@ -15,24 +15,24 @@ use std::ops::Range;
 pub(crate) struct IntactBatchFinder<'f> {
     file: &'f dyn ReadAt,
     path: &'f StorePath,
-    heads: BatchReader<'f>,
+    headers: BatchReader<'f>,
     window: ReadWindow<'f>,
-    of_batches: RangeChecksums<'f>,
-    of_messages: RangeChecksums<'f>,
+    v2_checksums: RangeChecksums<'f>,
+    legacy_checksums: RangeChecksums<'f>,
 }
 
 impl<'f> IntactBatchFinder<'f> {
-    /// Creates a searcher, which reads nothing until it is used. Searches should go from lower to higher positions.
+    /// Creates a finder, which reads nothing until it is used. Searches should go from lower to higher positions.
     pub fn new(file: &'f dyn ReadAt, path: &'f StorePath) -> Self {
         Self {
             file,
             path,
-            heads: BatchReader::with_small_buffer(file, path, 0, file.size()),
+            headers: BatchReader::with_small_buffer(file, path, 0, file.size()),
             window: ReadWindow::scan(file),
-            of_batches: RangeChecksums::new(file, crc32c::crc32c_append, |sum, len| {
+            v2_checksums: RangeChecksums::new(file, crc32c::crc32c_append, |sum, len| {
                 crc32c::crc32c_combine(sum, 0, len)
             }),
-            of_messages: RangeChecksums::new(file, append_crc32, |sum, len| {
+            legacy_checksums: RangeChecksums::new(file, append_crc32, |sum, len| {
                 let mut hasher = crc32fast::Hasher::new_with_initial(sum);
                 hasher.combine(&crc32fast::Hasher::new_with_initial_len(0, u64_of(len)));
                 hasher.finalize()
@@ -42,7 +42,7 @@ impl<'f> IntactBatchFinder<'f> {
 
     /// Validates `part` of the file on worker threads, for callers that visit every batch in it.
     pub fn with_workers(mut self, part: Range<u64>) -> Self {
-        self.heads = self.heads.with_workers(self.file, part);
+        self.headers = self.headers.with_workers(self.file, part);
         self
     }
 
@@ -61,8 +61,8 @@ impl<'f> IntactBatchFinder<'f> {
 
     /// Returns the batch at position `at`, if there is one with a valid checksum.
     pub fn intact_batch_at(&mut self, at: u64) -> Result<Option<Batch>, ReadError> {
-        self.heads.skip_to(at);
-        let batch = match self.heads.next() {
+        self.headers.skip_to(at);
+        let batch = match self.headers.next() {
             Ok(Some(batch)) if (0..=2).contains(&batch.magic) => batch,
             Ok(_) => return Ok(None),
             Err(thrown) => return read_error(thrown).map_or(Ok(None), Err),
@@ -76,13 +76,13 @@ impl<'f> IntactBatchFinder<'f> {
             let stored = batch.header.legacy_crc().unwrap_or(0);
             stored
                 == self
-                    .of_messages
+                    .legacy_checksums
                     .range_checksum(at.saturating_add(16), batch.end())?
         } else if batch.size >= batch::HEADER_U64 {
             let stored = batch.header.crc().unwrap_or(0);
             stored
                 == self
-                    .of_batches
+                    .v2_checksums
                     .range_checksum(at.saturating_add(21), batch.end())?
         } else {
             false
@@ -226,11 +226,11 @@ mod tests {
         ] {
             let bytes = &file[start as usize..end as usize];
             assert_eq!(
-                search.of_batches.range_checksum(start, end).unwrap(),
+                search.v2_checksums.range_checksum(start, end).unwrap(),
                 crc32c::crc32c(bytes)
             );
             assert_eq!(
-                search.of_messages.range_checksum(start, end).unwrap(),
+                search.legacy_checksums.range_checksum(start, end).unwrap(),
                 crc32fast::hash(bytes)
             );
         }

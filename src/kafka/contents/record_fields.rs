@@ -63,7 +63,7 @@ pub(crate) fn append_internal_records(
     tree: &mut FieldTree,
     batches: &mut BatchReader<'_>,
     batch: &Batch,
-    meaning: InternalRecordKind,
+    record_kind: InternalRecordKind,
 ) -> Result<(), ReadError> {
     let records = match batches.records(batch) {
         Ok(records) => records.records,
@@ -91,7 +91,7 @@ pub(crate) fn append_internal_records(
     };
     for (record, span) in records.iter().zip(&spans).take(MAX_SHOWN_RECORDS) {
         let name = format!("record {}", record.offset);
-        let Some((kind, fields)) = meaning.decode(record) else {
+        let Some((kind, fields)) = record_kind.decode(record) else {
             push(
                 *span,
                 name,

@@ -100,7 +100,7 @@ pub fn search(
 /// Builds the rows of one segment.
 struct RowBuilder<'r> {
     path: &'r StorePath,
-    /// The segment's start on the store map's axis.
+    /// The segment's byte position on the store map (all segments laid end to end).
     start: Option<i64>,
     known: &'r RecoveredLogState,
     filter: &'r Filter,
@@ -148,7 +148,7 @@ impl RowBuilder<'_> {
         let places = record_locations(batches, batch, self.path, records.len())?;
         let about = batch_summary(batches, batch)?;
         let folder = TopicPartition::from_segment_path(self.path);
-        let meaning = InternalRecordKind::from_batch(self.path, batch);
+        let record_kind = InternalRecordKind::from_batch(self.path, batch);
         for (record, place) in records.iter().zip(places) {
             let of_batch = BatchRecord {
                 topic: folder.topic.clone(),
@@ -167,7 +167,8 @@ impl RowBuilder<'_> {
                     .collect(),
                 more_headers: 0,
                 batch: about.clone(),
-                means: meaning.and_then(|meaning| decode_internal_record(meaning, record)),
+                means: record_kind
+                    .and_then(|record_kind| decode_internal_record(record_kind, record)),
             };
             let row = self.row(place, RowContent::Record(Box::new(of_batch)), wrong.clone());
             let bytes = RecordBytes {
@@ -247,7 +248,7 @@ pub(crate) fn batch_summary(
     batches: &mut BatchReader<'_>,
     batch: &Batch,
 ) -> Result<crate::contents::rows::Batch, ReadError> {
-    // Releases before 0.11 have no base offset field, and decompressing a wrapper to get it could throw.
+    // Releases before 0.11 have no base offset field, and decompressing a message to find its first offset could throw.
     let base = if batches.is_legacy() {
         None
     } else {
@@ -273,8 +274,11 @@ pub(crate) fn batch_summary(
     })
 }
 
-fn decode_internal_record(meaning: InternalRecordKind, record: &Record) -> Option<InternalRecord> {
-    let (kind, fields) = meaning.decode(record)?;
+fn decode_internal_record(
+    record_kind: InternalRecordKind,
+    record: &Record,
+) -> Option<InternalRecord> {
+    let (kind, fields) = record_kind.decode(record)?;
     Some(InternalRecord {
         kind: kind.to_owned(),
         fields,
@@ -408,8 +412,8 @@ fn fields_of_record(path: &StorePath, batch: &Batch, record: &Record, at: &Locat
     if !record.headers.is_empty() {
         put("headers", Value::Int(long_of(u64_of(record.headers.len()))));
     }
-    let read =
-        InternalRecordKind::from_batch(path, batch).and_then(|meaning| meaning.decode(record));
+    let read = InternalRecordKind::from_batch(path, batch)
+        .and_then(|record_kind| record_kind.decode(record));
     if let Some((kind, fields)) = read {
         put("type", Value::Text(kind.to_owned()));
         for (name, value) in fields {

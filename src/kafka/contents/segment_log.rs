@@ -66,7 +66,7 @@ pub(crate) struct SegmentLog<'s> {
     known: &'s RecoveredLogState,
     image: Snapshot,
     pub path: &'s StorePath,
-    /// The segment's start on the store map's axis.
+    /// The segment's byte position on the store map (all segments laid end to end).
     start: Option<i64>,
     batches: BatchReader<'s>,
     current: Option<BatchWithOffsets>,
@@ -157,7 +157,7 @@ impl SegmentLog<'_> {
         Ok(if fits { position } else { 0 })
     }
 
-    /// Returns the link target for a batch: its location, its label and whether recovery keeps it.
+    /// Describes the batch that an index entry points to: its location, its label and whether recovery keeps it.
     pub fn target(&self, span: &BatchWithOffsets) -> TargetMessage {
         let position = span.batch.position;
         let on_axis = self
@@ -172,7 +172,7 @@ impl SegmentLog<'_> {
             } else {
                 format!("{dir} #{}–{}", span.base, span.last)
             },
-            // The axis describes the directory before recovery.
+            // Store map positions refer to the files before recovery. Any batch that is still there after recovery has been kept.
             fate: match self.image {
                 Snapshot::Before => self.known.fate(on_axis),
                 _ => RowFate::Kept,

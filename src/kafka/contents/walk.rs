@@ -24,7 +24,7 @@ use std::rc::Rc;
 pub(crate) struct SegmentFile<'s> {
     pub path: &'s StorePath,
     pub file: &'s Rc<dyn ReadAt>,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     largest: Option<i32>,
 }
 
@@ -32,18 +32,18 @@ impl<'s> SegmentFile<'s> {
     /// Returns a reader for a sequential scan from the batch at position `from`.
     pub fn batches(&self, from: u64) -> BatchReader<'s> {
         BatchReader::new(&**self.file, self.path, from, self.file.size())
-            .with_read_mode(self.reading)
+            .with_read_mode(self.read_mode)
             .with_max_message_size(self.largest)
     }
 
     /// Returns a reader with a small buffer, for random access to a few batches.
     pub fn random_access_reader(&self) -> BatchReader<'s> {
         BatchReader::with_small_buffer(&**self.file, self.path, 0, self.file.size())
-            .with_read_mode(self.reading)
+            .with_read_mode(self.read_mode)
             .with_max_message_size(self.largest)
     }
 
-    /// Returns a searcher for the next intact batch after damage.
+    /// Returns a finder for the next intact batch after damage.
     pub fn intact_batch_finder(&self) -> IntactBatchFinder<'s> {
         IntactBatchFinder::new(&**self.file, self.path)
     }
@@ -110,7 +110,7 @@ pub(crate) fn segments<'s>(store: &'s Store, request: &RecoveryOptions) -> Vec<S
         .map(|(path, file)| SegmentFile {
             path,
             file,
-            reading: policy.read_mode,
+            read_mode: policy.read_mode,
             largest: largest(path),
         })
         .collect()

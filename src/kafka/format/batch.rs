@@ -249,7 +249,7 @@ pub const LOG_APPEND_TIME: i16 = 0x08;
 pub const TRANSACTIONAL: i16 = 0x10;
 /// The attribute bit for a control batch.
 pub const CONTROL: i16 = 0x20;
-/// The attribute bit that makes `baseTimestamp` the delete horizon.
+/// The attribute bit that makes `baseTimestamp` the delete horizon, after which compaction may remove the batch's tombstones and markers.
 pub const DELETE_HORIZON: i16 = 0x40;
 
 /// Computes the checksum of a complete v2 batch.

@@ -194,9 +194,9 @@ fn split_key_value(line: &str) -> Vec<&str> {
     let mut from = 0;
     while let Some(found) = rest.get(from..).and_then(|tail| tail.find(':')) {
         let colon = from.saturating_add(found);
-        let behind = rest.get(colon.saturating_add(1)..).unwrap_or("");
-        let trimmed = behind.trim_start_matches([' ', '\t', '\u{b}', '\u{c}']);
-        if trimmed.len() == behind.len() {
+        let after_colon = rest.get(colon.saturating_add(1)..).unwrap_or("");
+        let trimmed = after_colon.trim_start_matches([' ', '\t', '\u{b}', '\u{c}']);
+        if trimmed.len() == after_colon.len() {
             from = colon.saturating_add(1);
             continue;
         }

@@ -109,7 +109,7 @@ impl CodecChecks {
 }
 
 /// Decompresses `bytes`. On an error, the result still holds the output produced before it.
-pub fn decompress_stream(codec: Codec, bytes: &[u8], reads: CodecChecks) -> DecompressedData {
+pub fn decompress_stream(codec: Codec, bytes: &[u8], checks: CodecChecks) -> DecompressedData {
     let mut out = DecompressedData::default();
     let ended = match codec {
         Codec::None => {
@@ -117,12 +117,12 @@ pub fn decompress_stream(codec: Codec, bytes: &[u8], reads: CodecChecks) -> Deco
             Ok(())
         }
         Codec::Gzip => decompress_gzip(bytes, &mut out.bytes),
-        Codec::Snappy => decompress_snappy(bytes, reads.snappy, &mut out.bytes),
-        Codec::Lz4 => decompress_lz4(bytes, reads.lz4_header, &mut out.bytes),
-        Codec::Zstd => decompress_zstd(bytes, reads.zstd, &mut out.bytes).or_else(|fault| {
+        Codec::Snappy => decompress_snappy(bytes, checks.snappy, &mut out.bytes),
+        Codec::Lz4 => decompress_lz4(bytes, checks.lz4_header, &mut out.bytes),
+        Codec::Zstd => decompress_zstd(bytes, checks.zstd, &mut out.bytes).or_else(|fault| {
             let plain = empty_blocks_as_raw(bytes).ok_or(fault)?;
             out.bytes.clear();
-            decompress_zstd(&plain, reads.zstd, &mut out.bytes)
+            decompress_zstd(&plain, checks.zstd, &mut out.bytes)
         }),
     };
     out.fault = ended.err();
@@ -182,7 +182,7 @@ fn skip_gzip_header(bytes: &[u8]) -> Option<&[u8]> {
 /// is detected, as in zlib.
 fn inflate<'a>(bytes: &'a [u8], out: &mut Vec<u8>) -> Result<&'a [u8], &'static str> {
     let mut state = DecompressorOxide::new();
-    let mut opened = vec![
+    let mut decompressed = vec![
         0;
         bytes
             .len()
@@ -193,7 +193,8 @@ fn inflate<'a>(bytes: &'a [u8], out: &mut Vec<u8>) -> Result<&'a [u8], &'static 
     loop {
         let rest = bytes.get(read..).unwrap_or(&[]);
         let flags = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
-        let (status, consumed, made) = decompress(&mut state, rest, &mut opened, wrote, flags);
+        let (status, consumed, made) =
+            decompress(&mut state, rest, &mut decompressed, wrote, flags);
         read = read.saturating_add(consumed);
         wrote = wrote.saturating_add(made);
         let ended = match status {
@@ -202,7 +203,7 @@ fn inflate<'a>(bytes: &'a [u8], out: &mut Vec<u8>) -> Result<&'a [u8], &'static 
                 Err(TOO_LARGE)
             }
             TINFLStatus::HasMoreOutput => {
-                opened.resize(opened.len().saturating_mul(2), 0);
+                decompressed.resize(decompressed.len().saturating_mul(2), 0);
                 continue;
             }
             TINFLStatus::NeedsMoreInput | TINFLStatus::FailedCannotMakeProgress => {
@@ -210,31 +211,35 @@ fn inflate<'a>(bytes: &'a [u8], out: &mut Vec<u8>) -> Result<&'a [u8], &'static 
             }
             _ => Err("gzip: broken"),
         };
-        out.extend_from_slice(opened.get(..wrote).unwrap_or(&[]));
+        out.extend_from_slice(decompressed.get(..wrote).unwrap_or(&[]));
         return ended;
     }
 }
 
 const XERIAL: [u8; 8] = [0x82, b'S', b'N', b'A', b'P', b'P', b'Y', 0];
 
-fn decompress_snappy(bytes: &[u8], looks_at: SnappyHeaderCheck, out: &mut Vec<u8>) -> StreamResult {
+fn decompress_snappy(
+    bytes: &[u8],
+    header_check: SnappyHeaderCheck,
+    out: &mut Vec<u8>,
+) -> StreamResult {
     let Some((header, mut rest)) = bytes.split_first_chunk::<16>() else {
         return if bytes.is_empty() {
             Err("snappy: empty")
         } else {
-            snappy_block(bytes, out)
+            decompress_snappy_block(bytes, out)
         };
     };
-    let is_framed = match looks_at {
+    let is_framed = match header_check {
         SnappyHeaderCheck::FirstByte => header.first() == XERIAL.first(),
         SnappyHeaderCheck::Magic | SnappyHeaderCheck::MagicAndVersion => {
             header.starts_with(&XERIAL)
         }
     };
     if !is_framed {
-        return snappy_block(bytes, out);
+        return decompress_snappy_block(bytes, out);
     }
-    if looks_at == SnappyHeaderCheck::MagicAndVersion {
+    if header_check == SnappyHeaderCheck::MagicAndVersion {
         ensure_snappy_version(header)?;
     }
     // An incomplete length field ends the stream without an error.
@@ -254,7 +259,7 @@ fn decompress_snappy(bytes: &[u8], looks_at: SnappyHeaderCheck, out: &mut Vec<u8
         let length = usize::try_from(i32::from_be_bytes(*length))
             .map_err(|_| "snappy: a length below zero")?;
         let block = after.get(..length).ok_or("snappy: a block is cut off")?;
-        snappy_block(block, out)?;
+        decompress_snappy_block(block, out)?;
         rest = after.get(length..).unwrap_or(&[]);
     }
     Ok(())
@@ -268,15 +273,15 @@ fn ensure_snappy_version(header: &[u8; 16]) -> StreamResult {
     Ok(())
 }
 
-fn snappy_block(block: &[u8], out: &mut Vec<u8>) -> StreamResult {
+fn decompress_snappy_block(block: &[u8], out: &mut Vec<u8>) -> StreamResult {
     let length = snap::raw::decompress_len(block).map_err(|_| "snappy: broken")?;
     if length.saturating_add(out.len()) > MAX_OUTPUT_BYTES {
         return Err(TOO_LARGE);
     }
-    let opened = snap::raw::Decoder::new()
+    let decompressed = snap::raw::Decoder::new()
         .decompress_vec(block)
         .map_err(|_| "snappy: broken")?;
-    out.extend_from_slice(&opened);
+    out.extend_from_slice(&decompressed);
     Ok(())
 }
 
@@ -324,11 +329,11 @@ fn decompress_lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> Stre
         if is_plain {
             out.extend_from_slice(block);
         } else {
-            let opened = match lz4_flex::block::decompress(block, limit) {
-                Err(DecompressError::OffsetZero) => lz4_with_zeros(block, limit),
-                opened => opened.ok(),
+            let decompressed = match lz4_flex::block::decompress(block, limit) {
+                Err(DecompressError::OffsetZero) => decompress_lz4_with_zero_distance(block, limit),
+                decompressed => decompressed.ok(),
             };
-            out.extend(opened.ok_or("lz4: broken")?);
+            out.extend(decompressed.ok_or("lz4: broken")?);
         }
         rest = after.get(length..).unwrap_or(&[]);
         if flags & 0x10 != 0 {
@@ -342,7 +347,7 @@ fn decompress_lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> Stre
 }
 
 /// Decompresses a block that has a match at distance 0. The format forbids that, but the broker's library outputs zeros for it.
-fn lz4_with_zeros(mut block: &[u8], limit: usize) -> Option<Vec<u8>> {
+fn decompress_lz4_with_zero_distance(mut block: &[u8], limit: usize) -> Option<Vec<u8>> {
     fn length(nibble: u8, block: &mut &[u8]) -> Option<usize> {
         let (mut length, mut has_more) = (usize::from(nibble), nibble == 15);
         while has_more {
@@ -372,7 +377,7 @@ fn xxhash(bytes: &[u8]) -> u32 {
     twox_hash::XxHash32::oneshot(0, bytes)
 }
 
-fn decompress_zstd(bytes: &[u8], reads: ZstdTrailingBytes, out: &mut Vec<u8>) -> StreamResult {
+fn decompress_zstd(bytes: &[u8], checks: ZstdTrailingBytes, out: &mut Vec<u8>) -> StreamResult {
     let most = zstd_output_limit(bytes.len());
     let mut rest = bytes;
     loop {
@@ -393,7 +398,7 @@ fn decompress_zstd(bytes: &[u8], reads: ZstdTrailingBytes, out: &mut Vec<u8>) ->
         }
         drop(decoder);
         let is_too_short = rest.len() < ZSTD_HEADER;
-        if is_too_short && (reads == ZstdTrailingBytes::ToTheLastFrame || is_frame_prefix(rest)) {
+        if is_too_short && (checks == ZstdTrailingBytes::ToTheLastFrame || is_frame_prefix(rest)) {
             return Ok(());
         }
     }
@@ -454,7 +459,7 @@ impl Codec {
 mod tests {
     use super::*;
 
-    /// Observed with the real classes: 2.8.2 and 3.1.2 read the record, and 3.6.2 and 3.9.2 do not.
+    /// These results were observed with Kafka's own classes: 2.8.2 and 3.1.2 ignore the extra bytes, and 3.6.2 and 3.9.2 reject them.
     #[test]
     fn only_newer_releases_reject_a_few_bytes_after_a_zstd_frame() {
         let frame = [
@@ -504,11 +509,11 @@ mod tests {
         assert!(read(&refused).fault.is_some());
 
         let read = |bytes: &[u8], snappy| {
-            let reads = CodecChecks {
+            let checks = CodecChecks {
                 snappy,
                 ..CodecChecks::NEWEST
             };
-            decompress_stream(Codec::Snappy, bytes, reads)
+            decompress_stream(Codec::Snappy, bytes, checks)
         };
         let mut flipped = stream(1);
         flipped[7] ^= 0x10;

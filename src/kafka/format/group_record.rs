@@ -139,7 +139,7 @@ const TYPES: &[GroupRecordType] = &[
     key_only_type(23, "StreamsGroupTopology", GROUP_KEY),
 ];
 
-/// The first flexible version.
+/// The first value version that uses Kafka's flexible encoding (varint lengths and tagged fields).
 const FIRST_FLEXIBLE_VERSION: i16 = 4;
 const NEWEST_VERSION: i16 = 4;
 

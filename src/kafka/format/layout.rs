@@ -144,7 +144,8 @@ impl DirSuffix {
     pub const ALL: [Self; 3] = [Self::Delete, Self::Future, Self::Stray];
 }
 
-/// Returns each kind in `names` with its directory suffix, such as `-delete`. A release treats any other suffix as part of the partition's name.
+/// Returns each kind in `names` with its folder suffix, such as `-delete`. A release treats any suffix that it does not know as part of the
+/// partition's name.
 pub(crate) fn known_dir_suffixes(
     names: &[DirSuffix],
 ) -> impl Iterator<Item = (DirSuffix, &'static str)> {

@@ -158,7 +158,7 @@ pub enum WrapperMode {
     OfOneMagic,
     /// 0.10.1: like 0.10.0.1, but inner messages may have any magic.
     OfAnyMagic,
-    /// 0.10.2: v1 offsets are relative to the wrapper's. Up to 0.10.2.1, a truncated stream counts as complete.
+    /// 0.10.2: v1 offsets are relative to the wrapper's. With `up_to_cuts` (up to 0.10.2.1), a truncated stream counts as complete.
     Relative { up_to_cuts: bool },
     /// From 0.11: like 0.10.2, and the wrapper's magic, codec, value and offset are validated.
     Checked,
@@ -250,7 +250,7 @@ pub fn first_offset(
     }
 }
 
-/// The inner messages of a wrapper, and the error that a lazy reader meets after them.
+/// The inner messages of a compressed message (a wrapper), and the error that follows them, in releases that decode lazily.
 #[derive(Default)]
 struct InnerMessages {
     messages: Vec<(i64, OwnedMessage)>,
@@ -263,9 +263,9 @@ impl InnerMessages {
     fn partial(
         messages: Vec<(i64, OwnedMessage)>,
         fault: RecordError,
-        one_by_one: bool,
+        is_lazy: bool,
     ) -> Result<Self, RecordError> {
-        if !one_by_one {
+        if !is_lazy {
             return Err(fault);
         }
         let fault = Some(fault);
@@ -289,7 +289,7 @@ fn inner_messages(
     largest: i32,
 ) -> Result<InnerMessages, RecordError> {
     let magic = message.magic().unwrap_or(0);
-    let reads = CodecChecks {
+    let checks = CodecChecks {
         lz4_header: magic != 0,
         snappy: match inner {
             WrapperMode::AsTheyStand | WrapperMode::OneByOne => SnappyHeaderCheck::MagicAndVersion,
@@ -302,7 +302,7 @@ fn inner_messages(
         WrapperMode::OneByOneInV0 if magic != 0 => WrapperMode::OfOneMagic,
         _ => inner,
     };
-    let one_by_one = matches!(inner, WrapperMode::OneByOne | WrapperMode::OneByOneInV0);
+    let is_lazy = matches!(inner, WrapperMode::OneByOne | WrapperMode::OneByOneInV0);
     if inner == WrapperMode::Checked && !(0..=1).contains(&magic) {
         return Err(RecordError::Invalid("a wrapper of an unknown magic"));
     }
@@ -322,7 +322,7 @@ fn inner_messages(
         } else {
             RecordError::Throws("a wrapper without a value")
         })?;
-    let decompressed = decompress_stream(codec, value, reads);
+    let decompressed = decompress_stream(codec, value, checks);
     if let (Some(why), WrapperMode::AsTheyStand) = (decompressed.fault, inner) {
         return Err(RecordError::from_decompression(why));
     }
@@ -334,7 +334,7 @@ fn inner_messages(
         let size = i32::from_be_bytes(s);
         if size < MIN_MESSAGE_SIZE {
             let fault = RecordError::Invalid("an inner message below the minimum size");
-            return InnerMessages::partial(messages, fault, one_by_one);
+            return InnerMessages::partial(messages, fault, is_lazy);
         }
         if messages.len() == record::MAX_RECORDS {
             return Err(RecordError::TooLarge);
@@ -349,15 +349,15 @@ fn inner_messages(
             break;
         };
         let decoded = OwnedMessage(bytes.to_vec());
-        let minds_magic = matches!(inner, WrapperMode::OfOneMagic | WrapperMode::OneByOneInV0);
-        if minds_magic && decoded.as_message().magic() != message.magic() {
+        let checks_magic = matches!(inner, WrapperMode::OfOneMagic | WrapperMode::OneByOneInV0);
+        if checks_magic && decoded.as_message().magic() != message.magic() {
             let fault = RecordError::Throws("an inner message of another magic");
-            return InnerMessages::partial(messages, fault, one_by_one);
+            return InnerMessages::partial(messages, fault, is_lazy);
         }
         messages.push((inner_offset, decoded));
         rest = after.get(bytes.len()..).unwrap_or(&[]);
     }
-    let minds_cuts = matches!(
+    let rejects_truncation = matches!(
         inner,
         WrapperMode::AsTheyStand
             | WrapperMode::Relative { up_to_cuts: false }
@@ -365,7 +365,7 @@ fn inner_messages(
     );
     let why = decompressed
         .fault
-        .filter(|why| minds_cuts || *why != GZIP_TRUNCATED);
+        .filter(|why| rejects_truncation || *why != GZIP_TRUNCATED);
     let fault = why.map(RecordError::from_decompression);
     match (inner, fault) {
         (WrapperMode::OneByOne | WrapperMode::OneByOneInV0, _)
@@ -426,8 +426,8 @@ fn inner_records(
     let mut read = DecodedRecords::default();
     for (offset, decoded) in messages {
         let message = decoded.as_message().with_wrapper_mode(inner);
-        let is_looked_at = matches!(inner, WrapperMode::Relative { .. } | WrapperMode::Checked);
-        if is_looked_at && message.codec() != Some(Codec::None) {
+        let checks_codec = matches!(inner, WrapperMode::Relative { .. } | WrapperMode::Checked);
+        if checks_codec && message.codec() != Some(Codec::None) {
             read.fault = Some(RecordError::Invalid("an inner message is compressed"));
             return read;
         }

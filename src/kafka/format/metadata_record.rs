@@ -296,9 +296,10 @@ const CONTROL_TYPES: &[MetadataRecordType] = &[
     ),
 ];
 const FIRST_FLEXIBLE_CONTROL: usize = 2;
-/// The tag of the padding in a batch that a repair wrote over destroyed records. Kafka ignores tags that it does not know.
+/// The tag of the field with which a repair pads a placeholder batch to the size of the destroyed records. Kafka ignores tags that it does
+/// not know.
 pub(crate) const FILLER_TAG: u8 = 0x53;
-/// The padding starts with these bytes.
+/// The first bytes of a repair's padding field, by which a placeholder batch is recognised later.
 pub(crate) const FILLER_MARK: &[u8] = b"lost";
 /// The type name of a snapshot's first record.
 pub const SNAPSHOT_HEADER: &str = "SnapshotHeaderRecord";

@@ -25,7 +25,7 @@ pub enum BootstrapError {
     Level(i64),
 }
 
-/// The newest `MetadataVersion` level that each release knows. From 4.0, no level is rejected at this point.
+/// The newest `MetadataVersion` level that each release knows. From 4.0, reading `bootstrap.checkpoint` rejects no level.
 const NEWEST_LEVELS: &[(&str, i64)] = &[
     ("4.0", i64::MAX),
     ("3.9", 23),

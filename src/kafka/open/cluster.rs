@@ -8,11 +8,11 @@ use crate::recovery::{Facts, Finding, Location};
 use crate::store::{Store, StorePath};
 
 /// Reports another directory in the input that belongs to a different cluster. A broker that has both does not start. Only the
-/// `meta.properties` files that `counts` accepts are considered.
+/// `meta.properties` files that `is_considered` accepts are considered.
 pub fn other_cluster_finding(
     input: &Store,
     folder: &StorePath,
-    counts: impl Fn(&StorePath) -> bool,
+    is_considered: impl Fn(&StorePath) -> bool,
 ) -> Option<Finding> {
     let path = folder.join(META_PROPERTIES);
     let own = read_property(input, &path, "cluster.id")?;
@@ -20,7 +20,7 @@ pub fn other_cluster_finding(
     let mut others = others.filter(|other| other.name() == META_PROPERTIES && **other != path);
     let (other, theirs) = others.find_map(|other| {
         let theirs = read_property(input, other, "cluster.id")?;
-        (theirs != own && counts(other)).then_some((other, theirs))
+        (theirs != own && is_considered(other)).then_some((other, theirs))
     })?;
     let facts = facts! { path = &path, cluster = own, other = other, theirs = theirs, folder = &other.parent() };
     Some(refusal_finding("k-other-cluster", &path, facts))
@@ -70,7 +70,8 @@ pub fn duplicate_partition_finding(input: &Store, folder: &StorePath) -> Option<
     Some(refusal_finding("k-partition-twice", path, facts))
 }
 
-/// Creates a finding that the broker refuses to start, even though this directory by itself may load. The verdict shows it in its headline.
+/// Creates a finding that the broker refuses to start, even though this directory by itself may load. The finding appears in the verdict's
+/// headline.
 pub(super) fn refusal_finding(id: &str, path: &StorePath, facts: Facts) -> Finding {
     Finding::startup_blocker(id, Some(Location::whole(path, 0)), facts)
 }
@@ -82,7 +83,7 @@ pub fn held_lock_finding(store: &Store) -> Option<Finding> {
     is_held.then(|| refusal_finding("k-lock-held", &path, facts! {}))
 }
 
-/// Returns the base offset and size of a partition's newest segment. The stale copy of a partition ends earlier.
+/// Returns the base offset and size of a partition's newest segment. They show which of two copies is stale, because that one ends earlier.
 fn newest_segment(input: &Store, partition: &StorePath) -> (i64, u64) {
     let entries = input.list(partition).unwrap_or_default();
     let logs = entries

@@ -36,9 +36,9 @@ pub struct ClusterImage {
     pub(crate) registered: BTreeMap<i64, i64>,
     /// The first producer id that no broker has been given.
     pub(crate) next_producer_id: i64,
-    /// A record refers to something that no earlier record created. A controller fails when it replays such a record.
+    /// True if a record refers to something that no earlier record created. A controller fails when it replays that record.
     pub(crate) has_dangling_record: bool,
-    /// Records that a repair has replaced without knowing what they were.
+    /// The number of destroyed records that a repair has replaced with placeholders.
     pub(crate) replaced_records: u64,
 }
 
@@ -187,7 +187,7 @@ impl ClusterImage {
                     ("isr", &mut partition.isr),
                     ("eligibleLeaderReplicas", &mut partition.eligible),
                 ] {
-                    // A change lists only what it changes.
+                    // A `PartitionChangeRecord` has only the fields that change.
                     if let Some(changed) = schema::numbers(members, name) {
                         *brokers = changed;
                     }
@@ -224,7 +224,7 @@ impl ClusterImage {
     }
 }
 
-/// Returns true for the padded record at the end of a batch that a repair wrote.
+/// Returns true for the padded last record of a placeholder batch, which a repair wrote over destroyed records.
 fn is_filler(record: &MetadataRecord) -> bool {
     let last = record.members.as_ref().and_then(|members| members.last());
     matches!(last, Some(("unknown tag", SchemaValue::Bytes(bytes))) if bytes.starts_with(metadata_record::FILLER_MARK))
@@ -295,7 +295,7 @@ impl MetadataReplay {
         self.image.end = last.saturating_add(1);
         self.last_control = None;
         if batch.is_control() {
-            self.last_control = batches.control_name(&batch)?;
+            self.last_control = batches.control_record_type(&batch)?;
             for record in batches.records(&batch)?.records {
                 self.apply_voters(
                     record.key.as_deref().unwrap_or_default(),
@@ -324,7 +324,7 @@ impl MetadataReplay {
         Ok(true)
     }
 
-    /// Takes the controllers from a control record, if it lists them.
+    /// Updates the list of controllers (voters) from a control record, if the record has one.
     fn apply_voters(&mut self, key: &[u8], value: &[u8]) {
         let members = metadata_record::read_control(key, value).and_then(|record| record.members);
         let id = |voter: &SchemaValue| match voter {

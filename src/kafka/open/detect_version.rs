@@ -20,18 +20,18 @@ const BATCHES_TO_EXAMINE: usize = 20;
 
 /// Returns the releases that could have written the directory, with the evidence.
 pub fn detect_release(store: &Store) -> Result<DetectedVersion<SupportedRelease>, ReadError> {
-    let mut signs = Vec::new();
-    add_clean_shutdown_evidence(store, &mut signs);
-    add_file_evidence(store, &mut signs);
-    add_kraft_evidence(store, &mut signs)?;
-    add_format_evidence(store, &mut signs)?;
+    let mut hints = Vec::new();
+    add_clean_shutdown_evidence(store, &mut hints);
+    add_file_evidence(store, &mut hints);
+    add_kraft_evidence(store, &mut hints)?;
+    add_format_evidence(store, &mut hints)?;
     let line = ClusterImage::read_past_damage(store)
         .ok()
         .flatten()
-        .and_then(|image| release_line(image.version_level?));
+        .and_then(|image| release_line_for_metadata_version(image.version_level?));
     if let Some(line) = line {
         let place = Some(Location::whole(&StorePath::new(layout::METADATA_DIR), 0));
-        signs.insert(
+        hints.insert(
             0,
             VersionHint {
                 bound: VersionBound::Since(line),
@@ -40,26 +40,26 @@ pub fn detect_release(store: &Store) -> Result<DetectedVersion<SupportedRelease>
             },
         );
     }
-    let mut narrowed = DetectedVersion::from_hints(signs);
-    // Most clusters run the release that introduced their `metadata.version`. Later ones remain candidates.
+    let mut detected = DetectedVersion::from_hints(hints);
+    // Prefer the release line that introduced the `metadata.version`, because most clusters run it. Later releases remain candidates.
     let newest_patch = line.and_then(|line| {
         SupportedRelease::all_proved()
             .into_iter()
             .rfind(|name| name.starts_with(&format!("{line}.")))
     });
     if let Some(release) = newest_patch.and_then(|name| Release::parse(name).ok())
-        && narrowed.candidates.contains(&release.known)
+        && detected.candidates.contains(&release.known)
     {
-        narrowed.release = Release {
+        detected.release = Release {
             found: "narrowed",
             ..release
         };
     }
-    Ok(narrowed)
+    Ok(detected)
 }
 
 /// Returns the release line that introduced a level of `metadata.version`. Source: `MetadataVersion` (4.4).
-pub(crate) fn release_line(level: i64) -> Option<&'static str> {
+pub(crate) fn release_line_for_metadata_version(level: i64) -> Option<&'static str> {
     const FIRST_LEVELS: [(i64, &str); 12] = [
         (4, "3.3"),
         (8, "3.4"),
@@ -80,8 +80,8 @@ pub(crate) fn release_line(level: i64) -> Option<&'static str> {
         .map(|(_, line)| line)
 }
 
-/// `.kafka_cleanshutdown` was empty until 3.6; since then it holds the broker's epoch.
-fn add_clean_shutdown_evidence(store: &Store, signs: &mut Vec<VersionHint>) {
+/// Collects evidence from `.kafka_cleanshutdown`, which is empty up to 3.6 and holds the broker's epoch from 3.7.
+fn add_clean_shutdown_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     let path = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
     let Some(size) = store.get(&path).map(|file| file.size()) else {
         return;
@@ -92,11 +92,11 @@ fn add_clean_shutdown_evidence(store: &Store, signs: &mut Vec<VersionHint>) {
         (VersionBound::Since("3.7"), "release-flag-epoch")
     };
     let place = Some(Location::whole(&path, size));
-    signs.push(VersionHint { bound, id, place });
+    hints.push(VersionHint { bound, id, place });
 }
 
 /// Collects evidence from the presence or absence of files that a release introduced.
-fn add_file_evidence(store: &Store, signs: &mut Vec<VersionHint>) {
+fn add_file_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     let in_partition = |wanted: &dyn Fn(&str) -> bool| {
         let found = store
             .files()
@@ -108,7 +108,7 @@ fn add_file_evidence(store: &Store, signs: &mut Vec<VersionHint>) {
     let mut since = |line, id, place: Option<Location>| {
         if place.is_some() {
             let bound = VersionBound::Since(line);
-            signs.push(VersionHint { bound, id, place });
+            hints.push(VersionHint { bound, id, place });
         }
     };
     let (epochs, times) = (named(layout::LEADER_EPOCHS), ending(layout::TIME_INDEX));
@@ -117,13 +117,13 @@ fn add_file_evidence(store: &Store, signs: &mut Vec<VersionHint>) {
     since("0.10.1", "release-time-index", times.clone());
     let index = in_partition(&|name| layout::is_index(name) && !name.ends_with(layout::TIME_INDEX));
     if index.is_some() && times.is_none() {
-        signs.push(VersionHint {
+        hints.push(VersionHint {
             bound: VersionBound::Until("0.10.0"),
             id: "release-no-time-index",
             place: index,
         });
     } else if times.is_some() && epochs.is_none() {
-        signs.push(VersionHint {
+        hints.push(VersionHint {
             bound: VersionBound::Until("0.10"),
             id: "release-no-leader-epochs",
             place: times,
@@ -132,10 +132,10 @@ fn add_file_evidence(store: &Store, signs: &mut Vec<VersionHint>) {
 }
 
 /// Collects evidence from KRaft files. `kafka-storage.sh` writes `bootstrap.checkpoint` from 3.3, and dynamic voters came with 3.9.
-fn add_kraft_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(), ReadError> {
+fn add_kraft_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let mut since = |line, id, path: &StorePath| {
         let (bound, place) = (VersionBound::Since(line), Some(Location::whole(path, 0)));
-        signs.push(VersionHint { bound, id, place });
+        hints.push(VersionHint { bound, id, place });
     };
     let bootstrap = StorePath::new(layout::BOOTSTRAP);
     if store.get(&bootstrap).is_some() {
@@ -151,7 +151,7 @@ fn add_kraft_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(),
 }
 
 /// Collects evidence from the message format of each partition's last segment.
-fn add_format_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<(), ReadError> {
+fn add_format_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     for (path, file) in last_segments(store) {
         let mut batches = BatchReader::with_small_buffer(&**file, path, 0, file.size());
         for _ in 0..BATCHES_TO_EXAMINE {
@@ -165,7 +165,7 @@ fn add_format_evidence(store: &Store, signs: &mut Vec<VersionHint>) -> Result<()
                 1 => ("0.10.0", "release-format-1"),
                 _ => continue,
             };
-            signs.push(VersionHint {
+            hints.push(VersionHint {
                 bound: VersionBound::Since(line),
                 id,
                 place: Some(Location::before(path, batch.position, batch.size)),

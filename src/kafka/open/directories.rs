@@ -44,14 +44,14 @@ pub(crate) fn main_directory<'f>(input: &Store, folders: &'f [StorePath]) -> Opt
     };
     let (main_owner, mut names, mut shutdowns) = (owner(main)?, BTreeSet::new(), BTreeSet::new());
     for folder in folders {
-        let partitions = partitions(input, folder);
-        // A directory that holds only the metadata log has no marker of its own.
+        let partitions = partition_folder_names(input, folder);
+        // A directory that holds only the metadata log has no clean shutdown file, so it does not show how the broker stopped.
         if partitions.iter().any(|name| name != layout::METADATA_DIR) {
             shutdowns.insert(is_clean(folder));
         }
         let has_valid_checkpoints = CHECKPOINTS
             .iter()
-            .all(|name| entries(input, &folder.join(name)).is_some());
+            .all(|name| read_offset_checkpoint(input, &folder.join(name)).is_some());
         let is_distinct = partitions.into_iter().all(|name| names.insert(name));
         if owner(folder).as_ref() != Some(&main_owner) || !has_valid_checkpoints || !is_distinct {
             return None;
@@ -89,7 +89,8 @@ pub(crate) fn join(input: &Store, main: &StorePath, folders: &[StorePath]) -> (S
     }) {
         let mut lines = BTreeMap::new();
         for folder in folders {
-            for (topic, partition, offset) in entries(input, &folder.join(name)).unwrap_or_default()
+            for (topic, partition, offset) in
+                read_offset_checkpoint(input, &folder.join(name)).unwrap_or_default()
             {
                 // A checkpoint can still list a partition that has moved to another directory.
                 let dir = format!("{topic}-{partition}");
@@ -112,7 +113,7 @@ pub(crate) fn join(input: &Store, main: &StorePath, folders: &[StorePath]) -> (S
     )
 }
 
-fn partitions(input: &Store, folder: &StorePath) -> Vec<String> {
+fn partition_folder_names(input: &Store, folder: &StorePath) -> Vec<String> {
     let entries = input.list(folder).unwrap_or_default().into_iter();
     entries
         .filter(|entry| {
@@ -123,7 +124,7 @@ fn partitions(input: &Store, folder: &StorePath) -> Vec<String> {
 }
 
 /// Reads an offset checkpoint. A missing one has no entries, and a corrupt one gives `None`.
-fn entries(input: &Store, path: &StorePath) -> Option<Vec<(String, i32, i64)>> {
+fn read_offset_checkpoint(input: &Store, path: &StorePath) -> Option<Vec<(String, i32, i64)>> {
     match input.get(path) {
         Some(file) => {
             checkpoint::entries(&read_small_file(&**file).ok()?, checkpoint::offset_entry).ok()

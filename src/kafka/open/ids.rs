@@ -134,8 +134,8 @@ pub fn finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
 }
 
 /// Reports another directory in the input whose ids conflict with those of `folder`, so that the broker does not start. A node has exactly
-/// one metadata log, so an input with several holds several nodes and is not checked. [`cluster::other_cluster_finding`] reports a directory of another
-/// cluster.
+/// one metadata log, so an input with several logs comes from several nodes and is not checked. A directory of another cluster is reported
+/// by [`cluster::other_cluster_finding`].
 pub fn conflicting_dir_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
     let marks = [layout::META_PROPERTIES, layout::RECOVERY_POINTS];
     let marked = input
@@ -174,7 +174,7 @@ pub fn conflicting_dir_finding(input: &Store, folder: &StorePath) -> Option<Find
             Some((one, wrong_with(&together)?))
         })?;
     let key = match wrong {
-        // A problem with this directory by itself is reported by its own startup.
+        // The error is in `folder` itself, and the simulated startup already reports that.
         _ if other == folder => return None,
         MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
         MetaPropertiesError::Missing | MetaPropertiesError::Node { .. } => "node.id",

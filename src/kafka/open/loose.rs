@@ -48,9 +48,9 @@ fn partition_from_copy_name(name: &str) -> &str {
     partition.unwrap_or(UNKNOWN_PARTITION)
 }
 
-/// Returns the name that a broker gives a file that starts with a valid batch.
+/// Returns the segment file name that a broker would give this file, or `None` if the file is not a segment with a valid first batch.
 fn segment_name(name: &str, file: &dyn ReadAt) -> Option<StorePath> {
-    // Snapshots of the metadata log and files that a broker has renamed hold batches too.
+    // Metadata snapshots and files that a broker has renamed also begin with a valid batch, so they are excluded by their extension.
     let number = name
         .get(..20)
         .filter(|number| number.bytes().all(|byte| byte.is_ascii_digit()));

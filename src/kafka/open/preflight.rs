@@ -61,7 +61,7 @@ fn configured_voters(request: &RecoveryOptions) -> BTreeSet<i64> {
     voters.into_iter().flatten().collect()
 }
 
-/// Returns the first violated constraint between settings, as the setting that is given and what it requires.
+/// Returns the first conflict between settings, as a pair: the configured setting, and what that setting requires.
 fn setting_conflict(
     store: &Store,
     request: &RecoveryOptions,
@@ -104,7 +104,7 @@ fn setting_conflict(
     }
 }
 
-/// Up to 3.7, a node exits if `quorum-state` lists other controllers than its settings do.
+/// Reports that `quorum-state` lists different controllers than `controller.quorum.voters` does. Up to 3.7, the node then exits.
 fn changed_voters_finding(
     store: &Store,
     request: &RecoveryOptions,

@@ -1,6 +1,6 @@
 //! Reads from the metadata log which other nodes have a copy of each partition, and of the metadata log itself.
 //!
-//! The answer is as old as this node's copy of the metadata, so plans that rely on it say what to verify first.
+//! This node's copy of the metadata may be out of date, so repair plans that rely on the result tell the operator what to verify first.
 
 use super::cluster::read_node_id;
 use super::cluster_image::ClusterImage;
@@ -19,7 +19,7 @@ pub(crate) struct Replicas {
     partitions: BTreeMap<String, Replication>,
     /// The state of any partition that the metadata does not list.
     otherwise: Replication,
-    /// Another controller can send this node the metadata that it truncates.
+    /// True if another controller can resend any metadata that this node truncates.
     pub has_other_controllers: bool,
 }
 

@@ -8,10 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 type Settings = BTreeMap<String, String>;
 
-/// The setting that is given, and what it requires.
+/// A violated constraint: the configured setting, and what that setting requires.
 type Violation = (&'static str, &'static str);
 
-/// The settings that only these checks read.
+/// The settings that are read only to check these constraints.
 pub(crate) const KEYS: [&str; 14] = [
     "listeners",
     "advertised.listeners",
@@ -33,24 +33,26 @@ const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
 /// Returns the first constraint that the settings violate.
 pub(crate) fn violated(settings: &Settings) -> Option<Violation> {
-    roles(settings)
-        .or_else(|| numbers(settings))
-        .or_else(|| listeners(settings))
+    role_violation(settings)
+        .or_else(|| numeric_violation(settings))
+        .or_else(|| listener_violation(settings))
 }
 
 /// Returns the first violation whose condition is true.
-fn first<const N: usize>(checks: [(bool, &'static str, &'static str); N]) -> Option<Violation> {
+fn first_violation<const N: usize>(
+    checks: [(bool, &'static str, &'static str); N],
+) -> Option<Violation> {
     let (_, given, needs) = checks.into_iter().find(|(fails, ..)| *fails)?;
     Some((given, needs))
 }
 
-fn text<'s>(settings: &'s Settings, key: &str) -> &'s str {
+fn setting_text<'s>(settings: &'s Settings, key: &str) -> &'s str {
     settings.get(key).map_or("", |value| value.trim())
 }
 
-fn roles(settings: &Settings) -> Option<Violation> {
-    let has = |key| !text(settings, key).is_empty();
-    first([
+fn role_violation(settings: &Settings) -> Option<Violation> {
+    let has = |key| !setting_text(settings, key).is_empty();
+    first_violation([
         (
             has(VOTERS) && !has("process.roles") && !has(ZOOKEEPER),
             VOTERS,
@@ -59,20 +61,21 @@ fn roles(settings: &Settings) -> Option<Violation> {
         (
             has("process.roles")
                 && !has(ZOOKEEPER)
-                && text(settings, "authorizer.class.name").starts_with("kafka.security.auth"),
+                && setting_text(settings, "authorizer.class.name")
+                    .starts_with("kafka.security.auth"),
             "process.roles",
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         ),
     ])
 }
 
-fn numbers(settings: &Settings) -> Option<Violation> {
-    let number = |key, default| java::parse_long(text(settings, key)).unwrap_or(default);
+fn numeric_violation(settings: &Settings) -> Option<Violation> {
+    let number = |key, default| java::parse_long(setting_text(settings, key)).unwrap_or(default);
     let fetch_wait = number("replica.fetch.wait.max.ms", 500);
     let buffer = number("log.cleaner.dedupe.buffer.size", 128 << 20);
     let per_thread = buffer.checked_div(number("log.cleaner.threads", 1));
     let queued = number("queued.max.request.bytes", -1);
-    first([
+    first_violation([
         (
             number("replica.lag.time.max.ms", 30_000) < fetch_wait,
             "replica.lag.time.max.ms",
@@ -117,7 +120,7 @@ fn parse_listeners(value: &str) -> Option<Vec<Listener<'_>>> {
     parsed.collect()
 }
 
-fn names(listeners: &[Listener<'_>]) -> BTreeSet<String> {
+fn listener_names(listeners: &[Listener<'_>]) -> BTreeSet<String> {
     listeners.iter().map(|own| own.name.clone()).collect()
 }
 
@@ -128,8 +131,9 @@ fn has_shared_port(listeners: &[Listener<'_>]) -> bool {
     fixed.any(|listener| !taken.insert((listener.port, listener.host.contains(':'))))
 }
 
-/// Returns the names that have a security protocol. Controller listeners are plaintext by default, unless another listener is secured.
-fn mapped_names(
+/// Returns the listener names that have a security protocol. Controller listeners are plaintext by default, unless another listener is
+/// secured.
+fn listener_names_with_protocol(
     settings: &Settings,
     bound: &BTreeSet<String>,
     controllers: &BTreeSet<String>,
@@ -144,24 +148,25 @@ fn mapped_names(
     implied.chain(PROTOCOLS.map(str::to_owned)).collect()
 }
 
-/// Returns true if this node's own entry among the voters names a local port on which it does not listen.
+/// Returns true if this node's own entry in `controller.quorum.voters` names a local port on which it does not listen.
 fn votes_on_closed_port(settings: &Settings, bound: &[Listener<'_>]) -> bool {
-    let own = split_list(text(settings, VOTERS)).filter_map(|voter| {
+    let own = split_list(setting_text(settings, VOTERS)).filter_map(|voter| {
         let (id, address) = voter.split_once('@')?;
         let (host, port) = address.rsplit_once(':')?;
         let is_local =
-            id == text(settings, "node.id") && ["localhost", "127.0.0.1"].contains(&host);
+            id == setting_text(settings, "node.id") && ["localhost", "127.0.0.1"].contains(&host);
         java::parse_int(port).filter(|_| is_local)
     });
     let ports: Vec<i32> = own.collect();
-    split_list(text(settings, VOTERS)).count() == 1
+    split_list(setting_text(settings, VOTERS)).count() == 1
         && ports
             .iter()
             .any(|port| bound.iter().all(|own| own.port != *port))
 }
 
-/// Checks nothing without a `listeners` line, because a start script often supplies it with `--override`.
-fn listeners(settings: &Settings) -> Option<Violation> {
+/// Returns the first violated listener constraint. Without a `listeners` line nothing is checked, because a start script often supplies
+/// that setting with `--override`.
+fn listener_violation(settings: &Settings) -> Option<Violation> {
     const FORM: &str = "NAME://HOST:PORT,...";
     const INTER_BROKER: &str = "inter.broker.listener.name";
     let line = settings.get("listeners")?;
@@ -173,18 +178,19 @@ fn listeners(settings: &Settings) -> Option<Violation> {
     else {
         return Some(("advertised.listeners", FORM));
     };
-    let controllers = split_list(text(settings, "controller.listener.names"));
+    let controllers = split_list(setting_text(settings, "controller.listener.names"));
     let controllers: BTreeSet<String> = controllers.map(str::to_ascii_uppercase).collect();
     advertised.retain(|listener| !controllers.contains(&listener.name));
-    let bound_names = names(&bound);
-    let has_role = |role| split_list(text(settings, "process.roles")).any(|own| own == role);
+    let bound_names = listener_names(&bound);
+    let has_role =
+        |role| split_list(setting_text(settings, "process.roles")).any(|own| own == role);
     let (is_controller, is_kraft_broker) = (has_role("controller"), has_role("broker"));
     let is_broker = is_kraft_broker || !is_controller;
     let inter_broker =
         [INTER_BROKER, "security.inter.broker.protocol"].map(|key| settings.get(key));
     let inter_broker_name = inter_broker.into_iter().flatten().next();
     let inter_broker_name = inter_broker_name.map_or("PLAINTEXT", |name| name.trim());
-    first([
+    first_violation([
         (
             (is_controller || is_kraft_broker) && controllers.is_empty(),
             "process.roles",
@@ -193,7 +199,11 @@ fn listeners(settings: &Settings) -> Option<Violation> {
         (bound_names.len() < bound.len(), "listeners", "NAME ≠ NAME"),
         (has_shared_port(&bound), "listeners", "PORT ≠ PORT"),
         (
-            !bound_names.is_subset(&mapped_names(settings, &bound_names, &controllers)),
+            !bound_names.is_subset(&listener_names_with_protocol(
+                settings,
+                &bound_names,
+                &controllers,
+            )),
             "listeners",
             "NAME ∈ listener.security.protocol.map",
         ),
@@ -218,12 +228,13 @@ fn listeners(settings: &Settings) -> Option<Violation> {
             "security.inter.broker.protocol = ∅",
         ),
         (
-            is_broker && !names(&advertised).contains(&inter_broker_name.to_ascii_uppercase()),
+            is_broker
+                && !listener_names(&advertised).contains(&inter_broker_name.to_ascii_uppercase()),
             INTER_BROKER,
             "NAME ∈ advertised.listeners",
         ),
         (
-            is_broker && !names(&advertised).is_subset(&bound_names),
+            is_broker && !listener_names(&advertised).is_subset(&bound_names),
             "advertised.listeners",
             "NAME ∈ listeners",
         ),

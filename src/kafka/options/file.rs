@@ -15,8 +15,9 @@ pub(crate) const ZOOKEEPER: &str = "zookeeper.connect";
 
 const TYPES: &str = include_str!("types.tsv");
 
-/// Returns the rules for a setting, each with the versions that it applies to. A rule needs no translation, so it is also shown.
-fn rules(key: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
+/// Returns a setting's validation rules from `types.tsv`, each with the Kafka versions that it applies to. A rule such as `INT >= 1` needs
+/// no translation, so it is also shown to the user.
+fn validation_rules(key: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
     TYPES.lines().filter_map(move |line| {
         let (versions, rest) = line.split_once('\t')?;
         Some((versions, rest.strip_prefix(key)?.strip_prefix('\t')?))
@@ -25,27 +26,29 @@ fn rules(key: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
 
 /// Returns true if at least one version rejects the value.
 pub(crate) fn may_be_rejected(key: &str, value: &str) -> bool {
-    rules(key).any(|(_, rule)| !accepts(rule, value))
+    validation_rules(key).any(|(_, rule)| !rule_accepts(rule, value))
 }
 
-/// Returns what the value must be if the broker rejects it. If the rules of the version are not known, all versions must reject it.
+/// Returns the validation rule that `value` violates, if the broker rejects it. If the rules of the requested release are not known, a
+/// value counts as rejected only if every version rejects it.
 pub(crate) fn violated_constraint(
     key: &str,
     value: &str,
-    asked: &RecoveryOptions,
+    request: &RecoveryOptions,
 ) -> Option<&'static str> {
-    let release = asked.release.as_deref();
+    let release = request.release.as_deref();
     let other = match release.and_then(|name| Release::parse(name).ok()) {
         Some(release) if release.is_since("4.1") => "3",
         Some(release) if !release.is_since("4.0") => "4",
         _ => "",
     };
-    let mut own = rules(key).filter(|(versions, _)| *versions != other);
+    let mut own = validation_rules(key).filter(|(versions, _)| *versions != other);
     let (_, first) = own.next()?;
-    (!accepts(first, value) && own.all(|(_, rule)| !accepts(rule, value))).then_some(first)
+    (!rule_accepts(first, value) && own.all(|(_, rule)| !rule_accepts(rule, value)))
+        .then_some(first)
 }
 
-fn accepts(rule: &str, value: &str) -> bool {
+fn rule_accepts(rule: &str, value: &str) -> bool {
     let value = value.trim();
     let (kind, range) = rule.split_once(' ').unwrap_or((rule, ""));
     let number = java::parse_long(value).filter(|number| is_within(range, *number));
@@ -64,7 +67,7 @@ fn accepts(rule: &str, value: &str) -> bool {
     }
 }
 
-/// Tests a number against `>= 1`, `1..17`, or an empty range.
+/// Returns true if `number` is within `range`, such as `>= 1` or `1..17`. An empty `range` accepts every number.
 fn is_within(range: &str, number: i64) -> bool {
     let range = range.trim_start_matches(">= ");
     let (least, most) = range.split_once("..").unwrap_or((range, ""));

@@ -1,4 +1,4 @@
-//! Builds the batches that take the place of destroyed ones in a partition.
+//! Builds filler: placeholder batches that take the place of destroyed ones, so that recovery and consumers get past the damage.
 //!
 //! Lost transaction markers come first, and empty batches cover the remaining bytes and offsets. If an empty batch does not fit, or the
 //! release has none, the filler is a message that repeats the previous offset. A consumer that has passed that offset discards it.
@@ -32,10 +32,11 @@ pub(super) struct SegmentHole {
     pub offsets: Range<i64>,
 }
 
-/// Returns the edits that fill a hole. Markers for which the hole has no offset or no space are left out.
+/// Returns the edits that fill a destroyed range with the lost `markers` and placeholder batches. Markers for which the range has no free
+/// offset or no space are left out.
 pub(super) fn fill_hole(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     hole: &SegmentHole,
     markers: &[MissingMarker],
 ) -> Result<Vec<Edit>, ReadError> {
@@ -57,7 +58,7 @@ pub(super) fn fill_hole(
         .saturating_sub(MARKER_BYTES.saturating_mul(u64_of(placed.len())));
     let mut front = Vec::new();
     for (marker, offset) in placed {
-        // The last marker absorbs a remainder that is too small for a batch or has no offset left.
+        // The last marker is padded to cover the remaining bytes if they are too few for a batch or no offset is left for one.
         let is_last = offset.saturating_add(1) == next;
         let absorbs = is_last && (left < HEADER_U64 || next >= hole.offsets.end);
         let padding = if absorbs {
@@ -82,29 +83,29 @@ pub(super) fn fill_hole(
     let last_free = hole.offsets.end.saturating_sub(1);
     let mut window = ReadWindow::for_point_reads(&**file);
     while left > 0 {
-        // What remains after this batch must hold another one.
+        // If the gap needs several batches, leave at least a header's worth of bytes for the next one.
         let size = if left <= MAX_FILLER_BYTES {
             left
         } else {
             MAX_FILLER_BYTES.min(left.saturating_sub(HEADER_U64))
         };
-        let was = window
+        let old_bytes = window
             .bytes_at(at, usize_of(size))
             .map_err(|error| error.in_file(hole.path.as_str()))?;
-        let was = was.get(..usize_of(size)).unwrap_or(was);
+        let old_bytes = old_bytes.get(..usize_of(size)).unwrap_or(old_bytes);
         let last = if size == left {
             last_free
         } else {
             next.min(last_free)
         };
-        let now = if !reading.is_legacy() && size >= HEADER_U64 && last >= base {
-            empty_batch(was, next.min(last), last)
+        let new_bytes = if !read_mode.is_legacy() && size >= HEADER_U64 && last >= base {
+            empty_batch(old_bytes, next.min(last), last)
         } else if size >= MIN_MESSAGE_BYTES {
-            skipped_message(was, next.saturating_sub(1))
+            placeholder_message(old_bytes, next.saturating_sub(1))
         } else {
             break;
         };
-        edits.extend(Edit::write_over(&hole.path, at, was, &now));
+        edits.extend(Edit::write_over(&hole.path, at, old_bytes, &new_bytes));
         (at, left, next) = (
             at.saturating_add(size),
             left.saturating_sub(size),
@@ -123,7 +124,7 @@ fn marker_batch(marker: &MissingMarker, offset: i64, size: u64) -> Option<Vec<u8
         producer_epoch: marker.epoch,
         base_sequence: -1,
     };
-    padded_to(size, |padding| {
+    encode_padded_to(size, |padding| {
         let key = vec![0, 0, 0, marker.commit.into()];
         let value = [
             [0, 0].as_slice(),
@@ -148,7 +149,10 @@ fn marker_batch(marker: &MissingMarker, offset: i64, size: u64) -> Option<Vec<u8
 ///
 /// A varint length grows by a byte at certain values, so padding cannot reach every size. For the sizes that it skips, the first record's
 /// length is written with a redundant byte, which Kafka's varint decoder accepts.
-pub(super) fn padded_to(size: u64, encode: impl Fn(usize) -> Option<Vec<u8>>) -> Option<Vec<u8>> {
+pub(super) fn encode_padded_to(
+    size: u64,
+    encode: impl Fn(usize) -> Option<Vec<u8>>,
+) -> Option<Vec<u8>> {
     let size = usize_of(size);
     let missing = size.checked_sub(encode(0)?.len())?;
     let mut bytes = (0..=missing)
@@ -174,12 +178,12 @@ pub(super) fn padded_to(size: u64, encode: impl Fn(usize) -> Option<Vec<u8>>) ->
     Some(bytes)
 }
 
-/// Turns `was` into a v2 batch with no records. The bytes after the header stay, covered by the checksum but never read.
-fn empty_batch(was: &[u8], first: i64, last: i64) -> Vec<u8> {
+/// Turns `old_bytes` into a v2 batch with no records. The bytes after the header stay, covered by the checksum but never read.
+fn empty_batch(old_bytes: &[u8], first: i64, last: i64) -> Vec<u8> {
     let (no_epoch, magic, no_crc, no_attributes) = ([0xff; 4], [2], [0; 4], [0; 2]);
     let (no_times, no_producer, no_records) = ([0xff; 16], [0xff; 14], [0; 4]);
     let delta = i32::try_from(last.saturating_sub(first)).unwrap_or(0);
-    let length = long_of(u64_of(was.len())).saturating_sub(12);
+    let length = long_of(u64_of(old_bytes.len())).saturating_sub(12);
     let mut head = Vec::with_capacity(HEADER);
     head.extend(first.to_be_bytes());
     head.extend(i32::try_from(length).unwrap_or(0).to_be_bytes());
@@ -191,16 +195,16 @@ fn empty_batch(was: &[u8], first: i64, last: i64) -> Vec<u8> {
     head.extend(no_times);
     head.extend(no_producer);
     head.extend(no_records);
-    let mut now = was.to_vec();
-    overwrite_at(&mut now, 0, &head);
-    let crc = computed_crc(&now);
-    overwrite_at(&mut now, CRC, &crc.to_be_bytes());
-    now
+    let mut new_bytes = old_bytes.to_vec();
+    overwrite_at(&mut new_bytes, 0, &head);
+    let crc = computed_crc(&new_bytes);
+    overwrite_at(&mut new_bytes, CRC, &crc.to_be_bytes());
+    new_bytes
 }
 
-/// Turns `was` into a v0 message with no value, whose key is the old bytes.
-fn skipped_message(was: &[u8], offset: i64) -> Vec<u8> {
-    let size = long_of(u64_of(was.len()));
+/// Turns `old_bytes` into a v0 message of the same size with no value. The remaining old bytes become its key.
+fn placeholder_message(old_bytes: &[u8], offset: i64) -> Vec<u8> {
+    let size = long_of(u64_of(old_bytes.len()));
     let (no_crc, magic, no_attributes, no_value) = ([0; 4], [0], [0], [0xff; 4]);
     let int = |number: i64| i32::try_from(number).unwrap_or(0).to_be_bytes();
     let mut head = Vec::with_capacity(22);
@@ -210,12 +214,12 @@ fn skipped_message(was: &[u8], offset: i64) -> Vec<u8> {
     head.extend(magic);
     head.extend(no_attributes);
     head.extend(int(size.saturating_sub(long_of(MIN_MESSAGE_BYTES))));
-    let mut now = was.to_vec();
-    overwrite_at(&mut now, 0, &head);
-    overwrite_at(&mut now, was.len().saturating_sub(4), &no_value);
-    let crc = LegacyMessage::new(now.get(12..).unwrap_or(&[])).computed_crc();
-    overwrite_at(&mut now, 12, &crc.to_be_bytes());
-    now
+    let mut new_bytes = old_bytes.to_vec();
+    overwrite_at(&mut new_bytes, 0, &head);
+    overwrite_at(&mut new_bytes, old_bytes.len().saturating_sub(4), &no_value);
+    let crc = LegacyMessage::new(new_bytes.get(12..).unwrap_or(&[])).computed_crc();
+    overwrite_at(&mut new_bytes, 12, &crc.to_be_bytes());
+    new_bytes
 }
 
 /// Overwrites `bytes` at position `at` with as much of `field` as fits.

@@ -24,7 +24,7 @@ pub(super) fn raise_limit(
     policy: &Policy,
 ) -> Result<Option<Repair>, ReadError> {
     let chosen = policy
-        .checks_largest
+        .checks_max_message_size
         .then(|| options::resolve(request, store));
     let Some(Ok(chosen)) = chosen else {
         return Ok(None);

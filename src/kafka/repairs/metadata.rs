@@ -7,7 +7,7 @@
 //!
 //! The repair is offered only if no remaining record refers to a lost one, because the controller fails on replaying such a record.
 
-use super::filler::{SegmentHole, padded_to};
+use super::filler::{SegmentHole, encode_padded_to};
 use super::segments;
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::kafka::analysis::losses::input_segments;
@@ -37,18 +37,18 @@ const LARGEST_BATCH: u64 = 8 << 20;
 /// Returns a repair of the metadata log, if it is damaged and the repaired log replays without errors.
 pub(super) fn repair_metadata_log(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     replicas: &Replicas,
 ) -> Result<Option<Repair>, ReadError> {
     let repaired =
-        segments::repair_segments(store, reading, &StorePath::new(layout::METADATA_DIR))?;
+        segments::repair_segments(store, read_mode, &StorePath::new(layout::METADATA_DIR))?;
     let mut edits = repaired.edits;
     let holes: Vec<&SegmentHole> = repaired
         .holes
         .iter()
         .filter(|hole| hole.size.is_some())
         .collect();
-    // Startup itself truncates a torn tail.
+    // No repair is needed if the only damage is a torn tail, because startup truncates that itself.
     if holes.is_empty()
         && edits
             .iter()
@@ -59,12 +59,12 @@ pub(super) fn repair_metadata_log(
     let restored = edit::apply(store, &edits)?;
     let mut rebuilt = match ClusterImage::read_past_damage(&restored)? {
         Some(image) if replicas.is_single_node() && !holes.is_empty() => {
-            rebuild_lost_records(store, reading, &image)?
+            rebuild_lost_records(store, read_mode, &image)?
         }
         _ => Vec::new(),
     };
     for hole in &holes {
-        let Some(bytes) = encode_filler(&restored, reading, hole, &mut rebuilt)? else {
+        let Some(bytes) = encode_filler(&restored, read_mode, hole, &mut rebuilt)? else {
             return Ok(None);
         };
         edits.push(Edit::Write {
@@ -85,10 +85,11 @@ pub(super) fn repair_metadata_log(
     Ok((replays && rebuilt.is_empty()).then(|| Repair::new(id, edits)))
 }
 
-/// Returns the bytes for a hole, and takes from `rebuilt` the records that it has offsets for.
+/// Returns the batches that fill a destroyed range of the metadata log. They hold as many records from `rebuilt` as the range has offsets,
+/// and those records are removed from `rebuilt`.
 fn encode_filler(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     hole: &SegmentHole,
     rebuilt: &mut Vec<Vec<u8>>,
 ) -> Result<Option<Vec<u8>>, ReadError> {
@@ -98,10 +99,11 @@ fn encode_filler(
     ) else {
         return Ok(None);
     };
-    // The batch after the hole gives the epoch and the time. Epochs must not decrease, and none of them is checked against the leader.
+    // Copy the leader epoch and the timestamp from the batch after the hole. KRaft requires only that epochs do not decrease, and does not
+    // check them against the leader.
     let after = hole.position.saturating_add(size);
     let mut batches = BatchReader::with_small_buffer(&**file, &hole.path, after, file.size())
-        .with_read_mode(reading);
+        .with_read_mode(read_mode);
     let Some(next) = intact_batch_at(&mut batches, &hole.path, after)? else {
         return Ok(None);
     };
@@ -135,10 +137,10 @@ fn encode_filler(
         .drain(..rebuilt.len().min(usize_of(count)))
         .collect();
     values.resize(usize_of(count), MetadataEncoder::new(NO_OP).finish());
-    Ok(padded_to(size, |padding| {
+    Ok(encode_padded_to(size, |padding| {
         let mut values = values.clone();
         let last = values.last_mut()?;
-        // The last byte says that the record has no tagged fields.
+        // Replace the record's last byte, a tagged field count of 0, with one tagged field that holds the padding.
         last.pop();
         last.extend([1, FILLER_TAG]);
         put_unsigned_varint(last, FILLER_MARK.len().saturating_add(padding));
@@ -161,7 +163,7 @@ fn encode_filler(
 /// Rebuilds, from the partitions' folders, the records that `image` lacks.
 fn rebuild_lost_records(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     image: &ClusterImage,
 ) -> Result<Vec<Vec<u8>>, ReadError> {
     let Some(node) = read_node_id(store).and_then(|node| i32::try_from(node).ok()) else {
@@ -181,7 +183,7 @@ fn rebuild_lost_records(
         else {
             continue;
         };
-        let (epoch, producer) = highest_ids(store, reading, &dir)?;
+        let (epoch, producer) = highest_epoch_and_producer_id(store, read_mode, &dir)?;
         highest_producer = highest_producer.max(producer);
         let id = checkpoint::topic_id(&read_small_file(&**file)?, false)
             .ok()
@@ -221,7 +223,8 @@ fn rebuild_lost_records(
         }
     }
     if highest_producer >= image.next_producer_id {
-        // A producer id that is given out twice makes the broker drop new batches as duplicates. Ids go out in blocks of 1000.
+        // Reserve the producer ids that are in use, because reusing one makes the broker drop new batches as duplicates. Ids are allocated
+        // in blocks of 1000.
         let next = highest_producer.saturating_add(1000);
         let epoch = image.registered.get(&node.into()).copied().unwrap_or(0);
         records.push(
@@ -236,9 +239,9 @@ fn rebuild_lost_records(
 }
 
 /// Returns the highest leader epoch and the highest producer id of a partition.
-fn highest_ids(
+fn highest_epoch_and_producer_id(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     dir: &StorePath,
 ) -> Result<(i32, i64), ReadError> {
     let (mut epoch, mut producer) = (0, -1);
@@ -250,9 +253,9 @@ fn highest_ids(
             .map(|(epoch, _)| epoch)
             .fold(epoch, i32::max);
     }
-    let segments = input_segments(store, reading, dir)?;
-    for run in scan_known_offsets(&segments, reading, &mut drop)? {
-        for range in run.ranges(&segments, reading) {
+    let segments = input_segments(store, read_mode, dir)?;
+    for run in scan_known_offsets(&segments, read_mode, &mut drop)? {
+        for range in run.ranges(&segments, read_mode) {
             if let OffsetEvidence::Batch(_, batch) = range?.by
                 && batch.is_v2()
             {

@@ -106,10 +106,10 @@ fn refetch_metadata(request: &RecoveryOptions) -> Option<Repair> {
     is_broker.then(|| Repair::new("metadata-anew", edits))
 }
 
-/// The repairs that write filler in place of records. A log that has them differs from its other replicas.
+/// The ids of the repairs that overwrite lost records with placeholder batches. The repaired log then differs from its other replicas.
 pub(super) const FILLER_REPAIR_IDS: [&str; 2] = ["log-mended", "batch-emptied"];
 
-/// Returns the repairs that may save records, the gentlest first.
+/// Returns the repairs that may save records, the least invasive first.
 ///
 /// None of them creates `.kafka_cleanshutdown`. The broker would trust the zero-padded time indexes of a crash, consider the segments very
 /// old, and delete them within a minute.
@@ -178,7 +178,7 @@ pub(super) fn available_repairs(
 }
 
 /// Counts the locations at which a consumer cannot decode what it receives, and so is stuck until an operator moves it on.
-pub(super) fn count_blocking(
+pub(super) fn count_stuck_locations(
     ready: &Store,
     policy: &Policy,
     damaged: &[Loss],

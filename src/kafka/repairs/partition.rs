@@ -12,26 +12,26 @@ use crate::recovery::edit::{self, Edit};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Restores what can be restored, fills the rest, and writes the transaction markers that were lost.
+/// Restores the batches that can be corrected, replaces the others with placeholders, and rewrites the lost transaction markers.
 ///
 /// `appends_markers` allows a marker at the end of an undamaged log. That is safe only if no other replica can supply it.
 pub(super) fn repair_partition(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     dir: &StorePath,
     coordinator: &CoordinatorLog<'_>,
     appends_markers: bool,
 ) -> Result<SegmentRepairs, ReadError> {
-    let mut repaired = segments::repair_segments(store, reading, dir)?;
+    let mut repaired = segments::repair_segments(store, read_mode, dir)?;
     let is_damaged =
         !repaired.edits.is_empty() || repaired.holes.iter().any(|hole| hole.size.is_some());
     let history =
         match layout::parse_dir_name(dir.as_str(), &[]).filter(|_| is_damaged || appends_markers) {
             Some(name) => {
                 let restored = edit::apply(store, &repaired.edits)?;
-                let segments = input_segments(&restored, reading, dir)?;
-                let runs = scan_known_offsets(&segments, reading, &mut drop)?;
-                TransactionHistory::read(store, &name, &segments, &runs, reading, coordinator)?
+                let segments = input_segments(&restored, read_mode, dir)?;
+                let runs = scan_known_offsets(&segments, read_mode, &mut drop)?;
+                TransactionHistory::read(store, &name, &segments, &runs, read_mode, coordinator)?
             }
             None => TransactionHistory::default(),
         };
@@ -43,7 +43,7 @@ pub(super) fn repair_partition(
         let here: Vec<_> = markers
             .extract_if(.., |marker| belongs(marker.offset))
             .collect();
-        let edits = filler::fill_hole(store, reading, hole, &here)?;
+        let edits = filler::fill_hole(store, read_mode, hole, &here)?;
         if !edits.is_empty() {
             changed.insert(&hole.path);
             repaired.has_lost = true;

@@ -1,4 +1,4 @@
-//! Makes a follower fetch damaged records again. A follower asks its leader only for what follows the end of its own log.
+//! Makes a follower fetch damaged records again by truncating its log, because a follower fetches only what follows its own log end.
 
 use crate::kafka::format::layout;
 use crate::recovery::edit::Edit;
@@ -83,7 +83,7 @@ fn with_unclean_shutdown(store: &Store, mut remedy: Repair) -> Option<Repair> {
     Some(remedy)
 }
 
-/// Returns the folder of the partition that a row belongs to.
+/// Returns the folder of the partition that a lost record belongs to.
 pub(crate) fn partition_dir_of(loss: &Loss) -> StorePath {
     StorePath::new(&format!("{}-{}", loss.topic, loss.slot.queue_number()))
 }

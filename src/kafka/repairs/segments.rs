@@ -39,7 +39,7 @@ pub(super) struct SegmentRepairs {
     pub end: i64,
 }
 
-/// In a longer batch, other damage is too often mistaken for a single changed byte.
+/// The largest batch in which a single changed byte is corrected. In a longer batch, other damage is too often mistaken for one.
 const MAX_BYTE_CORRECTION_SIZE: usize = 32 << 10;
 const LENGTH: usize = 8;
 const MAGIC: usize = 16;
@@ -49,18 +49,18 @@ const LAST_OFFSET_DELTA: usize = 23;
 /// Returns the edits that restore what can be restored in a partition, and the holes that remain.
 pub(super) fn repair_segments(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     dir: &StorePath,
 ) -> Result<SegmentRepairs, ReadError> {
-    let segments = input_segments(store, reading, dir)?;
-    let runs = scan_known_offsets(&segments, reading, &mut drop)?;
+    let segments = input_segments(store, read_mode, dir)?;
+    let runs = scan_known_offsets(&segments, read_mode, &mut drop)?;
     let mut unread = None;
-    let ranges = runs.iter().flat_map(|run| run.ranges(&segments, reading));
+    let ranges = runs.iter().flat_map(|run| run.ranges(&segments, read_mode));
     let ranges = ranges.map_while(|ranges| ranges.map_err(|error| unread = Some(error)).ok());
     let repaired = repair_between_batches(
         ranges.filter_map(ReadableBatch::from_range),
         &segments,
-        reading,
+        read_mode,
     );
     unread.map_or(repaired, Err)
 }
@@ -68,11 +68,11 @@ pub(super) fn repair_segments(
 fn repair_between_batches(
     readable: impl Iterator<Item = ReadableBatch>,
     segments: &[InputSegment],
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
 ) -> Result<SegmentRepairs, ReadError> {
     let mut readable = readable.peekable();
     let mut repairer =
-        SegmentRepairer::new(reading, segments.first().map_or(0, |first| first.base));
+        SegmentRepairer::new(read_mode, segments.first().map_or(0, |first| first.base));
     for (number, segment) in segments.iter().enumerate() {
         let later = segments.get(number.saturating_add(1));
         repairer.next = repairer.next.max(segment.base);
@@ -80,12 +80,12 @@ fn repair_between_batches(
         while let Some(found) = readable.next_if(|found| found.path == segment.path) {
             let following = readable.peek().map(|found| found.first);
             let following = following.or(later.map(|later| later.base));
-            if !found.is_in_place(repairer.next, following) {
+            if !found.has_ordered_offsets(repairer.next, following) {
                 continue;
             }
             repairer.repair_range(segment, at..found.position, Some(found.first))?;
             let mut last = found.last;
-            if found.is_moved {
+            if found.has_wrong_base {
                 repairer.correct_base_offset(segment, &found)?;
             } else if let Some(following) = following.filter(|following| *following <= last)
                 && repairer.correct_last_offset(segment, &found, following)?
@@ -120,12 +120,12 @@ struct ReadableBatch {
     first: i64,
     last: i64,
     /// True if the stored base offset is wrong.
-    is_moved: bool,
+    has_wrong_base: bool,
 }
 
 impl ReadableBatch {
     fn from_range(ranges: KnownOffsetRange) -> Option<Self> {
-        let (path, position, size, is_moved) = match ranges.by {
+        let (path, position, size, has_wrong_base) = match ranges.by {
             OffsetEvidence::Batch(path, batch) => (path, batch.position, batch.size, false),
             OffsetEvidence::Neighbours(path, batch) => (path, batch.position, batch.size, true),
             OffsetEvidence::Header(_) | OffsetEvidence::Gap(_) => return None,
@@ -136,18 +136,18 @@ impl ReadableBatch {
             end: position.saturating_add(size),
             first: ranges.first,
             last: ranges.last,
-            is_moved,
+            has_wrong_base,
         })
     }
 
-    fn is_in_place(&self, next: i64, following: Option<i64>) -> bool {
+    fn has_ordered_offsets(&self, next: i64, following: Option<i64>) -> bool {
         let is_before = || following.is_none_or(|following| following > self.last);
         self.first == next || self.first > next && is_before()
     }
 }
 
 struct SegmentRepairer {
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     edits: Vec<Edit>,
     holes: Vec<SegmentHole>,
     restored: OffsetSet,
@@ -157,9 +157,9 @@ struct SegmentRepairer {
 }
 
 impl SegmentRepairer {
-    fn new(reading: SegmentReadMode, next: i64) -> Self {
+    fn new(read_mode: SegmentReadMode, next: i64) -> Self {
         Self {
-            reading,
+            read_mode,
             edits: Vec::new(),
             holes: Vec::new(),
             restored: OffsetSet::default(),
@@ -168,8 +168,8 @@ impl SegmentRepairer {
         }
     }
 
-    /// Repairs a byte range that has no intact batch with the expected offsets. `next_base` is the base offset of the next batch in the file.
-    /// Returns the position up to which batches were restored.
+    /// Repairs a byte range that has no intact batch with the expected offsets. `next_base` is the base offset of the next batch in the
+    /// file. Returns the position up to which batches were restored.
     fn repair_range(
         &mut self,
         segment: &InputSegment,
@@ -220,9 +220,11 @@ impl SegmentRepairer {
                 continue;
             }
             let bytes = window.bytes_at(range.start, usize_of(size));
-            let was = bytes.map_err(in_file)?;
-            let was = was.get(..usize_of(size)).unwrap_or(was);
-            let Some((mut now, first, last)) = corrected_batch(was, path, self.reading)? else {
+            let old_bytes = bytes.map_err(in_file)?;
+            let old_bytes = old_bytes.get(..usize_of(size)).unwrap_or(old_bytes);
+            let Some((mut new_bytes, first, last)) =
+                corrected_batch(old_bytes, path, self.read_mode)?
+            else {
                 continue;
             };
             let is_in_place =
@@ -232,18 +234,18 @@ impl SegmentRepairer {
             } else {
                 self.next.wrapping_sub(first)
             };
-            shift_base_offset(&mut now, by);
+            shift_base_offset(&mut new_bytes, by);
             let last = last.wrapping_add(by);
             self.restored.add(first.wrapping_add(by), last);
             self.next = last.saturating_add(1);
             self.edits
-                .extend(Edit::write_over(path, range.start, was, &now));
+                .extend(Edit::write_over(path, range.start, old_bytes, &new_bytes));
             return Ok(Some(range.start.saturating_add(size)));
         }
         Ok(None)
     }
 
-    /// Gives a batch the offsets that are free between its neighbours.
+    /// Corrects a batch's stored base offset, so that the batch has the offsets that its neighbours leave unused.
     fn correct_base_offset(
         &mut self,
         segment: &InputSegment,
@@ -251,7 +253,7 @@ impl SegmentRepairer {
     ) -> Result<(), ReadError> {
         let (file, path) = (&*segment.file, &segment.path);
         let mut batches = BatchReader::with_small_buffer(file, path, found.position, found.end)
-            .with_read_mode(self.reading);
+            .with_read_mode(self.read_mode);
         let Some(stored) = intact_batch_at(&mut batches, path, found.position)? else {
             return Ok(());
         };
@@ -261,7 +263,8 @@ impl SegmentRepairer {
         Ok(())
     }
 
-    /// Corrects a last offset that overlaps the next batch, provided that the records do not. Returns true if it did.
+    /// Corrects a batch whose header claims offsets of the next batch, provided that none of its records has one of them. Returns true if
+    /// the batch was corrected.
     fn correct_last_offset(
         &mut self,
         segment: &InputSegment,
@@ -270,7 +273,7 @@ impl SegmentRepairer {
     ) -> Result<bool, ReadError> {
         let (file, path) = (&*segment.file, &segment.path);
         let mut batches = BatchReader::with_small_buffer(file, path, found.position, found.end)
-            .with_read_mode(self.reading);
+            .with_read_mode(self.read_mode);
         let Some(stored) = intact_batch_at(&mut batches, path, found.position)? else {
             return Ok(false);
         };
@@ -286,17 +289,21 @@ impl SegmentRepairer {
         ) else {
             return Ok(false);
         };
-        let was = match batches.bytes(&stored.batch) {
+        let old_bytes = match batches.bytes(&stored.batch) {
             Ok(bytes) => bytes,
             Err(BrokerException::Read(error)) => return Err(error),
             Err(_) => return Ok(false),
         };
-        let mut now = was.to_vec();
-        overwrite_at(&mut now, LAST_OFFSET_DELTA, &delta.to_be_bytes());
-        let crc = computed_crc(&now);
-        overwrite_at(&mut now, CRC, &crc.to_be_bytes());
-        self.edits
-            .extend(Edit::write_over(path, found.position, was, &now));
+        let mut new_bytes = old_bytes.to_vec();
+        overwrite_at(&mut new_bytes, LAST_OFFSET_DELTA, &delta.to_be_bytes());
+        let crc = computed_crc(&new_bytes);
+        overwrite_at(&mut new_bytes, CRC, &crc.to_be_bytes());
+        self.edits.extend(Edit::write_over(
+            path,
+            found.position,
+            old_bytes,
+            &new_bytes,
+        ));
         Ok(true)
     }
 
@@ -312,31 +319,31 @@ impl SegmentRepairer {
 /// Returns the original bytes of a batch and its first and last offset, if correcting the length, the magic or one byte makes the checksum
 /// match.
 fn corrected_batch(
-    was: &[u8],
+    old_bytes: &[u8],
     path: &StorePath,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
 ) -> Result<Option<(Vec<u8>, i64, i64)>, ReadError> {
-    let stored = was.get(MAGIC).copied().unwrap_or(0);
+    let stored = old_bytes.get(MAGIC).copied().unwrap_or(0);
     for magic in [stored, 2, 1, 0] {
-        let mut now = was.to_vec();
-        let length = long_of(u64_of(was.len())).saturating_sub(12);
+        let mut new_bytes = old_bytes.to_vec();
+        let length = long_of(u64_of(old_bytes.len())).saturating_sub(12);
         overwrite_at(
-            &mut now,
+            &mut new_bytes,
             LENGTH,
             &i32::try_from(length).unwrap_or(0).to_be_bytes(),
         );
-        overwrite_at(&mut now, MAGIC, &[magic]);
-        if !correct_single_byte(&mut now, magic >= 2) {
+        overwrite_at(&mut new_bytes, MAGIC, &[magic]);
+        if !correct_single_byte(&mut new_bytes, magic >= 2) {
             continue;
         }
         // A checksum can match by chance, so the records must decode too.
-        if !is_decodable(&now, path, 0, reading)? {
+        if !is_decodable(&new_bytes, path, 0, read_mode)? {
             continue;
         }
-        let mut batches =
-            BatchReader::new(&now, path, 0, u64_of(now.len())).with_read_mode(reading);
+        let mut batches = BatchReader::new(&new_bytes, path, 0, u64_of(new_bytes.len()))
+            .with_read_mode(read_mode);
         if let Some(found) = intact_batch_at(&mut batches, path, 0)? {
-            return Ok(Some((now, found.base, found.last)));
+            return Ok(Some((new_bytes, found.base, found.last)));
         }
     }
     Ok(None)
@@ -390,21 +397,22 @@ pub(super) fn is_decodable(
     file: &dyn ReadAt,
     path: &StorePath,
     at: u64,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
 ) -> Result<bool, ReadError> {
     can_consume_next_batch(
-        &mut BatchReader::with_small_buffer(file, path, at, file.size()).with_read_mode(reading),
+        &mut BatchReader::with_small_buffer(file, path, at, file.size()).with_read_mode(read_mode),
     )
 }
 
-/// Counts the positions, given in ascending order, at which a consumer gets stuck. A repair may have merged a position into another batch.
+/// Counts the batches that contain one of `places` (ascending file positions) and that a consumer cannot get past. The batches are read
+/// again because a repair may have moved their boundaries.
 pub(super) fn count_stuck_positions(
     file: &dyn ReadAt,
     path: &StorePath,
     places: &[u64],
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
 ) -> Result<u64, ReadError> {
-    let mut batches = BatchReader::new(file, path, 0, file.size()).with_read_mode(reading);
+    let mut batches = BatchReader::new(file, path, 0, file.size()).with_read_mode(read_mode);
     let mut places = places.iter().copied().peekable();
     let mut stops = 0u64;
     while let Some(place) = places.peek().copied() {
@@ -413,11 +421,11 @@ pub(super) fn count_stuck_positions(
             Ok(Some(batch)) => batch.end(),
             Ok(None) => break,
             Err(BrokerException::Read(error)) => return Err(error),
-            // No consumer gets past this point.
+            // The batch's length is invalid, so no consumer gets past this point.
             Err(_) => return Ok(stops.saturating_add(1)),
         };
         if end > place {
-            let is_passed = is_decodable(file, path, at, reading)?;
+            let is_passed = is_decodable(file, path, at, read_mode)?;
             stops = stops.saturating_add(u64::from(!is_passed));
             while places.next_if(|place| *place < end).is_some() {}
         }
@@ -428,26 +436,26 @@ pub(super) fn count_stuck_positions(
 /// Returns the base offset of a file's first batch, if that is intact.
 pub(super) fn first_offset(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     path: &StorePath,
 ) -> Result<Option<i64>, ReadError> {
     let Some(file) = store.get(path) else {
         return Ok(None);
     };
     let mut batches =
-        BatchReader::with_small_buffer(&**file, path, 0, file.size()).with_read_mode(reading);
+        BatchReader::with_small_buffer(&**file, path, 0, file.size()).with_read_mode(read_mode);
     Ok(intact_batch_at(&mut batches, path, 0)?.map(|found| found.base))
 }
 
-/// Returns the edits that replace the intact batch at `position` with filler.
+/// Returns the edits that replace the intact batch at `position` with a placeholder that consumers skip.
 pub(super) fn blank_out_batch(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     path: &StorePath,
     position: u64,
 ) -> Result<Vec<Edit>, ReadError> {
     let dir = path.parent();
-    let segments = input_segments(store, reading, &dir)?;
+    let segments = input_segments(store, read_mode, &dir)?;
     let Some(segment) = segments.iter().find(|segment| segment.path == *path) else {
         return Ok(Vec::new());
     };
@@ -462,19 +470,19 @@ pub(super) fn blank_out_batch(
         size: Some(found.batch.size),
         offsets: found.base..found.last.saturating_add(1),
     };
-    filler::fill_hole(store, reading, &hole, &[])
+    filler::fill_hole(store, read_mode, &hole, &[])
 }
 
-/// Returns the edits that replace the batch at `at` with filler, if it has a valid checksum but a consumer cannot decode it.
+/// Returns the edits that replace the batch at `at` with a placeholder, if it has a valid checksum but a consumer cannot decode it.
 pub(super) fn blank_out_if_undecodable(
     store: &Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     path: &StorePath,
     at: u64,
 ) -> Result<Vec<Edit>, ReadError> {
     match store.get(path).filter(|file| at < file.size()) {
-        Some(file) if !is_decodable(&**file, path, at, reading)? => {
-            blank_out_batch(store, reading, path, at)
+        Some(file) if !is_decodable(&**file, path, at, read_mode)? => {
+            blank_out_batch(store, read_mode, path, at)
         }
         _ => Ok(Vec::new()),
     }

@@ -1,5 +1,5 @@
-//! Lays out the segments of all partitions end to end on the store map's axis, measured in bytes. Offsets cannot serve as the axis, because
-//! each partition has its own and a batch of any size can hold one or thousands.
+//! Lays out the segments of all partitions end to end on one axis, measured in bytes, for the store map (the diagram of the store's files).
+//! Offsets cannot serve as the axis, because each partition has its own, and a batch of any size can hold one offset or thousands.
 
 use super::load_log::PartitionLog;
 use crate::decode::num::long_of;
@@ -14,7 +14,7 @@ pub(crate) struct SegmentAxis {
     before: StoreMap,
     /// The index of each segment file on the map, and its start on the axis.
     files: BTreeMap<StorePath, (usize, i64)>,
-    /// The index of each partition's lane.
+    /// The index of each partition's lane (its row on the store map).
     lanes: BTreeMap<StorePath, usize>,
     bytes: u64,
 }
@@ -70,7 +70,7 @@ impl SegmentAxis {
         self.files.get(path).map(|(_, start)| *start)
     }
 
-    /// Returns the map changes for deleting a segment file.
+    /// Returns the store map updates that show a segment file being deleted.
     pub fn deletion_changes(&self, path: &StorePath) -> Vec<Change> {
         self.file_index(path)
             .map(|file| Change::Deleted { file })
@@ -78,7 +78,7 @@ impl SegmentAxis {
             .collect()
     }
 
-    /// Returns the map changes for a loaded log: how many offsets its lane holds, and where its last segment ends.
+    /// Returns the store map updates that show a loaded partition: how many offsets it holds, and where its last segment ends.
     pub fn load_changes(&self, log: &PartitionLog) -> Vec<Change> {
         let Some(lane) = self.lanes.get(&log.dir) else {
             return Vec::new();

@@ -40,7 +40,7 @@ pub(crate) struct BatchReader<'f> {
     position: u64,
     end: u64,
     largest: MaxMessageSize,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     /// The number of key and value bytes decoded so far.
     decoded_bytes: u64,
     pub ahead: Option<VerifiedBatches>,
@@ -55,13 +55,13 @@ impl<'f> BatchReader<'f> {
             position,
             end,
             largest: None,
-            reading: SegmentReadMode::Batches,
+            read_mode: SegmentReadMode::Batches,
             decoded_bytes: 0,
             ahead: None,
         }
     }
 
-    /// Has worker threads verify `part` of the file, for callers that validate every batch in order.
+    /// Starts worker threads that verify the checksums in `part` of the file, for callers that validate every batch in order.
     pub fn with_workers(mut self, file: &dyn ReadAt, part: Range<u64>) -> Self {
         self.ahead = VerifiedBatches::for_range(file, part);
         self
@@ -98,7 +98,8 @@ impl<'f> BatchReader<'f> {
         };
         let header_end = self.position.saturating_add(least);
         // Up to 0.10.1 the last twelve bytes of a file are read as a header, though nothing can follow them.
-        if header_end > self.end || header_end == self.end && !self.reading.ends_at_short_length() {
+        if header_end > self.end || header_end == self.end && !self.read_mode.ends_at_short_length()
+        {
             return Ok(None);
         }
         let ahead = self.ahead.as_mut();
@@ -111,7 +112,7 @@ impl<'f> BatchReader<'f> {
             return Err(self.truncated_header_failure().into());
         };
         let magic = header.magic().unwrap_or(0);
-        if length < legacy::MIN_MESSAGE_SIZE && self.reading.ends_at_short_length() {
+        if length < legacy::MIN_MESSAGE_SIZE && self.read_mode.ends_at_short_length() {
             return Ok(None);
         }
         if length < legacy::MIN_MESSAGE_SIZE {
@@ -141,7 +142,7 @@ impl<'f> BatchReader<'f> {
             .saturating_add(batch::LOG_OVERHEAD);
         let end = self.position.saturating_add(size);
         let is_taken_to_fit =
-            self.reading == SegmentReadMode::BatchesOfAnySize && end > JAVA_INT_MAX;
+            self.read_mode == SegmentReadMode::BatchesOfAnySize && end > JAVA_INT_MAX;
         if is_taken_to_fit {
             return Err(fatal_at(
                 self.path,
@@ -225,7 +226,7 @@ impl<'f> BatchReader<'f> {
 
     /// Selects the release-specific read mode.
     pub fn with_read_mode(mut self, read_mode: SegmentReadMode) -> Self {
-        self.reading = read_mode;
+        self.read_mode = read_mode;
         self
     }
 
@@ -237,18 +238,20 @@ impl<'f> BatchReader<'f> {
 
     /// Returns true if the read mode predates record batches.
     pub fn is_legacy(&self) -> bool {
-        self.reading.is_legacy()
+        self.read_mode.is_legacy()
     }
 
     fn wrapper_mode(&self) -> legacy::WrapperMode {
-        match self.reading {
+        match self.read_mode {
             SegmentReadMode::Messages => legacy::WrapperMode::Relative { up_to_cuts: false },
-            SegmentReadMode::MessagesUpToCuts => legacy::WrapperMode::Relative { up_to_cuts: true },
-            SegmentReadMode::MessagesToTheFirstShort => legacy::WrapperMode::OfAnyMagic,
+            SegmentReadMode::MessagesAcceptingTruncation => {
+                legacy::WrapperMode::Relative { up_to_cuts: true }
+            }
+            SegmentReadMode::MessagesUntilShortLength => legacy::WrapperMode::OfAnyMagic,
             SegmentReadMode::MessagesOfOneMagic => legacy::WrapperMode::OfOneMagic,
-            SegmentReadMode::MessagesOneByOneInV0 => legacy::WrapperMode::OneByOneInV0,
-            SegmentReadMode::OldestMessages => legacy::WrapperMode::OneByOne,
-            SegmentReadMode::UnpackedMessages => legacy::WrapperMode::AsTheyStand,
+            SegmentReadMode::MessagesWithLazyV0 => legacy::WrapperMode::OneByOneInV0,
+            SegmentReadMode::LazyV0Messages => legacy::WrapperMode::OneByOne,
+            SegmentReadMode::EagerV0Messages => legacy::WrapperMode::AsTheyStand,
             _ => legacy::WrapperMode::Checked,
         }
     }
@@ -315,16 +318,17 @@ impl<'f> BatchReader<'f> {
         self.decode_with(batch, record::records)
     }
 
-    /// Returns true if a worker has already found that a client gets every offset of the batch that was returned last.
-    pub fn is_known_dense(&self, batch: &Batch) -> bool {
-        let is_dense = |ahead: &VerifiedBatches| ahead.is_dense(batch.position);
+    /// Returns true if a worker thread has already decoded `batch` and found one record for each of its offsets. `batch` must be the one
+    /// that was returned last.
+    pub fn is_known_to_have_every_offset(&self, batch: &Batch) -> bool {
+        let has_every_offset = |ahead: &VerifiedBatches| ahead.has_every_offset(batch.position);
         batch.crc_verified
-            && self.ahead.as_ref().is_some_and(is_dense)
+            && self.ahead.as_ref().is_some_and(has_every_offset)
             && !self.has_unknown_zstd(batch)
     }
 
     /// Returns the type name of a control batch's first record.
-    pub fn control_name(&mut self, batch: &Batch) -> StartupResult<Option<&'static str>> {
+    pub fn control_record_type(&mut self, batch: &Batch) -> StartupResult<Option<&'static str>> {
         let read = self.records(batch)?;
         let first = read.records.first().filter(|_| batch.is_control());
         let control = first.and_then(|first| {
@@ -352,8 +356,8 @@ impl<'f> BatchReader<'f> {
         let is_v2 = batch.is_v2();
         let offset = batch.offset;
         let inner = self.wrapper_mode();
-        let zstd = match self.reading {
-            SegmentReadMode::BatchesByOldZstd => ZstdTrailingBytes::ToTheLastFrame,
+        let zstd = match self.read_mode {
+            SegmentReadMode::BatchesWithLenientZstd => ZstdTrailingBytes::ToTheLastFrame,
             _ => ZstdTrailingBytes::ToTheEnd,
         };
         let bytes = self.bytes(batch)?;
@@ -378,7 +382,7 @@ impl<'f> BatchReader<'f> {
                 .legacy_attributes()
                 .map(|bits| i16::from(bits) & batch::CODEC_MASK),
         };
-        self.reading.lacks_zstd() && codec == Ok(batch::ZSTD)
+        self.read_mode.lacks_zstd() && codec == Ok(batch::ZSTD)
     }
 
     /// Returns the limit on decoded bytes for this file. Real data never compresses this well, so the limit stops only decompression bombs.

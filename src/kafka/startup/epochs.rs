@@ -62,11 +62,11 @@ impl LeaderEpochs {
         let failure = RuleFailure {
             rule: &rules::EPOCHS_UNREADABLE,
             place: Some(Location::whole(&self.path, 0)),
-            facts: super::bad_text_facts(&self.path, bad),
+            facts: super::malformed_file_facts(&self.path, bad),
         };
         let is_plain =
             matches!(bad, TextFileError::Number(_)) && !broker.policy.bad_number_is_malformed;
-        if is_plain || !broker.policy.gives_up_directories {
+        if is_plain || !broker.policy.takes_directories_offline {
             BrokerException::Fatal(failure)
         } else {
             BrokerException::Storage(failure)
@@ -157,8 +157,9 @@ impl LeaderEpochs {
         Ok(())
     }
 
-    /// Rewrites the file. Newer releases leave that to the scheduler, which never runs if startup fails.
-    fn write_later(
+    /// Rewrites the file and records the step. From 3.8, a background task does the write after loading, so it never happens if startup
+    /// fails.
+    fn write_deferred(
         &self,
         broker: &mut StartupContext<'_>,
         rule: &'static Rule,
@@ -185,7 +186,7 @@ impl LeaderEpochs {
             return Ok(());
         }
         self.entries.retain(|(_, start)| *start < end);
-        self.write_later(
+        self.write_deferred(
             broker,
             &rules::EPOCHS_BEHIND_END,
             facts! { path = &self.path, end = end },
@@ -216,7 +217,7 @@ impl LeaderEpochs {
             // The broker rewrites the file even though the entries are unchanged, which can normalise its formatting.
             return self.save(broker, broker.policy.epochs_flush_later);
         }
-        self.write_later(
+        self.write_deferred(
             broker,
             &rules::EPOCHS_BEFORE_START,
             facts! { path = &self.path, start = start, epoch = epoch },

@@ -40,7 +40,7 @@ pub(crate) struct MappedIndex {
     pub file: FileNo,
     kind: MappedIndexKind,
     base_offset: i64,
-    entries_are: OffsetIndexing,
+    indexing: OffsetIndexing,
     pub max_size: u64,
     pub length: u64,
     pub entries: u64,
@@ -65,7 +65,7 @@ impl MappedIndex {
         kind: MappedIndexKind,
         base_offset: i64,
         max_size: u64,
-        entries_are: OffsetIndexing,
+        indexing: OffsetIndexing,
     ) -> StartupResult<Self> {
         let entry = kind.entry_size();
         let (file, is_new) = match disk.find(path) {
@@ -84,7 +84,7 @@ impl MappedIndex {
             file,
             kind,
             base_offset,
-            entries_are,
+            indexing,
             max_size,
             length,
             entries: if is_new {
@@ -148,7 +148,7 @@ impl MappedIndex {
     }
 
     fn relative_or_throw(&self, disk: &Overlay, offset: i64) -> StartupResult<i32> {
-        if self.entries_are == OffsetIndexing::First {
+        if self.indexing == OffsetIndexing::First {
             return Ok(java_int(offset.wrapping_sub(self.base_offset)));
         }
         relative_offset(self.base_offset, offset).ok_or_else(|| {
@@ -282,11 +282,11 @@ impl MappedIndex {
 
     /// Returns the slot of the last entry whose offset is at or below `target`. This is the broker's exact binary search, so it gives the
     /// broker's result on an unsorted index too.
-    fn slot_of(&self, disk: &Overlay, target: i64) -> Result<Option<u64>, ReadError> {
-        self.slot_by(disk, target, |entry| self.offset_of(entry))
+    fn find_slot_for_offset(&self, disk: &Overlay, target: i64) -> Result<Option<u64>, ReadError> {
+        self.find_slot_by_key(disk, target, |entry| self.offset_of(entry))
     }
 
-    fn slot_by(
+    fn find_slot_by_key(
         &self,
         disk: &Overlay,
         target: i64,
@@ -299,7 +299,7 @@ impl MappedIndex {
         let warm = 8192u64.checked_div(self.kind.entry_size()).unwrap_or(0);
         let first_hot = last.saturating_sub(warm);
         let (mut low, mut high) = (0, first_hot);
-        if self.entries_are != OffsetIndexing::LastFromEnd {
+        if self.indexing != OffsetIndexing::LastFromEnd {
             if at(0)? > target {
                 return Ok(None);
             }
@@ -325,7 +325,7 @@ impl MappedIndex {
 
     /// Returns the entry from which to scan the log for an offset (`OffsetIndex.lookup`).
     pub fn lookup(&self, disk: &Overlay, target: i64) -> Result<IndexPair, ReadError> {
-        match self.slot_of(disk, target)? {
+        match self.find_slot_for_offset(disk, target)? {
             Some(slot) => self.entry(disk, slot),
             None => Ok((self.base_offset, 0)),
         }
@@ -337,7 +337,7 @@ impl MappedIndex {
         disk: &Overlay,
         target: i64,
     ) -> Result<Option<(u64, IndexPair)>, ReadError> {
-        self.slot_with_entry(disk, self.slot_of(disk, target)?)
+        self.slot_with_entry(disk, self.find_slot_for_offset(disk, target)?)
     }
 
     /// Returns the last entry whose timestamp is at or below `target`, with its slot number (`TimeIndex.lookup`).
@@ -346,7 +346,7 @@ impl MappedIndex {
         disk: &Overlay,
         target: i64,
     ) -> Result<Option<(u64, IndexPair)>, ReadError> {
-        self.slot_with_entry(disk, self.slot_by(disk, target, |entry| entry.0)?)
+        self.slot_with_entry(disk, self.find_slot_by_key(disk, target, |entry| entry.0)?)
     }
 
     fn slot_with_entry(
@@ -360,7 +360,7 @@ impl MappedIndex {
 
     /// Removes the entries at or above `offset` (`truncateTo`).
     pub fn truncate_to(&mut self, disk: &Overlay, offset: i64) -> StartupResult {
-        let kept = match self.slot_of(disk, offset)? {
+        let kept = match self.find_slot_for_offset(disk, offset)? {
             None => 0,
             Some(slot) if self.offset_of(self.entry(disk, slot)?) == offset => slot,
             Some(slot) => slot.saturating_add(1),
@@ -391,7 +391,7 @@ pub(crate) struct LazyIndex {
     kind: MappedIndexKind,
     base_offset: i64,
     max_size: u64,
-    entries_are: OffsetIndexing,
+    indexing: OffsetIndexing,
     pub opened: Option<MappedIndex>,
 }
 
@@ -402,14 +402,14 @@ impl LazyIndex {
         kind: MappedIndexKind,
         base_offset: i64,
         max_size: u64,
-        entries_are: OffsetIndexing,
+        indexing: OffsetIndexing,
     ) -> Self {
         Self {
             path,
             kind,
             base_offset,
             max_size,
-            entries_are,
+            indexing,
             opened: None,
         }
     }
@@ -424,7 +424,7 @@ impl LazyIndex {
                 self.kind,
                 self.base_offset,
                 self.max_size,
-                self.entries_are,
+                self.indexing,
             )?,
         };
         Ok(self.opened.insert(opened))
@@ -537,7 +537,7 @@ impl TxnIndex {
             let txn = aborted_txn(&mut Cursor::whole(entry), &mut ())
                 .map_err(|_| uncaught_exception(&self.path, 0, "an entry that is cut off"))?;
             let version = txn.version_read(self.first_version_byte_only);
-            // Since 4.4 a negative version is refused too.
+            // Versions above 0 are always rejected, and negative ones from 4.4.
             if version > 0 || version < 0 && !self.first_version_byte_only {
                 let at = u64_of(no).saturating_mul(ABORTED_TXN);
                 return Err(BrokerException::Fatal(RuleFailure {

@@ -214,7 +214,7 @@ impl LogLoader {
         }
     }
 
-    /// Gives a segment's files the `.deleted` suffix and records the step, unless `rule` is disabled.
+    /// Gives a segment's files the `.deleted` suffix and records a recovery step. Does nothing if `rule` is not enabled for this run.
     pub(crate) fn mark_deleted(
         &self,
         broker: &mut StartupContext<'_>,

@@ -80,7 +80,7 @@ impl LogLoader {
             }
         }
         if !old.checks_indexes_first {
-            self.refuse_bad_indexes(broker)?;
+            self.fail_on_corrupt_indexes(broker)?;
         }
         Ok(recovery_point)
     }
@@ -179,7 +179,7 @@ impl LogLoader {
         }
         let mut bad = segment.offset_index_corruption(broker)?;
         if bad.is_none() && old.has_time_index {
-            let is_new = old.cuts_new_time_index && !has_times;
+            let is_new = old.creates_empty_time_index && !has_times;
             if broker.rule_applies(&rules::TIME_INDEX_MISSING, is_new) {
                 let place = Location::missing(&times);
                 segment
@@ -235,7 +235,7 @@ impl LogLoader {
     }
 
     /// Checks every offset index after recovery, as 0.8 does. A corrupt one fails startup.
-    fn refuse_bad_indexes(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
+    fn fail_on_corrupt_indexes(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         for segment in self.segments.values_mut() {
             if let Some(facts) = segment.offset_index_corruption(broker)? {
                 let path = segment.offset_index.path.clone();
@@ -251,8 +251,8 @@ impl LogLoader {
 }
 
 impl LogSegment {
-    /// Returns the details if the offset index fails `OffsetIndex.sanityCheck`. Before 2.0 the last entry must be above the base offset, so
-    /// an index with the trailing zeros of a crash counts as corrupt.
+    /// Returns the values for the error message if the offset index fails `OffsetIndex.sanityCheck`. Before 2.0 the last entry must be
+    /// above the base offset, so an index with the trailing zeros of a crash counts as corrupt.
     pub fn offset_index_corruption(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -271,7 +271,7 @@ impl LogSegment {
         ))
     }
 
-    /// Returns the details if the time index fails `TimeIndex.sanityCheck`.
+    /// Returns the values for the error message if the time index fails `TimeIndex.sanityCheck`.
     pub fn time_index_corruption(
         &mut self,
         broker: &mut StartupContext<'_>,

@@ -53,8 +53,8 @@ pub(crate) struct LogLoader {
     pub epochs: LeaderEpochs,
     /// The segment that caused [`BrokerException::Overflow`], if it is not in `segments` yet.
     overflowed: Option<LogSegment>,
-    /// The producer snapshots after the last recovered segment. Listing the folder for each of thousands of segments would take quadratic
-    /// time, so the list is cached and is dropped whenever other code may delete snapshots.
+    /// The cached list of producer snapshots, as the last segment recovery left it. Listing the folder for each of thousands of segments
+    /// would take quadratic time. The cache is dropped whenever other code may delete snapshots.
     snapshots: Option<ProducerSnapshots>,
     /// The base offsets of the unflushed segments that were recovered.
     pub recovered: Vec<i64>,
@@ -86,7 +86,7 @@ impl PartitionLog {
             producers: loader.producers,
             epochs: loader.epochs,
             log_start,
-            // The recovery point is never below the log start offset, except in releases whose log can end before it starts.
+            // The recovery point is raised to the log start offset, except before 2.2.1, where a log can end before its start offset.
             recovery_point: match broker.policy.begins_at_log_start {
                 true => recovery_point.max(log_start),
                 false => recovery_point,
@@ -115,7 +115,7 @@ impl PartitionLog {
         {
             log.ensure_transaction_start_exists(broker, first)?;
         } else if let Some(first) = unstable {
-            log.first_unstable = Some(log.offset_read_at(broker, first)?);
+            log.first_unstable = Some(log.read_start_offset(broker, first)?);
         }
         log.topic_id = super::partition_metadata::read_topic_id(broker, dir)?;
         Ok(log)
@@ -143,9 +143,9 @@ impl PartitionLog {
         }))
     }
 
-    /// Returns the offset at which a read of `offset` begins (`convertToOffsetMetadata`). This maps the indexes of the segments that it
-    /// visits.
-    fn offset_read_at(
+    /// Returns the offset at which a read of `offset` begins (`convertToOffsetMetadata`). As a side effect, it memory-maps the indexes of
+    /// the segments that it visits.
+    fn read_start_offset(
         &mut self,
         broker: &mut StartupContext<'_>,
         offset: i64,
@@ -165,7 +165,7 @@ impl PartitionLog {
             return Ok(offset);
         }
         for (_, segment) in self.segments.range_mut(floor..) {
-            if let Some(found) = segment.offset_read_at(broker, offset)? {
+            if let Some(found) = segment.read_start_offset(broker, offset)? {
                 return Ok(found);
             }
         }
@@ -257,7 +257,7 @@ impl LogLoader {
                 log_start,
                 last_offset: log_end,
                 from_clean_shutdown: clean,
-                before_check: false,
+                before_segment_recovery: false,
             },
         )?;
         Ok((log_start, recovery_point, log_end))
@@ -294,7 +294,7 @@ impl LogLoader {
         layout::offset_from_name(name).map_err(|_| bad_name_exception(&self.dir.join(name)))
     }
 
-    /// Deletes a file of this partition and records the step, unless `rule` is disabled.
+    /// Deletes a file of this partition and records a recovery step. Does nothing if `rule` is not enabled for this run.
     pub fn delete_file(
         &self,
         broker: &mut StartupContext<'_>,
@@ -554,7 +554,7 @@ impl LogLoader {
                 log_start: start,
                 last_offset: segment.base_offset,
                 from_clean_shutdown: false,
-                before_check: true,
+                before_segment_recovery: true,
             },
         )?;
         let epochs = with_epochs.then_some(&mut self.epochs);
@@ -588,7 +588,7 @@ impl LogLoader {
         match log_end {
             Some(log_end)
                 if self.checkpointed.had_clean_shutdown
-                    || broker.policy.walk_moves_recovery_point =>
+                    || broker.policy.advances_recovery_point =>
             {
                 Ok((log_end, log_end))
             }
@@ -677,7 +677,7 @@ impl LogLoader {
         Ok(())
     }
 
-    /// Recovers one unflushed segment. It stays in `segments` while the producer state before it is rebuilt.
+    /// Recovers one unflushed segment. The segment stays in `segments` while the producer state up to it is rebuilt.
     fn recover_unflushed(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -730,7 +730,7 @@ impl LogLoader {
                 self.producers.mark_for_deletion(broker, base);
             }
         }
-        if broker.policy.empties_all_with_segments {
+        if broker.policy.clears_state_with_segments {
             self.epochs.clear(broker)?;
             self.producers
                 .truncate_fully_and_start_at(broker, log_start);

@@ -64,7 +64,7 @@ impl StartupContext<'_> {
                     if log.name.mark == DirSuffix::Delete && !self.has_rule(&rules::DIR_TO_DELETE) {
                         log.name.mark = DirSuffix::None;
                     }
-                    self.record_loaded(&log);
+                    self.record_log_loaded(&log);
                     if log.name.mark == DirSuffix::Delete || self.has_rule(&rules::LOADED) {
                         self.logs.push(log);
                     }
@@ -83,7 +83,7 @@ impl StartupContext<'_> {
             None => {
                 self.log_after_step(&server_log::ALL_LOADED, facts! {});
                 self.run_scheduled_writes()?;
-                if self.policy.flag_removed_after_loading {
+                if self.policy.removes_shutdown_file_after_loading {
                     self.remove_clean_shutdown_file();
                 }
                 Ok(())
@@ -91,8 +91,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Predicts from file names and sizes how many log bytes startup reads. Returns `None` if an offset index is missing, because more is
-    /// read then.
+    /// Predicts from file names and sizes how many log bytes startup reads. Returns `None` if an offset index is missing, because startup
+    /// then recovers additional segments.
     pub(crate) fn predict_bytes_read(&mut self) -> StartupResult<Option<u64>> {
         let had_clean_shutdown = self.check_clean_shutdown_file();
         let points = self.read_checkpoint(layout::RECOVERY_POINTS, &rules::RECOVERY_POINTS)?;
@@ -144,7 +144,7 @@ impl StartupContext<'_> {
         failed: Option<LoadFailure>,
     ) {
         let last_step = self.next_step_number().saturating_sub(1);
-        self.observations.loadings.push(PartitionLoad {
+        self.observations.partition_loads.push(PartitionLoad {
             dir,
             first_step,
             last_step,
@@ -168,7 +168,7 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Writes the files that were left to the broker's scheduler.
+    /// Performs the file writes that the broker deferred to its background scheduler.
     pub(super) fn run_scheduled_writes(&mut self) -> StartupResult {
         for (path, text) in std::mem::take(&mut self.scheduled) {
             self.replace_file(&path, &text)?;
@@ -184,7 +184,9 @@ impl StartupContext<'_> {
         first: &mut Option<RuleFailure>,
     ) -> Option<LoadFailure> {
         let (failure, is_caught) = match thrown {
-            BrokerException::Io(failure) if !self.policy.gives_up_directories => (failure, false),
+            BrokerException::Io(failure) if !self.policy.takes_directories_offline => {
+                (failure, false)
+            }
             BrokerException::Io(failure) => {
                 self.marked_offline = true;
                 (failure, true)
@@ -248,7 +250,7 @@ impl StartupContext<'_> {
                     facts! { path = &path },
                     Vec::new(),
                 );
-                if !self.policy.flag_removed_after_loading {
+                if !self.policy.removes_shutdown_file_after_loading {
                     self.remove_clean_shutdown_file();
                 }
                 true
@@ -303,14 +305,14 @@ impl StartupContext<'_> {
             }
             Ok(_) => Some(CheckpointOffsets::new()),
             Err(bad) => {
-                let is_plain_exception = !self.policy.gives_up_directories
+                let is_plain_exception = !self.policy.takes_directories_offline
                     || matches!(bad, TextFileError::Number(_))
                         && !self.policy.bad_number_is_malformed;
-                let facts = super::bad_text_facts(&path, &bad);
+                let facts = super::malformed_file_facts(&path, &bad);
                 let refuses = self
                     .policy
                     .old
-                    .is_some_and(|old| old.bad_checkpoint_refuses);
+                    .is_some_and(|old| old.bad_checkpoint_is_fatal);
                 if self.rule_applies(&rules::CHECKPOINT_REFUSED, refuses) {
                     let failure = RuleFailure {
                         rule: &rules::CHECKPOINT_REFUSED,
@@ -393,7 +395,7 @@ impl StartupContext<'_> {
                         facts: facts! { path = &dir, name = Fact::path(entry.name) },
                     };
                     if self.policy.metadata_topic.is_none() {
-                        // Only the job that loads this folder sees the error, so the other partitions still load.
+                        // Before 2.8, the name is parsed by the job that loads this folder, so the other partitions still load.
                         dirs.push((dir, Err(failure)));
                         continue;
                     }
@@ -413,7 +415,7 @@ impl StartupContext<'_> {
     }
 
     /// Records the step that completes the loading of a log.
-    pub(super) fn record_loaded(&mut self, log: &PartitionLog) {
+    pub(super) fn record_log_loaded(&mut self, log: &PartitionLog) {
         let facts = facts! {
             path = &log.dir,
             start = log.log_start,
@@ -498,7 +500,7 @@ impl StartupContext<'_> {
             .map(|log| log.name.clone())
             .collect();
         for log in logs {
-            // The broker closes one log per partition. If there is a future log, the current one is left untouched.
+            // The broker closes one log per partition. If the partition also has a `-future` folder, it closes only that log.
             let has_future = log.name.mark == DirSuffix::None
                 && with_future.iter().any(|other| {
                     other.topic == log.name.topic && other.partition == log.name.partition

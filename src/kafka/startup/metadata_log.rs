@@ -27,7 +27,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The topic id of the metadata log (`Uuid.METADATA_TOPIC_ID`).
 const TOPIC_ID: &str = "AAAAAAAAAAAAAAAAAAAAAQ";
 
-/// The metadata log ignores the clean shutdown file and the checkpoints, so all its segments are always recovered.
+/// The starting state of the metadata log. It ignores the clean shutdown file and the checkpoints, so all its segments are always
+/// recovered.
 const ALL_UNFLUSHED: CheckpointedState = CheckpointedState {
     had_clean_shutdown: false,
     recovery_point: 0,
@@ -94,7 +95,7 @@ impl StartupContext<'_> {
         }
         self.read_metadata_to_end(log, next)?;
         self.read_quorum_state(&log.dir.join(layout::QUORUM_STATE))?;
-        self.record_loaded(log);
+        self.record_log_loaded(log);
         Ok(())
     }
 
@@ -164,7 +165,7 @@ impl StartupContext<'_> {
             log_start: offset,
             last_offset: offset,
             from_clean_shutdown: false,
-            before_check: false,
+            before_segment_recovery: false,
         };
         rebuild_producers(
             self,
@@ -271,7 +272,7 @@ fn first_corrupt_position(file: &dyn ReadAt, path: &StorePath) -> StartupResult<
         match is_next_batch_valid(&mut batches) {
             Ok(Some(true)) => {}
             Ok(None) => {
-                // This reader validates the length field as soon as twelve bytes are present.
+                // `RecordsSnapshotReader` validates the length of a torn batch as soon as its first twelve bytes are present.
                 let torn = batches.peek(file.size().saturating_add(1))?;
                 return Ok(torn
                     .filter(|torn| !is_plausible_header(&torn.header))
@@ -296,6 +297,6 @@ fn is_next_batch_valid(batches: &mut BatchReader<'_>) -> StartupResult<Option<bo
     };
     batches.ensure_valid(&batch)?;
     let is_in_place = batch.position > 0
-        || batches.control_name(&batch)? == Some(metadata_record::SNAPSHOT_HEADER);
+        || batches.control_record_type(&batch)? == Some(metadata_record::SNAPSHOT_HEADER);
     Ok(Some(batch.magic == 2 && is_in_place))
 }

@@ -104,8 +104,8 @@ pub(crate) fn bad_name_exception(path: &StorePath) -> BrokerException {
     })
 }
 
-/// Returns the message values that describe a malformed text file.
-pub(crate) fn bad_text_facts(path: &StorePath, bad: &TextFileError) -> Facts {
+/// Returns the arguments for the error message about a malformed text file.
+pub(crate) fn malformed_file_facts(path: &StorePath, bad: &TextFileError) -> Facts {
     let (why, at) = match bad {
         TextFileError::Encoding => ("no UTF-8", 0),
         TextFileError::Line(line) | TextFileError::Number(line) => ("malformed", *line),
@@ -222,12 +222,12 @@ impl<'s> StartupContext<'s> {
         self.record_step(failure.rule, failure.place, failure.facts, Vec::new());
     }
 
-    /// Renames a file in the overlay.
+    /// Renames a file on the simulated disk.
     pub(crate) fn rename(&mut self, file: FileNo, to: StorePath) {
         self.disk.rename(file, to);
     }
 
-    /// Replaces a small file as the broker does, through a temporary file. A leftover temporary file disappears as a result.
+    /// Replaces a small file as the broker does, by writing `<path>.tmp` and renaming it. Any existing `<path>.tmp` therefore disappears.
     pub(crate) fn replace_file(&mut self, path: &StorePath, bytes: &[u8]) -> StartupResult {
         let temporary = StorePath::new(&format!("{path}.tmp"));
         if let Some(left) = self.disk.find(&temporary) {
@@ -237,11 +237,11 @@ impl<'s> StartupContext<'s> {
         Ok(())
     }
 
-    /// Reads a text file. In releases that tolerate invalid UTF-8, it is replaced here.
+    /// Reads a text file. In releases that tolerate invalid UTF-8, invalid bytes become replacement characters.
     pub(crate) fn read_text(&self, file: FileNo) -> StartupResult<Vec<u8>> {
         let bytes = batches::read_small_file(self.disk.reader(file))
             .map_err(|error| error.in_file(self.disk.path(file).as_str()))?;
-        Ok(match self.policy.reads_any_text {
+        Ok(match self.policy.tolerates_invalid_utf8 {
             true => String::from_utf8_lossy(&bytes).into_owned().into_bytes(),
             false => bytes,
         })

@@ -14,10 +14,10 @@ pub(crate) struct Observations {
     pub recovery_points: OffsetCheckpoint,
     pub log_starts: OffsetCheckpoint,
     /// Every partition that startup tried to load, in order.
-    pub loadings: Vec<PartitionLoad>,
+    pub partition_loads: Vec<PartitionLoad>,
     pub walks: BTreeMap<StorePath, (Vec<i64>, Vec<i64>)>,
     /// The ids of the expired producers. It is a set because one producer can write to many partitions.
-    pub forgotten_producers: BTreeSet<i64>,
+    pub expired_producers: BTreeSet<i64>,
 }
 
 /// The loading of one partition: its range of steps and its failure, if any.

@@ -1,8 +1,8 @@
 //! Verifies batch checksums on worker threads, ahead of the sequential recovery scan.
 //!
-//! A worker guesses where the first batch of its stripe begins. A wrong guess is harmless, because a result only states that a byte range
-//! is a batch with a valid checksum. The sequential scan decides whether it reaches that position, and reads the batch itself if there is
-//! no result.
+//! Each worker scans one stripe (a slice of the file) and guesses where its first batch begins. A wrong guess is harmless, because a result
+//! only states that a byte range is a batch with a valid checksum. The sequential scan decides whether it reaches that position, and reads
+//! the batch itself if there is no result.
 
 use crate::decode::num::{u64_of, usize_of};
 use crate::kafka::format::batch::{self, BatchHeader};
@@ -35,7 +35,7 @@ impl VerifiedBatches {
         ))
     }
 
-    /// Starts verifying an entire file and also decoding its records, which [`Self::is_dense`] needs.
+    /// Starts verifying an entire file and also decoding its records, which [`Self::has_every_offset`] needs.
     pub fn with_decoding(file: &dyn ReadAt) -> Option<Self> {
         Some(Self::new(
             ParallelScan::start(file, BatchDecodeScanner)?,
@@ -53,22 +53,23 @@ impl VerifiedBatches {
         }
     }
 
-    /// Returns the header of the batch at `position` if a worker has verified it. Positions must ascend, but the last one may be repeated.
+    /// Returns the header of the batch at `position` if a worker has verified it. Successive calls must pass ascending positions, but may
+    /// repeat the previous one.
     pub fn verified_header_at(&mut self, position: u64) -> Option<BatchHeader> {
         if let Some(note) = self.output_at(position) {
             return Some(BatchHeader::new(note));
         }
         if self.verified.is_empty() || self.verified.start != position {
-            let ScanOffer::Stretch(sound) = self.stripes.offer_at(position) else {
+            let ScanOffer::Stretch(run) = self.stripes.offer_at(position) else {
                 return None;
             };
-            (self.verified, self.note, self.last) = (sound, 0..0, None);
+            (self.verified, self.note, self.last) = (run, 0..0, None);
         }
         let header = BatchHeader::new(self.verified.notes.get(self.note.end..)?);
-        let size = likely_size(&header)?;
+        let size = plausible_batch_size(&header)?;
         let noted = match self.is_decoded {
             true => batch::HEADER.saturating_add(1),
-            false => copied_len(&header, size),
+            false => bytes_to_copy(&header, size),
         };
         self.verified.start = position.saturating_add(u64_of(size));
         self.note = self.note.end..self.note.end.saturating_add(noted);
@@ -85,37 +86,37 @@ impl VerifiedBatches {
     pub fn cached_bytes(&self, bytes: Range<u64>) -> Option<&[u8]> {
         let note = self.output_at(bytes.start).filter(|_| !self.is_decoded)?;
         (bytes.end == self.verified.start
-            && likely_size(&BatchHeader::new(note)) == Some(note.len()))
+            && plausible_batch_size(&BatchHeader::new(note)) == Some(note.len()))
         .then_some(note)
     }
 
     /// Returns true if the last verified batch is at `position` and a client decodes one record for each of its offsets.
-    pub fn is_dense(&self, position: u64) -> bool {
+    pub fn has_every_offset(&self, position: u64) -> bool {
         self.is_decoded && self.output_at(position).and_then(<[u8]>::last) == Some(&1)
     }
 }
 
 /// Returns how many bytes of a batch a worker copies: only the header, or all of a control batch, whose marker recovery has to read.
-fn copied_len(header: &BatchHeader, size: usize) -> usize {
+fn bytes_to_copy(header: &BatchHeader, size: usize) -> usize {
     match header.attributes().map(|bits| bits & batch::CONTROL) {
         Ok(0) => batch::HEADER,
         _ => size,
     }
 }
 
-/// A stripe scanner that finds v2 batches with a valid checksum.
+/// Scans a slice of a segment on a worker thread for v2 batches with a valid checksum.
 pub(crate) struct BatchCrcScanner;
 
 impl StripeScanner for BatchCrcScanner {
     fn first_in(&self, bytes: &[u8], _: u64) -> Option<usize> {
         const MAGIC_AT: usize = 16;
-        let size_at = |at: usize| likely_size(&BatchHeader::new(bytes.get(at..)?));
+        let size_at = |at: usize| plausible_batch_size(&BatchHeader::new(bytes.get(at..)?));
         memchr::memchr_iter(2, bytes.get(MAGIC_AT..)?).find(|at| size_at(*at).is_some())
     }
 
     fn note(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
         for_each_valid_batch(buffer, |header, bytes| {
-            notes.extend(bytes.iter().take(copied_len(header, bytes.len())));
+            notes.extend(bytes.iter().take(bytes_to_copy(header, bytes.len())));
         })
     }
 
@@ -124,7 +125,8 @@ impl StripeScanner for BatchCrcScanner {
     }
 }
 
-/// A stripe scanner that verifies and also decodes v2 batches. It outputs each header and one byte for [`VerifiedBatches::is_dense`].
+/// Verifies and also decodes the v2 batches in a slice of a segment, on a worker thread. For each batch it outputs the header and a flag
+/// byte for [`VerifiedBatches::has_every_offset`].
 pub(crate) struct BatchDecodeScanner;
 
 impl StripeScanner for BatchDecodeScanner {
@@ -135,7 +137,7 @@ impl StripeScanner for BatchDecodeScanner {
     fn note(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
         for_each_valid_batch(buffer, |header, bytes| {
             notes.extend(bytes.iter().take(batch::HEADER));
-            notes.push(u8::from(is_dense(header, bytes).unwrap_or(false)));
+            notes.push(u8::from(has_every_offset(header, bytes).unwrap_or(false)));
         })
     }
 
@@ -144,10 +146,10 @@ impl StripeScanner for BatchDecodeScanner {
     }
 }
 
-fn is_dense(header: &BatchHeader, bytes: &[u8]) -> Option<bool> {
+fn has_every_offset(header: &BatchHeader, bytes: &[u8]) -> Option<bool> {
     let first = header.offset().ok()?;
     let last = first.checked_add(header.last_offset_delta().ok()?.into())?;
-    // What the stricter zstd decoder accepts, every version accepts.
+    // Use the strictest zstd mode, so that an accepted batch is valid for every release that supports zstd.
     let read = record::streamed_records(bytes, ZstdTrailingBytes::ToTheEnd);
     let offsets = read.records.iter().map(|record| record.offset);
     Some(read.fault.is_none() && first <= last && offsets.eq(first..=last))
@@ -165,7 +167,7 @@ fn for_each_valid_batch(
             break Some(batch::HEADER);
         };
         let header = BatchHeader::new(head);
-        let Some(size) = likely_size(&header).filter(|_| good < buffer.until) else {
+        let Some(size) = plausible_batch_size(&header).filter(|_| good < buffer.until) else {
             break None;
         };
         match rest.get(..size) {
@@ -179,7 +181,7 @@ fn for_each_valid_batch(
 }
 
 /// Returns the batch's size if the header is plausible for a batch that a broker wrote.
-fn likely_size(header: &BatchHeader) -> Option<usize> {
+fn plausible_batch_size(header: &BatchHeader) -> Option<usize> {
     let length = u64::try_from(header.length().ok()?).ok()?;
     let size = usize_of(length.saturating_add(batch::LOG_OVERHEAD));
     let offsets = header.last_offset_delta().ok()?.saturating_add(1);

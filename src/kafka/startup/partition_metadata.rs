@@ -25,7 +25,7 @@ pub(crate) fn read_topic_id(
         Err(PartitionMetadataError::Text(bad)) => Err(BrokerException::Storage(RuleFailure {
             rule: &rules::METADATA_UNREADABLE,
             place: Some(Location::whole(&path, broker.disk.size(file))),
-            facts: super::bad_text_facts(&path, &bad),
+            facts: super::malformed_file_facts(&path, &bad),
         })),
         Err(PartitionMetadataError::Id) => Err(fatal_at(&path, 0, "an invalid topic id")),
     }

@@ -10,7 +10,7 @@ use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout;
 use crate::kafka::format::record::end_marker;
 use crate::kafka::format::snapshot::{self, SnapshotEntry, SnapshotError};
-use crate::kafka::release::{ProducerQuirks, ProducerTable};
+use crate::kafka::release::{ProducerHashTable, ProducerQuirks};
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location};
 use crate::store::StorePath;
@@ -63,7 +63,7 @@ impl ProducerEntry {
             coordinator_epoch: entry.coordinator_epoch,
             last_timestamp: entry.timestamp,
             txn_first_offset: Some(entry.current_txn_first_offset).filter(|first| *first >= 0),
-            batches: (entry.last_offset >= 0 || old.holds_no_batch_as_one)
+            batches: (entry.last_offset >= 0 || old.loads_placeholder_batch)
                 .then_some(batch)
                 .into_iter()
                 .collect(),
@@ -150,7 +150,7 @@ impl ProducerAppendInfo {
         let header = &batch.header;
         let attributes = batch.field(path, header.attributes())?;
         let epoch = batch.field(path, header.producer_epoch())?;
-        let old = broker.policy.old_producers;
+        let old = broker.policy.producer_quirks;
         if attributes & CONTROL != 0 && broker.has_rule(&rules::CHECK_CONTROL) {
             let read = batches.records(batch)?;
             let record = match (read.records.first(), read.fault) {
@@ -345,7 +345,7 @@ impl ProducerState {
     pub fn update(&mut self, broker: &StartupContext<'_>, appended: ProducerAppendInfo) {
         let id = appended.producer_id;
         match self.entries.iter_mut().find(|(known, _)| *known == id) {
-            Some((_, entry)) if broker.policy.old_producers.keeps_one_batch => {
+            Some((_, entry)) if broker.policy.producer_quirks.keeps_one_batch => {
                 *entry = appended.entry;
             }
             Some((_, entry)) => entry.update(appended.entry),
@@ -377,8 +377,12 @@ impl ProducerState {
     }
 
     /// Returns the last stable offset once `completed` has ended, for its transaction index entry.
-    pub fn last_stable_offset(&self, completed: &CompletedTxn, waits_for_own: bool) -> i64 {
-        let is_other = |first: i64, id: i64| match waits_for_own {
+    pub fn last_stable_offset(
+        &self,
+        completed: &CompletedTxn,
+        counts_own_transactions: bool,
+    ) -> i64 {
+        let is_other = |first: i64, id: i64| match counts_own_transactions {
             true => first != completed.first_offset,
             false => id != completed.producer_id,
         };
@@ -452,8 +456,10 @@ impl ProducerState {
             match snapshot::read(&bytes) {
                 Ok(entries) => {
                     for entry in &entries {
-                        let producer =
-                            ProducerEntry::from_snapshot_entry(entry, broker.policy.old_producers);
+                        let producer = ProducerEntry::from_snapshot_entry(
+                            entry,
+                            broker.policy.producer_quirks,
+                        );
                         let last_record = producer.batches.back();
                         let last_record = last_record.map_or(-1, |batch| batch.last_offset);
                         if !broker.policy.markers_keep_producers && last_record < log_start {
@@ -462,7 +468,7 @@ impl ProducerState {
                         if producer.txn_first_offset.is_none()
                             && broker.options.is_producer_expired(producer.last_timestamp)
                         {
-                            let forgotten = &mut broker.observations.forgotten_producers;
+                            let forgotten = &mut broker.observations.expired_producers;
                             forgotten.insert(entry.producer_id);
                             continue;
                         }
@@ -482,7 +488,7 @@ impl ProducerState {
                     return Ok(());
                 }
                 Err(bad) => {
-                    let is_refused = broker.policy.old_producers.bad_snapshot_refuses
+                    let is_refused = broker.policy.producer_quirks.bad_snapshot_is_fatal
                         && !matches!(bad, SnapshotError::Crc { .. });
                     if is_refused || !broker.has_rule(&rules::SNAPSHOT_BAD) {
                         return Err(fatal_at(&path, 0, "a producer snapshot that is corrupt"));
@@ -570,13 +576,13 @@ impl ProducerState {
             return Ok(());
         }
         let path = layout::segment_file(&self.dir, self.map_end, layout::SNAPSHOT, "");
-        let bytes = snapshot::write(&self.in_table_order(broker.policy.table));
+        let bytes = snapshot::write(&self.entries_in_hash_table_order(broker.policy.table));
         let length = u64_of(bytes.len());
         let file = match broker.disk.find(&path) {
             Some(file) => file,
             None => broker.disk.create(path.clone(), length),
         };
-        match broker.policy.old_producers.shortens_snapshots {
+        match broker.policy.producer_quirks.shortens_snapshots {
             true => broker.disk.set_size(file, length),
             false => broker.disk.extend(file, length),
         }
@@ -593,7 +599,7 @@ impl ProducerState {
     }
 
     /// Returns the snapshot entries in the iteration order of the broker's hash table.
-    fn in_table_order(&self, table: ProducerTable) -> Vec<SnapshotEntry> {
+    fn entries_in_hash_table_order(&self, table: ProducerHashTable) -> Vec<SnapshotEntry> {
         let mut entries: Vec<(u32, SnapshotEntry)> = self
             .entries
             .iter()
@@ -614,27 +620,27 @@ impl ProducerState {
             .collect();
         match table {
             // Scala 2.12 iterates from the last slot to the first, and within a slot from the newest entry.
-            ProducerTable::Scala2_12 => {
+            ProducerHashTable::Scala2_12 => {
                 entries.reverse();
                 entries.sort_by_key(|(slot, _)| std::cmp::Reverse(*slot));
             }
-            ProducerTable::Scala2_13 => {
+            ProducerHashTable::Scala2_13 => {
                 let hash = |entry: &SnapshotEntry| {
                     spread_hash(java_long_hash(entry.producer_id)).cast_signed()
                 };
                 entries.sort_by_key(|(slot, entry)| (*slot, hash(entry)));
             }
             // Java iterates within a slot from the oldest entry.
-            ProducerTable::Java => entries.sort_by_key(|(slot, _)| *slot),
+            ProducerHashTable::Java => entries.sort_by_key(|(slot, _)| *slot),
         }
         entries.into_iter().map(|(_, entry)| entry).collect()
     }
 
-    fn hash_slot(&self, id: i64, table: ProducerTable) -> u32 {
+    fn hash_slot(&self, id: i64, table: ProducerHashTable) -> u32 {
         let hash = java_long_hash(id);
         let slots = u32::try_from(self.slots).unwrap_or(u32::MAX);
         let last = slots.saturating_sub(1);
-        if table == ProducerTable::Scala2_12 {
+        if table == ProducerHashTable::Scala2_12 {
             const FACTOR: u32 = 0x9e37_75cd;
             let mixed = hash.wrapping_mul(FACTOR).swap_bytes().wrapping_mul(FACTOR);
             let bits = last.count_ones();
@@ -645,7 +651,7 @@ impl ProducerState {
     }
 
     /// Reproduces `removeStraySnapshots`: lists the folder again and deletes the snapshots that are not at a segment's base offset. The
-    /// newest of them is kept if it is after every base offset.
+    /// newest of these is kept if its offset is above every base offset.
     pub fn remove_stray_snapshots(
         &mut self,
         broker: &mut StartupContext<'_>,

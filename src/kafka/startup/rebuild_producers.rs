@@ -6,7 +6,7 @@ use super::segment::{LogSegment, Segments, bases_between};
 use super::server_log;
 use super::{StartupContext, StartupResult, fatal_at};
 use crate::facts;
-use crate::kafka::release::ReplaySnapshots;
+use crate::kafka::release::ReplaySnapshotPolicy;
 use crate::kafka::rules;
 use crate::recovery::Location;
 use crate::store::StorePath;
@@ -19,7 +19,7 @@ pub(crate) struct ReplayRange {
     pub last_offset: i64,
     pub from_clean_shutdown: bool,
     /// True if the state is rebuilt up to a segment that is about to be recovered.
-    pub before_check: bool,
+    pub before_segment_recovery: bool,
 }
 
 /// Reproduces `rebuildProducerState`: loads the newest snapshot and replays the batches up to `replay.last_offset`.
@@ -34,10 +34,10 @@ pub(crate) fn rebuild_producers(
         log_start,
         last_offset,
         from_clean_shutdown,
-        before_check,
+        before_segment_recovery,
     } = replay;
-    let old = broker.policy.old_producers;
-    if before_check && old.replay != ReplaySnapshots::Complete {
+    let old = broker.policy.producer_quirks;
+    if before_segment_recovery && old.replay != ReplaySnapshotPolicy::Complete {
         return replay_before_segment(broker, dir, segments, producers, replay);
     }
     broker.log_line(
@@ -83,7 +83,7 @@ pub(crate) fn rebuild_producers(
             };
             let start = base.max(producers.map_end).max(log_start);
             producers.map_end = start;
-            if snapshot_at.contains(&base) || old.replay != ReplaySnapshots::Complete {
+            if snapshot_at.contains(&base) || old.replay != ReplaySnapshotPolicy::Complete {
                 producers.take_snapshot(broker)?;
             }
             let is_bounded = holds_last == Some(base) || old.reads_each_segment_to_offset;
@@ -97,13 +97,20 @@ pub(crate) fn rebuild_producers(
             if let Some((from, to)) = segment.read_range(broker, start, unlimited, max_position)?
                 && broker.has_rule(&rules::PRODUCERS_REPLAYED)
             {
-                let forgets = before_check && broker.policy.replays_by_segment;
-                load_producers(broker, segment, producers, (from, to), forgets)?;
+                let ignores_earlier_state =
+                    before_segment_recovery && broker.policy.replays_by_segment;
+                load_producers(
+                    broker,
+                    segment,
+                    producers,
+                    (from, to),
+                    ignores_earlier_state,
+                )?;
             }
         }
     }
     producers.map_end = last_offset;
-    if old.replay == ReplaySnapshots::Complete {
+    if old.replay == ReplaySnapshotPolicy::Complete {
         producers.take_snapshot(broker)?;
     }
     broker.log_line(
@@ -113,7 +120,7 @@ pub(crate) fn rebuild_producers(
     Ok(())
 }
 
-/// Rebuilds the state before a segment from every batch after the last snapshot, as `recoverSegment` does up to 1.1.
+/// Rebuilds the producer state up to a segment by replaying every batch after the last snapshot, as `recoverSegment` does up to 1.1.
 fn replay_before_segment(
     broker: &mut StartupContext<'_>,
     dir: &StorePath,
@@ -140,12 +147,18 @@ fn replay_before_segment(
         if let Some(byte_range) = segment.read_range(broker, start, size, size)?
             && broker.has_rule(&rules::PRODUCERS_REPLAYED)
         {
-            let forgets = broker.policy.replays_by_segment;
-            load_producers(broker, segment, producers, byte_range, forgets)?;
+            let ignores_earlier_state = broker.policy.replays_by_segment;
+            load_producers(
+                broker,
+                segment,
+                producers,
+                byte_range,
+                ignores_earlier_state,
+            )?;
         }
     }
     producers.map_end = end;
-    if broker.policy.old_producers.replay == ReplaySnapshots::WithoutLogEnd {
+    if broker.policy.producer_quirks.replay == ReplaySnapshotPolicy::WithoutLogEnd {
         producers.take_snapshot(broker)?;
     }
     Ok(())
@@ -157,7 +170,7 @@ fn load_producers(
     segment: &LogSegment,
     producers: &mut ProducerState,
     (from, to): (u64, u64),
-    forgets: bool,
+    ignores_earlier_state: bool,
 ) -> StartupResult {
     let path = segment.path();
     let file = broker.disk.shared(segment.log);
@@ -174,10 +187,12 @@ fn load_producers(
             continue;
         }
         count = count.saturating_add(1);
-        let appended = loaded.entry(id).or_insert_with(|| match forgets {
-            true => ProducerAppendInfo::for_new_producer(id),
-            false => producers.prepare_update(id, broker.policy.old_producers),
-        });
+        let appended = loaded
+            .entry(id)
+            .or_insert_with(|| match ignores_earlier_state {
+                true => ProducerAppendInfo::for_new_producer(id),
+                false => producers.prepare_update(id, broker.policy.producer_quirks),
+            });
         completed.extend(appended.append(broker, &mut batches, &batch, &path)?);
     }
     for (_, appended) in loaded {

@@ -40,7 +40,8 @@ pub(crate) struct LogSegment {
     /// The largest timestamp and its offset, or `None` until it is first needed.
     max_timestamp: Option<(i64, i64)>,
     bytes_since_last_index_entry: i64,
-    /// The number of index entries from the last rebuild. Startup can rebuild an index twice, and that is counted once.
+    /// The number of index entries that the last rebuild wrote. If startup rebuilds the indexes twice, this is subtracted so that the
+    /// entries are counted once.
     rebuilt: u64,
     /// The position that the last recovery reached, and the number of records before it.
     counted: Option<(u64, Option<u64>)>,
@@ -62,7 +63,7 @@ struct ValidRun {
     last: i64,
 }
 
-/// One step is recorded for each run of this many valid bytes.
+/// A run of valid batches is recorded as a recovery step each time it reaches this size.
 const STEP_BYTES: u64 = 64 << 20;
 
 impl LogSegment {
@@ -182,7 +183,7 @@ impl LogSegment {
             Err(BrokerException::Corrupt(found)) if broker.has_rule(found.rule) => {
                 broker.record_failure(found)
             }
-            // With the rule disabled, this corruption does not stop recovery, so all bytes count as valid.
+            // The rule that detects this corruption is disabled for this run, so recovery ignores it and all bytes count as valid.
             Err(BrokerException::Corrupt(_)) => valid = self.size,
             Err(other) => return Err(other),
         }
@@ -253,7 +254,8 @@ impl LogSegment {
             if long_of(valid.saturating_sub(last_index_entry)) > interval
                 && broker.has_rule(&rules::INDEX_REBUILT)
             {
-                // Finding a wrapper's first offset needs decompression, so it is done only in releases that index by it.
+                // Finding a compressed legacy message's first offset needs decompression, so it is done only in releases whose index stores
+                // first offsets.
                 let is_by_first = broker.policy.entries == OffsetIndexing::First;
                 let indexed = match is_by_first.then(|| batches.base_offset(&batch)) {
                     None => last,
@@ -422,13 +424,13 @@ impl LogSegment {
         if batch.header.producer_id().unwrap_or(-1) > -1 {
             let mut appended = producers.prepare_update(
                 batch.header.producer_id().unwrap_or(-1),
-                broker.policy.old_producers,
+                broker.policy.producer_quirks,
             );
             let completed = appended.append(broker, batches, batch, &path)?;
             producers.update(broker, appended);
             if let Some(completed) = completed {
-                let waits_for_own = broker.policy.old_producers.waits_for_own;
-                let stable = producers.last_stable_offset(&completed, waits_for_own);
+                let counts_own_transactions = broker.policy.producer_quirks.counts_own_transactions;
+                let stable = producers.last_stable_offset(&completed, counts_own_transactions);
                 if broker.rule_applies(&rules::TXN_INDEX_REBUILT, completed.aborts) {
                     let txn = completed.to_aborted_txn(stable);
                     self.txn_index.append(&mut broker.disk, txn)?;
@@ -552,7 +554,8 @@ impl LogSegment {
         }
     }
 
-    /// Adds the index entries for appended batches. Newer releases consider each batch, and older ones the append as a unit.
+    /// Adds the index entries for appended batches. From 3.0, the index interval is checked for each batch; earlier releases check it once
+    /// per append.
     fn index_appended(
         &mut self,
         broker: &mut StartupContext<'_>,

@@ -1,5 +1,5 @@
 //! The lines that the broker writes to `server.log` during startup, so that a real log line can be matched to a simulated step. Most lines
-//! belong to a rule; the others are logged where the procedure reaches them. Each has the wording of its release (see
+//! are logged when a recovery rule applies, and the startup code logs the others explicitly. Each line has the wording of its release (see
 //! [`crate::recovery::server_log`]).
 //!
 //! These placeholders come from the step's path: `{loader}` is the logger prefix, `{dir}` the partition folder, `{partition}` its name
@@ -240,7 +240,7 @@ pub(crate) static UNFLUSHED: LogLine = rows! {
     Info R4_0_2 "{loader} Recovering unflushed segment {base}. # recovered for {partition}.";
 };
 
-/// Logged once for all segments that recovery deletes. Only the first segment in the line is matched.
+/// Logged once for all segments that recovery deletes. The template matches only the first segment that the line lists.
 pub(crate) static SEGMENTS_REMOVED: LogLine = rows! {
     Info R2_4_0 to R2_6_3 "{loader} Scheduling segments for deletion *";
     Info R2_7_2 "{loader} Deleting segments as part of log recovery: LogSegment(baseOffset={base}, size={size}, *";
@@ -309,7 +309,8 @@ impl StartupContext<'_> {
     }
 }
 
-/// Adds the values that derive from the path. Only those that `wording` uses are computed, because startup logs several lines per segment.
+/// Adds the placeholder values that derive from the `path` argument, such as `{dir}`. Only those that `wording` uses are computed, because
+/// startup logs several lines per segment.
 fn with_path_values(mut facts: Facts, wording: &'static str, release: SupportedRelease) -> Facts {
     let Some(path) = facts.get("path").and_then(Fact::as_text) else {
         return facts;

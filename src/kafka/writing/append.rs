@@ -39,7 +39,8 @@ pub fn edits_to_empty(store: &Store) -> Vec<Edit> {
     folders.chain(offsets).chain([flag]).collect()
 }
 
-/// Appends `message` after the successful startup `started`, stops at `until`, and returns the resulting directory.
+/// Simulates appending `message` after the successful startup `started`, with the broker stopping at the write stage `until`. Returns the
+/// resulting directory.
 pub fn simulate_append(
     started: &RecoveryResult,
     request: &RecoveryOptions,

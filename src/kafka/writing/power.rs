@@ -4,8 +4,8 @@
 //!
 //! Each partition is flushed independently, so the other partitions are assumed to be fully on disk.
 //!
-//! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. Indexes are assumed to be on disk, because recovering a segment
-//! rebuilds them.
+//! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. Indexes are assumed to be on disk, because
+//! recovering a segment rebuilds them.
 
 use crate::kafka::format::checkpoint::{self, offset_entry};
 use crate::kafka::format::layout;
@@ -53,15 +53,15 @@ pub fn unflushed_ranges(store: &Store, place: &Location) -> Result<Vec<Unflushed
     Ok(written)
 }
 
-/// Returns the first batch of a segment that satisfies `holds`.
+/// Returns the first batch of a segment that satisfies `is_wanted`.
 fn first_batch(
     file: &dyn ReadAt,
     path: &StorePath,
-    holds: impl Fn(&Batch) -> bool,
+    is_wanted: impl Fn(&Batch) -> bool,
 ) -> Option<Batch> {
     let mut batches = BatchReader::new(file, path, 0, file.size());
     while let Ok(Some(batch)) = batches.next() {
-        if holds(&batch) {
+        if is_wanted(&batch) {
             return Some(batch);
         }
     }

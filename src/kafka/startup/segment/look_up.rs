@@ -25,7 +25,7 @@ impl LogSegment {
     }
 
     /// Returns the offset at which a read of `offset` begins, or `None` if this segment has no batch for it.
-    pub fn offset_read_at(
+    pub fn read_start_offset(
         &mut self,
         broker: &mut StartupContext<'_>,
         offset: i64,
@@ -102,8 +102,8 @@ pub fn find_batch_for_offset(
         return search_by_base(batches, path, offset);
     }
     if policy.read_mode.ends_at_short_length() {
-        let minds_size_first = policy.old.is_some_and(|old| old.minds_size_first);
-        return search_by_header(batches, path, offset, size, minds_size_first);
+        let checks_size_first = policy.old.is_some_and(|old| old.checks_size_first);
+        return search_by_header(batches, path, offset, size, checks_size_first);
     }
     while let Some(batch) = batches.next()? {
         if batch.last_offset(path)? >= offset {
@@ -145,11 +145,11 @@ fn search_by_header(
     path: &StorePath,
     offset: i64,
     size: u64,
-    minds_size_first: bool,
+    checks_size_first: bool,
 ) -> StartupResult<Option<Batch>> {
     while let Some(batch) = batches.peek(size)? {
         let is_short = batch.size < MIN_MESSAGE_BYTES;
-        if batch.offset >= offset && !(is_short && minds_size_first) {
+        if batch.offset >= offset && !(is_short && checks_size_first) {
             return Ok(Some(batch));
         }
         if is_short {
