@@ -1,8 +1,8 @@
-//! Compares `delayOffset.json` with the deliveries that the commit log proves, and writes the right file.
+//! Compares `delayOffset.json` with the deliveries that the commit log shows, and builds a repair that corrects the file.
 //!
-//! The broker delivers each delay level in order, and stores a delivered message again under its real topic with the same `UNIQ_KEY`.
-//! The right offset of a level is therefore the one after the last message that has such a copy. Finding it takes a scan of the log, so
-//! that is done only for a level whose offset cannot be right.
+//! The broker delivers each delay level in order, and stores a delivered message again under its real topic with the same `UNIQ_KEY`. The
+//! right offset of a level is therefore the one after the last message that has such a copy. Finding it takes a scan of the log, so the
+//! scan is made only for levels whose stored offset is implausible.
 //!
 //! Source: `ScheduleMessageService#executeOnTimeUp`, `#correctDelayOffset` (since 4.9.2).
 
@@ -21,7 +21,8 @@ use crate::recovery::{Fact, Finding, Location, Outcome, Severity};
 use crate::store::{ReadError, Store};
 use std::collections::BTreeMap;
 
-/// The broker writes the file every 10 seconds. A much larger difference is not the work of a crash.
+/// How far the delivery progress in `delayOffset.json` may be from the last write to the log. The broker saves the file every 10 seconds,
+/// so a crash cannot explain a much larger difference.
 const TOLERANCE_MS: i64 = 60_000;
 
 /// Adds a finding to the outcome for each level whose offset is wrong.
@@ -47,21 +48,23 @@ pub(super) fn add_findings(
     let is_file_lost = outcome
         .hazards()
         .any(|hazard| hazard.id == "hazard-delivered-again");
-    let mut proved = BTreeMap::new();
+    let mut correct_offsets = BTreeMap::new();
     for queue in queues.map(|queue| queue.id).filter(|_| !is_truncated) {
         if is_file_lost || is_implausible(&running, queue, offset(queue), last_write)? {
-            proved.insert(queue, None);
+            correct_offsets.insert(queue, None);
         }
     }
-    if !proved.is_empty() {
-        scan_deliveries(original, &mut proved)?;
+    if !correct_offsets.is_empty() {
+        scan_deliveries(original, &mut correct_offsets)?;
     }
     let path = layout::delay_offset_file();
     let mut findings = Vec::new();
-    let unproved = stored.keys().filter(|queue| !proved.contains_key(queue));
-    for queue in proved.keys().chain(unproved).copied() {
+    let unchecked = stored
+        .keys()
+        .filter(|queue| !correct_offsets.contains_key(queue));
+    for queue in correct_offsets.keys().chain(unchecked).copied() {
         let (offset, ends) = (offset(queue), running.offset_range(topics::SCHEDULE, queue));
-        let right = proved
+        let right = correct_offsets
             .get(&queue)
             .map(|right| right.unwrap_or(ends.max_offset));
         let resumes_at = offset.min(ends.max_offset).max(ends.min_offset);
@@ -70,7 +73,7 @@ pub(super) fn add_findings(
                 ("delay-offset-stuck", Severity::Warning)
             }
             Some(right) if right < resumes_at => ("delay-offset-ahead", Severity::Warning),
-            // Another finding counts the messages that are delivered twice.
+            // This is only a note, because another finding warns about the messages that are delivered twice.
             Some(right) if right > resumes_at && right > offset => {
                 ("delay-offset-behind", Severity::Info)
             }
@@ -91,7 +94,8 @@ pub(super) fn add_findings(
     Ok(())
 }
 
-/// Returns true if the offset is after the end of its queue, after a message that was not yet due, or at one that was long overdue.
+/// Returns true if a stored delay offset cannot be right: it is after the end of its queue, it follows a message that was not yet due, or
+/// it points to a message that was long overdue.
 fn is_implausible(
     running: &RunningBroker<'_>,
     queue: i32,
@@ -110,24 +114,25 @@ fn is_implausible(
         || due_after_last_write(offset.max(ends.min_offset))?.saturating_add(TOLERANCE_MS) < 0)
 }
 
-/// Sets the right offset of each of these queues that has a message in the log.
+/// Scans the log, and sets each queue in `correct_offsets` to the offset after its last delivered message, or to its first message if none
+/// was delivered. A queue without a message in the log keeps `None`.
 fn scan_deliveries(
     original: &Store,
-    proved: &mut BTreeMap<i32, Option<i64>>,
+    correct_offsets: &mut BTreeMap<i32, Option<i64>>,
 ) -> Result<(), ReadError> {
     let mut waiting: BTreeMap<Vec<u8>, (i32, i64)> = BTreeMap::new();
-    records::scan_log(original, RecordDetail::Fields, &mut |piece| {
-        let ScanItem::Record(record) = piece else {
+    records::scan_log(original, RecordDetail::Fields, &mut |item| {
+        let ScanItem::Record(record) = item else {
             return Ok(());
         };
         let key = property_value(record.properties, "UNIQ_KEY");
         let (queue, offset) = (record.stored.queue_id, record.stored.queue_offset);
         if !record.is_in_topic(topics::SCHEDULE) {
             if let Some((queue, offset)) = key.and_then(|key| waiting.remove(key)) {
-                let next = proved.entry(queue).or_default();
+                let next = correct_offsets.entry(queue).or_default();
                 *next = (*next).max(Some(offset.saturating_add(1)));
             }
-        } else if let Some(next) = proved.get_mut(&queue) {
+        } else if let Some(next) = correct_offsets.get_mut(&queue) {
             next.get_or_insert(offset);
             waiting.extend(key.map(|key| (key.to_vec(), (queue, offset))));
         }
@@ -135,7 +140,7 @@ fn scan_deliveries(
     })
 }
 
-/// Returns the repair that writes `delayOffset.json` with the offsets that [`add_findings`] has proved.
+/// Returns the repair that writes `delayOffset.json` with the correct offsets, as determined by [`add_findings`].
 pub(super) fn correction_repair(
     store: &Store,
     outcome: &Outcome,

@@ -146,7 +146,7 @@ impl broker::Broker for RocketMq {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<RecoveryResult, BadRequest> {
         let (release, signs) = Release::choose(request.release.as_deref(), store, detect_version)?;
-        let request = &*options::file::for_release(request, &release);
+        let request = &*options::file::with_detected_release(request, &release);
         let mut recovered = analysis::simulate_startup(
             store,
             request,
@@ -165,7 +165,8 @@ impl broker::Broker for RocketMq {
         }
         let findings = &mut recovered.outcome.findings;
         if is_slave {
-            findings.retain(|finding| !redelivery::ONLY_ON_MASTERS.contains(&finding.id.as_str()));
+            findings
+                .retain(|finding| !redelivery::MASTER_ONLY_FINDINGS.contains(&finding.id.as_str()));
         }
         if open::parts::missing_parts(store).contains(&format::layout::consume_queue_dir()) {
             findings.retain(open::parts::is_valid_without_queues);
@@ -176,13 +177,13 @@ impl broker::Broker for RocketMq {
 
     fn foresee(&self, store: &Store, request: &RecoveryOptions) -> Result<Preview, BadRequest> {
         let (release, _) = Release::choose(request.release.as_deref(), store, detect_version)?;
-        let request = &*options::file::for_release(request, &release);
+        let request = &*options::file::with_detected_release(request, &release);
         Ok(analysis::preview(store, request, &release)?)
     }
 
     fn glance(&self, listed: &Store, request: &RecoveryOptions) -> Result<Preview, BadRequest> {
         let (release, _) = Release::choose(request.release.as_deref(), listed, detect_version)?;
-        let request = &*options::file::for_release(request, &release);
+        let request = &*options::file::with_detected_release(request, &release);
         Ok(analysis::preview_from_listing(listed, request, &release)?)
     }
 
@@ -195,7 +196,7 @@ impl broker::Broker for RocketMq {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<SubSteps, BadRequest> {
         let (release, _) = Release::choose(request.release.as_deref(), store, detect_version)?;
-        let request = &*options::file::for_release(request, &release);
+        let request = &*options::file::with_detected_release(request, &release);
         Ok(analysis::record_sub_steps(
             store, request, &release, range, limit, progress,
         )?)
@@ -224,7 +225,7 @@ impl broker::Broker for RocketMq {
         }
         let release =
             Release::parse(&outcome.broker.release).unwrap_or_else(|_| Release::assumed());
-        let request = &*options::file::for_release(request, &release);
+        let request = &*options::file::with_detected_release(request, &release);
         Ok(check::validate(store, request, outcome, progress)?)
     }
 
@@ -248,7 +249,7 @@ impl broker::Broker for RocketMq {
     ) -> Result<RetentionForecast, ReadError> {
         let release =
             Release::choose_or_newest(request.release.as_deref(), original, detect_version);
-        analysis::retention::after_startup(original, recovered, request, &release, at)
+        analysis::retention::forecast_after_startup(original, recovered, request, &release, at)
     }
 
     fn positions(

@@ -39,7 +39,7 @@ pub struct Options {
     pub check_commit_log_offset_on_recover: bool,
     /// One or more directories that are read as a single commit log; see [`super::open::log_roots`].
     pub store_path_commit_log: String,
-    /// `default` or `defaultRocksDB`
+    /// `storeType`: `default` keeps the consume queues in files, and `defaultRocksDB` keeps them in RocksDB.
     pub store_type: String,
     pub consume_queue_ext: bool,
     pub mapped_file_size_consume_queue_ext: i32,
@@ -72,8 +72,8 @@ pub struct Options {
 /// Settings for writing consume queues both to files and to RocksDB. All except `enable` exist since 5.4.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DoubleWriteOptions {
-    /// `None` if the user did not set it. It cannot be inferred, because a database next to queue files may be left over from another
-    /// `storeType`.
+    /// `rocksdbCQDoubleWriteEnable`, or `None` if the user did not set it. It cannot be inferred, because a database next to queue files
+    /// may be left over from another `storeType`.
     pub enable: Option<bool>,
     /// `combineCQPreferCQType`: consumers read queue entries from RocksDB.
     pub prefers_rocksdb: bool,
@@ -139,7 +139,7 @@ pub struct TimerOptions {
 
 /// The default of `messageDelayLevel`.
 const DELAY_LEVELS: &str = "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h";
-const COMMIT_LOG: &str = "commitlog";
+const DEFAULT_LOG_DIR: &str = "commitlog";
 const STORE_TYPES: [&str; 2] = ["default", "defaultRocksDB"];
 
 impl Default for Options {
@@ -159,7 +159,7 @@ impl Default for Options {
             force_verify_prop_crc: false,
             commit_log_recover_max_num: 10,
             check_commit_log_offset_on_recover: false,
-            store_path_commit_log: COMMIT_LOG.to_owned(),
+            store_path_commit_log: DEFAULT_LOG_DIR.to_owned(),
             store_type: STORE_TYPES[0].to_owned(),
             consume_queue_ext: false,
             mapped_file_size_consume_queue_ext: 48 << 20,
@@ -278,7 +278,8 @@ pub const TIMER: [&str; 4] = [
     "mappedFileSizeTimerLog",
 ];
 
-/// Settings that change how the broker treats its store but are not simulated. Enabling one limits the verdict.
+/// Settings that change how the broker treats its store but are not simulated. If one is enabled, a warning says that the verdict may be
+/// incomplete.
 pub const UNSIMULATED_SETTINGS: [&str; 8] = [
     "enableCalcFilterBitMap",
     "enableMultiDispatch",
@@ -323,9 +324,9 @@ impl Options {
     /// Returns true if the node is in controller mode and holds back unconfirmed messages until it gets a role (since 5.1.1).
     /// `duplicationEnable` turns this behaviour off.
     pub fn waits_for_role(&self) -> bool {
-        let knows_how_far = ConfirmOffset::LastMessageOrStart;
+        let tracks_confirm_offset = ConfirmOffset::LastMessageOrStart;
         let is_member = self.controller_mode && !self.duplication_enable;
-        is_member && self.release.policy().confirm_offset == knows_how_far
+        is_member && self.release.policy().confirm_offset == tracks_confirm_offset
     }
 
     /// Returns how many commit log files recovery may go back: `commitLogRecoverMaxNum`, or 10 if that is not positive.
@@ -354,7 +355,7 @@ impl Options {
 
     /// Returns the size of an index file in bytes.
     pub fn index_file_size(&self) -> i64 {
-        // IndexFile computes it in `int`.
+        // Java's `IndexFile` computes the size as an `int`, so it can overflow.
         let slots = self.max_hash_slot_num.wrapping_mul(4);
         let entries = self.max_index_num.wrapping_mul(20);
         i64::from(40i32.wrapping_add(slots).wrapping_add(entries))
@@ -443,7 +444,8 @@ impl Options {
         Ok(true)
     }
 
-    /// Returns the value of a setting for display. Numbers and flags are never user data, but any other non-default value may be.
+    /// Returns the value of a setting for display. Numbers and flags are always safe to show. Other non-default values may contain user
+    /// data, so they are marked for redaction.
     fn display_value(&self, key: &str) -> Fact {
         match key {
             "mappedFileSizeCommitLog" => Fact::word(self.mapped_file_size_commit_log.to_string()),
@@ -463,7 +465,7 @@ impl Options {
             "checkCommitLogOffsetOnRecover" => {
                 Fact::word(self.check_commit_log_offset_on_recover.to_string())
             }
-            LOG_FOLDERS => Fact::one_of(&[COMMIT_LOG], &self.store_path_commit_log),
+            LOG_FOLDERS => Fact::one_of(&[DEFAULT_LOG_DIR], &self.store_path_commit_log),
             "storeType" => Fact::one_of(&STORE_TYPES, &self.store_type),
             EXTENSION => Fact::word(self.consume_queue_ext.to_string()),
             DOUBLE_WRITE => Fact::word(self.double_write.enable.unwrap_or(false).to_string()),
@@ -475,7 +477,7 @@ impl Options {
     }
 }
 
-/// Returns false if `UtilAll#isItTimeToDo` throws at the first hour of `deleteWhen`. Retention then never runs.
+/// Returns true if `deleteWhen` begins with a number. Otherwise `UtilAll#isItTimeToDo` throws, and retention never runs.
 pub(crate) fn is_hour_list(delete_when: &str) -> bool {
     delete_when
         .split(';')
@@ -526,7 +528,8 @@ pub fn resolve_options(
         options.mapped_file_size_consume_queue_ext = size;
         assumed.insert(EXTENSION.to_owned(), SettingSource::Files);
     }
-    // With double write enabled, a RocksDB database without queue files means that the files were lost.
+    // A RocksDB database without queue files implies `storeType=defaultRocksDB`, unless double write is enabled. In that case the queue
+    // files were lost.
     let twice = request.settings.get(DOUBLE_WRITE);
     if layout::queues_are_in_rocksdb(layout)
         && twice.is_none_or(|on| !on.trim().eq_ignore_ascii_case("true"))
@@ -541,16 +544,17 @@ pub fn resolve_options(
         options.dledger_commit_log = true;
         assumed.insert("enableDLegerCommitLog".to_owned(), SettingSource::Files);
     }
-    let mut of_members = EPOCHS.iter().chain(&IDENTITY);
-    if of_members.any(|name| store.get(&StorePath::new(name)).is_some()) {
+    let mut controller_files = EPOCHS.iter().chain(&IDENTITY);
+    if controller_files.any(|name| store.get(&StorePath::new(name)).is_some()) {
         options.controller_mode = true;
         assumed.insert("enableControllerMode".to_owned(), SettingSource::Files);
     }
     let is_log = |role: &FileRole| matches!(role, FileRole::CommitLog { .. });
-    let is_alone = layout.files().filter(|(_, role)| is_log(role)).count() == 1;
-    // Commit log files are a multiple of the page size. A single file that is not was copied incompletely and does not reveal the setting.
-    let is_set = |size: &i32| !is_alone || size.checked_rem(PAGE) == Some(0);
-    if let Some(size) = most_common_file_size(store, layout, is_log).filter(is_set) {
+    let is_only_file = layout.files().filter(|(_, role)| is_log(role)).count() == 1;
+    // The size of a commit log file is a multiple of the page size. If the only file has another size, it was copied incompletely, and the
+    // setting cannot be inferred from it.
+    let shows_setting = |size: &i32| !is_only_file || size.checked_rem(PAGE_SIZE) == Some(0);
+    if let Some(size) = most_common_file_size(store, layout, is_log).filter(shows_setting) {
         options.mapped_file_size_commit_log = size;
         assumed.insert("mappedFileSizeCommitLog".to_owned(), SettingSource::Files);
     }
@@ -603,7 +607,7 @@ pub fn resolve_options(
     })
 }
 
-const PAGE: i32 = 4096;
+const PAGE_SIZE: i32 = 4096;
 
 /// Returns the most common size among the files of one kind. A tie goes to the largest, because damage shortens files and never extends
 /// them.

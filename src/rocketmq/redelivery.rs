@@ -1,7 +1,8 @@
 //! Counts the delayed and transactional messages that a broker stores a second time after a crash.
 //!
-//! The broker writes `delayOffset.json` and the offsets of its transaction check only every few seconds, and since 5.1 it also batches
-//! op records. After a crash it handles the last staged messages again, although their copies are already in the real topic.
+//! The broker writes `delayOffset.json` and the offsets of its transaction check only every few seconds, and since 5.1 it also batches op
+//! records. After a crash it therefore processes the last staged messages (those in the schedule and half topics) again, although their
+//! copies are already in the real topic.
 //!
 //! Source: `ScheduleMessageService#executeOnTimeUp`, `TransactionalMessageServiceImpl#check` (4.9 and 5.x).
 
@@ -23,8 +24,9 @@ use std::ops::Range;
 pub(crate) const DELAYED_TWICE: &str = "hazard-delayed-twice";
 pub(crate) const COMMITTED_TWICE: &str = "hazard-committed-twice";
 
-/// Findings about the delivery of staged messages. Only a master delivers them.
-pub(crate) const ONLY_ON_MASTERS: [&str; 6] = [
+/// Findings about the delivery of delayed, timer and transactional messages. They do not apply to a slave, because only a master delivers
+/// these messages.
+pub(crate) const MASTER_ONLY_FINDINGS: [&str; 6] = [
     DELAYED_TWICE,
     COMMITTED_TWICE,
     "hazard-timer-twice",
@@ -33,7 +35,7 @@ pub(crate) const ONLY_ON_MASTERS: [&str; 6] = [
     "hazard-delivery-time",
 ];
 
-/// At most this many staged messages of one queue are read. A crash leaves a few seconds of them.
+/// The maximum number of messages that are read from one queue. A crash leaves only a few seconds' worth to be processed again.
 const MAX_STAGED_MESSAGES: i64 = 200_000;
 
 /// Adds a finding to the outcome for each kind of message that will be delivered twice.
@@ -52,25 +54,25 @@ pub(crate) fn add_findings(
     };
     let outcome = &started.outcome;
     let mut findings = Vec::new();
-    // Without a readable file all delayed messages are delivered again, and another finding says so.
+    // If `delayOffset.json` is unreadable, all delayed messages are delivered again, which another finding already reports.
     if outcome
         .hazards()
         .all(|hazard| hazard.id != "hazard-delivered-again")
     {
         let last_write = outcome.map.clock.last().map_or(0, |(_, time)| *time);
-        let staged =
-            reader.due_delays(&config::delay_offsets(original, release.known)?, last_write)?;
+        let staged = reader
+            .due_delayed_messages(&config::delay_offsets(original, release.known)?, last_write)?;
         findings.extend(reader.find_duplicates(DELAYED_TWICE, staged)?);
     }
     if running.offset_range(topics::HALF, 0).max_offset > 0 {
-        let staged = reader.undecided_halves(original, release)?;
+        let staged = reader.undecided_half_messages(original, release)?;
         findings.extend(reader.find_duplicates(COMMITTED_TWICE, staged)?);
     }
     started.outcome.findings.extend(findings);
     Ok(())
 }
 
-/// A staged message that the broker will store under its real topic after startup.
+/// A delayed or half message that the broker will store under its real topic after startup.
 struct StagedMessage {
     /// The real topic and queue.
     queue: (String, i32),
@@ -119,7 +121,7 @@ impl QueueReader<'_> {
         )
     }
 
-    /// Returns the offsets of a queue from a stored offset on.
+    /// Returns the queue offsets from `stored` to the end of the queue, but at most `MAX_STAGED_MESSAGES` of them.
     fn offsets_to_read(&self, topic: &str, id: i32, stored: Option<i64>) -> Range<i64> {
         let ends = self.running.offset_range(topic, id);
         let from = stored.unwrap_or(0).max(ends.min_offset);
@@ -129,7 +131,7 @@ impl QueueReader<'_> {
     }
 
     /// Returns the delayed messages that were due before the crash and that `delayOffset.json` does not show as delivered.
-    fn due_delays(
+    fn due_delayed_messages(
         &mut self,
         delivered: &BTreeMap<i32, i64>,
         last_write: i64,
@@ -160,7 +162,7 @@ impl QueueReader<'_> {
     }
 
     /// Returns the half messages that the transaction check will ask producers about.
-    fn undecided_halves(
+    fn undecided_half_messages(
         &mut self,
         original: &Store,
         release: &Release,
@@ -195,7 +197,8 @@ impl QueueReader<'_> {
         Ok(staged)
     }
 
-    /// Counts the staged messages whose real queue already has a copy, or that are staged more than once.
+    /// Returns a finding that counts the staged messages that will be delivered twice, because their real queue already has a copy or
+    /// because they are staged more than once.
     fn find_duplicates(
         &mut self,
         id: &str,

@@ -157,7 +157,7 @@ pub struct ConfigFilePolicy {
     pub deletes_unreadable: bool,
 }
 
-const FILES_OF_5: &[&str] = &[
+const CONFIG_FILES_5X: &[&str] = &[
     layout::TOPICS,
     layout::QUEUE_MAPPING,
     layout::CONSUMER_OFFSETS,
@@ -188,8 +188,8 @@ pub struct Policy {
     pub counts_waiting: bool,
     /// The number of 8-byte checkpoint fields that the release reads and writes.
     pub checkpoint_longs: usize,
-    /// The array used to copy a record's fields is reused for the next record (5.5.1). This only affects where the parser stops in a record
-    /// with a wrong size.
+    /// If true, the broker reuses one array to copy the fields of successive records (5.5.1). This only affects where the parser stops in a
+    /// record with a wrong size.
     pub keeps_buffer: bool,
     /// Exceeding `diskSpaceCleanForciblyRatio` is enough to delete files of any age. Older releases also require exceeding
     /// `diskMaxUsedSpaceRatio`.
@@ -199,7 +199,7 @@ pub struct Policy {
     /// Writing a queue entry to RocksDB advances `logicsMsgTimestamp`, as writing one to a file does.
     pub rocksdb_moves_checkpoint: bool,
     pub has_timer_wheel: bool,
-    /// The timer clamps its read offset to the bounds of its queue. Older releases keep waiting past the end of a truncated queue.
+    /// If true, the timer clamps its read offset to the bounds of its queue. Older releases keep waiting past the end of a truncated queue.
     pub timer_keeps_to_queue: bool,
     pub config: ConfigFilePolicy,
 }
@@ -273,7 +273,7 @@ const R5_0: Policy = Policy {
     cleans_forcibly_alone: true,
     has_timer_wheel: true,
     config: ConfigFilePolicy {
-        files: FILES_OF_5,
+        files: CONFIG_FILES_5X,
         wants_text: &[layout::CONSUMER_OFFSETS],
         deletes_unreadable: false,
     },
@@ -307,8 +307,8 @@ const R5_4: Policy = Policy {
     match_test: CrashStartFile::StoreTimeOfGoodMessage,
     truncation: TruncationOrder::QueuesMeasuredAgainThenLog,
     config: ConfigFilePolicy {
-        files: FILES_OF_5,
-        wants_text: FILES_OF_5,
+        files: CONFIG_FILES_5X,
+        wants_text: CONFIG_FILES_5X,
         deletes_unreadable: true,
     },
     ..R5_3

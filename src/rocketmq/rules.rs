@@ -191,7 +191,7 @@ rules! {
     COMPACTION_ALONE "compaction.file-alone" "CompactionLog.TopicPartitionLog#sanityCheck" Load Refuse "5.1.3";
     COMPACTION_LOADED "compaction.loaded" "CompactionLog.TopicPartitionLog#recover" Load Notice "5.1.3";
 
-    // start(): reput until caught up
+    // start(): dispatching (reput) until the queues have caught up with the log
     REPUT_FROM "reput.from" "DefaultMessageStore#start" Reput Choice "4.5" to "4.9";
     REPUT_FROM_END "reput.from-log-end" "DefaultMessageStore#start" Reput Choice "4.4" to "4.4";
     REPUT_FROM_CONFIRM "reput.from-confirm-offset" "DefaultMessageStore#start" Reput Choice "5.0";

@@ -1,4 +1,4 @@
-//! Judges a RocketMQ startup by what applications receive after it.
+//! Assesses the impact of a RocketMQ startup: which messages applications lose, receive twice or cannot read afterwards.
 
 mod unaffected;
 
@@ -27,15 +27,17 @@ use crate::recovery::{Finding, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Findings about missing log data. A follower fetches it again, so they do not delay its startup.
-const MISSING_DATA: &[(&str, AdvisedAction)] = &[
+/// Findings about missing log data, each with the action to take before startup. A follower needs no action, because it fetches the data
+/// again from another replica.
+const MISSING_DATA_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("hazard-queues-destroyed", AdvisedAction::Restore),
     ("log-hole", AdvisedAction::Restore),
     ("dledger-short", AdvisedAction::Restore),
 ];
 
-/// Findings about the node's own files that call for something that no plan does, the most urgent first.
-const LOCAL_PREREQUISITES: &[(&str, AdvisedAction)] = &[
+/// Findings about the node's own files that a repair plan cannot fix, each with the action that the operator should take. The most urgent
+/// comes first.
+const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     (MIXED_OWNERS, AdvisedAction::Configure),
     (UNSAVED_STATE, AdvisedAction::Configure),
     ("compaction-cut", AdvisedAction::Restore),
@@ -45,7 +47,8 @@ const LOCAL_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("positions-disk-was-full", AdvisedAction::Configure),
 ];
 
-/// Less urgent findings of that kind, most of them about `config/`. A slave copies those files from its master.
+/// Findings about consumers that a repair plan cannot fix, each with the action that the operator should take. Most concern files in
+/// `config/`, so they do not apply to a slave, which copies those files from its master.
 const CONSUMER_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("positions-unread-goes", AdvisedAction::Configure),
     ("positions-none", AdvisedAction::Restore),
@@ -115,16 +118,17 @@ impl Advisor for RocketMqAdvisor {
             false => ConsumerOffsets::default(),
         };
         let clean_up = match request.at {
-            Some(at) => {
-                super::analysis::retention::after_startup(edited, started, request, &release, at)?
-            }
+            Some(at) => super::analysis::retention::forecast_after_startup(
+                edited, started, request, &release, at,
+            )?,
             None => RetentionForecast::default(),
         };
         let options = options_of(edited, request);
         let replication = replication::replication_role(edited, request, &options);
         let is_slave = replication::is_fixed_slave(edited, request, &options);
         let outcome = &started.outcome;
-        // A follower delivers nothing from its staging topics, and its queues grow back.
+        // Only a master delivers messages from the staging topics (delay, timer, transaction). A follower that fetches lost messages again
+        // also refills its queues, so its consumers are not reset.
         let delivers = !is_slave && (replication != Replication::Follower || count.refetched == 0);
         let truncates =
             outcome.ledger.cut_readable.bytes > 0 || outcome.ledger.cut_unreadable.bytes > 0;
@@ -132,8 +136,8 @@ impl Advisor for RocketMqAdvisor {
             .remedies
             .iter()
             .any(|remedy| remedy.id == repairs::BRIDGE);
-        // A slave never truncates or fetches again what it has, so it keeps whatever the master loses. Nothing shows whether an
-        // asynchronous master has a slave.
+        // A slave never truncates its log to match the master's, so the two diverge if the master loses data. The files of an asynchronous
+        // master do not show whether it has a slave.
         let may_have_slaves = matches!(replication, Replication::Source | Replication::Unknown);
         let early = outcome
             .hazards()
@@ -159,13 +163,13 @@ impl Advisor for RocketMqAdvisor {
             ),
             ..Effects::default()
         };
-        let of_positions = positions.findings.iter().filter(|_| delivers);
+        let offset_findings = positions.findings.iter().filter(|_| delivers);
         let findings = outcome
             .findings
             .iter()
             .chain(&clean_up.findings)
-            .chain(of_positions);
-        let missing = Prerequisite::first(MISSING_DATA, findings.clone());
+            .chain(offset_findings);
+        let missing = Prerequisite::first(MISSING_DATA_PREREQUISITES, findings.clone());
         let is_short = missing.is_some();
         let missing = missing
             .filter(|_| replication != Replication::Follower || count.lost() > count.refetched);
@@ -192,7 +196,7 @@ impl Advisor for RocketMqAdvisor {
                 .into_iter()
                 .collect(),
             prerequisite: missing
-                .or_else(|| Prerequisite::first(LOCAL_PREREQUISITES, findings.clone()))
+                .or_else(|| Prerequisite::first(NODE_FILE_PREREQUISITES, findings.clone()))
                 .or_else(|| {
                     Prerequisite::first(CONSUMER_PREREQUISITES, findings).filter(|_| !is_slave)
                 }),
@@ -204,7 +208,8 @@ impl Advisor for RocketMqAdvisor {
         })
     }
 
-    /// Each path can be configured separately from the root folder, and up to 4.9.3 the commit log path does not default to it.
+    /// Sets each path explicitly, because `broker.conf` can place it outside the root folder. Up to 4.9.3 the commit log path does not
+    /// follow `storePathRootDir` even by default.
     fn path_settings(&self, store: &Store, request: &RecoveryOptions) -> Vec<(String, StorePath)> {
         let ([epochs, _], [identity, _]) = (layout::EPOCHS, layout::IDENTITY);
         let mut paths = vec![
@@ -227,7 +232,7 @@ impl Advisor for RocketMqAdvisor {
     }
 }
 
-/// Lists the lost messages, and marks those that were consumed and those that another replica sends again.
+/// Passes each lost message to `visit`, marked with whether consumers have already read it and whether another replica will send it again.
 pub(super) fn annotated_losses(
     original: &Store,
     started: &RecoveryResult,
@@ -248,7 +253,7 @@ pub(super) fn annotated_losses(
     let follower = RunningBroker::new(started, &release).filter(|_| is_follower);
     let is_slave = replication::is_fixed_slave(original, request, &options);
     let annotate = &mut |mut loss: Loss| {
-        // The master's timer wheel delivers these messages, whatever becomes of the slave's.
+        // A timer message that a slave's timer wheel never delivers is not lost, because the master's wheel delivers it.
         if is_slave && loss.fate == LossFate::Undelivered {
             return;
         }

@@ -1,7 +1,7 @@
 //! Finds the old commit log files in which startup loses nothing, without reading them.
 //!
-//! If the queue entries that point into a file add up to all of its messages, every message in it stays reachable. The entries take
-//! 20 bytes per message.
+//! A file is unaffected if the message sizes in the queue entries that point into it add up to all of its data. This is cheap to check,
+//! because a queue entry takes only 20 bytes.
 
 use crate::broker::RecoveryResult;
 use crate::decode::Cursor;
@@ -14,7 +14,7 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Returns the files before the first one that startup edits, truncates or does not fully index.
+/// Returns the commit log files before the first one that startup modifies or that has a message without a queue entry.
 pub(super) fn unaffected_log_files(
     original: &Store,
     started: &RecoveryResult,
@@ -28,11 +28,11 @@ pub(super) fn unaffected_log_files(
     };
     let ready = stage.after.to_store();
     let files = records::commit_log_files(original);
-    let mut indexed: BTreeMap<i64, i64> = files.iter().map(|(start, _)| (*start, 0)).collect();
+    let mut queued_bytes: BTreeMap<i64, i64> = files.iter().map(|(start, _)| (*start, 0)).collect();
     let written = losses::write_position_by_file(&started.outcome);
     for (path, ..) in losses::queue_files(&ready) {
         if let (Some(file), Some(written)) = (ready.get(&path), written.get(&path)) {
-            add_entries(&**file, *written, &mut indexed)
+            add_queued_sizes(&**file, *written, &mut queued_bytes)
                 .map_err(|error| error.in_file(path.as_str()))?;
         }
     }
@@ -48,10 +48,10 @@ pub(super) fn unaffected_log_files(
         };
         let is_contiguous =
             start.saturating_add(long_of(file.size())) == *next && *next < first_lost;
-        let indexed = pos_of(indexed.get(start).copied().unwrap_or(0));
+        let queued_bytes = pos_of(queued_bytes.get(start).copied().unwrap_or(0));
         if !is_contiguous
             || !Rc::ptr_eq(file, after)
-            || !has_blank_at(&**file, indexed).map_err(|error| error.in_file(path.as_str()))?
+            || !has_blank_at(&**file, queued_bytes).map_err(|error| error.in_file(path.as_str()))?
         {
             break;
         }
@@ -60,11 +60,11 @@ pub(super) fn unaffected_log_files(
     Ok(unaffected)
 }
 
-/// Adds the size of each entry's message to the commit log file that it points into.
-fn add_entries(
+/// Adds the message size in each entry of a queue file to the total in `queued_bytes` for the commit log file that the entry points into.
+fn add_queued_sizes(
     queue: &dyn ReadAt,
     written: u64,
-    indexed: &mut BTreeMap<i64, i64>,
+    queued_bytes: &mut BTreeMap<i64, i64>,
 ) -> Result<(), ReadError> {
     let mut window = ReadWindow::growing(queue);
     for at in (0..written).step_by(usize_of(UNIT_U64)) {
@@ -75,7 +75,7 @@ fn add_entries(
         if let Some(unit) = unit
             .ok()
             .filter(|unit| unit.is_valid() && *unit != Unit::BLANK)
-            && let Some((_, bytes)) = indexed.range_mut(..=unit.offset).next_back()
+            && let Some((_, bytes)) = queued_bytes.range_mut(..=unit.offset).next_back()
         {
             *bytes = bytes.saturating_add(unit.size.into());
         }

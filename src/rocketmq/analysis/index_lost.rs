@@ -12,7 +12,7 @@ use std::collections::HashMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-/// The number of entries that are searched for in one batch. A destroyed file can have twenty million.
+/// The number of entries of deleted index files that are looked up in the remaining files at a time. One file can have twenty million.
 const BATCH_SIZE: usize = 1 << 20;
 
 /// The number of lost index entries, and the time range of their messages.
@@ -39,7 +39,7 @@ pub(crate) fn count_lost_entries(
     let mut batch = EntrySearchBatch::default();
     for file in destroyed {
         let bytes = broker.disk.reader(file.file);
-        let entries = written_entries(bytes, broker.index.slots(), file.entries)?;
+        let entries = written_entry_count(bytes, broker.index.slots(), file.entries)?;
         each_entry(bytes, broker.index.slots(), entries, &mut |entry| {
             if broker.log.is_written_at(entry.phy_offset) {
                 let seconds = i64::from(entry.time_diff);
@@ -58,8 +58,9 @@ pub(crate) fn count_lost_entries(
     Ok(lost)
 }
 
-/// Limits the number of entries that a header claims to those that were ever written. A corrupt header can claim twenty million.
-fn written_entries(file: &dyn ReadAt, slots: i32, claimed: i64) -> Result<i64, ReadError> {
+/// Returns the number of entries in an index file: the count that its header claims, limited to the entries that were ever written. A
+/// corrupt header can claim twenty million.
+fn written_entry_count(file: &dyn ReadAt, slots: i32, claimed: i64) -> Result<i64, ReadError> {
     let first = entry_at(slots, 1).min(file.size());
     let end = end_of_data_before(
         file,
@@ -87,7 +88,7 @@ impl RemainingIndexFile {
             None => (broker.disk.shared(index.file), index.header),
         };
         let slots = broker.index.slots();
-        let entries = written_entries(&*opened, slots, header.entries())?;
+        let entries = written_entry_count(&*opened, slots, header.entries())?;
         let (mut min, mut max) = (i64::MAX, i64::MIN);
         each_entry(&*opened, slots, entries, &mut |entry| {
             min = min.min(entry.phy_offset);
@@ -111,7 +112,8 @@ impl RemainingIndexFile {
     }
 }
 
-/// A batch of entries to search for. It maps key hash and log offset to the number of occurrences and the store time.
+/// A batch of entries from deleted index files, to be looked up in the remaining files. It maps key hash and log offset to the number of
+/// occurrences and the store time.
 #[derive(Default)]
 struct EntrySearchBatch {
     entries: HashMap<(i32, i64), (u64, i64)>,

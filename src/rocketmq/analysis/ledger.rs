@@ -24,7 +24,8 @@ pub(crate) struct ClassifiedLog {
     pub skipped: Vec<SkippedMessages>,
 }
 
-/// Intact messages after a blank record. The scan skips them, because a blank sends it to the next file.
+/// Intact messages after a blank record (the end-of-file marker). The recovery scan skips them, because at a blank it moves on to the next
+/// file.
 pub(crate) struct SkippedMessages {
     pub messages: u64,
     /// The log offset at which the messages begin. They end at `to`.
@@ -62,7 +63,7 @@ pub(crate) fn classify_log(
             Some(scanned) if !load_failed => {
                 let good = scanned.kept_bytes(log_end);
                 let (messages, has_blank) = match good < scanned.good {
-                    // Becoming master truncated the log again after the scan.
+                    // In controller mode the broker truncated the log again when it became master, so the scan's count is too high.
                     true => (count_intact_before(&**file, start, good)?, false),
                     false => (scanned.messages, scanned.blank),
                 };
@@ -74,7 +75,8 @@ pub(crate) fn classify_log(
                 };
                 let mut rest = classify_tail(&**file, &path, start, from)?;
                 if has_blank {
-                    // The rest is padding, except for intact messages that store the right offset. Those were skipped, and stay in the file.
+                    // The bytes after a blank record are padding, except for intact messages that store their real offset. Recovery skips
+                    // those messages but leaves them in the file.
                     ledger.kept.bytes = ledger.kept.bytes.saturating_add(rest.readable);
                     kept_messages = kept_messages.map(|sum| sum.saturating_add(rest.messages));
                     if let Some((from, to)) = rest.data_range.filter(|_| rest.messages > 0) {
@@ -139,8 +141,9 @@ fn count_intact_before(file: &dyn ReadAt, start: i64, end: u64) -> Result<u64, R
     Ok(messages)
 }
 
-/// Returns the position from which to classify the bytes after the blank at `at`. A real blank reaches the end of its file, so that is
-/// `at` itself. A record that only looks like a blank may be followed by messages, so it is the next possible message.
+/// Returns the position from which to classify the bytes that follow the blank record at `at`. For a real blank, which reaches the end of
+/// its file, this is `at` itself. A record that only looks like a blank may be followed by messages, so for it this is the position of the
+/// next possible message.
 fn resume_after_blank(file: &dyn ReadAt, start: i64, at: u64) -> Result<u64, ReadError> {
     let mut window = ReadWindow::scan(file);
     let bytes = window.bytes_at(at, 8)?;
@@ -206,7 +209,7 @@ fn classify_tail(
         let here = start.wrapping_add(long_of(at));
         let found = match stripes
             .as_mut()
-            .and_then(|stripes| intact_run_from_workers(stripes, at, here))
+            .and_then(|stripes| intact_run_from_parallel_scan(stripes, at, here))
         {
             Some(messages) => messages,
             None => classify_entry(&mut window, at, size, here)
@@ -214,7 +217,7 @@ fn classify_tail(
         };
         match found {
             RecordClass::Intact { messages, len } => {
-                // Workers start at the first intact message, because a stripe ends at any damage.
+                // Start the parallel scan only at the first intact message, because a worker stops at the first damage that it meets.
                 if sums.messages == 0 {
                     let rest = at.saturating_add(len)..written_end;
                     stripes = ParallelScan::start_in_range(file, rest, INTEGRITY_VALIDATOR.clone());
@@ -251,7 +254,7 @@ fn classify_tail(
         }
     }
     if at > written_end {
-        // The last message has no properties, so it ends in zeros.
+        // The last message extends past the last non-zero byte. This happens if it has no properties, because it then ends in zeros.
         sums.unwritten = size.saturating_sub(at);
     }
     sums.data_range = (data_end > from).then(|| {
@@ -272,8 +275,8 @@ enum RecordClass {
     Nothing,
 }
 
-/// Returns the run of intact messages that the workers found at the position `at`, if there is one.
-fn intact_run_from_workers(
+/// Returns the run of intact messages that the parallel scan found at the position `at`, if there is one.
+fn intact_run_from_parallel_scan(
     stripes: &mut ParallelScan,
     at: u64,
     log_offset: i64,

@@ -1,8 +1,8 @@
 //! Reports on a broker in controller mode: whether its epoch file lets it start and compare its log with other replicas, and which
 //! identity it presents to the controller.
 //!
-//! The recovery steps show which part of the log waits for a role. Truncation against a given master is in
-//! [`crate::contents::node_pair`].
+//! Two related topics are handled elsewhere. The recovery steps show which part of the log is not dispatched until the broker has a role,
+//! and [`crate::contents::node_pair`] works out how a replica is truncated to match a given master.
 
 use crate::facts;
 use crate::recovery::finding::Hazard;
@@ -19,12 +19,12 @@ use crate::store::{ReadError, StorePath};
 
 /// Returns the findings about the epoch and identity files. There are none outside controller mode.
 pub(crate) fn findings(broker: &StartupContext<'_>) -> Result<Vec<Finding>, ReadError> {
-    let knows = broker.options.release.policy().confirm_offset;
-    if !broker.options.controller_mode || knows == ConfirmOffset::NotKept {
+    let confirm_policy = broker.options.release.policy().confirm_offset;
+    if !broker.options.controller_mode || confirm_policy == ConfirmOffset::NotKept {
         return Ok(Vec::new());
     }
     let mut findings: Vec<Finding> = epoch_finding(broker)?.into_iter().collect();
-    if knows == ConfirmOffset::LastMessageOrStart {
+    if confirm_policy == ConfirmOffset::LastMessageOrStart {
         findings.extend(identity_finding(broker)?);
     }
     Ok(findings)
@@ -46,10 +46,11 @@ fn epoch_finding(broker: &StartupContext<'_>) -> Result<Option<Finding>, ReadErr
         )
     };
     let Some((epoch, start)) = epochs.last() else {
-        let differs_unseen = (end > 0).then(|| warning("member-epochs-none", facts! {}));
-        return Ok(differs_unseen);
+        let finding = (end > 0).then(|| warning("member-epochs-none", facts! {}));
+        return Ok(finding);
     };
-    // If messages are waiting for dispatch, the broker also removes the epochs that begin at or after the end of the log.
+    // The last epoch may begin at or after the end of the log. That needs no warning if messages are waiting for dispatch, because the
+    // broker then removes such epochs itself.
     let waited = broker.observations.waited_from;
     let waits = waited.is_some_and(|(from, end)| from < end);
     if start >= end && !waits {

@@ -83,8 +83,8 @@ pub fn simulate_startup(
         (None, None) => StartupEnd::started(),
         (None, Some(ended)) => ended.into_startup_end(after_load),
     };
-    let (sorted, end) = match ledger::classify_log(&broker, !after_load) {
-        Ok(sorted) => (sorted, end),
+    let (classified, end) = match ledger::classify_log(&broker, !after_load) {
+        Ok(classified) => (classified, end),
         Err(error) => (
             Default::default(),
             StartupError::Unreadable(error).into_startup_end(after_load),
@@ -105,7 +105,7 @@ pub fn simulate_startup(
     findings.extend(without_peers);
     if broker.supported_dledger_dir().is_some() {
         findings.retain(|finding| finding.id != "beside-dledger");
-        // 5.2 shares its rules with 5.3.0, and differs only in this case.
+        // 5.2 is simulated with the rules of 5.3.0, but it recovers a DLedger log differently after a crash.
         let is_5_2 = release.is_since("5.2.0") && !release.is_since("5.3.0");
         if is_5_2 && broker.observations.last_exit_ok == Some(false) {
             findings
@@ -114,16 +114,21 @@ pub fn simulate_startup(
     }
     findings.append(&mut broker.observations.findings);
     if after_load {
-        let hazards =
-            hazards::find_hazards(&broker, &end, &sorted.skipped, index_lost, &mut findings);
+        let hazards = hazards::find_hazards(
+            &broker,
+            &end,
+            &classified.skipped,
+            index_lost,
+            &mut findings,
+        );
         findings.extend(hazards.unwrap_or_default());
         findings.extend(membership::findings(&broker).unwrap_or_default());
     }
     findings.extend(partial::findings(&broker));
-    let files = broker.file_fates(&layout, &end, &sorted.dirty);
+    let files = broker.file_fates(&layout, &end, &classified.dirty);
     let state = with_state.then(|| broker.state_tree(&end));
     let mut map = std::mem::take(&mut broker.map.before);
-    map.dirty = sorted.dirty;
+    map.dirty = classified.dirty;
     map.clock.sort_unstable();
     map.clock.dedup_by_key(|(offset, _)| *offset);
     let marks = broker.observations.marks();
@@ -143,7 +148,7 @@ pub fn simulate_startup(
             options: chosen.used,
             end,
             marks,
-            ledger: sorted.ledger,
+            ledger: classified.ledger,
             counts,
             files: files.into(),
             findings,
@@ -195,7 +200,7 @@ pub fn preview_from_listing(
     Ok(Preview::of(&trace, None, false))
 }
 
-/// Repeats a startup to record the per-message sub-steps of one range for playback. It keeps about `limit` of them.
+/// Repeats a startup to record what it does with each message in one range, for playback. It keeps about `limit` of these sub-steps.
 pub fn record_sub_steps(
     store: &Store,
     request: &RecoveryOptions,
@@ -209,7 +214,7 @@ pub fn record_sub_steps(
     chosen.options.release = release.known;
     let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
     broker.moments = Some(SubStepRecorder::new(range, limit));
-    // The caller already knows how the startup ends, and asks for a range that it reaches.
+    // The result is ignored, because the caller already knows how the startup ends and asks only for a range that the startup reaches.
     let _ = broker
         .load()
         .and_then(|()| broker.prepare_load_snapshot())

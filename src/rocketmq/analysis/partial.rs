@@ -53,13 +53,13 @@ impl<'b, 's> PartialLog<'b, 's> {
     }
 
     fn older_log_file_findings(&self) -> Vec<Finding> {
-        let all = self.files_back_to(0);
+        let all = self.count_missing_files_from(0);
         if all == 0 {
             return Vec::new();
         }
         let read = [
-            self.older_files_scanned(),
-            ("partial-dispatched", self.older_files_dispatched()),
+            self.missing_files_in_scan(),
+            ("partial-dispatched", self.missing_files_in_dispatch()),
         ];
         let read = read.into_iter().filter(|(_, files)| *files > 0);
         let mut findings: Vec<_> = read
@@ -69,7 +69,8 @@ impl<'b, 's> PartialLog<'b, 's> {
             return vec![self.missing_files_finding("partial-unread", all)];
         }
         let mut limit = self.cause_of_missing_files().limit(&self.dir);
-        // A folder with a lock file counts as a complete store. A broker can stop between deleting log files and deleting queue files.
+        // A lock file suggests that the entire store was provided, so lower the severity. Queue files that outlive their log files are then
+        // explained by a broker that stopped in the middle of retention.
         if self.broker.store.get(&layout::lock_file()).is_some() {
             limit.severity = Severity::Info;
         }
@@ -77,14 +78,16 @@ impl<'b, 's> PartialLog<'b, 's> {
         findings
     }
 
-    /// Returns a finding id, and how many files earlier the scan would begin. If the scan searches for its first file, this is a maximum.
-    fn older_files_scanned(&self) -> (&'static str, i64) {
+    /// Returns a finding id, and the number of missing older files that the recovery scan would read if they were present. If the scan has
+    /// to search for its first file, the number is an upper bound.
+    fn missing_files_in_scan(&self) -> (&'static str, i64) {
         let StartupContext { scan, options, .. } = self.broker;
         let normal_start = options.release.policy().normal_start;
-        let to_queues = self.files_back_to(self.broker.observations.queues_max);
+        let to_queues = self.count_missing_files_from(self.broker.observations.queues_max);
         let exactly = |files| ("partial-scanned", files);
         let at_most = |files| ("partial-searched", files);
-        // After a clean shutdown the first file is used unchecked. If older files existed it would be checked, and might match.
+        // After a clean shutdown the broker falls back to the oldest file without testing it. If older files existed it would test this
+        // file, and if the test passed, the scan would still begin here.
         let first_would_match = scan.mode == Some(RecoveryMode::Normal)
             && to_queues == 0
             && scan.files.first().is_some_and(|file| file.messages > 0)
@@ -106,8 +109,8 @@ impl<'b, 's> PartialLog<'b, 's> {
         }
     }
 
-    /// Returns how many files earlier dispatch would resume after the log is loaded.
-    fn older_files_dispatched(&self) -> i64 {
+    /// Returns the number of missing older files that dispatch would read after the log is loaded, if they were present.
+    fn missing_files_in_dispatch(&self) -> i64 {
         let StartupContext {
             observations: facts,
             options,
@@ -122,11 +125,11 @@ impl<'b, 's> PartialLog<'b, 's> {
             }
             _ => None,
         };
-        from.map_or(0, |from| self.files_back_to(from))
+        from.map_or(0, |from| self.count_missing_files_from(from))
     }
 
     /// Counts the files from the one that contains `offset` up to, but not including, the first provided file.
-    fn files_back_to(&self, offset: i64) -> i64 {
+    fn count_missing_files_from(&self, offset: i64) -> i64 {
         let number = |offset: i64| offset.max(0).checked_div(self.file_size).unwrap_or(0);
         number(self.start).saturating_sub(number(offset)).max(0)
     }
@@ -155,8 +158,9 @@ impl<'b, 's> PartialLog<'b, 's> {
         Finding::new(id, Severity::Info, Some(Location::missing(&path)), facts)
     }
 
-    /// Decides whether retention can explain the missing log files. Retention also deletes each queue or index file that points only
-    /// into them, except the last. After retention, no second file of a queue or of the index can therefore begin before the log.
+    /// Decides whether retention can explain the missing log files. Retention also deletes every queue or index file that points only into
+    /// deleted log files, except the last one. So if the second file of a queue or of the index begins before the log, retention is not the
+    /// cause.
     fn cause_of_missing_files(&self) -> AbsenceCause {
         let map = &self.broker.map.before;
         let index = map.lanes.iter().filter(|lane| lane.kind == LaneKind::Index);
@@ -173,7 +177,8 @@ impl<'b, 's> PartialLog<'b, 's> {
         }
     }
 
-    /// Names the preceding file of each queue whose first entry points later than the start of the log.
+    /// Reports each queue whose older files seem to be missing, because its first entry points later than the start of the log. The finding
+    /// names the file just before the first provided one.
     fn older_queue_file_findings(&self) -> impl Iterator<Item = Finding> {
         let map = &self.broker.map.before;
         let size = i64::from(self.broker.options.mapped_file_size_consume_queue);

@@ -6,7 +6,7 @@
 //! | above `diskMaxUsedSpaceRatio` | commit log files that were not modified for `fileReservedTime` |
 //! | lower | those expired files, but only in the hours of `deleteWhen` |
 //!
-//! Older releases delete unexpired files only if one of the two other conditions also holds.
+//! Releases before 5.0 delete unexpired files only if disk usage also exceeds `diskMaxUsedSpaceRatio`, or in the hours of `deleteWhen`.
 //!
 //! The last file is never deleted. Queue and index files that point only to deleted messages are deleted too.
 //!
@@ -94,17 +94,18 @@ impl<'r> LogFileAges<'r> {
 
     /// Returns how many files have expired at the time `at`. The first unexpired file protects all later ones.
     pub fn count_expired(&mut self, at: i64) -> Result<usize, ReadError> {
-        let mut old = 0;
+        let mut expired = 0;
         while self
-            .last_write_time(old)
+            .last_write_time(expired)
             .map(|written| self.is_expired(written, at))?
         {
-            old = old.saturating_add(1);
+            expired = expired.saturating_add(1);
         }
-        Ok(old)
+        Ok(expired)
     }
 
-    /// Counts the expired files by message timestamps. This is the result on the broker's host if copying has reset the file times.
+    /// Counts the expired files by message timestamps instead of modification times. If copying the store has reset the modification times,
+    /// this is the number that would expire on the broker's own host.
     fn count_expired_by_messages(&self, at: i64) -> usize {
         // An unreadable file does not count as expired.
         let is_old =
@@ -115,7 +116,7 @@ impl<'r> LogFileAges<'r> {
 }
 
 /// Simulates retention in the first hour after a startup at the time `at`.
-pub(crate) fn after_startup(
+pub(crate) fn forecast_after_startup(
     original: &Store,
     started: &RecoveryResult,
     request: &RecoveryOptions,
@@ -144,46 +145,46 @@ fn simulate_retention(
     options: &Options,
     at: i64,
 ) -> Result<RetentionForecast, ReadError> {
-    let mut cleaning = RetentionRun {
+    let mut simulation = RetentionSimulation {
         running,
         options,
         at,
         ages: LogFileAges::new(original, running, options),
-        clean_up: RetentionForecast::default(),
+        forecast: RetentionForecast::default(),
     };
-    let old = cleaning.ages.count_expired(at)?;
+    let expired = simulation.ages.count_expired(at)?;
     let (max_used, forcibly) = options.disk_usage_thresholds();
-    let above = |mark| {
-        original
-            .disk()
-            .map_or(0, |disk| cleaning.files_deleted_for_space(disk, mark, old))
+    let above = |threshold| {
+        original.disk().map_or(0, |disk| {
+            simulation.files_deleted_for_space(disk, threshold, expired)
+        })
     };
     let at_once = above(max_used);
-    let at_its_hour = old.max(above(forcibly));
+    let at_delete_hour = expired.max(above(forcibly));
     let newest = started.outcome.map.clock.last().map(|(_, time)| *time);
-    let was_away = cleaning.ages.is_expired(newest, at);
-    let all = at_its_hour.max(at_once);
-    cleaning.delete_log_files(at_once, all, old);
-    cleaning.delete_queue_files(at_once, all)?;
-    cleaning.delete_index_files(at_once, all)?;
+    let all_expired = simulation.ages.is_expired(newest, at);
+    let all = at_delete_hour.max(at_once);
+    simulation.delete_log_files(at_once, all, expired);
+    simulation.delete_queue_files(at_once, all)?;
+    simulation.delete_index_files(at_once, all)?;
     if let Some(disk) = original.disk().filter(|_| at_once > 0) {
-        let finding = cleaning.finding("clean-up-disk", 0, at_once, disk.percent())?;
-        cleaning
-            .clean_up
-            .add_finding(finding, was_away || at_once > old);
+        let finding = simulation.finding("clean-up-disk", 0, at_once, disk.percent())?;
+        simulation
+            .forecast
+            .add_finding(finding, all_expired || at_once > expired);
     }
-    if let Some(disk) = original.disk().filter(|_| all > old.max(at_once)) {
-        let finding = cleaning.finding("clean-up-forced", at_once, all, disk.percent())?;
-        cleaning.clean_up.add_finding(finding, true);
+    if let Some(disk) = original.disk().filter(|_| all > expired.max(at_once)) {
+        let finding = simulation.finding("clean-up-forced", at_once, all, disk.percent())?;
+        simulation.forecast.add_finding(finding, true);
     }
-    if old > at_once {
-        let finding = cleaning.finding("clean-up-old", at_once, old, 0)?;
-        cleaning.clean_up.add_finding(finding, was_away);
+    if expired > at_once {
+        let finding = simulation.finding("clean-up-old", at_once, expired, 0)?;
+        simulation.forecast.add_finding(finding, all_expired);
     }
-    let first_kept = running.memory.log.files.get(old);
-    let written = cleaning.ages.last_write_time(old)?;
-    // If the last file is as new, the startup time that was given is in the past.
-    let last = cleaning
+    let first_kept = running.memory.log.files.get(expired);
+    let written = simulation.ages.last_write_time(expired)?;
+    // Do not report a modification time in the future if the last file is just as new: the given startup time is then simply in the past.
+    let last = simulation
         .ages
         .modification_time(running.memory.log.files.len().saturating_sub(1));
     let now = at.max(last.unwrap_or(at));
@@ -194,27 +195,27 @@ fn simulate_retention(
         let facts = facts! { path = &path, time = time };
         let place = Some(Location::whole(&path, 0));
         let finding = Finding::new("retention-blocked", Severity::Warning, place, facts);
-        cleaning.clean_up.add_finding(finding, false);
+        simulation.forecast.add_finding(finding, false);
     }
-    let by_messages = cleaning.ages.count_expired_by_messages(at);
+    let by_messages = simulation.ages.count_expired_by_messages(at);
     if by_messages > all {
-        let finding = cleaning.finding("clean-up-copied", 0, by_messages, 0)?;
-        cleaning.clean_up.add_finding(finding, false);
+        let finding = simulation.finding("clean-up-copied", 0, by_messages, 0)?;
+        simulation.forecast.add_finding(finding, false);
     }
-    Ok(cleaning.clean_up)
+    Ok(simulation.forecast)
 }
 
 /// The state of one retention simulation. In its methods `at_once` counts the log files that are deleted right after startup, and
 /// `all` also includes those that wait for `deleteWhen`.
-struct RetentionRun<'r> {
+struct RetentionSimulation<'r> {
     running: RunningBroker<'r>,
     options: &'r Options,
     at: i64,
     ages: LogFileAges<'r>,
-    clean_up: RetentionForecast,
+    forecast: RetentionForecast,
 }
 
-impl RetentionRun<'_> {
+impl RetentionSimulation<'_> {
     fn size_of_files(&self, from: usize, to: usize) -> u64 {
         let files = self.running.memory.log.files.get(from..to);
         let sizes = files.unwrap_or_default().iter();
@@ -223,58 +224,63 @@ impl RetentionRun<'_> {
         })
     }
 
-    /// Returns how many files are deleted until disk usage falls to `mark` percent. `old` is the number of expired files.
-    fn files_deleted_for_space(&self, mut disk: DiskUsage, mark: u64, old: usize) -> usize {
+    /// Returns how many log files are deleted until disk usage falls to `threshold` percent. `expired` is the number of expired files.
+    fn files_deleted_for_space(
+        &self,
+        mut disk: DiskUsage,
+        threshold: u64,
+        expired: usize,
+    ) -> usize {
         let all = self.running.memory.log.files.len().saturating_sub(1);
         let (_, forcibly) = self.options.disk_usage_thresholds();
-        let mut gone = 0usize;
+        let mut deleted = 0usize;
         for _ in 0..CHECKS_IN_FIRST_HOUR {
             let until = match disk.percent() {
-                full if full <= mark => break,
+                full if full <= threshold => break,
                 full if full > forcibly => all,
-                _ => old,
+                _ => expired,
             };
-            let to = until.min(gone.saturating_add(MAX_FILES_PER_CHECK));
-            if to <= gone {
+            let to = until.min(deleted.saturating_add(MAX_FILES_PER_CHECK));
+            if to <= deleted {
                 break;
             }
-            disk = disk.without(self.size_of_files(gone, to));
-            gone = to;
+            disk = disk.without(self.size_of_files(deleted, to));
+            deleted = to;
         }
-        gone
+        deleted
     }
 
-    fn delete_log_files(&mut self, at_once: usize, all: usize, old: usize) {
+    fn delete_log_files(&mut self, at_once: usize, all: usize, expired: usize) {
         let files = self.running.memory.log.files.iter().enumerate();
         for (number, file) in files.take(all) {
-            let because = match number < old {
+            let because = match number < expired {
                 true => DeletionReason::Age,
                 false => DeletionReason::Disk,
             };
             let waits = number >= at_once;
             let path = self.running.disk.path(file.file);
-            self.clean_up
+            self.forecast
                 .files
                 .insert(path, ScheduledDeletion { because, waits });
         }
     }
 
-    /// Returns the offset at which the log begins once `gone` files are deleted.
-    fn log_start_after(&self, gone: usize) -> i64 {
-        let first = self.running.memory.log.files.get(gone);
+    /// Returns the offset at which the log begins once its first `deleted` files are gone.
+    fn log_start_after(&self, deleted: usize) -> i64 {
+        let first = self.running.memory.log.files.get(deleted);
         first.map_or(0, |file| file.from)
     }
 
     /// Decides whether a queue or index file is deleted, given the log offset that its last entry points to.
     fn obsolete_file_deletion(
         &self,
-        leads_to: i64,
+        last_log_offset: i64,
         at_once: usize,
         all: usize,
     ) -> Option<ScheduledDeletion> {
-        (leads_to < self.log_start_after(all)).then(|| ScheduledDeletion {
+        (last_log_offset < self.log_start_after(all)).then(|| ScheduledDeletion {
             because: DeletionReason::Useless,
-            waits: leads_to >= self.log_start_after(at_once),
+            waits: last_log_offset >= self.log_start_after(at_once),
         })
     }
 
@@ -292,13 +298,13 @@ impl RetentionRun<'_> {
                 let mut offset = [0; 8];
                 let reader = self.running.disk.reader(file.file);
                 reader.read_exact_at(pos_of(last.into()), &mut offset)?;
-                let Some(goes) =
+                let Some(deletion) =
                     self.obsolete_file_deletion(i64::from_be_bytes(offset), at_once, all)
                 else {
                     break;
                 };
                 let path = self.running.disk.path(file.file);
-                self.clean_up.files.insert(path, goes);
+                self.forecast.files.insert(path, deletion);
             }
         }
         Ok(())
@@ -316,11 +322,11 @@ impl RetentionRun<'_> {
                 continue;
             };
             let header = read_header(&path, disk.reader(file))?.unwrap_or_default();
-            let Some(goes) = self.obsolete_file_deletion(header.end_phy_offset, at_once, all)
+            let Some(deletion) = self.obsolete_file_deletion(header.end_phy_offset, at_once, all)
             else {
                 break;
             };
-            self.clean_up.files.insert(path, goes);
+            self.forecast.files.insert(path, deletion);
         }
         Ok(())
     }

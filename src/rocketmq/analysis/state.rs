@@ -18,7 +18,8 @@ use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::store::{ReadError, ReadWindow, StorePath};
 use serde_json::{Map, Value, json};
 
-/// Sorts log lines as the dumps do: by thread, and by name for lines about a folder's entries, because listing order is undefined.
+/// Sorts log lines as the dumps of real brokers do: by thread, and by name for lines about a folder's entries, because listing order is
+/// undefined.
 fn sort_log_lines(lines: Vec<String>) -> Vec<String> {
     let (mut lines, reput): (Vec<_>, Vec<_>) = lines
         .into_iter()
@@ -36,13 +37,13 @@ fn sort_log_lines(lines: Vec<String>) -> Vec<String> {
     for block in lines.chunk_by_mut(|a, b| of_folder(a) && of_folder(b)) {
         block.sort();
     }
-    number_new_files(&mut lines);
+    renumber_new_files(&mut lines);
     lines
 }
 
-/// Renumbers new files in the order in which the log lines name them, as the dumps do. This is not the order of creation, because a
-/// file that is exactly full when a message arrives is never named.
-fn number_new_files(lines: &mut [String]) {
+/// Renumbers the `<new-N>` placeholders of new files in the order in which the log lines mention them, as the dumps of real brokers do.
+/// This differs from the order of creation, because the log never mentions a file that is exactly full when a message arrives.
+fn renumber_new_files(lines: &mut [String]) {
     let mut named: Vec<String> = Vec::new();
     for line in lines {
         let Some((before, rest)) = line.split_once("<new-") else {
@@ -205,7 +206,7 @@ impl StartupContext<'_> {
         let start = scan.visited.first();
         // The broker logs this position only in abnormal recovery, and 4.4 never does.
         let end = lines::END_ABNORMALLY.row(self.options.release);
-        let tells_end = scan.mode == Some(RecoveryMode::Abnormal)
+        let logs_end_position = scan.mode == Some(RecoveryMode::Abnormal)
             && end.is_some_and(|row| row.text.contains("{position}"));
         json!({
             "path": path,
@@ -213,7 +214,7 @@ impl StartupContext<'_> {
             "startFileMatchedCheckpoint": scan.mode == Some(RecoveryMode::Abnormal) && scan.start_matched,
             "visitedFiles": scan.visited,
             "endedBy": scan.ended_by,
-            "endBufferPosition": scan.end_buffer_position.filter(|_| tells_end),
+            "endBufferPosition": scan.end_buffer_position.filter(|_| logs_end_position),
             "processOffset": if load_failed { None } else { scan.process_offset },
             "maxPhyOffsetOfConsumeQueueInLog": scan.queues_ahead,
         })
@@ -249,7 +250,7 @@ impl StartupContext<'_> {
             },
         });
         if let Value::Object(members) = &mut state {
-            members.extend(self.other_logs_state()?);
+            members.extend(self.dledger_and_compaction_state()?);
             if self.options.writes_twice() {
                 members.insert("rocksdbCopy".into(), json!(self.rocksdb_copy_state()));
             }
@@ -287,7 +288,7 @@ impl StartupContext<'_> {
     }
 
     /// Dumps DLedger's log and the compacted topics, if the store has them.
-    fn other_logs_state(&self) -> Result<Map<String, Value>, ReadError> {
+    fn dledger_and_compaction_state(&self) -> Result<Map<String, Value>, ReadError> {
         let files = |row: &MappedFileQueue| -> Vec<Value> {
             row.files
                 .iter()
@@ -340,12 +341,12 @@ impl StartupContext<'_> {
             "confirmOffset": self.confirm_offset(),
             "confirmOffsetField": self.confirm_offset,
             "files": files,
-            "filesOnDisk": self.names_on_disk(),
+            "filesOnDisk": self.log_dir_entry_names(),
         })
     }
 
     /// Lists the files and subfolders of the commit log folder.
-    fn names_on_disk(&self) -> Vec<String> {
+    fn log_dir_entry_names(&self) -> Vec<String> {
         let dir = layout::commit_log_dir();
         let mut names = self.disk.names_in(&dir);
         for entry in self.store.list(&dir).unwrap_or_default() {

@@ -11,23 +11,23 @@ use crate::rocketmq::rules;
 /// Returns the findings of the check and of the recovery together, the most severe first.
 pub(super) fn merge_findings(notes: FindingCollector, outcome: &Outcome) -> Vec<Finding> {
     let mut findings = notes.finish();
-    findings.extend(startup_blocker(outcome));
+    findings.extend(blocking_file_finding(outcome));
     for finding in &mut findings {
         if let Some(depends_on) = dependent_step(finding, outcome) {
             finding.depends_on = Some(depends_on);
             finding.decisive = true;
         }
     }
-    // The recovery's own findings already name their step.
-    let of_start = outcome.findings.iter();
-    let of_start = of_start.filter(|finding| !finding.is_later());
-    let of_start = of_start.filter(|finding| {
+    // Add the recovery's own findings only after the linking, because they already name their step.
+    let from_recovery = outcome.findings.iter();
+    let from_recovery = from_recovery.filter(|finding| !finding.is_later());
+    let from_recovery = from_recovery.filter(|finding| {
         !findings
             .iter()
             .any(|own| own.id == finding.id && own.place == finding.place)
     });
-    let of_start: Vec<Finding> = of_start.cloned().collect();
-    findings.extend(of_start);
+    let from_recovery: Vec<Finding> = from_recovery.cloned().collect();
+    findings.extend(from_recovery);
     findings.sort_by_key(|finding| {
         let place = finding.place.as_ref();
         (
@@ -39,7 +39,7 @@ pub(super) fn merge_findings(notes: FindingCollector, outcome: &Outcome) -> Vec<
 }
 
 /// Reports a queue extension or RocksDB file that stopped the startup. The check does not read these files itself.
-fn startup_blocker(outcome: &Outcome) -> Option<Finding> {
+fn blocking_file_finding(outcome: &Outcome) -> Option<Finding> {
     let step = outcome.trace.steps.last()?;
     let blocking_rules = [
         &rules::EXTENSION_LENGTH,
@@ -68,8 +68,8 @@ fn dependent_step(finding: &Finding, outcome: &Outcome) -> Option<StepReference>
         .find(|file| file.path == place.file)
         .map(|file| file.lane);
     let step = outcome.trace.steps.iter().find(|step| {
-        decides_from_bytes(step, place)
-            || (is_about_entire_lane(finding)
+        step_depends_on_location(step, place)
+            || (is_about_entire_queue_or_index(finding)
                 && (modifies_lane(step, lane) || rebuilds_queue(step, finding)))
     })?;
     Some(StepReference {
@@ -78,7 +78,7 @@ fn dependent_step(finding: &Finding, outcome: &Outcome) -> Option<StepReference>
     })
 }
 
-fn decides_from_bytes(step: &Step, place: &Location) -> bool {
+fn step_depends_on_location(step: &Step, place: &Location) -> bool {
     let Some(at) = step.place.as_ref().filter(|at| at.file == place.file) else {
         return false;
     };
@@ -92,7 +92,7 @@ fn decides_from_bytes(step: &Step, place: &Location) -> bool {
 }
 
 /// Returns true if the finding is about where a queue or an index file ends, or about a missing queue.
-fn is_about_entire_lane(finding: &Finding) -> bool {
+fn is_about_entire_queue_or_index(finding: &Finding) -> bool {
     matches!(
         finding.id.as_str(),
         "queue-behind" | "queue-missing" | "index-behind" | "unit-ahead" | "entry-ahead"

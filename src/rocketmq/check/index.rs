@@ -1,5 +1,5 @@
-//! Checks the index against the log. Entries are in the order of their messages, so both are read in step. Each message consumes the
-//! entries that have its offset and keys. Any entry that is left over belongs to no message.
+//! Checks the index against the log. Entries are in the order of their messages, so the index and the log are read side by side. Each
+//! message is matched with the entries that have its offset and keys. Any entry that is left over belongs to no message.
 //!
 //! Each file's hash chains are rebuilt from its entries. An entry must point to the previous entry of its slot, and a slot to its newest
 //! entry. A chain that points forward makes the broker loop forever.
@@ -40,7 +40,7 @@ struct IndexFile<'s> {
     data: &'s dyn ReadAt,
     header: IndexHeader,
     slots: i32,
-    /// The number after the last entry in use, limited by the file's size.
+    /// One more than the number of the last entry in use, limited by the file's size.
     end: i64,
 }
 
@@ -53,8 +53,9 @@ impl IndexFile<'_> {
         Location::before(&self.path, self.entry_at(number), ENTRY)
     }
 
-    /// Returns the number after the last entry that is not all zeros. It is used if the header's count is impossible.
-    fn written_end(&self) -> Result<i64, ReadError> {
+    /// Returns one more than the number of the last entry that is not all zeros. It replaces the header's count if that count is
+    /// impossible.
+    fn end_of_written_entries(&self) -> Result<i64, ReadError> {
         let front = self.entry_at(1);
         let mut end = self.entry_at(self.end).min(self.data.size());
         while end > front {
@@ -133,7 +134,7 @@ impl<'s> IndexChecker<'s> {
             }
             file.end = count.min(limit);
             if count > limit {
-                file.end = file.written_end()?;
+                file.end = file.end_of_written_entries()?;
             }
             files.push(file);
         }
@@ -199,8 +200,8 @@ impl<'s> IndexChecker<'s> {
         }
     }
 
-    /// Returns true if the next entry points too far although its two neighbours are in order. One corrupt offset must not make all later
-    /// entries look wrong.
+    /// Returns true if `entry` has a higher log offset than the entry after it, although its two neighbours are in order. Skipping such an
+    /// entry keeps one corrupt offset from making all later entries look wrong.
     fn is_outlier(&mut self, entry: IndexEntry) -> Result<bool, ReadError> {
         let Some(file) = self.files.get(self.current) else {
             return Ok(false);
@@ -297,7 +298,7 @@ impl<'s> IndexChecker<'s> {
                 .bytes_at(at, usize_of(SLOT))
                 .map_err(|error| error.in_file(file.path.as_str()))?;
             let found = Cursor::whole(bytes).i32().unwrap_or(0);
-            // Ignore a slot that points past the entries that were read if the header counts more than those.
+            // If the header counts more entries than were read, a slot may point to one of the unread entries. Do not report such a slot.
             let is_beyond =
                 i64::from(found) >= file.end && file.end < i64::from(file.header.index_count);
             if found != *expected && !is_beyond {
@@ -469,7 +470,7 @@ fn report_empty_file(file: &IndexFile<'_>, notes: &mut FindingCollector) {
 struct KeyHashes {
     /// The hash of the unique key, followed by those of the message keys.
     wanted: Vec<i32>,
-    /// The hash of the tag. It is optional, because only 5.5 and later index tags.
+    /// The hash of the tag. It is optional, because only 5.4 and later index tags.
     of_tag: Option<i32>,
 }
 

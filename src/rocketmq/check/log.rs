@@ -31,7 +31,7 @@ struct LogFile {
     is_last: bool,
 }
 
-/// The state of the scan over the log.
+/// Checks the log file by file, and passes each message on to the queue and index checks.
 struct LogChecker<'w, 's> {
     context: &'w mut CheckContext<'s>,
     units: &'w mut QueueChecker<'s>,
@@ -44,7 +44,7 @@ struct LogChecker<'w, 's> {
 /// A range of bytes that is not a valid message.
 struct InvalidRange {
     from: u64,
-    why: InvalidReason,
+    reason: InvalidReason,
     /// The intact messages after the range that no queue points to.
     stale: Option<StaleMessages>,
 }
@@ -82,12 +82,12 @@ pub(super) fn check_log<'s>(
         })
         .collect();
     files.sort_by_key(|file| file.start);
-    let mut log_goes_on = false;
+    let mut log_continues = false;
     for file in files.iter_mut().rev() {
-        file.is_last = !log_goes_on;
-        log_goes_on |= begins_with_a_record(context, &file.path)?;
+        file.is_last = !log_continues;
+        log_continues |= begins_with_a_record(context, &file.path)?;
     }
-    let mut walk = LogChecker {
+    let mut checker = LogChecker {
         context,
         units,
         entries,
@@ -95,12 +95,13 @@ pub(super) fn check_log<'s>(
         end: -1,
     };
     for (number, file) in files.iter().enumerate() {
-        walk.check_size_and_adjacency(file, files.get(number.saturating_add(1)));
-        walk.check_file(file)
+        checker.check_size_and_adjacency(file, files.get(number.saturating_add(1)));
+        checker
+            .check_file(file)
             .map_err(|error| error.in_file(file.path.as_str()))?;
     }
-    walk.report_unchecksummed_bytes(files.first());
-    Ok(walk.end)
+    checker.report_unchecksummed_bytes(files.first());
+    Ok(checker.end)
 }
 
 impl LogChecker<'_, '_> {
@@ -166,7 +167,7 @@ impl LogChecker<'_, '_> {
                     Ok(checked) => break (checked, bytes),
                 }
             };
-            let why = match checked {
+            let reason = match checked {
                 CheckResult::Message(request) => {
                     let len = pos_of(i64::from(request.msg_size)).max(1);
                     let record = bytes.get(..usize_of(len)).unwrap_or(bytes);
@@ -200,10 +201,10 @@ impl LogChecker<'_, '_> {
                 }
                 CheckResult::Bad(bad) => Some(InvalidReason::Bad(Box::new(bad))),
             };
-            if let (None, Some(why)) = (&invalid, why) {
+            if let (None, Some(reason)) = (&invalid, reason) {
                 invalid = Some(InvalidRange {
                     from: at,
-                    why,
+                    reason,
                     stale: None,
                 });
             }
@@ -241,12 +242,12 @@ impl LogChecker<'_, '_> {
             .units
             .match_entry(self.context.store, message, self.notes)?;
         if let Some(before) = invalid {
-            let is_of_log = match before.why {
+            let is_part_of_log = match before.reason {
                 InvalidReason::Bad(_) => queued != QueuedStatus::No || !file.is_last,
                 InvalidReason::Zeros => queued == QueuedStatus::Yes || !file.is_last,
                 InvalidReason::Blank => queued == QueuedStatus::Yes,
             };
-            if !is_of_log {
+            if !is_part_of_log {
                 let len = u64_of(message.record.len());
                 let stale = before.stale.get_or_insert(StaleMessages {
                     from: message.at,
@@ -299,7 +300,7 @@ impl LogChecker<'_, '_> {
         let bytes = to.saturating_sub(invalid.from);
         let place = Location::before(&file.path, invalid.from, bytes);
         let mut facts = facts! { path = &file.path, offset = offset, bytes = bytes };
-        let id = match &invalid.why {
+        let id = match &invalid.reason {
             InvalidReason::Zeros => "log-zeros",
             InvalidReason::Blank => "log-blank",
             InvalidReason::Bad(bad) => {
@@ -320,16 +321,16 @@ impl LogChecker<'_, '_> {
         data: &dyn ReadAt,
     ) -> Result<(), ReadError> {
         let offset = file.start.wrapping_add(long_of(invalid.from));
-        // If the shutdown was clean and all queue entries point before the range, it is left over from an earlier truncation. That
-        // cannot be concluded for a file of the wrong size.
+        // The range is a harmless leftover of an earlier truncation if the shutdown was clean and all queue entries point before it. A file
+        // of the wrong size is damaged anyway, so it is excluded.
         let has_full_size =
             long_of(size) == i64::from(self.context.options.mapped_file_size_commit_log);
-        let is_rest = self.context.stopped_cleanly
+        let is_leftover = self.context.stopped_cleanly
             && file.is_last
             && has_full_size
             && offset >= self.units.log_end();
-        if let InvalidReason::Bad(bad) = &invalid.why {
-            if is_rest {
+        if let InvalidReason::Bad(bad) = &invalid.reason {
+            if is_leftover {
                 let end = end_of_data_before(data, invalid.from, size)?;
                 self.notes.add(
                     "log-rest",
@@ -350,7 +351,7 @@ impl LogChecker<'_, '_> {
             }
         }
         if let Some(stale) = invalid.stale {
-            let severity = if is_rest {
+            let severity = if is_leftover {
                 Severity::Info
             } else {
                 Severity::Warning
@@ -366,7 +367,7 @@ impl LogChecker<'_, '_> {
                     end = offset,
                 },
             );
-        } else if matches!(invalid.why, InvalidReason::Zeros) {
+        } else if matches!(invalid.reason, InvalidReason::Zeros) {
             let is_written = |byte: &u8| *byte != 0;
             let first = search(
                 &mut ReadWindow::scan(data),
@@ -486,9 +487,9 @@ fn begins_with_a_record(context: &CheckContext<'_>, path: &StorePath) -> Result<
     }))
 }
 
-/// Progress is reported after this many bytes.
+/// The number of bytes read between two progress reports.
 const PROGRESS_INTERVAL_BYTES: u64 = 4 << 20;
-/// A larger record size counts as corrupt. By default the broker accepts messages of up to 4 MiB.
+/// A record that claims to be larger than this is treated as corrupt. By default the broker accepts messages of up to 4 MiB.
 pub(super) const MAX_RECORD_SIZE: usize = 64 << 20;
 
 fn reject_oversized(bytes: &[u8]) -> CheckResult {
@@ -526,7 +527,8 @@ fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
             ("record-part", facts! { part = *name, len = *len })
         }
         RejectReason::DelayLevel { text } => ("record-delay", facts! { length = text.len() }),
-        // These do not occur here: the first two depend on checks that only recovery enables, and zeros are handled earlier.
+        // These reasons do not occur here: the first two come from checks that only recovery enables, and `check_file` handles zeros
+        // itself.
         RejectReason::DupInfo { .. }
         | RejectReason::OffsetField { .. }
         | RejectReason::NothingWritten => ("log-zeros", Facts::new()),

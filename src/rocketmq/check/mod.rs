@@ -61,7 +61,7 @@ struct CheckContext<'s> {
     store: &'s Store,
     options: Options,
     delays: DelayLevels,
-    /// True if there is no `abort` file. Any inconsistency then already existed while the broker was running.
+    /// True if there is no `abort` file. An inconsistency then cannot come from a crash, so it existed while the broker was running.
     stopped_cleanly: bool,
     progress: Progress,
     on_progress: &'s mut dyn FnMut(Progress),
@@ -119,7 +119,7 @@ pub fn validate(
     } else {
         check_all_files(&mut context, &layout, &mut notes).err()
     };
-    report_other_log_errors(outcome, &mut notes);
+    report_dledger_and_compaction_errors(outcome, &mut notes);
     Ok(CheckReport::new(
         &outcome.broker,
         context.seen,
@@ -129,7 +129,7 @@ pub fn validate(
 }
 
 /// Reports the errors that recovery met in DLedger's own files and in compacted topics, which the check does not read.
-fn report_other_log_errors(outcome: &Outcome, notes: &mut FindingCollector) {
+fn report_dledger_and_compaction_errors(outcome: &Outcome, notes: &mut FindingCollector) {
     let steps = outcome.trace.steps.iter();
     let ends = steps.filter(|step| {
         outcome.end.rule.as_ref() == Some(&step.rule) || step.rule == rules::DLEDGER_BAD.id

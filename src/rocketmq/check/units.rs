@@ -1,7 +1,8 @@
 //! Checks the consume queues against the log. A message stores its queue and queue offset, and the entry there must point back to it.
 //!
-//! During the scan of the log, each queue records which entries matched a message ([`CheckedQueue::matched`]; a healthy queue has one range). The
-//! remaining entries are then examined one by one. Each is unwritten, a deliberate blank, or points to something that is not its message.
+//! During the scan of the log, each queue records which entries matched a message ([`CheckedQueue::matched`]; a healthy queue has one
+//! range). The remaining entries are examined one by one afterwards. Each is unwritten, a deliberate blank, or points to something that is
+//! not its message.
 
 mod unmatched;
 
@@ -38,7 +39,7 @@ pub(super) struct QueueChecker<'s> {
     by_topic: HashMap<String, Vec<(i32, usize)>, FixedState>,
     log_end: i64,
     log_start: i64,
-    elsewhere: SpecialQueues,
+    special_queues: SpecialQueues,
 }
 
 struct CheckedQueue<'s> {
@@ -66,7 +67,8 @@ struct QueueLag {
     place: Location,
 }
 
-/// The maximum number of matched ranges for a queue. Entries beyond that are examined one by one.
+/// The maximum number of ranges in [`CheckedQueue::matched`]. Matches that do not fit are not recorded, so those entries are examined again
+/// after the scan.
 const MAX_MATCHED_RANGES: usize = 4096;
 /// The number of entries in one read when a queue is searched backwards.
 const ENTRIES_PER_READ: u64 = 3000;
@@ -88,7 +90,7 @@ impl<'s> QueueChecker<'s> {
             by_topic: HashMap::default(),
             log_end: -1,
             log_start: 0,
-            elsewhere: SpecialQueues::detect(layout, &context.options),
+            special_queues: SpecialQueues::detect(layout, &context.options),
         };
         let (mut log_start, mut log_end) = (i64::MAX, 0);
         for (path, role) in layout.files() {
@@ -111,7 +113,7 @@ impl<'s> QueueChecker<'s> {
         for queue in &mut units.queues {
             queue.files.sort_by_key(|file| file.start);
             queue.check_sizes_and_gaps(context, notes);
-            if let Some(end) = queue.end_in_log(log_end)? {
+            if let Some(end) = queue.last_message_end(log_end)? {
                 units.log_end = units.log_end.max(end);
             }
         }
@@ -185,16 +187,18 @@ impl<'s> QueueChecker<'s> {
         let Some(unit) = queue.unit(number, queue_count)? else {
             return Ok(QueuedStatus::No);
         };
-        // A stale copy of a message also matches by its stored offset, but the original has already claimed that entry.
+        // Also accept an entry that points to the offset stored in the record, but only if the entry is not matched yet. Otherwise a stale
+        // copy would match the entry of its original.
         let by_field = unit.offset == message.request.commit_log_offset
             && queue.matched.last().is_none_or(|(_, to)| *to <= number);
-        let its_own =
+        let points_to_message =
             unit.size == message.request.msg_size && (unit.offset == message.offset || by_field);
-        if !its_own {
+        if !points_to_message {
             return Ok(QueuedStatus::No);
         }
         queue.mark_matched(number);
-        // Earlier missing entries are a gap rather than lag, and are reported with the unmatched entries.
+        // This message has an entry, so the queue is not lagging. Entries that were missing before it are a gap, which is reported with the
+        // unmatched entries.
         queue.lag = None;
         queue.check_tags_code(store, message, number, unit, notes)?;
         Ok(QueuedStatus::Yes)
@@ -207,7 +211,7 @@ impl<'s> QueueChecker<'s> {
         queued: QueuedStatus,
         notes: &mut FindingCollector,
     ) {
-        if !is_queued(message.request.sys_flag) || self.elsewhere.contains(message.topic) {
+        if !is_queued(message.request.sys_flag) || self.special_queues.contains(message.topic) {
             return;
         }
         let number = message.request.queue_offset;
@@ -488,15 +492,15 @@ impl<'s> CheckedQueue<'s> {
     }
 
     /// Returns the log offset at which the message of the last plausible entry ends.
-    fn end_in_log(&self, log_end: i64) -> Result<Option<i64>, ReadError> {
+    fn last_message_end(&self, log_end: i64) -> Result<Option<i64>, ReadError> {
         self.find_from_end(|_, unit| {
             let sensible = unit.size > 0 && unit.offset >= 0 && unit.end() <= log_end;
             (sensible && unit != Unit::BLANK).then(|| unit.end())
         })
     }
 
-    /// Returns the number after the last entry that is not all zeros.
-    fn written_end(&self) -> Result<i64, ReadError> {
+    /// Returns one more than the number of the last entry that is not all zeros.
+    fn end_of_written_entries(&self) -> Result<i64, ReadError> {
         let last = self.find_from_end(|number, unit| (unit != NEVER_WRITTEN).then_some(number))?;
         Ok(last.map_or(0, |last| last.saturating_add(1)))
     }

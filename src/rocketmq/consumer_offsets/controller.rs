@@ -1,8 +1,9 @@
 //! Reports on a broker in controller mode (`enableControllerMode`). `confirmPhyOffset` in its checkpoint shows how much of the log the
-//! other replicas had confirmed, and its epochs are what it compares with theirs.
+//! other replicas had confirmed, and it compares its epochs with theirs to find where the logs diverge.
 //!
-//! Before 5.2.0 a master dispatches only the confirmed messages, and the rest once the replicas have them. New messages meanwhile reuse
-//! their queue offsets. Later releases dispatch everything. The controller's choice of master is not simulated.
+//! Before 5.2.0 a master dispatches only the confirmed messages, and the rest once the replicas have them. Meanwhile it gives the queue
+//! offsets of the unconfirmed messages to new messages. Later releases dispatch everything. The controller's choice of master is not
+//! simulated.
 //!
 //! Source: `CommitLog#recoverAbnormally`, `ConsumeQueueStore#compensateForHA`.
 
@@ -54,7 +55,7 @@ pub fn report_unconfirmed(
             let unit = running.unit(topic, id, number)?;
             Ok(unit.is_some_and(|unit| unit.offset >= confirmed))
         })?;
-        // Entries that were already in the queue's files are kept.
+        // Unconfirmed messages that already had a queue entry before startup keep their offsets, so they are not counted.
         let had = match queue.before {
             Some(ends) => ends.max_offset,
             None if has_queues => queue.max_offset,

@@ -17,25 +17,25 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The default `flushDelayOffsetInterval` in milliseconds. After any crash the file may be this old.
 const FLUSH_INTERVAL_MS: i64 = 10_000;
 
-/// Reports delayed messages that were delivered and will be delivered again. `written` is the store time of the last message.
+/// Reports delayed messages that were delivered and will be delivered again. `last_write` is the store time of the last message.
 pub fn find_redelivered(
     original: &Store,
     running: &RunningBroker<'_>,
     delivered: &LoadedConfig,
-    written: i64,
+    last_write: i64,
 ) -> Result<Option<Finding>, ReadError> {
     let Some(path) = &delivered.taken else {
         return Ok(None);
     };
-    let from = overdue_queues(running, &delivered.said, written)?;
+    let from = overdue_queues(running, &delivered.said, last_write)?;
     if from.is_empty() {
         return Ok(None);
     }
     let mut waiting: BTreeSet<Vec<u8>> = BTreeSet::new();
     let mut again = 0u64;
     let (mut first, mut last) = (i64::MAX, 0);
-    records::scan_log(original, RecordDetail::Fields, &mut |piece| {
-        let ScanItem::Record(record) = piece else {
+    records::scan_log(original, RecordDetail::Fields, &mut |item| {
+        let ScanItem::Record(record) = item else {
             return Ok(());
         };
         let properties = DispatchProperties::parse(record.properties);
@@ -66,11 +66,11 @@ pub fn find_redelivered(
     }))
 }
 
-/// Returns the delay queues whose next message was due well before `written`, with the offset at which delivery resumes.
+/// Returns the delay queues whose next message was due well before `last_write`, with the offset at which delivery resumes.
 fn overdue_queues(
     running: &RunningBroker<'_>,
     delivered: &Value,
-    written: i64,
+    last_write: i64,
 ) -> Result<BTreeMap<i32, i64>, ReadError> {
     let table = delivered.get("offsetTable");
     let mut from = BTreeMap::new();
@@ -87,7 +87,7 @@ fn overdue_queues(
             .max(running.offset_range(SCHEDULE_TOPIC, queue.id).min_offset);
         // In delay queues the tags code holds the delivery time.
         let unit = running.unit(SCHEDULE_TOPIC, queue.id, next)?;
-        if unit.is_some_and(|unit| unit.tags_code.saturating_add(FLUSH_INTERVAL_MS) < written) {
+        if unit.is_some_and(|unit| unit.tags_code.saturating_add(FLUSH_INTERVAL_MS) < last_write) {
             from.insert(queue.id, next);
         }
     }

@@ -1,5 +1,5 @@
-//! Estimates the store times of messages that retention deleted before a group read them. A queue file remains until all of its messages
-//! are deleted, and so does an index file, which records the store time of each keyed message to the second.
+//! Estimates the store times of messages that retention deleted before a group read them. This is possible because queue and index files
+//! remain until all of their messages are deleted, and the index records the store time of each keyed message to the second.
 
 use crate::contents::consumer_offsets::{GroupProgress, MessageSpan};
 use crate::decode::Cursor;

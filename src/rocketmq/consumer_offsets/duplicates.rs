@@ -1,7 +1,7 @@
 //! Counts the messages that consumers receive a second time after a startup on an edited copy.
 //!
-//! A group is reset if its queue now ends before its committed offset. If no committed offsets were provided, the count assumes one
-//! consumer that had read every queue to its end.
+//! The broker resets a group's offset if the queue ends before it, which can make the group read messages again. If no committed offsets
+//! were provided, the count assumes one consumer that had read every queue to its end.
 
 use super::resume;
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -18,13 +18,13 @@ use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::store::{ReadError, Store};
 
 /// The findings that count redelivered delayed messages, the most precise first.
-const DELAYED_FINDINGS: [&str; 3] = [
+const DELAYED_REDELIVERY_FINDINGS: [&str; 3] = [
     "hazard-delayed-twice",
     "positions-delayed-twice",
     "hazard-delivered-again",
 ];
-/// The findings that count other redelivered messages.
-const OTHER_FINDINGS: [&str; 2] = ["hazard-timer-twice", "hazard-committed-twice"];
+/// The findings that count redelivered timer and transactional messages.
+const OTHER_REDELIVERY_FINDINGS: [&str; 2] = ["hazard-timer-twice", "hazard-committed-twice"];
 
 /// Counts the redelivered messages. `original` is the input store, and `started` is the recovery of its copy `edited`.
 pub fn delivered_twice(
@@ -55,12 +55,13 @@ pub(crate) fn count_redelivered(
     let findings = || offsets.findings.iter().chain(&started.outcome.findings);
     let messages =
         |finding: &Finding| u64::try_from(finding.facts.get("messages")?.as_number()?).ok();
-    let delayed = DELAYED_FINDINGS.iter().find_map(|id| {
+    let delayed = DELAYED_REDELIVERY_FINDINGS.iter().find_map(|id| {
         findings()
             .find(|finding| finding.id == *id)
             .and_then(messages)
     });
-    let others = findings().filter(|finding| OTHER_FINDINGS.contains(&finding.id.as_str()));
+    let others =
+        findings().filter(|finding| OTHER_REDELIVERY_FINDINGS.contains(&finding.id.as_str()));
     let delayed = others
         .filter_map(messages)
         .fold(delayed.unwrap_or(0), u64::saturating_add);

@@ -1,4 +1,5 @@
-//! Diagnoses consumer incidents from committed offsets that do not fit their queues. Each finding gives the evidence and the action.
+//! Diagnoses consumer incidents from committed offsets that do not fit their queues. Each finding gives the evidence and the recommended
+//! action.
 //!
 //! Harm that startup causes is found by [`crate::rocketmq::analysis::hazards`], and damage by [`crate::rocketmq::check`].
 
@@ -18,10 +19,11 @@ use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
-/// A crash loses at most the last minute of the queue files (`flushConsumeQueueThoroughInterval`).
-const MINUTE: i64 = 60_000;
-/// Healthy consumers do not all lag by this much at once.
-const MAX_NORMAL_LAG_MS: i64 = 10 * MINUTE;
+/// The longest dispatch lag that a crash explains: it loses at most the last minute of the queue files
+/// (`flushConsumeQueueThoroughInterval`).
+const MINUTE_MS: i64 = 60_000;
+/// If every consumer lags by more than this, the committed offsets are reported as out of date.
+const MAX_NORMAL_LAG_MS: i64 = 10 * MINUTE_MS;
 
 /// Sets the findings of `offsets` to the incidents that the offsets, the queues and the files in `config/` show.
 pub fn find_incidents(
@@ -43,10 +45,10 @@ pub fn find_incidents(
             |path| Location::whole(path, original.get(path).map_or(0, |file| file.size())),
         );
         report_backup_used(original, running, file, offsets, &mut notes)?;
-        if has_config(original) {
+        if has_any_config_file(original) {
             report_missing_offsets(tables, &place, &mut notes);
         }
-        // Every broker writes both files. If neither exists, they were not provided.
+        // Every broker writes the topic and group files. If neither exists, they were not provided, so the topics cannot be checked.
         if has_config_file(original, layout::TOPICS) || has_config_file(original, layout::GROUPS) {
             report_missing_topics(loaded, tables, &offsets.topics, &mut notes);
             report_hidden_queues(tables, &offsets.topics, &mut notes);
@@ -59,7 +61,7 @@ pub fn find_incidents(
         report_out_of_range_offsets(running, &offsets.groups, &place, &mut notes)?;
     }
     let mut findings = notes.finish();
-    // The finding about the backup already reports the damaged offsets file, in more detail.
+    // If there is a finding about the backup, leave out the general one about the damaged offsets file, which has less detail.
     let is_reported = findings
         .iter()
         .any(|finding| finding.id == "positions-backup");
@@ -97,7 +99,7 @@ pub fn find_incidents(
     Ok(())
 }
 
-fn has_config(original: &Store) -> bool {
+fn has_any_config_file(original: &Store) -> bool {
     original
         .list(&layout::config_dir())
         .is_some_and(|entries| !entries.is_empty())
@@ -164,8 +166,8 @@ const BUILT_IN_GROUPS: [&str; 5] = [
 ];
 
 fn report_missing_offsets(tables: &ConfigTables, place: &Location, notes: &mut FindingCollector) {
-    let is_own = |group: &&String| BUILT_IN_GROUPS.iter().any(|own| group.starts_with(own));
-    let mut groups = tables.groups.iter().filter(|group| !is_own(group));
+    let is_built_in = |group: &&String| BUILT_IN_GROUPS.iter().any(|own| group.starts_with(own));
+    let mut groups = tables.groups.iter().filter(|group| !is_built_in(group));
     let count = groups.clone().count();
     if let (true, Some(first)) = (tables.positions.is_empty(), groups.next()) {
         let facts =
@@ -198,11 +200,11 @@ fn report_missing_topics(
 ) {
     let mut gone: BTreeMap<&str, (i64, u64)> = BTreeMap::new();
     for queue in queues {
-        let is_own = BUILT_IN_TOPICS
+        let is_built_in = BUILT_IN_TOPICS
             .iter()
             .any(|own| queue.topic.starts_with(own));
         let count = queue.max_offset.saturating_sub(queue.min_offset);
-        if is_own || tables.topics.contains_key(&queue.topic) || count <= 0 {
+        if is_built_in || tables.topics.contains_key(&queue.topic) || count <= 0 {
             continue;
         }
         let (ids, messages) = gone.entry(&queue.topic).or_default();
@@ -375,9 +377,9 @@ fn stalled_dispatch_finding(
     let messages = messages.fold(0u64, u64::saturating_add);
     // With double write, queues in RocksDB do not imply that `storeType` was changed.
     let twice = outcome.options.settings.get(DOUBLE_WRITE) == Some(&Fact::word("true"));
-    Ok((until.saturating_sub(since) > MINUTE).then(|| {
+    Ok((until.saturating_sub(since) > MINUTE_MS).then(|| {
         let facts = facts! { messages = messages, queues = long_len(waited.len()), since = since, until = until };
-        let (id, path) = match queues_in_rocksdb(original).filter(|_| !twice) {
+        let (id, path) = match first_rocksdb_queue_file(original).filter(|_| !twice) {
             Some(path) => ("positions-store-type-changed", path),
             None => ("positions-dispatch-stood-still", layout::consume_queue_dir()),
         };
@@ -385,7 +387,7 @@ fn stalled_dispatch_finding(
     }))
 }
 
-fn queues_in_rocksdb(original: &Store) -> Option<StorePath> {
+fn first_rocksdb_queue_file(original: &Store) -> Option<StorePath> {
     let is_one = |path: &&StorePath| {
         let parts: Vec<&str> = path.as_str().split('/').collect();
         AuxiliaryStore::from_path(&parts) == Some(AuxiliaryStore::RocksDbQueues)
@@ -403,6 +405,6 @@ fn unqueued_findings(outcome: &Outcome) -> impl Iterator<Item = Finding> {
         "hazard-other-queue-ahead",
         "hazard-refused",
     ];
-    let is_it = |finding: &&Finding| IN_NO_QUEUE.contains(&finding.id.as_str());
-    outcome.findings.iter().filter(is_it).cloned()
+    let is_unqueued = |finding: &&Finding| IN_NO_QUEUE.contains(&finding.id.as_str());
+    outcome.findings.iter().filter(is_unqueued).cloned()
 }

@@ -49,7 +49,7 @@ use retention::GroupRetention;
 use std::collections::BTreeSet;
 use tables::ConfigTables;
 
-/// Limits the listed queues that have neither a file nor a committed offset, because a topic's configuration can claim any number.
+/// The maximum number of listed queues that have neither a file nor a committed offset. A topic's configuration can claim any number.
 const MAX_EMPTY_QUEUES: usize = 100_000;
 
 /// Returns the queues, the consumer offsets and their findings after the recovery `started` of the input store `original`. If the store
@@ -137,7 +137,7 @@ pub fn analyse_offsets(
 
 /// Returns the sort key of a finding. Lost messages come first, then redelivered ones, then problems that predate this startup.
 fn finding_rank(finding: &Finding) -> usize {
-    const HEAVIEST: [&str; 13] = [
+    const IDS_BY_PRIORITY: [&str; 13] = [
         "positions-cleaned",
         "positions-disk-was-full",
         "positions-unread-goes",
@@ -152,10 +152,10 @@ fn finding_rank(finding: &Finding) -> usize {
         "positions-dispatch-stood-still",
         "positions-delayed-twice",
     ];
-    let place = HEAVIEST.iter().position(|id| *id == finding.id);
+    let place = IDS_BY_PRIORITY.iter().position(|id| *id == finding.id);
     place.unwrap_or(match finding.severity {
         Severity::Info => usize::MAX,
-        _ => HEAVIEST.len(),
+        _ => IDS_BY_PRIORITY.len(),
     })
 }
 

@@ -26,7 +26,7 @@ pub fn resume_point(
     }
 }
 
-/// Returns the result for a queue that is not in the input.
+/// Returns the resume point for a queue whose files were not provided. Its offset is unknown.
 pub fn queue_not_in_input() -> NextDelivery {
     resume_result(None, "elsewhere", facts! {})
 }
@@ -54,7 +54,7 @@ fn resume_from(
     let (offset, waits) = match pulled.to {
         PullEnd::Message(offset) => (offset, false),
         PullEnd::Waits(offset) => (offset, true),
-        PullEnd::Circle => {
+        PullEnd::EndlessLoop => {
             return Ok(resume_result(
                 None,
                 "circle",
@@ -64,7 +64,7 @@ fn resume_from(
     };
     let left = max.saturating_sub(offset);
     let facts = facts! { offset = offset, position = position, min = min, end = max, left = left };
-    let why = match pulled.sent {
+    let why = match pulled.first_reset {
         Some(OffsetReset::Start) => "beyond-to-start",
         Some(OffsetReset::End) => "beyond-to-end",
         Some(OffsetReset::Min) => "cleaned",
@@ -74,7 +74,7 @@ fn resume_from(
         None => "goes-on",
     };
     let mut next = resume_result(Some(offset), why, facts);
-    match pulled.sent {
+    match pulled.first_reset {
         Some(OffsetReset::Start) => {
             next.again = match message_span(running, topic, id, offset, max)? {
                 Some(span) => Some(MessageSpan {
@@ -119,8 +119,8 @@ const IN_MEMORY_PERCENT: i64 = 40;
 /// The least memory that a broker's machine is assumed to have.
 const MIN_MEMORY_BYTES: i64 = 1 << 30;
 
-/// Handles a group with no committed offset. The broker answers 0 if it considers the queue's first message to be in memory. Otherwise
-/// the client's `consumeFromWhere` decides.
+/// Returns where a group without a committed offset starts. The broker tells it to start at 0 if it considers the queue's first message to
+/// be in memory. Otherwise the client's `consumeFromWhere` decides.
 fn resume_without_offset(
     running: &RunningBroker<'_>,
     release: &Release,

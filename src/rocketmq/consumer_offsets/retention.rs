@@ -17,7 +17,7 @@ use crate::store::{ReadError, Store};
 
 const HOUR: i64 = 3_600_000;
 
-/// Applies retention to the offsets of consumer groups.
+/// Works out when retention deletes the messages that consumer groups have not read yet.
 pub struct GroupRetention<'r> {
     running: &'r RunningBroker<'r>,
     options: &'r Options,
@@ -27,7 +27,7 @@ pub struct GroupRetention<'r> {
 /// The log files that have expired at a given time.
 struct ExpiredFiles {
     files: usize,
-    /// The log offset at which they end.
+    /// The log offset at which the expired files end.
     end: i64,
 }
 
@@ -49,14 +49,14 @@ impl<'r> GroupRetention<'r> {
         }
     }
 
-    /// Returns how long the message at the log offset `place` is retained after the time `at`.
+    /// Returns how long the message at `log_offset` is retained after the time `at`.
     fn retention_left(
         &mut self,
-        place: i64,
+        log_offset: i64,
         at: i64,
     ) -> Result<Option<RetentionDeadline>, ReadError> {
         let files = &self.running.memory.log.files;
-        let file = files.partition_point(|file| file.from <= place);
+        let file = files.partition_point(|file| file.from <= log_offset);
         let file = file.saturating_sub(1);
         let written = self.ages.last_write_time(file)?;
         Ok(written.map(|written| {
@@ -124,7 +124,7 @@ impl<'r> GroupRetention<'r> {
         let (true, Some(first)) = (rows.any(|row| row.next.why.id == "cleaned"), first) else {
             return Ok(());
         };
-        // The last deleted file was being written until the first remaining file began.
+        // Estimate the last write to the newest deleted file from the first message of the oldest remaining file.
         let written = self.running.first_store_time(first)?;
         let (Some(written), Some(at)) = (written.filter(|_| first.from > 0), offsets.at) else {
             return Ok(());

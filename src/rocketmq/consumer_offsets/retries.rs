@@ -12,15 +12,15 @@ use crate::rocketmq::format::layout;
 use crate::store::ReadError;
 
 const DEAD_LETTER_PREFIX: &str = "%DLQ%";
-/// Source: `PullMessageProcessor#generateOffsetMovedEvent`.
+/// The topic in which the broker records each pull outside a queue's range (`PullMessageProcessor#generateOffsetMovedEvent`).
 const OFFSET_MOVED_TOPIC: &str = "OFFSET_MOVED_EVENT";
 const HOUR: i64 = 3_600_000;
 
-/// Reports dead letters, offset-moved events and a growing number of retries. `written` is the store time of the last message.
+/// Reports dead letters, offset-moved events and a growing number of retries. `last_write` is the store time of the last message.
 pub fn report_failing_consumers(
     running: &RunningBroker<'_>,
     offsets: &ConsumerOffsets,
-    written: i64,
+    last_write: i64,
     notes: &mut FindingCollector,
 ) -> Result<(), ReadError> {
     let log_begins = running.memory.log.files.first();
@@ -30,14 +30,14 @@ pub fn report_failing_consumers(
     // A trend in the retries can be measured only if the log covers the last two hours.
     let two_hours = log_begins
         .flatten()
-        .is_some_and(|first| first <= written.saturating_sub(2 * HOUR));
+        .is_some_and(|first| first <= last_write.saturating_sub(2 * HOUR));
     for queues in offsets.topics.chunk_by(|a, b| a.topic == b.topic) {
         let Some(topic) = queues.first().map(|queue| queue.topic.as_str()) else {
             continue;
         };
         let place = Location::whole(&layout::consume_queue_dir().join(topic), 0);
         let since = |time| count_stored_since(running, queues, time);
-        let hours_ago = |hours: i64| written.saturating_sub(hours.saturating_mul(HOUR));
+        let hours_ago = |hours: i64| last_write.saturating_sub(hours.saturating_mul(HOUR));
         if let Some(group) = topic.strip_prefix(DEAD_LETTER_PREFIX) {
             let mut spans = Vec::new();
             for queue in queues {

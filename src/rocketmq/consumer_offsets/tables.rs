@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct TopicQueueCounts {
     /// The number of queues that consumers read.
     pub read: i32,
-    /// The number of queues that `topicStatus` lists.
+    /// The number of queues that `mqadmin topicStatus` lists.
     pub listed: i32,
 }
 

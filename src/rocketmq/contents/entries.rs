@@ -1,6 +1,7 @@
 //! Lists queue entries and index entries as table rows, and checks each against the message that it points to.
 //!
-//! Recovery checks far less when it reads these files (see `consume_queues` and `index_service`).
+//! The broker's recovery does not make these checks when it reads the files (see `startup::queues::consume_queues` and
+//! `startup::key_index::index_service`).
 
 use super::extension::{self, ResolvedTagsCode};
 use super::messages::{LocatedMessage, MessageLookup, MessageReader};
@@ -368,7 +369,7 @@ pub(crate) fn index_header_fields(
     let bytes = window
         .bytes_at(0, usize_of(index_file::HEADER))
         .map_err(|error| error.in_file(path.as_str()))?;
-    // A file that is too short has fewer fields.
+    // Ignore the error: if the file is too short, the tree shows the fields that could be read.
     let _ = index_file::parse_header(&mut Cursor::whole(bytes), &mut tree);
     Ok(tree)
 }

@@ -16,8 +16,8 @@ use crate::rocketmq::startup::record::check_message::{CheckResult, NeedMore, che
 use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
-/// A longer record is shown only in part.
-const MAX_RECORD: usize = 32 << 20;
+/// The maximum number of bytes of one record that are decoded for display.
+const MAX_DECODED_BYTES: usize = 32 << 20;
 
 /// Decodes the fields of the record, entry or header at a location.
 pub fn fields(store: &Store, place: &Location, options: &Options) -> Result<FieldTree, ReadError> {
@@ -123,10 +123,10 @@ fn dledger_fields(file: &dyn ReadAt, start: u64) -> Result<FieldTree, ReadError>
         .ok()
         .and_then(dledger::EntryHeader::total_size)
         .map_or(dledger::HEADER, usize_of)
-        .min(MAX_RECORD);
+        .min(MAX_DECODED_BYTES);
     decode_fields(file, start, size, "DLedger entry", |cursor, tree| {
         let is_complete = dledger::parse_entry(cursor, tree).is_ok();
-        // The leader's own control entries hold no message.
+        // Ignore a failure to decode the message, because the leader's control entries hold none.
         let title = tree.title.clone();
         let _ = read_message(cursor, tree);
         tree.title = title;
@@ -190,7 +190,7 @@ fn message_fields(file: &dyn ReadAt, base: i64, at: u64) -> Result<FieldTree, Re
             Ok(()) => return Ok(tree),
             Err(message::RecordParseError::Stop(crate::decode::CursorError::NeedMore {
                 bytes,
-            })) if bytes <= MAX_RECORD => want = bytes,
+            })) if bytes <= MAX_DECODED_BYTES => want = bytes,
             Err(broken) => {
                 tree.stopped = Some(match broken {
                     message::RecordParseError::Stop(crate::decode::CursorError::NeedMore {
@@ -277,20 +277,20 @@ fn find_message_start(file: &dyn ReadAt, base: i64, at: u64) -> Result<u64, Read
 /// reading a gigabyte to inspect the end of a file.
 fn nearest_message_start(file: &dyn ReadAt, base: i64, at: u64) -> Result<Option<u64>, ReadError> {
     const BLOCK: u64 = 64 << 10;
-    const FARTHEST: u64 = 16 << 20;
-    /// The length of a message up to the end of `physicalOffset`.
-    const HEAD: usize = 36;
+    const MAX_SEARCH_BYTES: u64 = 16 << 20;
+    /// The number of bytes from the start of a message to the end of its `physicalOffset` field.
+    const HEADER_PREFIX_LEN: usize = 36;
     let size = file.size();
-    let floor = at.saturating_sub(FARTHEST);
+    let floor = at.saturating_sub(MAX_SEARCH_BYTES);
     let mut end = at.saturating_add(1).min(size);
     while end > floor {
         let start = end.saturating_sub(BLOCK).max(floor);
-        let stop = end.saturating_add(u64_of(HEAD)).min(size);
+        let stop = end.saturating_add(u64_of(HEADER_PREFIX_LEN)).min(size);
         let mut bytes = vec![0; usize_of(stop.saturating_sub(start))];
         file.read_exact_at(start, &mut bytes)?;
         let here = |pos: usize| base.wrapping_add(long_of(start.saturating_add(u64_of(pos))));
         let candidates = bytes
-            .windows(HEAD)
+            .windows(HEADER_PREFIX_LEN)
             .take(usize_of(end.saturating_sub(start)));
         let found = candidates
             .enumerate()
@@ -440,7 +440,8 @@ fn classify_non_record(bytes: &[u8], left: u64) -> (RecordKind, u64, String) {
     }
 }
 
-/// Returns the broker settings for reading a store, such as the geometry of its index files. Invalid settings give the defaults.
+/// Returns the broker settings for reading a store, such as the slot count of its index files. If a setting is invalid, it returns the
+/// broker's defaults.
 pub fn options_of(store: &Store, request: &crate::broker::RecoveryOptions) -> Options {
     let layout = Layout::of(store);
     options::resolve_options(request, store, &layout)

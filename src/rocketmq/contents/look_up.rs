@@ -214,7 +214,8 @@ fn follow_hash_chain(
     Ok(offsets)
 }
 
-/// Reads the message that the broker returns for an offset, and checks its key. The broker compares only hashes, and the client keys.
+/// Reads the message that the broker returns for an offset, and checks its key. The broker compares only key hashes, and leaves it to the
+/// client to compare the keys.
 fn read_query_result(
     offset: i64,
     query: &KeyQuery,
@@ -305,7 +306,7 @@ pub fn pull(
         };
         let code = extension::resolve_tags_code(store, &query.queue, int_field(&row, "tagsCode"))?
             .tags_code(int_field(&row, "tagsCode"));
-        let why = pull_decision(&row, code, &pull.codes, &mut roll_to, options, recovered);
+        let why = decide_pulled_entry(&row, code, &pull.codes, &mut roll_to, options, recovered);
         if why == "taken" {
             taken = taken.saturating_add(1);
             "FOUND".clone_into(&mut pull.status);
@@ -364,7 +365,7 @@ fn int_field(row: &EntryRow, name: &str) -> i64 {
     }
 }
 
-fn pull_decision(
+fn decide_pulled_entry(
     row: &EntryRow,
     code: Option<i64>,
     codes: &[(String, i64)],
@@ -382,7 +383,7 @@ fn pull_decision(
         return "other-tag";
     }
     if row.target.is_none() || (row.place.image != Snapshot::Before && recovered.is_cut(offset)) {
-        // The broker skips to the next log file.
+        // The message is missing, so the broker skips all entries up to the next log file.
         let size = i64::from(options.mapped_file_size_commit_log);
         *roll_to = Some(
             offset
@@ -457,7 +458,8 @@ impl<'s> QueueReader<'s> {
         entries::unit_row(&mut cursor, number, &place, self.queue, log, recovered).map(Some)
     }
 
-    /// Returns the number of the first entry that points into the log, and the end (`getMinOffsetInQueue`, `getMaxOffsetInQueue`).
+    /// Returns the queue's minimum offset, which is that of the first entry that points into the log, and its maximum offset
+    /// (`getMinOffsetInQueue`, `getMaxOffsetInQueue`).
     fn offset_range(&self, min_log_offset: Option<i64>) -> Result<(i64, i64), ReadError> {
         let (Some(first), Some(last)) = (self.list.first(), self.list.last()) else {
             return Ok((0, 0));

@@ -1,5 +1,5 @@
-//! Reads the messages of a store for the dump, the message table and the message panel. Like the broker's own decoder, the scan leaves a
-//! file at the first record that does not decode.
+//! Reads the messages of a store for the dump, the message table and the message panel. Like the broker's own decoder, the scan stops
+//! reading a file at the first record that does not decode.
 //!
 //! Intact records after that point are therefore not listed. Whether recovery keeps a message comes from the recovery outcome.
 
@@ -33,7 +33,7 @@ use std::rc::Rc;
 /// One item that the scan of a file yields.
 enum DumpItem<'w> {
     Message(DecodedMessage<'w>),
-    /// The end of the scan, with the reason as the real brokers' dumps name it and the field values found there.
+    /// The end of a file's scan. It holds the reason, named as in the dumps of real brokers, and the values of the fields found there.
     End(&'static str, Vec<(&'static str, i64)>),
 }
 
@@ -108,7 +108,7 @@ fn scan_file(
                 }
             },
         };
-        // The file ends here, whatever the visitor returns.
+        // The scan of this file ends here, so the visitor's result is ignored.
         let _ = visit(at, end);
         return Ok(None);
     }
@@ -181,8 +181,8 @@ pub fn dump(
         let name = path.name();
         scan_file(&*file, 0, file.block(), v6_hosts, |at, item| {
             line(match item {
-                DumpItem::Message(decoded) => message_line(&decoded, name, at),
-                DumpItem::End(why, more) => end_line(why, &more, name, at),
+                DumpItem::Message(decoded) => message_json(&decoded, name, at),
+                DumpItem::End(why, more) => end_of_file_json(why, &more, name, at),
             });
             ControlFlow::Continue(())
         })
@@ -213,7 +213,7 @@ pub fn for_each_message(
     Ok(())
 }
 
-fn end_line(why: &str, more: &[(&str, i64)], name: &str, at: u64) -> Json {
+fn end_of_file_json(why: &str, more: &[(&str, i64)], name: &str, at: u64) -> Json {
     let mut object = Map::new();
     object.insert("file".into(), json!(name));
     object.insert("pos".into(), json!(at));
@@ -224,7 +224,7 @@ fn end_line(why: &str, more: &[(&str, i64)], name: &str, at: u64) -> Json {
     Json::Object(object)
 }
 
-fn message_line(decoded: &DecodedMessage<'_>, name: &str, at: u64) -> Json {
+fn message_json(decoded: &DecodedMessage<'_>, name: &str, at: u64) -> Json {
     let DecodedMessage {
         frame, head, tail, ..
     } = decoded;
@@ -283,12 +283,12 @@ pub fn search(
     let of = sizes.clone().fold(0u64, u64::saturating_add);
     let mut before = sizes.take(from.file).fold(0u64, u64::saturating_add);
     let mut left = budget;
-    let few = (budget == u64::MAX).then_some(256 << 10);
+    let search_block = (budget == u64::MAX).then_some(256 << 10);
     for (number, (path, file)) in files.iter().enumerate().skip(from.file) {
         let start = if number == from.file { from.pos } else { 0 };
         let base = java::parse_long(path.name());
         let mut enough = false;
-        let block = few.unwrap_or_else(|| file.block());
+        let block = search_block.unwrap_or_else(|| file.block());
         let next = scan_file(&**file, start, block, v6_hosts, |at, item| {
             let row = message_row(path, base, at, &item, recovered);
             let property = |name: &str| match &item {
@@ -535,7 +535,7 @@ pub fn open_message(
     options: &Options,
 ) -> Result<MessageDetails, ReadError> {
     /// The maximum number of body bytes that are shown.
-    const BODY: u64 = 1 << 20;
+    const MAX_BODY_BYTES: u64 = 1 << 20;
     const MAX_COMPRESSED_BYTES: u64 = 64 << 20;
     let fields = inspect::fields(store, place, options)?;
     let (mut open, mut sys_flag) = (MessageDetails::default(), 0);
@@ -554,7 +554,7 @@ pub fn open_message(
             "body" => {
                 open.parts = vec![PayloadPart {
                     name: "body".to_owned(),
-                    bytes: Some(read(row.start, row.len.min(BODY))?),
+                    bytes: Some(read(row.start, row.len.min(MAX_BODY_BYTES))?),
                     size: row.len,
                     at: Some(row.start),
                 }];
@@ -581,7 +581,7 @@ pub fn open_message(
         let stored = read(part.at.unwrap_or(0), part.size.min(MAX_COMPRESSED_BYTES))?;
         if let Some(mut body) = body::decompressed(&stored, sys_flag).map(Cow::into_owned) {
             (part.size, part.at, open.compressed) = (u64_of(body.len()), None, false);
-            body.truncate(usize_of(BODY));
+            body.truncate(usize_of(MAX_BODY_BYTES));
             part.bytes = Some(body);
         }
     }

@@ -68,15 +68,15 @@ pub(crate) struct RunningBroker<'r> {
     /// False if startup hangs, so that the broker never opens its port.
     pub serves: bool,
     /// True up to 4.9.3, which resets a consumer that is past the end of a queue to 0 if the queue begins there.
-    pub beyond_to_start: bool,
+    pub resets_overflow_to_zero: bool,
 }
 
-/// The result of a consumer pulling from an offset until it receives a message or has to wait.
+/// What happens when a consumer pulls from an offset until it receives a message or has to wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PullResult {
     pub to: PullEnd,
-    /// The broker's first correction, if the offset was outside the queue.
-    pub sent: Option<OffsetReset>,
+    /// How the broker first reset the consumer's offset, if that offset was outside the queue.
+    pub first_reset: Option<OffsetReset>,
 }
 
 /// The point at which a consumer's pulls end.
@@ -87,7 +87,7 @@ pub(crate) enum PullEnd {
     /// The consumer has caught up, and waits for a message at this queue offset.
     Waits(i64),
     /// The broker redirects the consumer in an endless loop.
-    Circle,
+    EndlessLoop,
 }
 
 /// The offset to which the broker resets a consumer that is outside the queue.
@@ -100,7 +100,7 @@ pub(crate) enum OffsetReset {
     Start,
 }
 
-/// After this many pull responses that only redirect the consumer, it counts as being in an endless loop.
+/// The number of pull responses without a message after which a consumer counts as being in an endless loop.
 const MAX_REDIRECTS: usize = 1 << 16;
 
 impl<'r> RunningBroker<'r> {
@@ -112,7 +112,7 @@ impl<'r> RunningBroker<'r> {
             memory: started.memory.downcast_ref::<BrokerMemory>()?,
             disk: &ready.after,
             serves: started.outcome.end.gets_ready(),
-            beyond_to_start: !release.is_since("4.9.4"),
+            resets_overflow_to_zero: !release.is_since("4.9.4"),
         })
     }
 }
@@ -215,7 +215,7 @@ impl<'r> RunningBroker<'r> {
     ) -> Result<i64, ReadError> {
         let (mut from, mut to) = (from, to);
         while from < to {
-            // `midpoint` rounds towards zero, which is up for the negative offsets of a damaged file name.
+            // A damaged file name can make the offsets negative. `midpoint` then rounds up, so keep the result below `to`.
             let middle = from.midpoint(to).min(to.saturating_sub(1));
             match is_later(middle)? {
                 true => to = middle,
@@ -232,9 +232,9 @@ impl<'r> RunningBroker<'r> {
             max_offset: max,
         } = self.offset_range(topic, id);
         let mut at = from;
-        let mut sent = None;
+        let mut first_reset = None;
         for _ in 0..MAX_REDIRECTS {
-            let arrived = |to| Ok(PullResult { to, sent });
+            let arrived = |to| Ok(PullResult { to, first_reset });
             if max == 0 {
                 return arrived(PullEnd::Waits(0));
             }
@@ -243,7 +243,7 @@ impl<'r> RunningBroker<'r> {
             }
             let elsewhere = if at < min {
                 Some((OffsetReset::Min, min))
-            } else if at > max && self.beyond_to_start && min == 0 {
+            } else if at > max && self.resets_overflow_to_zero && min == 0 {
                 Some((OffsetReset::Start, 0))
             } else if at > max {
                 Some((OffsetReset::End, max))
@@ -251,7 +251,7 @@ impl<'r> RunningBroker<'r> {
                 None
             };
             if let Some((how, to)) = elsewhere {
-                sent = sent.or(Some(how));
+                first_reset = first_reset.or(Some(how));
                 at = to;
                 continue;
             }
@@ -261,8 +261,8 @@ impl<'r> RunningBroker<'r> {
             }
         }
         Ok(PullResult {
-            to: PullEnd::Circle,
-            sent,
+            to: PullEnd::EndlessLoop,
+            first_reset,
         })
     }
 

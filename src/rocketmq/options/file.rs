@@ -19,15 +19,15 @@ use crate::rocketmq::release::Release;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// The names of two settings up to 4.5.1, and their names since.
-const RENAMED: [(&str, &str); 2] = [
+/// The two settings whose names were misspelled up to 4.5.1, each as its old and its new name.
+const RENAMED_SETTINGS: [(&str, &str); 2] = [
     ("mapedFileSizeCommitLog", "mappedFileSizeCommitLog"),
     ("mapedFileSizeConsumeQueue", "mappedFileSizeConsumeQueue"),
 ];
 const RENAMED_IN: &str = "4.5.2";
 
 /// Settings that older versions do not know, by the version that introduced them.
-const INTRODUCED: [(&str, &[&str]); 7] = [
+const SETTINGS_BY_FIRST_VERSION: [(&str, &[&str]); 7] = [
     ("4.5.0", &["enableDLegerCommitLog", "dLegerPeers"]),
     ("4.9.3", &["enableLmq", "enableMultiDispatch"]),
     (
@@ -40,7 +40,7 @@ const INTRODUCED: [(&str, &[&str]); 7] = [
     ("5.3.1", &[super::DOUBLE_WRITE]),
 ];
 
-const STRINGS: [&str; 10] = [
+const STRING_SETTINGS: [&str; 10] = [
     "messageDelayLevel",
     "storeType",
     "deleteWhen",
@@ -73,18 +73,19 @@ pub(crate) fn intended_setting(key: &str) -> Option<&'static str> {
     ];
     let current = lists.into_iter().flatten().map(|name| (*name, *name));
     let key = key.strip_prefix(BYTE_ORDER_MARK).unwrap_or(key);
-    let mut names = current.chain(RENAMED);
+    let mut names = current.chain(RENAMED_SETTINGS);
     let (_, setting) = names.find(|(name, _)| name.eq_ignore_ascii_case(key))?;
     Some(setting)
 }
 
-/// The settings that size a thread pool or its queue in `BrokerController`, each without its ending.
+/// The prefixes of the settings that size a thread pool in `BrokerController` (`…ThreadPoolNums`). `POOL_QUEUES` has those that size a
+/// pool's queue (`…PoolQueueCapacity`).
 const POOL_THREADS: &str = "sendMessage pullMessage litePullMessage putMessageFuture ackMessage processReplyMessage queryMessage \
     adminBroker clientManage consumerManage heartbeat endTransaction loadBalanceProcessor";
 const POOL_QUEUES: &str = "sendThread putThread pullThread litePullThread ackThread replyThread queryThread adminBrokerThread \
     clientManagerThread consumerManagerThread heartbeatThread endTransaction loadBalanceThread";
 
-/// Returns true if a line leaves a thread pool without threads or without a queue, which Java refuses.
+/// Returns true if a line sets the size of a thread pool or of its queue to 0 or less. Java rejects that, so the broker does not start.
 pub(crate) fn is_empty_pool(key: &str, value: &str) -> bool {
     let sizes = |pools: &str, ending| {
         let pool = key.strip_suffix(ending);
@@ -94,14 +95,17 @@ pub(crate) fn is_empty_pool(key: &str, value: &str) -> bool {
         && java::parse_int(value).is_some_and(|size| size <= 0)
 }
 
-/// Returns the key of a setting in a version that still spells it differently.
+/// Returns the old, misspelled name of a setting if `release` still uses it.
 pub(crate) fn old_spelling(setting: &str, release: &Release) -> Option<&'static str> {
-    let (old, _) = RENAMED.into_iter().find(|(_, new)| *new == setting)?;
+    let (old, _) = RENAMED_SETTINGS
+        .into_iter()
+        .find(|(_, new)| *new == setting)?;
     (!release.is_since(RENAMED_IN)).then_some(old)
 }
 
-/// Returns `request` with the version that the files suggest, so that its settings file is read as that version reads it.
-pub(crate) fn for_release<'a>(
+/// Returns `request` with its version set to the detected `release`, if it has a settings file but names no version. The file is then
+/// interpreted as that version would interpret it.
+pub(crate) fn with_detected_release<'a>(
     request: &'a RecoveryOptions,
     release: &Release,
 ) -> Cow<'a, RecoveryOptions> {
@@ -114,11 +118,11 @@ pub(crate) fn for_release<'a>(
     }
 }
 
-/// The settings that are in force, and a finding for each line that does not do what it says.
+/// The settings that take effect, and a finding for each line of `broker.conf` that does not have its intended effect.
 #[derive(Default)]
 pub(crate) struct EffectiveSettings {
     pub settings: BTreeMap<String, String>,
-    /// Settings that have the broker's default because their line is ignored, whatever size the files have.
+    /// The size settings whose line the broker ignores. They have the broker's default, even if the store's files have another size.
     pub defaulted: Vec<&'static str>,
     pub findings: Vec<Finding>,
 }
@@ -149,12 +153,13 @@ pub(crate) fn resolve(request: &RecoveryOptions, inferred: &Options) -> Effectiv
                 reader.read_line(setting, value)
             }
             Some(setting) => unknown.push((key, setting, value)),
-            // These lines are kept only because they stop the broker.
+            // These lines set nothing. The request contains them only so that another check can report that they stop the broker.
             None if request.is_from_file(key)
                 && (is_malformed(value) || is_empty_pool(key, value)) => {}
             None => {
-                // The old spelling sorts first. It wins, because a plan for an old version uses it.
-                let renamed = RENAMED.iter().find(|(old, _)| old == key);
+                // If both spellings are given, the old one sorts first and wins. This is intended, because a repair plan for an old version
+                // uses the old spelling.
+                let renamed = RENAMED_SETTINGS.iter().find(|(old, _)| old == key);
                 let key = renamed.map_or(key.as_str(), |(_, new)| new);
                 given
                     .entry(key.to_owned())
@@ -181,7 +186,7 @@ struct SettingsReader<'o> {
 impl SettingsReader<'_> {
     /// Returns the key under which this version knows a setting, if it does.
     fn key_in_this_version(&self, setting: &'static str) -> Option<&'static str> {
-        let mut later = INTRODUCED
+        let mut later = SETTINGS_BY_FIRST_VERSION
             .iter()
             .filter(|(since, _)| !self.release.is_since(since));
         if later.any(|(_, settings)| settings.contains(&setting)) {
@@ -192,9 +197,9 @@ impl SettingsReader<'_> {
 
     fn read_line(&mut self, setting: &'static str, value: &str) {
         if let Some(default) = numeric_setting(&Options::default(), setting) {
-            self.number_line(setting, value, default);
-        } else if STRINGS.contains(&setting) {
-            self.string_line(setting, value);
+            self.read_number_line(setting, value, default);
+        } else if STRING_SETTINGS.contains(&setting) {
+            self.read_string_line(setting, value);
         } else {
             let is_true = value.eq_ignore_ascii_case("true");
             if !is_true && !value.eq_ignore_ascii_case("false") {
@@ -205,17 +210,17 @@ impl SettingsReader<'_> {
         }
     }
 
-    fn number_line(&mut self, setting: &'static str, value: &str, default: i64) {
+    fn read_number_line(&mut self, setting: &'static str, value: &str, default: i64) {
         let parsed = match setting {
             "brokerId" => java::parse_long(value),
             _ => java::parse_int(value).map(i64::from),
         };
         match parsed {
-            // The broker raises these to their minimum.
+            // The broker raises a non-positive ratio or timer precision to its minimum. Store 1, which is clamped in the same way later.
             Some(..=0) if setting.ends_with("Ratio") || setting == "timerPrecisionMs" => {
                 self.set(setting, &1);
             }
-            Some(..=0) if is_size(setting) => {
+            Some(..=0) if is_size_setting(setting) => {
                 let facts = facts! { key = setting };
                 let finding = Finding::new("setting-not-followed", Severity::Warning, None, facts);
                 self.resolved.findings.push(finding.limiting());
@@ -229,7 +234,7 @@ impl SettingsReader<'_> {
         }
     }
 
-    fn string_line(&mut self, setting: &'static str, value: &str) {
+    fn read_string_line(&mut self, setting: &'static str, value: &str) {
         let value = match self.release.is_since("5.2.0") {
             true => value.trim_matches(|letter| letter <= ' '),
             false => value,
@@ -249,17 +254,17 @@ impl SettingsReader<'_> {
     fn read_unknown_key(&mut self, key: &str, setting: &'static str, value: &str) {
         let default = numeric_setting(&Options::default(), setting);
         let on_disk = numeric_setting(self.inferred, setting).filter(|size| Some(*size) != default);
-        let was_in_force = on_disk.is_some() && java::parse_long(value.trim()) == on_disk;
+        let was_effective = on_disk.is_some() && java::parse_long(value.trim()) == on_disk;
         let key = key.strip_prefix(BYTE_ORDER_MARK).unwrap_or(key);
         let release = Fact::word(self.release.asked.clone());
         let Some(spelling) = self.key_in_this_version(setting) else {
             let facts = facts! { key = setting, release = release };
             return self.report("conf-key-too-new", false, facts);
         };
-        if let Some(default) = default.filter(|_| was_in_force) {
+        if let Some(default) = default.filter(|_| was_effective) {
             self.use_default(setting, default);
         }
-        let matters = was_in_force || key.eq_ignore_ascii_case(spelling);
+        let matters = was_effective || key.eq_ignore_ascii_case(spelling);
         let facts =
             facts! { key = Fact::word(key.to_owned()), spelling = spelling, release = release };
         let id = match key == spelling {
@@ -276,7 +281,7 @@ impl SettingsReader<'_> {
     }
 
     fn use_default(&mut self, setting: &'static str, default: i64) {
-        if is_size(setting) {
+        if is_size_setting(setting) {
             self.set(setting, &default);
             self.resolved.defaulted.push(setting);
         }
@@ -299,8 +304,8 @@ impl SettingsReader<'_> {
     }
 }
 
-/// Returns true for a number that must be positive, and that may otherwise be inferred from the files.
-fn is_size(setting: &str) -> bool {
+/// Returns true for a setting that gives a file size or a capacity. Its value must be positive, and most can be inferred from the files.
+fn is_size_setting(setting: &str) -> bool {
     setting.contains("FileSize")
         || ["maxHashSlotNum", "maxIndexNum", "timerRollWindowSlot"].contains(&setting)
 }

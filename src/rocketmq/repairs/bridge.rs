@@ -1,9 +1,9 @@
 //! Bridges damage in the commit log, so that the next recovery scan reaches the intact messages after it.
 //!
 //! A record of which only a length, the magic code or a checksum is damaged is restored (see [`super::record`]). Every other message that
-//! is known to have been there gets a filler (see [`super::filler`]), because a consumer's decoder gives up on a whole pull at the first
-//! thing that it cannot decode. Where nothing intact follows in a file, a blank sends the scan to the next one. A file that is missing
-//! between others is created and filled in the same way, because 4.9 may wait forever in such a gap.
+//! is known to have been there is replaced by a filler record (see [`super::filler`]), because a consumer discards the rest of a pull at
+//! the first bytes that it cannot decode. If nothing intact follows in a file, a blank record is written so that the scan moves on to the
+//! next file. A file that is missing between others is created and filled in the same way, because 4.9 may wait forever in such a gap.
 
 use super::filler::{self, Filler};
 use super::neighbours::{CommittedTransactions, UnplacedMessages};
@@ -34,12 +34,13 @@ struct DamagedRange {
     is_readable: bool,
 }
 
-/// The id of the repair if data is destroyed, so that it cannot only restore records.
+/// The id that the repair has if it writes fillers or blank records. A repair that only restores records has the id `commit-log-restored`.
 pub(crate) const BRIDGE: &str = "bridge";
 /// The maximum size of a filler. The broker may not have enough memory for a larger record.
 const MAX_FILLER_SIZE: i64 = 4 << 20;
-/// The properties that a filler leaves out make at least this much room for the body of an op record.
-const OP_BODY: i64 = 32;
+/// The number of bytes to reserve for the body of a filler in the op topic. They always fit, because a filler leaves out properties of the
+/// original record that took at least this much space.
+const OP_BODY_BYTES: i64 = 32;
 
 /// Builds the repair that lets the scan pass all damage. `lost` lists the messages whose bytes are damaged. `with_property_crc` is true
 /// if the broker requires a property checksum in every record. An op record can list up to `offsets_per_op` half messages.
@@ -66,7 +67,7 @@ pub(super) fn bridge_damage(
     );
     let has_lost_ops = lost.iter().any(|loss| loss.topic == topics::OP);
     let mut placed = located.iter().peekable();
-    let holes = find_damaged_ranges(store, with_property_crc, &mut |record| {
+    let damaged_ranges = find_damaged_ranges(store, with_property_crc, &mut |record| {
         while let Some((offset, loss)) = placed.next_if(|(offset, _)| **offset < record.offset) {
             unplaced.observe(
                 loss.topic.as_bytes(),
@@ -88,11 +89,11 @@ pub(super) fn bridge_damage(
         }
     })?;
     let mut unplaced = unplaced.into_ranges();
-    for hole in holes {
-        if let Some(file) = store.get(&hole.file) {
+    for damage in damaged_ranges {
+        if let Some(file) = store.get(&damage.file) {
             let mut bridge = BridgeBuilder {
-                hole: &hole,
-                file_end: hole.file_start.saturating_add(long_of(file.size())),
+                damage: &damage,
+                file_end: damage.file_start.saturating_add(long_of(file.size())),
                 window: ReadWindow::for_point_reads(&**file),
                 with_property_crc,
                 offsets_per_op,
@@ -100,8 +101,8 @@ pub(super) fn bridge_damage(
                 commits: &mut commits,
                 repair: &mut repair,
             };
-            let built = bridge.build(located.range(hole.from..hole.to).map(|(_, loss)| *loss));
-            built.map_err(|error| error.in_file(hole.file.as_str()))?;
+            let built = bridge.build(located.range(damage.from..damage.to).map(|(_, loss)| *loss));
+            built.map_err(|error| error.in_file(damage.file.as_str()))?;
         }
     }
     repair
@@ -130,16 +131,17 @@ fn correct_misplaced_records(
         data.read_exact_at(*offset, &mut bytes)
             .map_err(|error| error.in_file(file.as_str()))?;
         let queue = (one.queue.topic.as_str(), one.queue.id, one.queue_offset);
-        if let Some(now) = record::restore_into_queue(&bytes, one.offset, queue, with_property_crc)
+        if let Some(restored_bytes) =
+            record::restore_into_queue(&bytes, one.offset, queue, with_property_crc)
         {
-            edits.extend(Edit::write_over(file, *offset, &bytes, &now));
+            edits.extend(Edit::write_over(file, *offset, &bytes, &restored_bytes));
         }
     }
     Ok(edits)
 }
 
-/// Returns the edits that create the log files missing between others, filled with zeros. It returns none if more than eight are
-/// missing, because that is not the loss of a single file.
+/// Returns the edits that create the log files missing between others, filled with zeros. It returns none if more than eight are missing,
+/// because such a gap is not the accidental loss of a file.
 fn create_missing_files(store: &Store) -> Vec<Edit> {
     const MAX_FILES: usize = 8;
     let files = records::commit_log_files(store);
@@ -167,7 +169,8 @@ fn create_missing_files(store: &Store) -> Vec<Edit> {
     edits
 }
 
-/// Returns the damaged ranges before the last intact message, after which the log ends. `intact` receives every intact record.
+/// Returns the damaged ranges that come before the last intact message. Later damage needs no repair, because the log ends there. `intact`
+/// receives every intact or restorable record.
 fn find_damaged_ranges(
     store: &Store,
     with_property_crc: bool,
@@ -178,13 +181,14 @@ fn find_damaged_ranges(
         let after = files.partition_point(|(start, _)| *start <= offset);
         files.get(after.checked_sub(1)?)
     };
-    // The first `sure` holes are followed by an intact record, or contain a restorable one.
-    let (mut holes, mut sure) = (Vec::<DamagedRange>::new(), 0);
+    // Only the first `confirmed` ranges are returned: each is followed by an intact record or contains a restorable one.
+    let (mut damaged_ranges, mut confirmed) = (Vec::<DamagedRange>::new(), 0);
     let mut store_timestamp = 0;
-    records::scan_log(store, RecordDetail::Bytes, &mut |piece| {
+    records::scan_log(store, RecordDetail::Bytes, &mut |item| {
         let (mut is_restorable, mut is_readable) = (false, false);
-        let damaged = match piece {
-            // The broker's own readers stop at such a record. An application can still use its body.
+        let damaged = match item {
+            // Treat a record of the schedule, timer or op topic as damaged if its routing properties are zeroed, because the broker's
+            // reader of that topic would stop at it. In other topics an application can still use the body.
             ScanItem::Record(record) if is_unroutable(&record) => record.offset..record.end(),
             ScanItem::Record(record)
                 if record.has_valid_lengths
@@ -192,7 +196,7 @@ fn find_damaged_ranges(
                     && !record::is_rejected(&record, with_property_crc) =>
             {
                 intact(&record);
-                sure = holes.len();
+                confirmed = damaged_ranges.len();
                 store_timestamp = record.store_timestamp.unwrap_or(store_timestamp);
                 return Ok(());
             }
@@ -211,9 +215,9 @@ fn find_damaged_ranges(
         let Some((file_start, path)) = file_at(damaged.start) else {
             return Ok(());
         };
-        // Each damaged record is a separate hole. A range that is too short for a record is merged with its neighbour.
+        // Each damaged record is a separate range. A range that is too short for a record is merged with its neighbour.
         let is_short = |from: i64, to: i64| to.saturating_sub(from) < records::MIN_RECORD_SIZE;
-        match holes.last_mut() {
+        match damaged_ranges.last_mut() {
             Some(last)
                 if last.to == damaged.start
                     && last.file == *path
@@ -222,7 +226,7 @@ fn find_damaged_ranges(
                 last.to = damaged.end;
                 last.is_readable = false;
             }
-            _ => holes.push(DamagedRange {
+            _ => damaged_ranges.push(DamagedRange {
                 file: path.clone(),
                 file_start: *file_start,
                 from: damaged.start,
@@ -232,12 +236,12 @@ fn find_damaged_ranges(
             }),
         }
         if is_restorable {
-            sure = holes.len();
+            confirmed = damaged_ranges.len();
         }
         Ok(())
     })?;
-    holes.truncate(sure);
-    Ok(holes)
+    damaged_ranges.truncate(confirmed);
+    Ok(damaged_ranges)
 }
 
 fn is_unroutable(record: &Record<'_>) -> bool {
@@ -250,7 +254,7 @@ fn is_unroutable(record: &Record<'_>) -> bool {
 
 /// Writes the edits that bridge one damaged range.
 struct BridgeBuilder<'h, 'l> {
-    hole: &'h DamagedRange,
+    damage: &'h DamagedRange,
     file_end: i64,
     window: ReadWindow<'h>,
     with_property_crc: bool,
@@ -267,8 +271,8 @@ impl BridgeBuilder<'_, '_> {
     }
 
     fn build<'l>(&mut self, located: impl Iterator<Item = &'l Loss>) -> Result<(), ReadError> {
-        let end = self.hole.to.min(self.file_end);
-        let mut at = self.hole.from;
+        let end = self.damage.to.min(self.file_end);
+        let mut at = self.damage.from;
         let mut located = located.peekable();
         let first = located.peek().copied();
         let first = first.filter(|loss| loss.physical_offset == Some(at));
@@ -280,7 +284,8 @@ impl BridgeBuilder<'_, '_> {
                 continue;
             };
             let after = start.saturating_add(long_of(size));
-            // Queue entries can contradict each other. Skip one that would leave a gap too small for a record.
+            // The locations come from queue entries, which can contradict each other. Skip a message that would leave a gap too small for a
+            // record.
             if self.is_fillable(at, start)
                 && self.is_fillable(after, end)
                 && long_of(size) >= self.min_filler_size()
@@ -291,8 +296,8 @@ impl BridgeBuilder<'_, '_> {
             }
         }
         if end == self.file_end {
-            // A blank needs eight bytes.
-            let at = self.place_unplaced(at, end.saturating_sub(8))?;
+            // Leave eight bytes for the blank record that ends the file.
+            let at = self.write_unplaced_fillers(at, end.saturating_sub(8))?;
             self.write_blank(at);
             return Ok(());
         }
@@ -304,15 +309,16 @@ impl BridgeBuilder<'_, '_> {
         gap == 0 || gap >= self.min_filler_size()
     }
 
-    /// Writes the shortest possible fillers for messages that may have been in this range. Returns where they end.
-    fn place_unplaced(&mut self, from: i64, to: i64) -> Result<i64, ReadError> {
+    /// Writes the shortest possible filler for each lost message of unknown location that may have been in `from..to`. Returns the log
+    /// offset at which the fillers end.
+    fn write_unplaced_fillers(&mut self, from: i64, to: i64) -> Result<i64, ReadError> {
         let mut at = from;
         let mut later = Vec::new();
         for (range, loss) in std::mem::take(self.unplaced) {
             let size = filler::min_filler_size(&loss.topic, self.with_property_crc);
-            // An op record needs room for its offsets.
+            // An op record needs extra space for the offsets of the half messages that it lists.
             let wanted = if loss.topic == topics::OP {
-                size.saturating_add(OP_BODY)
+                size.saturating_add(OP_BODY_BYTES)
             } else {
                 size
             };
@@ -333,9 +339,9 @@ impl BridgeBuilder<'_, '_> {
         Ok(at)
     }
 
-    /// Fills a range in which no queue entry says where a message was.
+    /// Fills a damaged range that no queue entry points into, so the locations of its messages are unknown.
     fn fill_range(&mut self, from: i64, to: i64) -> Result<(), ReadError> {
-        let mut at = self.place_unplaced(from, to)?;
+        let mut at = self.write_unplaced_fillers(from, to)?;
         while at < to {
             let left = to.saturating_sub(at);
             let size = if left <= MAX_FILLER_SIZE {
@@ -361,27 +367,32 @@ impl BridgeBuilder<'_, '_> {
     }
 
     /// Restores the record at `at` if possible, and otherwise writes a filler of the same size.
-    fn restore_or_fill(&mut self, at: i64, size: i64, was: Option<&Loss>) -> Result<(), ReadError> {
-        if self.restore(at, size, was)? {
+    fn restore_or_fill(
+        &mut self,
+        at: i64,
+        size: i64,
+        loss: Option<&Loss>,
+    ) -> Result<(), ReadError> {
+        if self.restore(at, size, loss)? {
             return Ok(());
         }
-        self.write_filler(at, size, was)
+        self.write_filler(at, size, loss)
     }
 
-    fn restore(&mut self, at: i64, size: i64, was: Option<&Loss>) -> Result<bool, ReadError> {
-        let (file, start) = (&self.hole.file, self.hole.file_start);
+    fn restore(&mut self, at: i64, size: i64, loss: Option<&Loss>) -> Result<bool, ReadError> {
+        let (file, start) = (&self.damage.file, self.damage.file_start);
         if records::read_record_at(&mut self.window, file, start, at)?
             .is_some_and(|record| is_unroutable(&record))
         {
             return Ok(false);
         }
         let len = usize_of(pos_of(size.min(MAX_FILLER_SIZE)));
-        let in_file = pos_of(at.saturating_sub(self.hole.file_start));
+        let in_file = pos_of(at.saturating_sub(self.damage.file_start));
         let bytes = self.window.bytes_at(in_file, len)?;
         let damaged = bytes.get(..len).unwrap_or(bytes);
         let crc = self.with_property_crc;
-        let queued = was
-            .filter(|was| was.evidence == LossEvidence::Unit)
+        let queued = loss
+            .filter(|loss| loss.evidence == LossEvidence::Unit)
             .and_then(|unit| {
                 let queue = (
                     unit.topic.as_str(),
@@ -393,9 +404,9 @@ impl BridgeBuilder<'_, '_> {
         let Some(restored) = queued.or_else(|| record::restore_record(damaged, at, crc)) else {
             return Ok(false);
         };
-        let writes = Edit::write_over(&self.hole.file, in_file, damaged, &restored);
+        let writes = Edit::write_over(&self.damage.file, in_file, damaged, &restored);
         self.repair.edits.extend(writes);
-        let restores = u64::from(!self.hole.is_readable);
+        let restores = u64::from(!self.damage.is_readable);
         self.repair.restores = self.repair.restores.saturating_add(restores);
         Ok(true)
     }
@@ -414,12 +425,12 @@ impl BridgeBuilder<'_, '_> {
         let filler = Filler {
             offset: at,
             size,
-            store_timestamp: self.hole.store_timestamp,
+            store_timestamp: self.damage.store_timestamp,
             message,
             decided: &decided,
             with_property_crc: self.with_property_crc,
         };
-        let in_file = pos_of(at.saturating_sub(self.hole.file_start));
+        let in_file = pos_of(at.saturating_sub(self.damage.file_start));
         let patch = filler.patch(self.window.bytes_at(in_file, usize_of(pos_of(size)))?);
         self.write(at, patch.front);
         self.write(
@@ -432,8 +443,8 @@ impl BridgeBuilder<'_, '_> {
 
     fn write(&mut self, at: i64, bytes: Vec<u8>) {
         self.repair.edits.push(Edit::Write {
-            path: self.hole.file.clone(),
-            offset: pos_of(at.saturating_sub(self.hole.file_start)),
+            path: self.damage.file.clone(),
+            offset: pos_of(at.saturating_sub(self.damage.file_start)),
             bytes: HexBytes(bytes),
         });
     }

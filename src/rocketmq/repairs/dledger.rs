@@ -15,18 +15,19 @@ pub fn required_repair(store: &Store, folder: &StorePath, end: &StartupEnd) -> O
     let rule = end.rule.as_deref()?;
     let index = folder.join(dledger::INDEX);
     if [rules::DLEDGER_NAME.id, rules::DLEDGER_CHECKPOINT.id].contains(&rule) {
-        // A data file that was renamed may be the only copy of its entries.
+        // Delete a misnamed data file only if it is empty or a copy, because it may otherwise be the only file with its entries.
         let proper = path.parent().join(path.name().split('.').next()?);
         let is_copy = proper != path && store.get(&proper).is_some();
         let is_empty = store.get(&path).is_some_and(|file| file.size() == 0);
-        let may_go = path.parent() != folder.join(dledger::DATA) || is_copy || is_empty;
-        return may_go.then(|| Repair::new("file-away", vec![Edit::delete(path)]));
+        let may_delete = path.parent() != folder.join(dledger::DATA) || is_copy || is_empty;
+        return may_delete.then(|| Repair::new("file-away", vec![Edit::delete(path)]));
     }
     let is_of_index = path == index || path.parent() == index;
     is_of_index.then(|| Repair::new("dledger-index-anew", vec![Edit::delete(index)]))
 }
 
-/// Returns the optional repairs. Without the DLedger checkpoint no entry is known to be committed, and 5.x dispatches the entire log.
+/// Returns the optional repairs: deleting the DLedger checkpoint, the `abort` file or the consume queues. Without the checkpoint no entry
+/// is known to be committed, so 5.x dispatches the entire log.
 pub fn optional_repairs(store: &Store, folder: &StorePath) -> Vec<Repair> {
     let all = [
         ("dledger-checkpoint-away", folder.join(dledger::CHECKPOINT)),

@@ -1,8 +1,8 @@
 //! Builds the record that takes the place of a destroyed message.
 //!
 //! A filler has the size, topic, queue and queue offset of the message that it replaces, and the broker dispatches it like any other
-//! message. Queue offsets therefore stay the same even if the queues are rebuilt. The broker reads its own topics too, so a filler in
-//! one of them carries what that reader needs:
+//! message. Queue offsets therefore stay the same even if the queues are rebuilt. The broker reads its own topics too, so a filler in one
+//! of them has the fields that the broker's reader needs:
 //!
 //! | topic | the filler has | without it |
 //! |---|---|---|
@@ -13,7 +13,7 @@
 //!
 //! Space that belongs to no known message gets a rolled-back record, which is not dispatched.
 
-use super::record::{self, PROPERTY_CRC};
+use super::record::{self, PROPERTY_CRC_LEN};
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_len, pos_of, usize_of};
 use crate::recovery::result::losses::Loss;
@@ -23,26 +23,26 @@ use crate::rocketmq::format::topics;
 
 /// The `sysFlag` of a rolled-back transaction (`MessageSysFlag.TRANSACTION_ROLLBACK_TYPE`).
 const ROLLED_BACK: i32 = 3 << 2;
-/// This many bytes of the old body are overwritten. They may be the rest of a longer IPv6 header, and no application should be able
-/// to parse what remains.
-const SCRAMBLED: usize = 24;
-/// Lets an application recognise a filler. It is left out where it does not fit.
+/// The number of bytes at the start of the old body that a filler overwrites. If the old record had IPv6 hosts, they are the rest of its
+/// header. Overwriting them also keeps applications from parsing the old body.
+const OVERWRITTEN_BODY_BYTES: usize = 24;
+/// The message property by which an application can recognise a filler. It is left out if the filler is too small for it.
 const FILLER_PROPERTY: &str = "STORESCOPE_FILLER\u{1}true\u{2}";
 
-/// A filler before its body is known.
+/// Describes one filler record. [`Filler::patch`] turns it into the bytes to write.
 pub(super) struct Filler<'m> {
     /// The commit log offset.
     pub offset: i64,
     pub size: i64,
     pub store_timestamp: i64,
-    /// `None` for space that belongs to no known message.
+    /// The message that the filler replaces, or `None` for space that belongs to no known message.
     pub message: Option<&'m Loss>,
     /// For a record of the op topic, the half messages that it marks as decided.
     pub decided: &'m [i64],
     pub with_property_crc: bool,
 }
 
-/// The bytes to write. The rest of the body stays as it is on disk.
+/// The bytes to write at both ends of a record to turn it into a filler. The rest of the body stays as it is on disk.
 pub(super) struct FillerPatch {
     /// The bytes at the start of the record.
     pub front: Vec<u8>,
@@ -52,8 +52,12 @@ pub(super) struct FillerPatch {
 
 /// Returns the size of the shortest filler that keeps the queue offset of a message in `topic`.
 pub(super) fn min_filler_size(topic: &str, with_property_crc: bool) -> i64 {
-    let crc = if with_property_crc { PROPERTY_CRC } else { 0 };
-    // An op record needs room for the offset -1, and a long topic for a second byte of length.
+    let crc = if with_property_crc {
+        PROPERTY_CRC_LEN
+    } else {
+        0
+    };
+    // An op record needs two more bytes for its shortest body, `-1`. A topic longer than 127 bytes needs a wider length field.
     let variable = topic.len().saturating_add(required_properties(topic).len());
     let extra = if topic == topics::OP || topic.len() > 127 {
         2
@@ -97,7 +101,7 @@ impl Filler<'_> {
             properties.push_str(FILLER_PROPERTY);
         }
         let crc_len = if self.with_property_crc {
-            usize::from(PROPERTY_CRC)
+            usize::from(PROPERTY_CRC_LEN)
         } else {
             0
         };
@@ -111,14 +115,19 @@ impl Filler<'_> {
 
         let size = usize_of(pos_of(self.size));
         let body_len = size
-            .saturating_sub(HEADER)
+            .saturating_sub(HEADER_LEN)
             .saturating_sub(back.len())
             .saturating_sub(crc_len);
-        let mut body: Vec<u8> = old.iter().skip(HEADER).take(body_len).copied().collect();
+        let mut body: Vec<u8> = old
+            .iter()
+            .skip(HEADER_LEN)
+            .take(body_len)
+            .copied()
+            .collect();
         body.resize(body_len, 0);
         let new_bytes = match topic {
             topics::OP => op_body(self.decided, body_len),
-            _ => vec![0xff; SCRAMBLED.min(body_len)],
+            _ => vec![0xff; OVERWRITTEN_BODY_BYTES.min(body_len)],
         };
         body.iter_mut()
             .zip(&new_bytes)
@@ -170,13 +179,14 @@ impl Filler<'_> {
 }
 
 /// The number of bytes before the body, with IPv4 hosts.
-const HEADER: usize = 88;
+const HEADER_LEN: usize = 88;
 
 fn encode_short(len: usize) -> [u8; 2] {
     i16::try_from(len).unwrap_or(0).to_be_bytes()
 }
 
-/// Lists as many offsets as fit into `len` bytes, padded with leading zeros. The broker skips the offset -1 as already handled.
+/// Returns an op record body of exactly `len` bytes. It lists as many of the offsets as fit, padded with leading zeros. If none fits, it
+/// lists -1, which the broker skips as already handled.
 fn op_body(decided: &[i64], len: usize) -> Vec<u8> {
     let mut list = String::new();
     for offset in decided {

@@ -70,7 +70,7 @@ pub fn propose_repairs(
         bridge::bridge_damage(store, lost, options.force_verify_prop_crc, offsets_per_op)?;
     match replication::replication_role(store, request, options) {
         Replication::Follower => bridge = refetch::truncate_at_first_damage(store, lost),
-        // A slave has the destroyed messages, and a filler would hide them for good.
+        // Write no fillers on a master: its slave still has the destroyed messages, and fillers would hide them permanently.
         Replication::Source if bridge.id == BRIDGE => bridge.edits.clear(),
         _ => {}
     }
@@ -97,7 +97,8 @@ pub fn propose_repairs(
     Ok(repairs)
 }
 
-/// Returns the offsets of up to 1,000 log files that are missing between others. File names can imply a gap of any size.
+/// Returns the start offsets of the log files that are missing between others. It returns at most 1,000, because a damaged file name can
+/// imply a gap of any size.
 fn missing_file_offsets(store: &Store, size: i64) -> Vec<i64> {
     const MAX_FILES: usize = 1000;
     let files = records::commit_log_files(store);

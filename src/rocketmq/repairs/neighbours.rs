@@ -1,4 +1,5 @@
-//! Works out, from the intact records around the damage, what the fillers must stand for.
+//! Uses the intact records around a damaged range to work out which lost messages and transaction decisions its filler records must
+//! replace.
 
 use crate::recovery::result::losses::Loss;
 use crate::rocketmq::analysis::losses::records::Record;
@@ -9,13 +10,13 @@ use std::ops::Range;
 
 /// Destroyed messages that are known only from a gap in their queue, with the part of the log in which each must have been.
 pub(super) struct UnplacedMessages<'l> {
-    /// By topic, queue and queue offset.
+    /// The lost messages of each queue, by topic and queue id.
     queues: BTreeMap<&'l [u8], BTreeMap<i32, QueueGaps<'l>>>,
 }
 
 #[derive(Default)]
 struct QueueGaps<'l> {
-    /// Messages after which no record of the queue was seen yet, by queue offset.
+    /// The lost messages for which the scan has not yet seen a later message of the same queue, by queue offset.
     open: BTreeMap<i64, &'l Loss>,
     /// The commit log offset of the last record that was seen.
     last: i64,
@@ -37,7 +38,8 @@ impl<'l> UnplacedMessages<'l> {
         Self { queues }
     }
 
-    /// Must be called in log order for every message whose commit log offset is known.
+    /// Narrows down where the lost messages of this message's queue can have been. Must be called in log order for every message whose
+    /// commit log offset is known.
     pub fn observe(&mut self, topic: &[u8], queue_id: i32, queue_offset: i64, offset: i64) {
         let Some(gaps) = self
             .queues
@@ -56,7 +58,8 @@ impl<'l> UnplacedMessages<'l> {
         gaps.last = offset;
     }
 
-    /// Returns the messages, those that must be placed soonest first. Each queue's messages stay in order.
+    /// Returns each lost message with the log range in which it must have been, sorted by the end of the range. Each queue's messages stay
+    /// in order.
     pub fn into_ranges(self) -> Vec<(Range<i64>, &'l Loss)> {
         let queues = self.queues.into_values().flat_map(BTreeMap::into_values);
         let mut all: Vec<_> = queues.flat_map(|gaps| gaps.closed).collect();
@@ -76,7 +79,7 @@ pub(super) struct CommittedTransactions {
 }
 
 impl CommittedTransactions {
-    /// Must be called in log order for every intact record.
+    /// Tracks half messages, commits and op records. Must be called in log order for every intact record.
     pub fn observe(&mut self, record: &Record<'_>) {
         let key = || property_value(record.properties, "UNIQ_KEY");
         if record.is_in_topic(topics::OP) {
@@ -98,7 +101,8 @@ impl CommittedTransactions {
         }
     }
 
-    /// Removes and returns up to `limit` half offsets that were committed before a commit log offset, the latest first.
+    /// Removes up to `limit` transactions that were committed before a commit log offset, and returns the queue offsets of their half
+    /// messages, the latest first.
     pub fn take_before(&mut self, offset: i64, limit: usize) -> Vec<i64> {
         let earlier = self.committed.iter().filter(|(_, at)| **at < offset);
         let mut earlier: Vec<(i64, i64)> = earlier.map(|(half, at)| (*at, *half)).collect();

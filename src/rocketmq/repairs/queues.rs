@@ -20,7 +20,8 @@ use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
 use crate::store::{ReadAt, ReadError, Store, find};
 
-/// Up to this size the plan includes the rebuilt queue files, so that the operator need not change a setting.
+/// The maximum total size of rebuilt queue files that a plan may contain. Including the files saves the operator from changing
+/// `commitLogRecoverMaxNum`.
 const MAX_EMBEDDED_BYTES: u64 = 1 << 20;
 
 /// Builds the repair that rebuilds all queues. `bridges` are the edits that make the log readable to its end, and `lost` lists the
@@ -36,25 +37,26 @@ pub(super) fn rebuild_queues(
     let mut edits = vec![Edit::delete(layout::consume_queue_dir())];
     let log = records::commit_log_files(store);
     let files = log.len();
-    let is_read_whole =
+    let is_fully_scanned =
         i32::try_from(files).is_ok_and(|files| files <= options.max_recovery_files());
-    let is_limited = !is_read_whole && ActiveRules::of(release.known).has(&rules::START_LIMIT);
+    let is_limited = !is_fully_scanned && ActiveRules::of(release.known).has(&rules::START_LIMIT);
     let is_first = |loss: &Loss| loss.evidence == LossEvidence::Unit && loss.slot.offset() == 0;
-    let lacks_a_front =
+    let lacks_first_message =
         log.first().is_some_and(|(start, _)| *start == 0) && lost.iter().any(is_first);
-    if !is_limited && !lacks_a_front {
+    if !is_limited && !lacks_first_message {
         return Ok(Repair::new("queues-anew", edits));
     }
     let (setting, value) = ("commitLogRecoverMaxNum".to_owned(), files.to_string());
     let mut request = request.clone();
-    // The plan includes no extension files, so the entries must hold tags codes rather than addresses. The broker reads both.
+    // Disable `ConsumeQueueExt`: the plan includes no extension files, so the entries must hold tags codes rather than extension addresses.
+    // The broker can read both forms.
     request
         .settings
         .insert(EXTENSION.to_owned(), false.to_string());
     if is_limited {
         request.settings.insert(setting.clone(), value.clone());
     }
-    // Simulate a clean shutdown, because crash recovery scans only as much of the log as it must.
+    // Simulate a clean shutdown, because recovery after a crash would skip the older log files and leave their messages out of the queues.
     let clean_shutdown = [Edit::delete(layout::abort_file())];
     let without_queues = edit::apply(store, &[bridges, &edits, &clean_shutdown].concat())?;
     let started =
@@ -97,8 +99,8 @@ fn queue_file_edits(store: &Store, original: &Store) -> Result<Option<Vec<Edit>>
         left = rest;
         let mut bytes = vec![0; usize_of(written)];
         data.read_exact_at(0, &mut bytes)?;
-        if let Some(was) = original.get(path) {
-            replace_leading_blanks(&mut bytes, &**was)?;
+        if let Some(original_file) = original.get(path) {
+            replace_leading_blanks(&mut bytes, &**original_file)?;
         }
         let (path, length) = (path.clone(), data.size());
         let bytes = HexBytes(bytes);
@@ -111,17 +113,17 @@ fn queue_file_edits(store: &Store, original: &Store) -> Result<Option<Vec<Edit>>
     Ok(Some(edits))
 }
 
-fn replace_leading_blanks(units: &mut [u8], was: &dyn ReadAt) -> Result<(), ReadError> {
+fn replace_leading_blanks(units: &mut [u8], original_file: &dyn ReadAt) -> Result<(), ReadError> {
     let is_blank = |unit: &[u8]| {
         consume_queue::parse_unit(&mut Cursor::whole(unit), &mut ())
             .is_ok_and(|unit| unit == Unit::BLANK)
     };
     let mut at = 0;
     for unit in units.chunks_exact_mut(usize_of(UNIT_U64)) {
-        if !is_blank(unit) || at >= was.size() {
+        if !is_blank(unit) || at >= original_file.size() {
             break;
         }
-        was.read_exact_at(at, unit)?;
+        original_file.read_exact_at(at, unit)?;
         at = at.saturating_add(UNIT_U64);
     }
     Ok(())

@@ -1,5 +1,5 @@
 //! Restores a damaged record from its own bytes. Each length, the magic code and each checksum can be derived from the other fields. The
-//! body must be intact, because it is the only evidence for the rest.
+//! body must be intact, because only its checksum confirms that the record was reconstructed correctly.
 
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
@@ -51,10 +51,10 @@ pub(super) fn restore_record(
     let body_len_at = hosts.saturating_add(68);
     let body_at = body_len_at.saturating_add(4);
     let after_header = bytes.get(body_at..)?;
-    let crc = u32::from_be_bytes(read_field(bytes, BODY_CRC)?);
+    let crc = u32::from_be_bytes(read_field(bytes, BODY_CRC_AT)?);
     let is_body = |body: &[u8]| match body {
         // An empty body has the checksum 0, like zeroed bytes, so the record must also store its real offset.
-        [] => crc == 0 && read_field(bytes, PHYSICAL_OFFSET) == Some(offset.to_be_bytes()),
+        [] => crc == 0 && read_field(bytes, PHYSICAL_OFFSET_AT) == Some(offset.to_be_bytes()),
         _ => checksum_confirms_body(crc, rocketmq_crc32(body)),
     };
     let body_len = pos_of(i64::from(i32::from_be_bytes(read_field(
@@ -67,8 +67,8 @@ pub(super) fn restore_record(
     let mut put = |at: usize, bytes: &[u8]| overwrite(&mut record, at, bytes);
     put(0, &i32::try_from(bytes.len()).ok()?.to_be_bytes());
     put(4, &topic.magic().to_be_bytes());
-    put(BODY_CRC, &rocketmq_crc32(body).to_be_bytes());
-    put(PHYSICAL_OFFSET, &offset.to_be_bytes());
+    put(BODY_CRC_AT, &rocketmq_crc32(body).to_be_bytes());
+    put(PHYSICAL_OFFSET_AT, &offset.to_be_bytes());
     for port_at in [born_host.saturating_add(44), hosts.saturating_add(52)] {
         // The original port is unknown, so write 0.
         if !is_port(i32::from_be_bytes(read_field(bytes, port_at)?)) {
@@ -88,7 +88,7 @@ pub(super) fn restore_record(
     );
     if let Some(properties) = record.get_mut(properties_at.saturating_add(2)..) {
         // A delayed message is in the queue whose id is its level minus one.
-        let level = i32::from_be_bytes(read_field(bytes, QUEUE_ID)?).saturating_add(1);
+        let level = i32::from_be_bytes(read_field(bytes, QUEUE_ID_AT)?).saturating_add(1);
         let queue_offset =
             i64::from_be_bytes(read_field(bytes, usize_of(message::QUEUE_OFFSET_AT))?);
         repair_numeric_property(properties, b"DELAY\x01", i64::from(level), i32::MAX.into());
@@ -96,11 +96,11 @@ pub(super) fn restore_record(
         repair_numeric_property(properties, b"INNER_NUM\x01", 1, i16::MAX.into());
     }
     if with_property_crc {
-        let covered = record.len().checked_sub(usize::from(PROPERTY_CRC))?;
+        let covered = record.len().checked_sub(usize::from(PROPERTY_CRC_LEN))?;
         record.truncate(covered);
         if let Some(last) = record
             .last_mut()
-            .filter(|_| properties_len > usize::from(PROPERTY_CRC))
+            .filter(|_| properties_len > usize::from(PROPERTY_CRC_LEN))
         {
             // Terminate the last property, which may be torn.
             *last = 2;
@@ -136,7 +136,7 @@ pub(super) fn restore_into_queue(
         return None;
     }
     let queue_offset_at = usize_of(message::QUEUE_OFFSET_AT);
-    overwrite(&mut record, QUEUE_ID, &queue_id.to_be_bytes());
+    overwrite(&mut record, QUEUE_ID_AT, &queue_id.to_be_bytes());
     overwrite(&mut record, queue_offset_at, &queue_offset.to_be_bytes());
     restore_record(&record, offset, with_property_crc)
 }
@@ -148,13 +148,13 @@ fn overwrite(record: &mut [u8], at: usize, bytes: &[u8]) {
 }
 
 /// The length of the property that holds a record's own checksum (`CommitLog.CRC32_RESERVED_LEN`).
-pub(super) const PROPERTY_CRC: u8 = 20;
-const BODY_CRC: usize = 8;
-const QUEUE_ID: usize = 12;
-const PHYSICAL_OFFSET: usize = 28;
+pub(super) const PROPERTY_CRC_LEN: u8 = 20;
+const BODY_CRC_AT: usize = 8;
+const QUEUE_ID_AT: usize = 12;
+const PHYSICAL_OFFSET_AT: usize = 28;
 
-/// Returns true if a stored checksum confirms the body. It may differ in one bit, or have leading bytes zeroed along with the front of
-/// the record.
+/// Returns true if a stored checksum confirms the body. The stored checksum may differ in one bit, or its leading bytes may have been
+/// zeroed together with the front of the record.
 fn checksum_confirms_body(stored: u32, computed: u32) -> bool {
     let left = [0x00ff_ffff, 0x0000_ffff, 0x0000_00ff];
     checksums_nearly_match(stored, computed)
@@ -165,7 +165,8 @@ fn read_field<const N: usize>(bytes: &[u8], at: usize) -> Option<[u8; N]> {
     bytes.get(at..)?.first_chunk().copied()
 }
 
-/// Finds the body and the topic. If the stored body length does not fit, it tries each length at which topic and properties fill the rest.
+/// Finds the body and the topic of a record. If the stored body length is wrong, it tries every body length for which a valid topic and
+/// properties fill the rest of the record.
 fn find_body_and_topic(
     after_header: &[u8],
     body_len: usize,
@@ -196,9 +197,10 @@ struct TopicField {
 }
 
 impl TopicField {
-    /// Derives the topic length from a properties length that fills the rest of the record. The stored topic length is ignored.
+    /// Finds the topic length without using the stored one: it is the length after which a properties length follows that fills the rest of
+    /// the record exactly.
     fn from_properties_length(rest: &[u8]) -> Option<Self> {
-        Self::try_each_version(rest, |text, _| {
+        Self::try_each_length_width(rest, |text, _| {
             let longest = text.iter().take_while(|byte| is_topic(&[**byte])).count();
             (1..=longest).find(|len| {
                 let after = text.get(*len..).unwrap_or(&[]);
@@ -211,12 +213,15 @@ impl TopicField {
 
     /// Uses the stored topic length, on the assumption that the properties length is the corrupt one.
     fn from_stored_length(rest: &[u8]) -> Option<Self> {
-        Self::try_each_version(rest, |text, len| {
+        Self::try_each_length_width(rest, |text, len| {
             text.get(..len).is_some_and(is_topic).then_some(len)
         })
     }
 
-    fn try_each_version(rest: &[u8], len: impl Fn(&[u8], usize) -> Option<usize>) -> Option<Self> {
+    fn try_each_length_width(
+        rest: &[u8],
+        len: impl Fn(&[u8], usize) -> Option<usize>,
+    ) -> Option<Self> {
         [1, 2].into_iter().find_map(|width| {
             let (stored, text) = rest.split_at_checked(width)?;
             let stored = stored
@@ -243,19 +248,20 @@ impl TopicField {
     }
 }
 
-/// Replaces the value of a property with `number` if it is not a number or exceeds `max`, and `number` fits in its place.
+/// Replaces a property value that is not a number or exceeds `max` with `number`, padded to the same width. Does nothing if `number` is too
+/// wide.
 fn repair_numeric_property(properties: &mut [u8], name: &[u8], number: i64, max: i64) {
     let mut pairs = properties.split_mut(|byte| *byte == 2);
     let value = pairs.find_map(|pair| {
         let has_name = pair.starts_with(name);
         has_name.then(|| pair.get_mut(name.len()..)).flatten()
     });
-    let is_read = |value: &[u8]| {
+    let is_valid = |value: &[u8]| {
         let text = std::str::from_utf8(value).ok();
         text.and_then(|text| text.parse::<i64>().ok())
             .is_some_and(|number| number <= max)
     };
-    if let Some(value) = value.filter(|value| !is_read(value)) {
+    if let Some(value) = value.filter(|value| !is_valid(value)) {
         let width = value.len();
         let digits = format!("{number:0width$}");
         if digits.len() == width {

@@ -7,7 +7,7 @@ use crate::recovery::result::plan::Repair;
 use crate::rocketmq::analysis::losses::records;
 use crate::store::Store;
 
-/// Ends the log at the first damaged message. Startup then truncates the queues to match.
+/// Returns the repair that truncates the log at the first damaged message. Startup then truncates the queues to match.
 pub(super) fn truncate_at_first_damage(store: &Store, damaged: &[Loss]) -> Repair {
     let mut repair = Repair::new("refetch", Vec::new());
     let remaining = || damaged.iter().filter(|loss| !loss.refetched);
@@ -20,7 +20,7 @@ pub(super) fn truncate_at_first_damage(store: &Store, damaged: &[Loss]) -> Repai
         if start > first {
             repair.edits.push(Edit::delete(path));
         } else if length < size {
-            // The broker requires the full length, so the rest becomes zeros.
+            // The broker requires files of the full length, so truncate the file and then extend it again with zeros.
             let resize = |length| Edit::Truncate {
                 path: path.clone(),
                 length,

@@ -30,9 +30,9 @@ pub fn required_repair(
             vec![setting_edit("duplicationEnable", false)],
         );
     }
-    let own = Options::default();
+    let defaults = Options::default();
     if options.mapped_file_size_consume_queue <= UNIT {
-        let size = own.mapped_file_size_consume_queue;
+        let size = defaults.mapped_file_size_consume_queue;
         let away = Edit::delete(layout::consume_queue_dir());
         let edits = vec![away, setting_edit("mappedFileSizeConsumeQueue", size)];
         return repair("queue-size", edits);
@@ -48,11 +48,11 @@ pub fn required_repair(
         return Ok(dledger::required_repair(store, &folder, &outcome.end));
     }
     if [rules::COMPACTION_ALONE.id, rules::COMPACTION_NAME.id].contains(&rule) {
-        // Deleting that file would lose messages that the loss count does not cover.
+        // Propose no repair: deleting a compaction file would lose messages that storescope does not count as lost.
         return Ok(None);
     }
     if rule == rules::UNCONFIRMED_MAGIC.id {
-        // This is controller mode, where another replica of the group can serve instead.
+        // Propose no repair: this happens only in controller mode, where another replica of the group can serve instead.
         return Ok(None);
     }
     if rule == rules::ROCKSDB_CUT_FAILS.id {
@@ -73,7 +73,7 @@ pub fn required_repair(
     let path = outcome.end.facts.get("path");
     let path = path.and_then(|path| Some(StorePath::new(path.as_text()?)));
     if [rules::DELAY_LEVELS.id, rules::FIRST_DELAY_LEVELS.id].contains(&rule) {
-        let levels = setting_edit("messageDelayLevel", own.message_delay_level);
+        let levels = setting_edit("messageDelayLevel", defaults.message_delay_level);
         return repair("delay-levels", vec![levels]);
     }
     if rule == rules::CHECK_HUGE_SIZE.id {
@@ -87,7 +87,7 @@ pub fn required_repair(
         if store.is_dir(&path) {
             return repair("folder-away", vec![Edit::delete(path)]);
         }
-        // Recovery itself created the file, for a message with an invalid queue offset.
+        // The file that stopped startup is not in the input, so recovery itself created it, for a message with an invalid queue offset.
         let edits = correct_negative_queue_offsets(store, options.force_verify_prop_crc)?;
         return match edits.is_empty() {
             true => Ok(None),
@@ -112,7 +112,7 @@ pub fn required_repair(
             options.mapped_file_size_consume_queue,
         ),
     };
-    // A log file never begins inside another one, so such a file does not belong to the log.
+    // Log files never overlap, so a file that begins inside another one does not belong to the log.
     let is_stray = |start: i64| {
         let mut others = layout.files().filter_map(|(_, role)| match role {
             FileRole::CommitLog { start } => *start,
@@ -128,7 +128,7 @@ pub fn required_repair(
         {
             repair("as-files-are", vec![setting_edit(name, usual)])
         }
-        // Only the size is wrong. The scan will find where the data ends.
+        // Only the file's size is wrong, so resize it. The recovery scan will find where its data ends.
         FileRole::CommitLog { start: Some(start) } if file.size() > 0 && !is_stray(start) => {
             let length = u64::try_from(wanted).unwrap_or(0);
             repair("file-length", vec![Edit::Truncate { path, length }])
@@ -141,7 +141,8 @@ pub fn required_repair(
     }
 }
 
-/// Returns the repair for a bad extension file. It is never deleted without its queue, whose addresses other messages would reuse.
+/// Returns the repair for a bad `ConsumeQueueExt` file. Extension files are deleted only together with the queues, because the old entries
+/// would otherwise point to the extension data of new messages.
 fn extension_file_repair(store: &Store, layout: &Layout, options: &Options) -> Repair {
     let is_one = |role: &FileRole| *role == FileRole::Beside(AuxiliaryStore::QueueExtension);
     match options::most_common_file_size(store, layout, is_one) {
@@ -162,8 +163,8 @@ fn correct_negative_queue_offsets(
     with_property_crc: bool,
 ) -> Result<Vec<Edit>, ReadError> {
     let (mut next, mut edits) = (BTreeMap::new(), Vec::new());
-    records::scan_log(store, RecordDetail::Bytes, &mut |piece| {
-        let ScanItem::Record(record) = piece else {
+    records::scan_log(store, RecordDetail::Bytes, &mut |item| {
+        let ScanItem::Record(record) = item else {
             return Ok(());
         };
         let Some(topic) = record.topic.filter(|_| record.belongs_in_queue()) else {
@@ -173,14 +174,18 @@ fn correct_negative_queue_offsets(
         let next = next.entry(queue).or_insert(0i64);
         let stored_offset = record.stored.queue_offset;
         if stored_offset < 0 {
-            let mut now = record.bytes.to_vec();
-            let field = now.iter_mut().skip(usize_of(message::QUEUE_OFFSET_AT));
+            let mut corrected = record.bytes.to_vec();
+            let field = corrected
+                .iter_mut()
+                .skip(usize_of(message::QUEUE_OFFSET_AT));
             field
                 .zip(next.to_be_bytes())
                 .for_each(|(byte, to)| *byte = to);
-            if let Some(now) = record::restore_record(&now, record.offset, with_property_crc) {
+            if let Some(corrected) =
+                record::restore_record(&corrected, record.offset, with_property_crc)
+            {
                 let Location { file, offset, .. } = &record.place;
-                edits.extend(Edit::write_over(file, *offset, record.bytes, &now));
+                edits.extend(Edit::write_over(file, *offset, record.bytes, &corrected));
             }
         }
         *next = stored_offset.max(*next).saturating_add(1);

@@ -6,8 +6,8 @@
 //! | [`unqueued`] | scanned messages that end up in no queue, or at the wrong queue offset |
 //! | this one | hazards that the recovery steps and the files show directly |
 //!
-//! Truncation is reported by the verdict, and damage that recovery never reads by [`crate::rocketmq::check`]. Messages in files that
-//! recovery does not scan are not counted.
+//! Truncation is not a hazard: the verdict reports it. Damage that recovery never reads is reported by [`crate::rocketmq::check`]. Messages
+//! in files that recovery does not scan are not counted.
 
 pub(crate) mod unqueued;
 
@@ -30,41 +30,41 @@ use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::store::ReadError;
 use unqueued::{RecoveredQueues, UnqueuedMessages};
 
-/// Returns the hazards of a startup that got through `load()`. Findings in `found_at_load` that are hazards are marked in place.
+/// Returns the hazards of a startup whose `load()` succeeded. Those of the existing `load_findings` that are hazards are marked in place.
 pub(crate) fn find_hazards(
     broker: &StartupContext<'_>,
     end: &StartupEnd,
     skipped: &[SkippedMessages],
     index_lost: LostIndexEntries,
-    found_at_load: &mut [Finding],
+    load_findings: &mut [Finding],
 ) -> Result<Vec<Finding>, ReadError> {
-    let mut told = HazardCollector {
+    let mut collector = HazardCollector {
         broker,
         findings: Vec::new(),
     };
-    told.report_hang(end);
-    told.report_new_messages_held_back(end);
+    collector.report_hang(end);
+    collector.report_new_messages_held_back(end);
     for (reason, affected) in unqueued::find_unqueued(broker, end)?.into_findings() {
-        told.report_unqueued(reason, affected);
+        collector.report_unqueued(reason, affected);
     }
-    told.report_blank_queue_front();
-    told.report_queues_ahead_of_dledger();
-    told.report_destroyed_queues();
-    told.mark_log_gaps(found_at_load);
-    mark_other_log_hazards(found_at_load);
-    told.report_stale_records();
-    told.report_skipped_messages(skipped);
-    told.report_early_delivery();
-    told.report_delay_redelivery();
-    told.report_phantom_entries()?;
-    told.report_lost_index_entries(index_lost);
-    told.report_stuck_min_offset();
-    Ok(told.findings)
+    collector.report_leading_blank_entries();
+    collector.report_queues_ahead_of_dledger();
+    collector.report_destroyed_queues();
+    collector.mark_log_gaps(load_findings);
+    mark_dledger_and_compaction_hazards(load_findings);
+    collector.report_stale_records();
+    collector.report_skipped_messages(skipped);
+    collector.report_early_delivery();
+    collector.report_delay_redelivery();
+    collector.report_phantom_entries()?;
+    collector.report_lost_index_entries(index_lost);
+    collector.report_stuck_min_offset();
+    Ok(collector.findings)
 }
 
 /// Marks as hazards the problems that `load()` tolerated in DLedger's log and in compacted topics.
-fn mark_other_log_hazards(found_at_load: &mut [Finding]) {
-    for finding in found_at_load {
+fn mark_dledger_and_compaction_hazards(load_findings: &mut [Finding]) {
+    for finding in load_findings {
         let rule = match finding.id.as_str() {
             "dledger-short" => &rules::DLEDGER_COMMITTED,
             "compaction-passed-by" | "compaction-cut" => &rules::COMPACTION_LOADED,
@@ -84,11 +84,11 @@ struct HazardCollector<'b, 's> {
 }
 
 impl HazardCollector<'_, '_> {
-    /// Adds a hazard. It is linked to the last step of the first rule in `by` that fired.
+    /// Adds a hazard, and links it to the recovery step that causes it: the last step of the first rule in `causes` that was applied.
     fn report(
         &mut self,
         id: &str,
-        by: &[&'static Rule],
+        causes: &[&'static Rule],
         releases: Vec<SupportedRelease>,
         affected: Option<&AffectedMessages>,
         more: Facts,
@@ -108,7 +108,7 @@ impl HazardCollector<'_, '_> {
             places,
             ..Hazard::default()
         });
-        let step = by
+        let step = causes
             .iter()
             .find_map(|rule| Some((self.last_step(rule)?, *rule)));
         finding.depends_on = step.map(|(step, rule)| StepReference {
@@ -140,7 +140,7 @@ impl HazardCollector<'_, '_> {
         let (EndKind::Hangs, Some(rule)) = (end.kind, rule) else {
             return;
         };
-        // A DLedger node is only waiting for its role, which the verdict already explains.
+        // A DLedger node that seems to hang is only waiting to become master, and the verdict already explains that.
         if self.broker.dledger.is_some() {
             return;
         }
@@ -159,10 +159,10 @@ impl HazardCollector<'_, '_> {
     /// Reports that with `duplicationEnable` the running broker never advances `confirmOffset`, so new messages are not dispatched.
     fn report_new_messages_held_back(&mut self, end: &StartupEnd) {
         if self.broker.options.duplication_enable && end.kind == EndKind::Started {
-            let by = [&rules::SCAN_DUPLICATION, &rules::SCAN_UNCONFIRMED];
+            let causes = [&rules::SCAN_DUPLICATION, &rules::SCAN_UNCONFIRMED];
             self.report(
                 "hazard-new-held-back",
-                &by,
+                &causes,
                 all_releases(),
                 None,
                 Facts::new(),
@@ -174,12 +174,12 @@ impl HazardCollector<'_, '_> {
         let queues = affected.queues.len();
         let first = affected.queues.into_iter().next().unwrap_or_default();
         let facts = facts! { queues = queues, queue = Fact::queue(first) };
-        let (id, by, releases) = (reason.id(), reason.rules(), reason.releases());
-        self.report(id, &by, releases, Some(&affected.messages), facts);
+        let (id, causes, releases) = (reason.id(), reason.rules(), reason.releases());
+        self.report(id, &causes, releases, Some(&affected.messages), facts);
     }
 
     /// Reports queues that are rebuilt from the middle of the log. Their earlier entries are replaced by blank ones.
-    fn report_blank_queue_front(&mut self) {
+    fn report_leading_blank_entries(&mut self) {
         let log = &self.broker.log;
         let dispatched = &self.broker.observations.dispatched;
         let began = match self.broker.scan.mode {
@@ -198,7 +198,8 @@ impl HazardCollector<'_, '_> {
             return;
         }
         let filled = self.steps_of(&rules::DISPATCH_PRE_BLANK);
-        let filled = filled.filter_map(|step| Some((entry_count(step)?, step.facts.get("queue")?)));
+        let filled =
+            filled.filter_map(|step| Some((entry_count_of_step(step)?, step.facts.get("queue")?)));
         let filled: Vec<(u64, &Fact)> = filled.filter(|(units, _)| *units > 0).collect();
         let Some((_, queue)) = filled.first() else {
             return;
@@ -208,22 +209,23 @@ impl HazardCollector<'_, '_> {
             .fold(0u64, |sum, (units, _)| sum.saturating_add(*units));
         let mut facts = facts! { queues = filled.len(), units = units, start = began, min = min };
         facts.insert("queue".into(), (*queue).clone());
-        let by = [&rules::DISPATCH_PRE_BLANK];
-        self.report("hazard-front", &by, all_releases(), None, facts);
+        let causes = [&rules::DISPATCH_PRE_BLANK];
+        self.report("hazard-front", &causes, all_releases(), None, facts);
     }
 
-    /// Reports queue entries for messages that DLedger truncated. They will point into whatever is written there next.
+    /// Reports queue entries whose messages DLedger truncated. Such entries will point into the new messages that are written at those
+    /// offsets.
     fn report_queues_ahead_of_dledger(&mut self) {
         let (ahead, end) = (
             self.broker.queues.max_physic_offset(),
             self.broker.log.max_offset(),
         );
         if self.broker.dledger.is_some() && ahead > end {
-            let by = [&rules::DLEDGER_QUEUES_LEFT, &rules::DLEDGER_AGAIN];
+            let causes = [&rules::DLEDGER_QUEUES_LEFT, &rules::DLEDGER_AGAIN];
             let facts = facts! { ahead = ahead, end = end };
             self.report(
                 "dledger-ahead",
-                &by,
+                &causes,
                 releases_with_rule(&rules::DLEDGER_AGAIN),
                 None,
                 facts,
@@ -231,7 +233,8 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Reports that all queues are destroyed because there is no log. They restart at 0, so every committed offset is too high.
+    /// Reports that recovery deletes all queues because there is no commit log. The queues restart at 0, so every committed offset is too
+    /// high.
     fn report_destroyed_queues(&mut self) {
         if !self.broker.scan.no_log || self.last_step(&rules::NO_LOG).is_none() {
             return;
@@ -239,19 +242,25 @@ impl HazardCollector<'_, '_> {
         let entries = self.broker.queues.truncated_count();
         if entries > 0 {
             let facts = facts! { entries = entries };
-            let by = [&rules::NO_LOG];
-            self.report("hazard-queues-destroyed", &by, all_releases(), None, facts);
+            let causes = [&rules::NO_LOG];
+            self.report(
+                "hazard-queues-destroyed",
+                &causes,
+                all_releases(),
+                None,
+                facts,
+            );
         }
     }
 
     /// Marks gaps between log files as hazards. The broker scans the files in name order and does not check that they are contiguous.
-    fn mark_log_gaps(&mut self, found_at_load: &mut [Finding]) {
+    fn mark_log_gaps(&mut self, load_findings: &mut [Finding]) {
         let step = self.last_step(&rules::SCAN_NEXT_FILE);
         let depends_on = step.map(|step| StepReference {
             step: step.number,
             rule: step.rule.clone(),
         });
-        for hole in found_at_load
+        for hole in load_findings
             .iter_mut()
             .filter(|finding| finding.id == "log-hole")
         {
@@ -263,15 +272,16 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Reports intact records whose `physicalOffset` is not their real offset. Most are stale data, which the broker does not check for.
+    /// Reports intact records whose `physicalOffset` is not their real offset. Most are leftovers of an earlier truncation, which the
+    /// broker accepts because it does not check that field.
     fn report_stale_records(&mut self) {
         let affected = &self.broker.scan.misplaced;
         if affected.messages > 0 {
             let affected = affected.clone();
-            let by = [&rules::SCAN_ACCEPTED];
+            let causes = [&rules::SCAN_ACCEPTED];
             self.report(
                 "hazard-strangers",
-                &by,
+                &causes,
                 all_releases(),
                 Some(&affected),
                 Facts::new(),
@@ -287,10 +297,10 @@ impl HazardCollector<'_, '_> {
                 last: range.to,
                 places: vec![range.place.clone()],
             };
-            let by = [&rules::CHECK_BLANK];
+            let causes = [&rules::CHECK_BLANK];
             self.report(
                 "hazard-skipped",
-                &by,
+                &causes,
                 all_releases(),
                 Some(&affected),
                 facts! { path = &range.place.file },
@@ -298,19 +308,20 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Reports delayed messages that become due immediately. 4.9.2 to 4.9.8 read the delay levels only after recovery has dispatched them.
+    /// Reports delayed messages that become due immediately. Releases 4.9.2 to 4.9.8 load the delay levels only after recovery, so the
+    /// queue entries that recovery rebuilds have no delay.
     fn report_early_delivery(&mut self) {
         let affected = &self.broker.observations.due_at_once;
         if affected.messages > 0 {
             let affected = affected.clone();
-            let by = [&rules::DISPATCH_QUEUED];
+            let causes = [&rules::DISPATCH_QUEUED];
             let releases = releases_where(|release| {
                 release.policy().delay_levels
                     == crate::rocketmq::release::DelayLevelsLoadPhase::AfterRecovery
             });
             self.report(
                 "hazard-delivery-time",
-                &by,
+                &causes,
                 releases,
                 Some(&affected),
                 Facts::new(),
@@ -330,18 +341,19 @@ impl HazardCollector<'_, '_> {
             sum.saturating_add(num::pos_of(max.saturating_sub(queue.min_offset_in_queue())))
         });
         if messages > 0 {
-            let by = [&rules::DELAY_OFFSETS_BAK, &rules::FIRST_DELAY_OFFSETS_BAK];
+            let causes = [&rules::DELAY_OFFSETS_BAK, &rules::FIRST_DELAY_OFFSETS_BAK];
             let releases =
-                releases_where(|release| by.iter().any(|rule| rule.is_in(release.number())));
+                releases_where(|release| causes.iter().any(|rule| rule.is_in(release.number())));
             let facts = facts! { messages = messages };
-            self.report("hazard-delivered-again", &by, releases, None, facts);
-            if let Some(told) = self.findings.last_mut() {
-                told.place = Some(Location::whole(&layout::delay_offset_file(), 0));
+            self.report("hazard-delivered-again", &causes, releases, None, facts);
+            if let Some(finding) = self.findings.last_mut() {
+                finding.place = Some(Location::whole(&layout::delay_offset_file(), 0));
             }
         }
     }
 
-    /// Reports phantom entries. The broker keeps the first entry of a queue's last file without checking its size, even if it is zeros.
+    /// Reports phantom entries: queue entries that point to no message. They remain because the broker keeps the first entry of a queue's
+    /// last file without checking its size, even if it is all zeros.
     fn report_phantom_entries(&mut self) -> Result<(), ReadError> {
         let mut queues = RecoveredQueues::new(self.broker);
         let (mut units, mut first) = (0u64, None);
@@ -368,10 +380,10 @@ impl HazardCollector<'_, '_> {
             return Ok(());
         };
         let facts = facts! { units = units, queue = Fact::queue(queue) };
-        let by = [&rules::LOGIC_FIRST_KEPT, &rules::QUEUE_CUT];
-        self.report("hazard-phantom", &by, all_releases(), None, facts);
-        if let Some(told) = self.findings.last_mut() {
-            told.place = Some(place);
+        let causes = [&rules::LOGIC_FIRST_KEPT, &rules::QUEUE_CUT];
+        self.report("hazard-phantom", &causes, all_releases(), None, facts);
+        if let Some(finding) = self.findings.last_mut() {
+            finding.place = Some(place);
         }
         Ok(())
     }
@@ -390,14 +402,14 @@ impl HazardCollector<'_, '_> {
             first = first,
             last = last,
         };
-        let by = [&rules::INDEX_DESTROYED];
-        self.report("hazard-index-lost", &by, all_releases(), None, facts);
-        if let Some(told) = self.findings.last_mut() {
-            told.place = places.into_iter().next();
+        let causes = [&rules::INDEX_DESTROYED];
+        self.report("hazard-index-lost", &causes, all_releases(), None, facts);
+        if let Some(finding) = self.findings.last_mut() {
+            finding.place = places.into_iter().next();
         }
     }
 
-    /// Reports queues whose minimum offset is not corrected, because no entry of their first file reaches the start of the log.
+    /// Reports queues whose minimum offset the broker fails to correct, because all entries of their first file point to deleted log files.
     fn report_stuck_min_offset(&mut self) {
         let stuck: Vec<&Step> = self.steps_of(&rules::MIN_OFFSET_NONE).collect();
         let Some(first) = stuck.first() else {
@@ -415,13 +427,13 @@ impl HazardCollector<'_, '_> {
             None,
             facts,
         );
-        if let Some(told) = self.findings.last_mut() {
-            told.severity = Severity::Info;
+        if let Some(finding) = self.findings.last_mut() {
+            finding.severity = Severity::Info;
         }
     }
 }
 
-fn entry_count(step: &Step) -> Option<u64> {
+fn entry_count_of_step(step: &Step) -> Option<u64> {
     u64::try_from(step.facts.get("units")?.as_number()?).ok()
 }
 
@@ -434,9 +446,9 @@ fn all_releases() -> Vec<SupportedRelease> {
     SupportedRelease::PROVED.to_vec()
 }
 
-fn releases_where(does: impl Fn(SupportedRelease) -> bool) -> Vec<SupportedRelease> {
+fn releases_where(predicate: impl Fn(SupportedRelease) -> bool) -> Vec<SupportedRelease> {
     let release = SupportedRelease::PROVED.iter().copied();
-    release.filter(|release| does(*release)).collect()
+    release.filter(|release| predicate(*release)).collect()
 }
 
 fn releases_with_rule(rule: &Rule) -> Vec<SupportedRelease> {

@@ -26,9 +26,9 @@ use std::ops::Range;
 /// The reason why a message is missing from its queue, or is at the wrong queue offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum UnqueuedReason {
-    /// The message is the first after the end of the queues, which dispatch skips after a clean shutdown.
+    /// The message is the first one after the last queued message. After a clean shutdown, dispatch skips exactly this message.
     LeftOut,
-    /// The message is after the end of the queues, and this release dispatches nothing after a clean shutdown.
+    /// The message follows the last queued message, and this release dispatches nothing after a clean shutdown.
     LagStays,
     /// Another queue reaches further into the log, and dispatch resumes only after the furthest queue.
     OtherQueueAhead,
@@ -62,7 +62,7 @@ impl UnqueuedReason {
         }
     }
 
-    /// Returns the rules that can cause this, the most likely first.
+    /// Returns the recovery rules that can leave a message unqueued for this reason, the most likely first.
     pub fn rules(self) -> Vec<&'static Rule> {
         match self {
             Self::LeftOut => vec![&rules::SCAN_BEHIND_QUEUES, &rules::REPUT_FROM_CONFIRM],
@@ -91,7 +91,7 @@ impl UnqueuedReason {
         }
     }
 
-    /// Returns the tested releases in which this can happen.
+    /// Returns the tested releases in which a message can be unqueued for this reason.
     pub fn releases(self) -> Vec<SupportedRelease> {
         match self {
             Self::LeftOut => releases_where(|known| {
@@ -113,7 +113,7 @@ impl UnqueuedReason {
     }
 }
 
-/// The messages that are affected for one reason, and their queues.
+/// The messages that are unqueued for one [`UnqueuedReason`], and their queues.
 #[derive(Default)]
 pub struct UnqueuedMessages {
     pub messages: AffectedMessages,
@@ -125,7 +125,7 @@ pub struct UnqueuedMessages {
 pub struct UnqueuedByReason(BTreeMap<UnqueuedReason, UnqueuedMessages>);
 
 impl UnqueuedByReason {
-    /// Returns the groups, each of which becomes one finding.
+    /// Returns each reason with its messages. The caller reports one finding for each.
     pub fn into_findings(self) -> impl Iterator<Item = (UnqueuedReason, UnqueuedMessages)> {
         self.0.into_iter()
     }
@@ -137,10 +137,10 @@ impl UnqueuedByReason {
         offset: i64,
         place: impl FnOnce() -> Location,
     ) {
-        let found = self.0.entry(reason).or_default();
-        found.messages.add(offset, place);
-        if !found.queues.contains(queue) {
-            found.queues.insert(queue.to_owned());
+        let group = self.0.entry(reason).or_default();
+        group.messages.add(offset, place);
+        if !group.queues.contains(queue) {
+            group.queues.insert(queue.to_owned());
         }
     }
 }
@@ -159,16 +159,16 @@ pub fn find_unqueued(
     broker: &StartupContext<'_>,
     end: &StartupEnd,
 ) -> Result<UnqueuedByReason, ReadError> {
-    let mut found = UnqueuedByReason::default();
+    let mut unqueued = UnqueuedByReason::default();
     let scan = &broker.scan;
     let (Some(first), Some(to)) = (scan.files.first(), scan.end()) else {
-        return Ok(found);
+        return Ok(unqueued);
     };
     let mut queues = RecoveredQueues::new(broker);
     let scanned = first.from..to;
-    // DLedger's scan decodes no messages, so it has no set to compare.
+    // DLedger's recovery scan decodes no messages, so it has no digest of the expected queue entries, and this shortcut does not apply.
     if broker.dledger.is_none() && queues.entries_pointing_into(&scanned)? == scan.to_be_queued {
-        return Ok(found);
+        return Ok(unqueued);
     }
     // For each queue, the missing or misplaced message with the highest queue offset.
     let mut furthest: BTreeMap<String, (i64, i64, Location)> = BTreeMap::new();
@@ -180,7 +180,7 @@ pub fn find_unqueued(
             EntryMatch::Nowhere => unqueued_reason(broker, end, message.offset),
         };
         let queue = format!("{}/{}", message.topic, request.queue_id);
-        found.add(reason, &queue, message.offset, || message.place.clone());
+        unqueued.add(reason, &queue, message.offset, || message.place.clone());
         let last = (request.queue_offset, message.offset, message.place);
         furthest
             .entry(queue)
@@ -198,11 +198,11 @@ pub fn find_unqueued(
             let key = key.map_or_else(String::new, |(topic, id)| format!("{topic}-{id}"));
             let next = broker.topic_queue_table.get(&key).copied().unwrap_or(0);
             if next <= queue_offset {
-                found.add(UnqueuedReason::OffsetAgain, &queue, offset, || place);
+                unqueued.add(UnqueuedReason::OffsetAgain, &queue, offset, || place);
             }
         }
     }
-    Ok(found)
+    Ok(unqueued)
 }
 
 fn unqueued_reason(broker: &StartupContext<'_>, end: &StartupEnd, offset: i64) -> UnqueuedReason {
@@ -266,7 +266,7 @@ fn for_each_scanned_message(
                     at = end;
                     continue;
                 }
-                // The scan accepted these bytes, so this happens only when a rule is disabled.
+                // The recovery scan accepted these bytes, so they can fail the check here only if that scan ran with a rule disabled.
                 Ok(_) => break,
             };
             let length = pos_of(i64::from(request.msg_size));
@@ -317,15 +317,15 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
         }
     }
 
-    /// Returns the set of entries that point into a range of the log.
+    /// Returns a digest of the queue entries that point into a range of the log.
     fn entries_pointing_into(&mut self, log: &Range<i64>) -> Result<QueueEntryDigest, ReadError> {
-        let mut found = QueueEntryDigest::default();
+        let mut digest = QueueEntryDigest::default();
         for no in 0..self.broker.queues.len() {
             let (begin, end) = self.entry_range(no);
             let Some(queue) = self.broker.queues.get(no) else {
                 continue;
             };
-            let of_queue = QueueEntryDigest::queue_hash(queue.key.topic.as_bytes(), queue.key.id);
+            let queue_hash = QueueEntryDigest::queue_hash(queue.key.topic.as_bytes(), queue.key.id);
             let known = queue.count_known_at_or_after(log.start, &self.broker.disk);
             let mut next = match begin.saturating_add(known) == end {
                 true => begin,
@@ -339,7 +339,7 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
                     && let Some(front) = queue.summary_below(log.end, file.file, &self.broker.disk)
                     && next.saturating_add(front.units.into()) <= end.min(file_end)
                 {
-                    found.merge(front.places);
+                    digest.merge(front.places);
                     next = next.saturating_add(front.units.into());
                 }
                 let mut units = UnitReader::new(self.broker.disk.reader(file.file));
@@ -352,13 +352,13 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
                         break 'files;
                     }
                     if unit.size > 0 && unit != Unit::BLANK {
-                        found.add(of_queue, next, unit.offset);
+                        digest.add(queue_hash, next, unit.offset);
                     }
                     next = next.saturating_add(1);
                 }
             }
         }
-        Ok(found)
+        Ok(digest)
     }
 
     /// Returns the first entry of the last file of queue `no`, if that file has one.
@@ -440,7 +440,7 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
             let wrote = i64::from(file.wrote.max(0));
             (file.from..file.from.saturating_add(wrote)).contains(&at)
         };
-        // The entry is usually in the file that its number implies.
+        // Try first the file that would hold the entry if all files were contiguous, which is the usual case.
         let begin = files.first().map_or(0, |file| file.from);
         let likely = java_div(
             at.wrapping_sub(begin),

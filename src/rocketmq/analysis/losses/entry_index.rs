@@ -19,10 +19,10 @@ pub struct EntryIndex<'s> {
     /// The file that was read last.
     window: Option<(usize, ReadWindow<'s>)>,
     /// The number after the last entry that was found. A caller that follows the log usually wants that entry next.
-    likely: i64,
+    next_expected: i64,
     /// The highest log offset at which an entry's message ends.
     pub furthest: i64,
-    beside: usize,
+    queue_count: usize,
 }
 
 struct QueueFile<'s> {
@@ -46,7 +46,7 @@ impl<'s> EntryIndex<'s> {
     /// Creates an empty index. `queues` is the number of queues that are read at the same time, which limits the read buffer.
     pub fn with_queue_count(queues: usize) -> Self {
         Self {
-            beside: queues,
+            queue_count: queues,
             ..Self::default()
         }
     }
@@ -104,9 +104,9 @@ impl<'s> EntryIndex<'s> {
         self.furthest = self.furthest.max(unit.end());
         let next = number.saturating_add(1);
         match self.ascending_runs.last_mut() {
-            Some(rise) if rise.numbers.end == number && rise.last < unit.offset => {
-                rise.numbers.end = next;
-                rise.last = unit.offset;
+            Some(run) if run.numbers.end == number && run.last < unit.offset => {
+                run.numbers.end = next;
+                run.last = unit.offset;
             }
             _ => self.ascending_runs.push(AscendingRun {
                 numbers: number..next,
@@ -121,32 +121,31 @@ impl<'s> EntryIndex<'s> {
         let first = self
             .ascending_runs
             .first()
-            .map_or(0, |rise| rise.numbers.start);
-        let end = self
-            .ascending_runs
-            .last()
-            .map_or(0, |rise| rise.numbers.end);
+            .map_or(0, |run| run.numbers.start);
+        let end = self.ascending_runs.last().map_or(0, |run| run.numbers.end);
         first..end
     }
 
     /// Returns the numbers of the indexed entries, as one range for each ascending run.
     pub fn runs(&self) -> impl Iterator<Item = Range<i64>> {
-        self.ascending_runs.iter().map(|rise| rise.numbers.clone())
+        self.ascending_runs.iter().map(|run| run.numbers.clone())
     }
 
     /// Returns the number of the entry that points to a log offset.
     pub fn number_of(&mut self, offset: i64) -> Result<Option<i64>, ReadError> {
-        let near = |rise: &AscendingRun| rise.first <= offset && offset <= rise.last;
+        let near = |run: &AscendingRun| run.first <= offset && offset <= run.last;
         for at in 0..self.ascending_runs.len() {
-            let Some(rise) = self.ascending_runs.get(at).filter(|rise| near(rise)) else {
+            let Some(run) = self.ascending_runs.get(at).filter(|run| near(run)) else {
                 continue;
             };
-            let mut numbers = rise.numbers.clone();
-            if numbers.contains(&self.likely) && self.points_to(self.likely, offset)? {
-                return Ok(Some(self.remember_hit(self.likely)));
+            let mut numbers = run.numbers.clone();
+            if numbers.contains(&self.next_expected)
+                && self.points_to(self.next_expected, offset)?
+            {
+                return Ok(Some(self.remember_hit(self.next_expected)));
             }
             while numbers.start < numbers.end {
-                // A file name can make the numbers negative. `midpoint` would then round up, and the loop would never end.
+                // A damaged file name can make the entry numbers negative. `midpoint` would then round up, and the loop would never end.
                 let half = numbers.end.abs_diff(numbers.start) / 2;
                 let middle = numbers.start.saturating_add_unsigned(half);
                 match self.entry(middle)?.map(|unit| unit.offset) {
@@ -160,7 +159,7 @@ impl<'s> EntryIndex<'s> {
     }
 
     fn remember_hit(&mut self, number: i64) -> i64 {
-        self.likely = number.saturating_add(1);
+        self.next_expected = number.saturating_add(1);
         number
     }
 
@@ -179,7 +178,7 @@ impl<'s> EntryIndex<'s> {
         let Some(file) = self.files.get(which) else {
             return Ok(None);
         };
-        let open = || (which, ReadWindow::one_of_many(file.data, self.beside));
+        let open = || (which, ReadWindow::one_of_many(file.data, self.queue_count));
         let window = self.window.get_or_insert_with(open);
         if window.0 != which {
             *window = open();

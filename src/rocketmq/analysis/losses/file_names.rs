@@ -7,8 +7,8 @@ use crate::recovery::edit::Edit;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
-/// Returns the edits that rename each such file to the offset that its messages store. A file is renamed only if the new name is free
-/// and makes it adjacent to another file.
+/// Returns the edits that rename each misnamed log file to the offset that its messages store. A file is renamed only if the new name is
+/// free and makes it adjacent to another file.
 pub(crate) fn rename_misnamed_files(store: &Store) -> Result<Vec<Edit>, ReadError> {
     let layout = Layout::of(store);
     let log: Vec<(Option<i64>, i64, &StorePath)> = layout
@@ -18,7 +18,7 @@ pub(crate) fn rename_misnamed_files(store: &Store) -> Result<Vec<Edit>, ReadErro
             _ => None,
         })
         .collect();
-    let joins = |start: i64, length: i64| {
+    let is_adjacent = |start: i64, length: i64| {
         log.iter().any(|(other, other_length, _)| {
             other.is_some_and(|other| {
                 other.saturating_add(*other_length) == start
@@ -28,16 +28,16 @@ pub(crate) fn rename_misnamed_files(store: &Store) -> Result<Vec<Edit>, ReadErro
     };
     let mut edits = Vec::new();
     for (named, length, path) in &log {
-        // A file that is already adjacent to another one need not be read.
-        if named.is_some_and(|start| joins(start, *length)) {
+        // If the name already makes the file adjacent to another one, it is right, and the file need not be read.
+        if named.is_some_and(|start| is_adjacent(start, *length)) {
             continue;
         }
         let Some(file) = store.get(path) else {
             continue;
         };
-        let stored_start =
-            start_from_messages(&**file, path).map_err(|error| error.in_file(path.as_str()))?;
-        let Some(start) = stored_start.filter(|start| joins(*start, *length)) else {
+        let stored_start = start_offset_from_messages(&**file, path)
+            .map_err(|error| error.in_file(path.as_str()))?;
+        let Some(start) = stored_start.filter(|start| is_adjacent(*start, *length)) else {
             continue;
         };
         let to = layout::commit_log_dir().join(&layout::file_name(start));
@@ -52,7 +52,10 @@ pub(crate) fn rename_misnamed_files(store: &Store) -> Result<Vec<Edit>, ReadErro
 }
 
 /// Returns the log offset of a file according to its first two messages. Both must agree, because one alone may be corrupt.
-fn start_from_messages(file: &dyn ReadAt, path: &StorePath) -> Result<Option<i64>, ReadError> {
+fn start_offset_from_messages(
+    file: &dyn ReadAt,
+    path: &StorePath,
+) -> Result<Option<i64>, ReadError> {
     let mut window = ReadWindow::for_point_reads(file);
     let Some(first) = records::read_record_at(&mut window, path, 0, 0)? else {
         return Ok(None);

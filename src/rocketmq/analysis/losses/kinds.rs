@@ -1,8 +1,8 @@
 //! Decides whether a lost record is a user message, the broker's bookkeeping or a rolled-back transaction.
 //!
-//! A delayed, timer or transactional message is stored in a staging topic first and under its real topic later, with the same
-//! `UNIQ_KEY`. Only the last stored form counts as the user's message. A lost staged record therefore waits here until a later form,
-//! a decision or the end of the log is seen.
+//! A delayed, timer or transactional message is stored in a staging topic first and under its real topic later, with the same `UNIQ_KEY`.
+//! Only the last stored form counts as the user's message. A lost record of a staging topic is therefore not classified until the scan
+//! reaches a later form, the transaction's op record or the end of the log.
 
 use super::records::Record;
 use crate::recovery::result::losses::{Loss, LossKind};
@@ -14,13 +14,15 @@ use std::hash::BuildHasher;
 
 /// Assigns a kind to each lost record and passes it to a visitor.
 pub(super) struct LossClassifier<'v> {
-    /// Lost staged messages by `UNIQ_KEY`, and whether each is a retry.
+    /// Lost messages of staging topics that are not classified yet, by `UNIQ_KEY`. The flag is true if the real topic is a retry topic.
     staged: BTreeMap<String, (Loss, bool)>,
     /// The `UNIQ_KEY` of each lost half message, by its queue offset.
     halves: BTreeMap<i64, String>,
-    /// Queue offsets of half messages that an op record lists, from the first damage on.
+    /// The queue offsets of the half messages that op records mark as committed or rolled back. Op records before the first damage are not
+    /// read.
     decided: BTreeSet<i64>,
-    /// Hashes of the `UNIQ_KEY`s that have a user row. Hashes take a fraction of the memory that the keys would.
+    /// Hashes of the `UNIQ_KEY`s that were already reported as lost user messages. Hashes take a fraction of the memory that the keys
+    /// would.
     listed: HashSet<u64, FixedState>,
     /// For each queue of the schedule topic, the offset up to which the broker has delivered it.
     delivered: BTreeMap<i32, i64>,
@@ -45,7 +47,8 @@ impl<'v> LossClassifier<'v> {
         !self.halves.is_empty()
     }
 
-    /// Must be called for every record in log order, before [`Self::add`] is called for it.
+    /// Reports a pending staged message as internal if `record` is a later form of it. Must be called for every record in log order, before
+    /// [`Self::add`] is called for that record.
     pub fn observe(&mut self, record: &Record<'_>) {
         if self.staged.is_empty() {
             return;
@@ -56,8 +59,8 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Takes the body of an op record. The broker stores a committed message before that record, so a half message that still waits
-    /// here was rolled back.
+    /// Processes the body of an op record, which lists the half messages of decided transactions. The broker stores a committed message
+    /// before its op record, so a listed half message that is still pending here was rolled back.
     pub fn observe_decisions(&mut self, body: &[u8]) {
         for offset in topics::decided_offsets(body) {
             self.decided.insert(offset);
@@ -68,7 +71,8 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Takes a lost message. `properties` are empty if its record is destroyed.
+    /// Classifies and reports a lost message, or keeps it pending if it is in a staging topic. `properties` are empty if its record is
+    /// destroyed.
     pub fn add(&mut self, loss: Loss, properties: &[u8]) {
         if !topics::is_staging(&loss.topic) {
             return match topics::is_internal(&loss.topic) {
@@ -112,7 +116,8 @@ impl<'v> LossClassifier<'v> {
             .insert(key, (loss, topics::is_retry(&real_topic)));
     }
 
-    /// Reports the staged messages that have no later form: they were still pending.
+    /// Reports the lost messages of staging topics that have no later form in the log. They had not been delivered, so they count as user
+    /// messages.
     pub fn end_of_log(&mut self) {
         let mut pending: Vec<_> = std::mem::take(&mut self.staged).into_values().collect();
         pending.sort_by_key(|(loss, _)| loss.physical_offset);
@@ -139,7 +144,8 @@ impl<'v> LossClassifier<'v> {
     }
 
     fn emit(&mut self, loss: Loss, kind: LossKind) {
-        // An intact record of the transaction check or of a delivered delay is no loss to anybody. A destroyed one needs a filler.
+        // Leave out intact non-user records of the transaction and schedule topics, because nobody needs them any more. A destroyed one is
+        // reported, because a repair must write a filler record in its place.
         let is_spent = [topics::HALF, topics::OP, topics::SCHEDULE].contains(&loss.topic.as_str());
         if kind == LossKind::User || !is_spent || !loss.readable {
             (self.visit)(loss.with_kind(kind));

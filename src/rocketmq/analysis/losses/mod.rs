@@ -45,7 +45,7 @@ use recovered_log::RecoveredLog;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-/// Progress is reported after this many bytes.
+/// The number of bytes read between two progress reports.
 const PROGRESS_INTERVAL_BYTES: u64 = 8 << 20;
 
 /// Passes each lost message to `visit`. `original` is the input store, and `started` is a recovery of it or of an edited copy. A recovery
@@ -68,11 +68,11 @@ pub fn losses(
 pub(crate) struct QueueDefects {
     /// Entries that point to something that cannot be decoded.
     pub blocking: u64,
-    /// The part of `blocking` that the transaction check reads.
+    /// The number of `blocking` entries that are in the half and op topics, which the broker's transaction check reads.
     pub blocking_transactions: u64,
-    /// Entries of user topics that point to a filler.
+    /// Entries of user topics that point to a filler: a record that a repair wrote in place of a destroyed message.
     pub fillers: u64,
-    /// User messages that have another queue offset than before.
+    /// User messages whose queue offset recovery has changed.
     pub shifted: u64,
     pub internal_shifted: u64,
 }
@@ -133,30 +133,30 @@ pub(crate) fn scan_losses(
             end.max(start.saturating_add(long_of(written)))
         });
     let mut queues = open_queues(original, &ready, &written, log_end)?;
-    let mut account = LossFinder {
+    let mut finder = LossFinder {
         log_start: records::commit_log_files(original)
             .first()
             .map_or(0, |(start, _)| *start),
         log_end,
         corrupt: CorruptRanges::default(),
         served: RecoveredLog::new(original, &ready),
-        elsewhere: SpecialQueues::detect(&Layout::of(original), options),
-        reach: i64::from(options.mapped_file_size_commit_log),
+        special_queues: SpecialQueues::detect(&Layout::of(original), options),
+        max_overshoot: i64::from(options.mapped_file_size_commit_log),
         undelivered: memory.map(|memory| &memory.undelivered),
         defects: QueueDefects::default(),
         kinds: LossClassifier::new(config::delay_offsets(original, options.release)?, visit),
     };
     let (mut files_end, mut read) = (0, 0u64);
     let of = started.outcome.ledger.total.bytes;
-    records::scan_log(original, RecordDetail::Fields, &mut |piece| {
-        match piece {
+    records::scan_log(original, RecordDetail::Fields, &mut |item| {
+        match item {
             ScanItem::Corrupt(range) => {
                 files_end = range.start;
-                account.corrupt.add(range);
+                finder.corrupt.add(range);
             }
             ScanItem::Record(record) => {
-                account.read_decisions(original, &record)?;
-                account.check_record(&mut queues, &record)?;
+                finder.read_transaction_decisions(original, &record)?;
+                finder.check_record(&mut queues, &record)?;
                 read = read.saturating_add(record.place.length);
                 if read % PROGRESS_INTERVAL_BYTES < record.place.length {
                     progress(Progress {
@@ -168,17 +168,17 @@ pub(crate) fn scan_losses(
         }
         Ok(())
     })?;
-    account.kinds.end_of_log();
+    finder.kinds.end_of_log();
     let furthest = queues.furthest();
     for no in 0..queues.len() {
-        let log_goes_to = furthest.excluding(no).max(files_end);
+        let known_log_end = furthest.excluding(no).max(files_end);
         if let Some(queue) = queues.get(no) {
-            account.report_missing_records(queue, log_goes_to)?;
+            finder.report_missing_records(queue, known_log_end)?;
             let begins = memory.and_then(|memory| memory.min_offset_of(&queue.key));
-            account.inspect_other_entries(queue, begins)?;
+            finder.count_defective_entries(queue, begins)?;
         }
     }
-    Ok(account.defects)
+    Ok(finder.defects)
 }
 
 /// An intact record whose stored queue or queue offset contradicts the other evidence. Rebuilding the queues would use the wrong value.
@@ -190,7 +190,8 @@ pub struct MisplacedRecord {
     pub queue_offset: i64,
 }
 
-/// Returns the misplaced records whose neighbours in the queue are correct. If a neighbour differs too, it is the queue that has shifted.
+/// Returns the misplaced records whose neighbours in the queue are correct. If a neighbour also has an unexpected queue offset, the records
+/// are right and the queue's entries have shifted.
 pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
     let none_ready = Store::new(original.name());
     let mut queues = open_queues(original, &none_ready, &BTreeMap::new(), 0)?;
@@ -199,8 +200,8 @@ pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
         .map_or(0, |(start, _)| *start);
     let mut corrupt = CorruptRanges::default();
     let mut misplaced: Vec<MisplacedRecord> = Vec::new();
-    records::scan_log(original, RecordDetail::Fields, &mut |piece| {
-        let record = match piece {
+    records::scan_log(original, RecordDetail::Fields, &mut |item| {
+        let record = match item {
             ScanItem::Corrupt(range) => {
                 corrupt.add(range);
                 return Ok(());
@@ -296,9 +297,10 @@ struct LossFinder<'a, 's> {
     log_end: i64,
     corrupt: CorruptRanges,
     served: RecoveredLog<'s>,
-    elsewhere: SpecialQueues,
-    /// How far past the known log an entry may point, which allows for one lost file. An entry that points further is itself corrupt.
-    reach: i64,
+    special_queues: SpecialQueues,
+    /// The size of one log file. A queue entry may point this far past the known log, because the last file may be lost. An entry that
+    /// points further is itself corrupt.
+    max_overshoot: i64,
     /// The log offsets of the messages that the timer wheel never delivers.
     undelivered: Option<&'a BTreeSet<i64>>,
     defects: QueueDefects,
@@ -330,7 +332,7 @@ impl<'s> LossFinder<'_, 's> {
             return Ok(());
         }
         let number = queue.ready.number_of(record.offset)?;
-        let is_reached = self.elsewhere.is_unsimulated(&queue.key.topic) || number.is_some();
+        let is_reached = self.special_queues.is_unsimulated(&queue.key.topic) || number.is_some();
         let is_before_end = record.end() <= self.log_end;
         let undelivered = self.undelivered;
         let is_delivered = undelivered.is_none_or(|lost| !lost.contains(&record.offset));
@@ -346,7 +348,8 @@ impl<'s> LossFinder<'_, 's> {
             {
                 queue.verify_entry(number, record.size)?;
             }
-            // Groups have committed offsets by the old queue, even where that differs from what the record says.
+            // Committed offsets refer to entry numbers in the input queue, so the message has shifted only if its entry number has changed
+            // too.
             if number.is_some_and(|number| number != offset)
                 && queue.original.number_of(record.offset)? != number
             {
@@ -382,8 +385,13 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Reads the body of an op record if it may decide a lost half message. The scan itself passes on no bodies.
-    fn read_decisions(&mut self, original: &Store, record: &Record<'_>) -> Result<(), ReadError> {
+    /// Reads the body of an op record if it may commit or roll back a lost half message. The log scan does not provide bodies, so this
+    /// needs a separate read.
+    fn read_transaction_decisions(
+        &mut self,
+        original: &Store,
+        record: &Record<'_>,
+    ) -> Result<(), ReadError> {
         let may_matter = || {
             self.kinds.waits_for_decisions()
                 || self.corrupt.bytes_between(self.log_start, record.offset) > 0
@@ -407,18 +415,19 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Reports the lost messages of a queue that have no record in the log: before, between and after the runs that do.
+    /// Reports the lost messages of a queue that have no record in the log. They are in the gaps before, between and after the runs of
+    /// messages that have a record.
     fn report_missing_records(
         &mut self,
         queue: &mut QueueEvidence<'s>,
-        log_goes_to: i64,
+        known_log_end: i64,
     ) -> Result<(), ReadError> {
         let runs = std::mem::take(&mut queue.runs);
         // The queue offset and the log end of the last known message. If the front of the log is deleted, the queue's start is unknown.
         let mut last_known = (self.log_start == 0).then_some((-1, 0));
         let mut before = None;
         for next in runs.iter().map(Some).chain([None]) {
-            self.report_entries_between(queue, before, next, log_goes_to, &mut last_known)?;
+            self.report_orphaned_entries(queue, before, next, known_log_end, &mut last_known)?;
             if let Some(next) = next {
                 self.report_offset_gap(queue, last_known, next.offsets.start, next.first)?;
                 last_known = Some((next.offsets.end.saturating_sub(1), next.end));
@@ -428,35 +437,38 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Reports the input entries between two runs of messages that point to where the log has no record.
-    fn report_entries_between(
+    /// Reports as lost the entries of the input queue that are between two runs of messages and point to a part of the log without a
+    /// record.
+    fn report_orphaned_entries(
         &mut self,
         queue: &mut QueueEvidence<'s>,
         before: Option<&MessageRun>,
         next: Option<&MessageRun>,
-        mut log_goes_to: i64,
+        mut known_log_end: i64,
         last_known: &mut Option<(i64, i64)>,
     ) -> Result<(), ReadError> {
         let (numbers, shift) = queue.numbers_between(before, next)?;
         let mut last = before.map_or(-1, |before| before.last);
-        // File names can imply huge gaps, so visit only the entries that exist.
+        // A damaged file name can imply a huge range of entry numbers, so visit only the entries that exist.
         let inside = |run: Range<i64>| run.start.max(numbers.start)..run.end.min(numbers.end);
         let runs: Vec<Range<i64>> = queue.original.runs().map(inside).collect();
         for number in runs.into_iter().flatten() {
             let Some(unit) = queue.original.entry(number)? else {
                 continue;
             };
-            let end = next.map_or(log_goes_to.saturating_add(self.reach), |next| next.first);
+            let end = next.map_or(known_log_end.saturating_add(self.max_overshoot), |next| {
+                next.first
+            });
             let fits = |offset: i64| last < offset && offset < end;
             let after = queue.original.entry(number.saturating_add(1))?;
-            // An entry is corrupt if it points past the entry that follows it.
+            // An entry is corrupt if its log offset is not lower than that of the next entry.
             let is_too_far =
                 after.is_some_and(|after| fits(after.offset) && after.offset <= unit.offset);
             if !fits(unit.offset) || is_too_far {
                 continue;
             }
             last = unit.offset;
-            log_goes_to = log_goes_to.max(unit.end());
+            known_log_end = known_log_end.max(unit.end());
             let offset = number.saturating_add(shift);
             let is_cleaned = unit.offset < self.log_start;
             if !is_cleaned && !self.corrupt.contains(unit.offset) {
@@ -492,8 +504,9 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Counts the entries that point into the log but not to an intact message. `begins` is the first offset that the broker serves.
-    fn inspect_other_entries(
+    /// Counts the recovered entries that point to undecodable bytes or to a filler record. `begins` is the first queue offset that the
+    /// broker serves.
+    fn count_defective_entries(
         &mut self,
         queue: &mut QueueEvidence<'s>,
         begins: Option<i64>,
@@ -536,7 +549,7 @@ impl<'s> LossFinder<'_, 's> {
         let Some((last, end)) = last_known else {
             return Ok(());
         };
-        // If the corrupt ranges are too small for that many messages, it is the queue offset that is corrupt.
+        // If the corrupt ranges are too small to hold that many messages, nothing is missing: the gap comes from a corrupt queue offset.
         let capacity =
             self.corrupt.bytes_between(end.max(self.log_start), place) / records::MIN_RECORD_SIZE;
         let missing = last.saturating_add(1)..offset;

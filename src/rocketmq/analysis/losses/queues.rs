@@ -2,7 +2,7 @@
 //!
 //! No checksum covers a record's topic, queue id and queue offset. Usually the record is simply the next message of its queue. If it is
 //! not, it needs other evidence: a queue entry that points to it, or a corrupt range before it that is large enough for the messages in
-//! between. Without such evidence one of the three fields is corrupt, and the other two show which.
+//! between. Without such evidence one of the three fields is corrupt, and the other two are used to identify the queue.
 
 use super::corrupt_ranges::CorruptRanges;
 use super::entry_index::EntryIndex;
@@ -49,7 +49,7 @@ pub struct MessageRun {
     pub end: i64,
 }
 
-/// Records how far into the log the queues point, in a form that allows any one queue to be left out.
+/// The two highest log offsets that different queues reach. They give the highest offset of all queues except any chosen one.
 pub struct FurthestOffsets {
     queue: Option<usize>,
     end: i64,
@@ -78,7 +78,7 @@ impl<'s> QueueResolver<'s> {
         }
     }
 
-    /// Must be called once all queues of the input store are added.
+    /// Marks the queues added so far as those of the input store. Must be called before any other queue is added.
     pub fn finish_input_queues(&mut self) {
         self.input_queues = self.queues.len();
     }
@@ -145,8 +145,8 @@ impl<'s> QueueResolver<'s> {
         no
     }
 
-    /// Returns the queue of a record and its queue offset. Returns `None` for a stale copy, or if there is no evidence. `log_start` is the
-    /// offset of the first log file.
+    /// Returns the queue that a record belongs to and its queue offset. Returns `None` if the record is a stale copy of an earlier message,
+    /// or if nothing identifies its queue. `log_start` is the offset of the first log file.
     pub fn identify(
         &mut self,
         record: &Record<'_>,
@@ -168,7 +168,7 @@ impl<'s> QueueResolver<'s> {
         let topic = record.topic.map(message::decode_text).unwrap_or_default();
         let claimed = self.find(&topic, stored.queue_id);
         if record.has_valid_lengths && !record.belongs_in_queue() {
-            // A prepared message has no queue offset. Only a queue entry can show that it is the flag that is damaged.
+            // A prepared or rolled-back message is in no queue. If a queue entry points to this record anyway, its `sysFlag` is damaged.
             let unit = self.entry_pointing_to(record, &topic, claimed)?;
             return Ok(unit
                 .filter(|(agree, ..)| *agree >= 2)
@@ -183,11 +183,12 @@ impl<'s> QueueResolver<'s> {
             return Ok(claimed.map(|no| (no, offset)));
         }
         let unit = self.entry_pointing_to(record, &topic, claimed)?;
-        let can_be = !topic.is_empty() && (claimed.is_some() || is_queue_id(stored.queue_id));
+        let is_valid_queue =
+            !topic.is_empty() && (claimed.is_some() || is_queue_id(stored.queue_id));
         // A corrupt entry of another queue can point anywhere, so trust a record that is the next one of its own queue.
         let is_next = claimed.is_some() && next == Some(offset);
-        let speaks = |no: usize, agree: u32| agree >= 2 && (!is_next || claimed == Some(no));
-        if let Some((_, no, offset)) = unit.filter(|(agree, no, _)| speaks(*no, *agree)) {
+        let is_convincing = |no: usize, agree: u32| agree >= 2 && (!is_next || claimed == Some(no));
+        if let Some((_, no, offset)) = unit.filter(|(agree, no, _)| is_convincing(*no, *agree)) {
             return Ok(Some((no, offset)));
         }
         let is_copy = next.is_some_and(|next| (0..next).contains(&offset))
@@ -195,12 +196,12 @@ impl<'s> QueueResolver<'s> {
         if is_copy {
             return Ok(None);
         }
-        let is_believed = offset >= 0
+        let is_offset_plausible = offset >= 0
             && next.is_none_or(|next| {
                 let missing = offset.saturating_sub(next);
                 missing >= 0 && corrupt_bytes >= missing.saturating_mul(MIN_RECORD_SIZE)
             });
-        if can_be && is_believed {
+        if is_valid_queue && is_offset_plausible {
             return Ok(Some((
                 self.index_or_create(&topic, stored.queue_id),
                 offset,
@@ -215,7 +216,7 @@ impl<'s> QueueResolver<'s> {
         if let Some((_, no, offset)) = unit {
             return Ok(Some((no, offset)));
         }
-        let next = next.filter(|_| can_be);
+        let next = next.filter(|_| is_valid_queue);
         Ok(next.map(|next| (self.index_or_create(&topic, stored.queue_id), next)))
     }
 
@@ -245,8 +246,9 @@ impl<'s> QueueResolver<'s> {
         Ok(best)
     }
 
-    /// Returns the only queue that expects this record next: the queue offset fits, and so does the topic or the queue id. A queue id
-    /// counts only if the topic is unknown. If the topic is unreadable, a gap is allowed as long as the corrupt ranges can hold it.
+    /// Returns the queue in which this record would be the next message, or `None` if no single queue fits best. The queue offset must
+    /// match, and so must the topic or, if no queue has that topic, the queue id. If the topic is unreadable, the queue offset may skip as
+    /// many messages as the corrupt ranges can hold.
     fn queue_expecting_record(
         &self,
         record: &Record<'_>,
@@ -303,7 +305,7 @@ impl QueueEvidence<'_> {
         )))
     }
 
-    /// Marks a recovered entry as verified if its size is `size`, which is that of the valid message that it points to.
+    /// Marks the recovered entry `number` as verified if its size field equals `size`, the size of the valid message that it points to.
     pub fn verify_entry(&mut self, number: i64, size: i64) -> Result<(), ReadError> {
         let unit = self.ready.entry(number)?;
         if unit.is_none_or(|unit| i64::from(unit.size) != size) {

@@ -27,7 +27,7 @@ use std::ops::Range;
 
 /// The size of a record with no body, topic or properties.
 pub const MIN_RECORD_SIZE: i64 = 91;
-/// A larger record size counts as corrupt. By default the broker accepts messages of up to 4 MiB.
+/// A record that claims to be larger than this is treated as corrupt. By default the broker accepts messages of up to 4 MiB.
 const MAX_RECORD_SIZE: u64 = 64 << 20;
 
 /// One item that a scan of the log yields.
@@ -43,7 +43,7 @@ pub struct Record<'r> {
     /// The real commit log offset.
     pub offset: i64,
     pub size: i64,
-    /// The complete record. It is empty for a visitor that [`RecordDetail::Fields`].
+    /// The complete record. It is empty if the scan was asked only for [`RecordDetail::Fields`].
     pub bytes: &'r [u8],
     pub stored: StoredFields,
     pub store_timestamp: Option<i64>,
@@ -66,7 +66,7 @@ impl Record<'_> {
         self.offset.saturating_add(self.size)
     }
 
-    /// Returns the body, which is empty for a visitor that [`RecordDetail::Fields`].
+    /// Returns the body. It is empty if the scan was asked only for [`RecordDetail::Fields`].
     pub(crate) fn body(&self) -> &[u8] {
         let flag = self.stored.sys_flag;
         let hosts = (message::born_host_len(flag), message::store_host_len(flag));
@@ -119,7 +119,7 @@ pub struct StoredFields {
 pub enum RecordDetail {
     /// The visitor needs [`Record::bytes`].
     Bytes,
-    /// The visitor needs only the other fields, so workers can scan the intact records in parallel.
+    /// The visitor needs every field except [`Record::bytes`], so worker threads can scan the intact records in parallel.
     Fields,
 }
 
@@ -206,7 +206,8 @@ fn scan_file(
         (needs == RecordDetail::Fields).then(|| ParallelScan::start(&**file, IntactRecordScanner));
     let mut stripes = stripes.flatten();
     while at.saturating_add(8) <= size {
-        // After a corrupt range a record must store its real offset, which the workers do not check.
+        // Do not use the parallel scan right after a corrupt range. A record there must store its real offset, and the workers do not check
+        // that.
         if let Some(stripes) = stripes.as_mut().filter(|_| corrupt_from.is_none())
             && let ScanOffer::Stretch(intact_run) = stripes.offer_at(at)
         {
@@ -309,7 +310,7 @@ fn probe_record<'w>(
     };
     let record = build_record(bytes, frame, &parts, candidate);
     let stores_real_offset = record.stored.physical_offset == candidate.offset;
-    let is_one = (candidate.follows_record || stores_real_offset)
+    let is_record = (candidate.follows_record || stores_real_offset)
         && (record.has_valid_lengths
             || is_plausible_size(
                 bytes,
@@ -318,7 +319,7 @@ fn probe_record<'w>(
                 parts.sum,
                 candidate.follows_record && stores_real_offset,
             ));
-    Ok(if is_one {
+    Ok(if is_record {
         Probe::Record(record)
     } else {
         Probe::Nothing
@@ -343,8 +344,8 @@ fn is_plausible_size(
         MessageVersion::is_message(frame.magic) || frame.magic == message::BLANK_MAGIC
     };
     let is_nothing = |frame: Frame| frame.magic == 0 && frame.total_size == 0;
-    // The size field is what is corrupt if the fields, including the properties, are intact and end at another record or at unwritten
-    // space.
+    // The size field must be corrupt if the other fields, including the properties, are intact and end exactly where another record or
+    // unwritten space begins.
     let ends_elsewhere = sum.and_then(frame_at).is_some_and(|frame| {
         begins(frame) || (is_nothing(frame) && record.has_intact_body && is_text(record.properties))
     });
@@ -352,16 +353,16 @@ fn is_plausible_size(
     let holds_another = bytes
         .get(5..end)
         .is_some_and(|inside| message::find_magic(inside).is_some());
-    let log_goes_on = || match frame_at(size) {
+    let log_continues = || match frame_at(size) {
         Some(frame) => begins(frame) || is_nothing(frame),
         None => size == left,
     };
-    !ends_elsewhere && !holds_another && (is_expected || log_goes_on())
+    !ends_elsewhere && !holds_another && (is_expected || log_continues())
 }
 
 /// The parts of a record that can be decoded.
 struct DecodedParts<'w> {
-    says: StoredFields,
+    stored_fields: StoredFields,
     head: Option<RecordHead<'w>>,
     tail: Option<RecordTail<'w>>,
     /// The sum of the field lengths, if all of them were read.
@@ -391,7 +392,7 @@ fn decode_parts(
         tail => tail.and_then(Result::ok),
     };
     Ok(DecodedParts {
-        says: stored,
+        stored_fields: stored,
         head,
         tail,
         sum: tail.map(|_| u64_of(cursor.pos())),
@@ -421,21 +422,21 @@ fn build_record<'w>(
     let size = pos_of(i64::from(frame.total_size));
     let has_valid_lengths = parts.sum == Some(size);
     let bytes = bytes.get(..usize_of(size)).unwrap_or(bytes);
-    let body = intact_body_crc(bytes, parts.says, has_valid_lengths);
+    let body = intact_body_crc(bytes, parts.stored_fields, has_valid_lengths);
     let topic = parts.tail.map(|tail| tail.topic);
     Record {
         place: Location::before(candidate.path, candidate.at, size),
         offset: candidate.offset,
         size: long_of(size),
         bytes,
-        stored: parts.says,
+        stored: parts.stored_fields,
         store_timestamp: parts.head.map(|head| head.store_timestamp),
         topic: topic.filter(|topic| is_topic(topic)),
         properties: parts.tail.map_or(&[], |tail| tail.properties),
         has_valid_lengths,
         has_intact_body: body.is_some(),
         has_valid_ports: parts.head.as_ref().is_some_and(hosts_have_valid_ports),
-        body_crc: body.unwrap_or(parts.says.body_crc),
+        body_crc: body.unwrap_or(parts.stored_fields.body_crc),
     }
 }
 
@@ -447,15 +448,16 @@ fn intact_body_crc(record: &[u8], stored: StoredFields, has_valid_lengths: bool)
     );
     if let Some((body, after)) = body_at(record, host_lengths) {
         let computed = rocketmq_crc32(body);
-        let is_it = if body.is_empty() {
-            // Zeroed bytes also look like an empty body, so require evidence from the bytes that follow.
+        let is_intact = if body.is_empty() {
+            // Zeroed bytes also look like an empty body with checksum 0, so also require valid lengths or a non-zero byte after the body.
             stored.body_crc == 0 && (has_valid_lengths || after.iter().any(|byte| *byte != 0))
         } else {
-            // The checksum is stored just before the queue id, so damage to the queue id has probably overwritten it too.
+            // If the queue id is damaged, accept a checksum mismatch: the checksum is stored just before the queue id and was probably
+            // overwritten too.
             checksums_nearly_match(stored.body_crc, computed)
                 || (has_valid_lengths && !is_queue_id(stored.queue_id))
         };
-        if is_it {
+        if is_intact {
             return Some(computed);
         }
     }
@@ -501,13 +503,13 @@ pub fn is_topic(bytes: &[u8]) -> bool {
     !bytes.is_empty() && bytes.iter().all(is_allowed)
 }
 
-/// Returns true if `bytes` are not empty and contain no zero, which would be unwritten space.
+/// Returns true if `bytes` are not empty and contain no zero byte. Zeros in a text field indicate unwritten space.
 fn is_text(bytes: &[u8]) -> bool {
     !bytes.is_empty() && !bytes.contains(&0)
 }
 
-/// Returns true if two checksums differ in at most one bit. Such a bit flipped in the stored checksum, because a flip in the body
-/// changes many.
+/// Returns true if two checksums differ in at most one bit. In that case the body is intact and the stored checksum has a flipped bit,
+/// because a change to the body would alter many bits of the checksum.
 pub fn checksums_nearly_match(stored: u32, computed: u32) -> bool {
     (stored ^ computed).count_ones() <= 1
 }

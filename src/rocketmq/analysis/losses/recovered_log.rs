@@ -54,8 +54,10 @@ impl<'s> RecoveredLog<'s> {
         if self.files.get(which).is_some_and(|file| file.is_unmodified) {
             return Ok(record.has_intact_body);
         }
-        self.record_satisfies(which, record.offset, |now| {
-            now.size == record.size && now.has_intact_body && now.body_crc == record.body_crc
+        self.record_satisfies(which, record.offset, |recovered| {
+            recovered.size == record.size
+                && recovered.has_intact_body
+                && recovered.body_crc == record.body_crc
         })
     }
 
@@ -69,19 +71,19 @@ impl<'s> RecoveredLog<'s> {
             // For any other missing file the broker returns nothing, so there is nothing to decode.
             _ => return Ok(true),
         };
-        self.record_satisfies(which, offset, |now| {
-            now.size == i64::from(unit.size)
-                && now.has_valid_lengths
-                && now.has_valid_ports
-                && (now.has_intact_body || !message::is_compressed(now.stored.sys_flag))
+        self.record_satisfies(which, offset, |recovered| {
+            recovered.size == i64::from(unit.size)
+                && recovered.has_valid_lengths
+                && recovered.has_valid_ports
+                && (recovered.has_intact_body || !message::is_compressed(recovered.stored.sys_flag))
         })
     }
 
-    /// Returns true if a queue entry points to a filler.
+    /// Returns true if a queue entry points to a filler: a record that a repair wrote in place of a destroyed message.
     pub fn is_filler(&mut self, unit: Unit) -> Result<bool, ReadError> {
         match self.file_at(unit.offset) {
-            Some(which) => self.record_satisfies(which, unit.offset, |now| {
-                message::is_repair_filler(now.stored.sys_flag)
+            Some(which) => self.record_satisfies(which, unit.offset, |recovered| {
+                message::is_repair_filler(recovered.stored.sys_flag)
             }),
             None => Ok(false),
         }
@@ -102,14 +104,14 @@ impl<'s> RecoveredLog<'s> {
         let Some(which) = self.file_at(offset).filter(edited) else {
             return Ok(false);
         };
-        self.record_satisfies(which, offset, |now| {
-            now.has_intact_body
-                && now.has_valid_lengths
-                && now.belongs_in_queue()
-                && !message::is_repair_filler(now.stored.sys_flag)
-                && now.stored.queue_offset == queue_offset
-                && now.stored.queue_id == queue.id
-                && now
+        self.record_satisfies(which, offset, |recovered| {
+            recovered.has_intact_body
+                && recovered.has_valid_lengths
+                && recovered.belongs_in_queue()
+                && !message::is_repair_filler(recovered.stored.sys_flag)
+                && recovered.stored.queue_offset == queue_offset
+                && recovered.stored.queue_id == queue.id
+                && recovered
                     .topic
                     .is_some_and(|topic| message::decode_text(topic) == queue.topic)
         })
@@ -135,7 +137,7 @@ impl<'s> RecoveredLog<'s> {
         &mut self,
         which: usize,
         offset: i64,
-        is_it: impl Fn(&Record<'_>) -> bool,
+        predicate: impl Fn(&Record<'_>) -> bool,
     ) -> Result<bool, ReadError> {
         let Some(file) = self.files.get(which) else {
             return Ok(false);
@@ -147,6 +149,6 @@ impl<'s> RecoveredLog<'s> {
         }
         let record = records::read_record_at(&mut window.1, &file.path, file.start, offset);
         let record = record.map_err(|error| error.in_file(file.path.as_str()))?;
-        Ok(record.is_some_and(|record| is_it(&record)))
+        Ok(record.is_some_and(|record| predicate(&record)))
     }
 }

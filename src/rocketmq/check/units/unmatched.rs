@@ -23,7 +23,7 @@ impl CheckedQueue<'_> {
         &mut self,
         context: &mut CheckContext<'_>,
         log: std::ops::Range<i64>,
-        block: usize,
+        queue_count: usize,
         notes: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         self.matched.sort_unstable();
@@ -32,7 +32,7 @@ impl CheckedQueue<'_> {
             .iter()
             .map(|file| (file.start, file.data.size()))
             .collect();
-        let written = self.written_end()?;
+        let written = self.end_of_written_entries()?;
         let mut classified = 0u64;
         let mut expired: Option<(Location, u64)> = None;
         let mut unclassified: Option<(i64, i64)> = None;
@@ -44,10 +44,10 @@ impl CheckedQueue<'_> {
             while number < end {
                 if let Some(to) = self.matched_range_end(number) {
                     number = to.min(end);
-                    before = self.unit(number.saturating_sub(1), block)?;
+                    before = self.unit(number.saturating_sub(1), queue_count)?;
                     continue;
                 }
-                let Some(unit) = self.unit(number, block)? else {
+                let Some(unit) = self.unit(number, queue_count)? else {
                     break;
                 };
                 if (0..log.start).contains(&unit.offset) && unit.size > 0 && unit != Unit::BLANK {

@@ -11,14 +11,14 @@ use crate::store::StorePath;
 use crate::store::stripes::{ScanBuffer, ScanProgress, StripeScanner, VerifiedRun};
 use bytemuck::{Pod, Zeroable};
 
-/// The stripe scanner that accepts only fully intact records.
+/// Scans one stripe (section) of a log file on a worker thread, and stops at the first record that is not fully intact.
 pub(crate) struct IntactRecordScanner;
 
-/// The fixed-size summary of one record. The topic and the properties follow it in the output.
+/// The fixed-size summary that a worker outputs for one record. The record's topic and properties follow it in the output.
 #[derive(Clone, Copy, Pod, Zeroable)]
 #[repr(C, packed)]
 struct RecordSummary {
-    /// The front of the record, as far as [`says`] reads.
+    /// The first bytes of the record, as many as [`read_stored_fields`] reads.
     front: [u8; 48],
     store_timestamp: i64,
     size: u32,
@@ -70,7 +70,7 @@ fn summarize_record(record: &[u8], notes: &mut Vec<u8>) -> Option<()> {
     let is_intact = parts.sum == Some(size)
         && hosts_have_valid_ports(&head)
         && is_topic(tail.topic)
-        && intact_body_crc(record, parts.says, true) == Some(parts.says.body_crc);
+        && intact_body_crc(record, parts.stored_fields, true) == Some(parts.stored_fields.body_crc);
     is_intact.then(|| {
         notes.extend_from_slice(bytemuck::bytes_of(&note));
         notes.extend_from_slice(tail.topic);
