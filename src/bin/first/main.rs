@@ -21,12 +21,12 @@ fn main() {
     landing::mount::<LandingPage>("first");
 }
 
-/// Queues dropped or picked files for the application, and notifies it.
+/// Queues the files that the user dropped or picked for the full application, and notifies the application with an event.
 fn hand_off_files(entries: &DropEntries) {
     if let Some(window) = web_sys::window() {
         handoff::handoff_queue(&window).push(&entries.0);
         if let Ok(event) = Event::new(handoff::HANDOFF_KEY) {
-            // An application that has not loaded yet misses the event, and reads the queue when it starts.
+            // If the full application has not loaded yet, it misses this event, but it reads the queue when it starts.
             let _ = window.dispatch_event(&event);
         }
     }
@@ -87,7 +87,7 @@ impl Component for LandingPage {
                 hand_off_files(&entries);
             }
             Msg::OpenSample(id) => {
-                // The application reads the sample from the URL.
+                // Put the sample into the URL. The full application opens it from there once it has loaded.
                 let location = web_sys::window().map(|window| window.location());
                 let sample = self.samples.iter().find(|sample| sample.id == id);
                 let set = location

@@ -1,7 +1,7 @@
 //! Random access to a browser `Blob`. This works only in a worker, because `FileReaderSync` blocks.
 //!
-//! Each browser read takes about a millisecond whatever its size. A store may have ten thousand small files, so [`preload_small_files`] reads
-//! them in batches and keeps them in memory.
+//! Each browser read takes about a millisecond whatever its size. A store may have ten thousand small files, so [`preload_small_files`]
+//! reads them in batches and keeps them in memory.
 
 use super::block_cache::BlockCache;
 use super::read_ahead::{self, ReadAhead};
@@ -95,7 +95,8 @@ impl ReadAt for BlobFile {
         Some(file.last_modified() as i64)
     }
 
-    /// Prefers large reads because each browser call costs about a millisecond, unless read-ahead hides that cost.
+    /// Returns the preferred read size. Each browser read costs about a millisecond, so the size is large unless
+    /// read-ahead hides that cost.
     fn block(&self) -> usize {
         match &self.ahead {
             Some(ahead)
@@ -184,9 +185,9 @@ fn preload_batch(batch: &[&BlobFile]) {
     let mut at = 0;
     for file in batch {
         let end = at + file.size() as usize;
-        if let Some(own) = bytes.get(at..end) {
+        if let Some(content) = bytes.get(at..end) {
             // This cannot fail, because each file is in only one batch.
-            let _ = file.preloaded.set(own.to_vec());
+            let _ = file.preloaded.set(content.to_vec());
         }
         at = end;
     }

@@ -13,7 +13,7 @@ const CHUNK_BYTES: usize = 8 << 20;
 #[derive(Default)]
 pub struct BlobWriter {
     parts: Array,
-    waiting: Vec<u8>,
+    buffer: Vec<u8>,
 }
 
 impl BlobWriter {
@@ -25,18 +25,18 @@ impl BlobWriter {
     }
 
     fn flush_chunk(&mut self) -> Result<(), JsValue> {
-        let bytes = Uint8Array::from(self.waiting.as_slice());
+        let bytes = Uint8Array::from(self.buffer.as_slice());
         let chunk = Blob::new_with_u8_array_sequence(&Array::of1(&bytes))?;
         self.parts.push(&chunk);
-        self.waiting.clear();
+        self.buffer.clear();
         Ok(())
     }
 }
 
 impl Write for BlobWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.waiting.extend_from_slice(bytes);
-        if self.waiting.len() >= CHUNK_BYTES {
+        self.buffer.extend_from_slice(bytes);
+        if self.buffer.len() >= CHUNK_BYTES {
             self.flush_chunk()
                 .map_err(|error| io::Error::other(js::error_message(&error)))?;
         }

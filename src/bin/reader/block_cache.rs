@@ -4,13 +4,15 @@
 use std::cell::{Cell, RefCell};
 use std::collections::{HashMap, VecDeque};
 
-/// An archive stores its folders in any order and each is visited several times, so the cache fits the small files of 2,000 partitions.
+/// The cache size, which fits the small files of 2,000 partitions. An archive stores its folders in any order, and
+/// each folder is read several times.
 const CAPACITY_BYTES: u64 = 48 << 20;
-/// Recovery passes over all files several times, and reads about this many places in each.
+/// The number of blocks that the cache should fit for each file. Recovery goes through all files several times, and
+/// reads at about this many offsets in each.
 const BLOCKS_PER_FILE: u64 = 4;
 const SHORTEST_BLOCK: u64 = 4 << 10;
 const LONGEST_BLOCK: u64 = 128 << 10;
-/// Sequential reads, such as listing an archive, double the read size each time up to this many blocks.
+/// The limit for one browser read. During sequential access, such as listing an archive, the read size doubles until it reaches this limit.
 const MAX_BLOCKS_PER_READ: u64 = 32;
 
 /// A file id and an offset in that file.
@@ -23,7 +25,7 @@ pub struct BlockCache {
     blocks: RefCell<HashMap<BlockKey, Vec<u8>>>,
     /// The keys of the cached blocks, oldest first.
     order: RefCell<VecDeque<BlockKey>>,
-    /// The end and the length of the last browser read.
+    /// The file and offset at which the last browser read ended, and the length of that read. They are used to detect sequential access.
     last_read: Cell<(BlockKey, u64)>,
 }
 
@@ -39,7 +41,8 @@ impl BlockCache {
         1 << share.clamp(SHORTEST_BLOCK, LONGEST_BLOCK).ilog2()
     }
 
-    /// Returns true if a read of `len` bytes should use the cache. That includes listing an archive, whose small files are between the headers.
+    /// Returns true if a read of `len` bytes is short enough to use the cache. The reads that list an archive qualify, so they also cache
+    /// the small files between the archive's headers.
     pub fn should_cache(len: usize) -> bool {
         len as u64 <= 2 * LONGEST_BLOCK
     }
@@ -52,21 +55,21 @@ impl BlockCache {
         mut buf: &mut [u8],
         read: impl Fn(u64, u64) -> Result<Vec<u8>, String>,
     ) -> Result<(), String> {
-        let (mut at, needed) = (offset, offset + buf.len() as u64);
-        while at < needed {
+        let (mut at, needed_end) = (offset, offset + buf.len() as u64);
+        while at < needed_end {
             let start = at - at % self.block_size();
             if !self.blocks.borrow().contains_key(&(file, start)) {
-                let end = self.read_ahead_end((file, start), needed).min(size);
+                let end = self.read_ahead_end((file, start), needed_end).min(size);
                 self.insert_blocks((file, start), &read(start, end.saturating_sub(start))?);
             }
             let blocks = self.blocks.borrow();
             let block = blocks.get(&(file, start));
-            let there = block.and_then(|block| block.get((at - start) as usize..));
-            let there = there.filter(|there| !there.is_empty());
-            let there = there.ok_or_else(|| format!("the file ends before {at}"))?;
-            let len = buf.len().min(there.len());
+            let cached = block.and_then(|block| block.get((at - start) as usize..));
+            let cached = cached.filter(|cached| !cached.is_empty());
+            let cached = cached.ok_or_else(|| format!("the file ends before {at}"))?;
+            let len = buf.len().min(cached.len());
             let (now, later) = buf.split_at_mut(len);
-            now.copy_from_slice(&there[..len]);
+            now.copy_from_slice(&cached[..len]);
             (at, buf) = (at + len as u64, later);
         }
         Ok(())
@@ -80,18 +83,18 @@ impl BlockCache {
         {
             blocks.remove(&oldest);
         }
-        for (no, bytes) in (0..).zip(bytes.chunks(block as usize)) {
-            let at = (file, start + no * block);
+        for (index, bytes) in (0..).zip(bytes.chunks(block as usize)) {
+            let at = (file, start + index * block);
             if blocks.insert(at, bytes.to_vec()).is_none() {
                 order.push_back(at);
             }
         }
     }
 
-    fn read_ahead_end(&self, (file, start): BlockKey, needed: u64) -> u64 {
-        let (ended, len) = self.last_read.get();
-        let mut end = needed.next_multiple_of(self.block_size());
-        if ended == (file, start) {
+    fn read_ahead_end(&self, (file, start): BlockKey, needed_end: u64) -> u64 {
+        let (last_end, len) = self.last_read.get();
+        let mut end = needed_end.next_multiple_of(self.block_size());
+        if last_end == (file, start) {
             end = end.max(start + (2 * len).min(MAX_BLOCKS_PER_READ * self.block_size()));
         }
         self.last_read.set(((file, end), end - start));

@@ -1,7 +1,8 @@
 //! The program that runs in the page's web workers. The library answers the requests; this crate adapts browser files and messages.
 //! It reads gigabytes, so it is compiled for speed, whereas the page is compiled for size.
 //!
-//! Every worker can answer every request. The page decides which worker recovers and which one inspects.
+//! Every worker can answer every request. The page decides which worker simulates the recovery and which one answers
+//! queries about the input files.
 
 mod blob_file;
 mod blob_writer;
@@ -63,7 +64,7 @@ fn serve_requests(scope: DedicatedWorkerGlobalScope) {
             worker.post(&Response::Failed { why }, None);
         }
         if reader.borrow().is_provisional() && !is_verifying.replace(true) {
-            verify_later(reader.clone(), worker.clone(), is_verifying.clone());
+            schedule_unused_space_check(reader.clone(), worker.clone(), is_verifying.clone());
         }
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
@@ -72,8 +73,9 @@ fn serve_requests(scope: DedicatedWorkerGlobalScope) {
     post_response(&scope, &Response::Ready { build }, Attachments::default());
 }
 
-/// Verifies the unused space one slice per task, so that the page's questions are answered in between.
-fn verify_later(
+/// Checks that the unused space of the files holds only zeros, as the provisional result assumes. Each slice of the check is a separate
+/// browser task, so that the worker can answer the page's queries in between.
+fn schedule_unused_space_check(
     reader: Rc<RefCell<RequestHandler<BrowserHost>>>,
     worker: Rc<BrowserHost>,
     is_verifying: Rc<Cell<bool>>,
@@ -84,7 +86,7 @@ fn verify_later(
         }
         is_verifying.set(reader.borrow().is_provisional());
         if is_verifying.get() {
-            verify_later(reader, worker, is_verifying);
+            schedule_unused_space_check(reader, worker, is_verifying);
         }
     };
     Timeout::new(0, slice).forget();
@@ -123,7 +125,7 @@ struct InputFiles {
     name: String,
     dirs: Vec<String>,
     files: Vec<(String, Rc<BlobFile>)>,
-    small: Vec<(String, Rc<dyn ReadAt>)>,
+    in_memory: Vec<(String, Rc<dyn ReadAt>)>,
     /// `None` until a store is opened.
     reader: Option<Rc<FileReaderSync>>,
     cache: Rc<BlockCache>,
@@ -141,7 +143,7 @@ impl BrowserHost {
                     name: name.clone(),
                     dirs: dirs.clone(),
                     files: Vec::new(),
-                    small: Vec::new(),
+                    in_memory: Vec::new(),
                     reader: Some(Rc::new(reader)),
                     cache: Rc::default(),
                     ahead: WorkerPool::from_global_scope()
@@ -152,8 +154,8 @@ impl BrowserHost {
             Request::Add { files } => {
                 let reader = input.reader.clone().ok_or("no store is open")?;
                 for (name, file) in files.iter().zip(file_handles(data)) {
-                    if let Some(small) = in_memory_file(&file) {
-                        input.small.push((name.clone(), small));
+                    if let Some(in_memory) = in_memory_file(&file) {
+                        input.in_memory.push((name.clone(), in_memory));
                         continue;
                     }
                     let blob: Blob = file
@@ -182,7 +184,7 @@ impl Host for BrowserHost {
         for (name, file) in &input.files {
             store.insert(StorePath::new(name), file.clone());
         }
-        for (name, file) in &input.small {
+        for (name, file) in &input.in_memory {
             store.insert(StorePath::new(name), file.clone());
         }
         Ok(store)
@@ -240,7 +242,8 @@ fn file_handles(data: &JsValue) -> Vec<JsValue> {
     }
 }
 
-/// Wraps a small file that `static/folder.js` has already read. A null handle is a file that is only listed, and a `Blob` gives `None`.
+/// Wraps the bytes of a small file that `static/folder.js` has already read. A null handle stands for a file that was listed but not
+/// opened, and becomes an empty file. Returns `None` for a `Blob`.
 fn in_memory_file(handle: &JsValue) -> Option<Rc<dyn ReadAt>> {
     if handle.is_null() {
         return Some(Rc::new(Vec::new()));

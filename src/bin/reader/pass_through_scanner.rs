@@ -1,8 +1,8 @@
-//! The stripe scanner with which the worker pool reads ahead.
+//! A scanner that validates nothing, so that the worker pool for parallel scans can also be used for plain read-ahead.
 
 use storescope::store::stripes::{ScanBuffer, ScanProgress, StripeScanner};
 
-/// A stripe scanner that accepts every byte and copies it to its output.
+/// Accepts every byte of a stripe (one worker's part of a file) and copies it to the output.
 pub struct PassThroughScanner;
 
 impl StripeScanner for PassThroughScanner {

@@ -16,12 +16,12 @@ pub struct Pipe {
 
 /// The counter value of a closed pipe. It stays negative whatever the other end still adds or subtracts.
 pub const CLOSED: i32 = i32::MIN / 2;
-/// The alignment of frames. Browsers copy unaligned shared memory byte by byte, which takes four times as long.
+/// The alignment of the frames in the ring buffer. Browsers copy unaligned shared memory byte by byte, which takes four times as long.
 const FRAME_ALIGNMENT: usize = 8;
 /// The receiver's timeout, chosen to be longer than any disk stall.
 const TIMEOUT_MS: f64 = 10_000.0;
 
-/// Appends the frame of one scanned range to `into`.
+/// Encodes the result for one scanned range as a frame (header, payload and padding), and appends it to `into`.
 pub fn encode_frame(scanned: &VerifiedRun, into: &mut Vec<u8>) {
     let header = [scanned.start, scanned.stop, scanned.notes.len() as u64];
     into.extend_from_slice(bytemuck::bytes_of(&header));
@@ -70,7 +70,7 @@ impl Pipe {
 
     /// Closes the pipe and returns its ring buffer for reuse.
     pub fn close(self) -> Uint8Array {
-        // These only fail on an array that is not shared.
+        // These atomic operations fail only on an array that is not in shared memory, so their results are ignored.
         let _ = Atomics::store(&self.filled, 0, CLOSED);
         let _ = Atomics::notify(&self.filled, 0);
         self.ring
@@ -94,7 +94,8 @@ impl Pipe {
         Atomics::load(&self.filled, 0).ok()?.try_into().ok()
     }
 
-    /// Advances by at most the given number of bytes, stopping at the end of the ring, and returns that part and its length.
+    /// Moves this end's offset forward by at most `max_len` bytes, stopping at the end of the ring. Returns the part of the ring that it
+    /// moved over, and the length of that part.
     fn advance(&mut self, max_len: usize) -> (Uint8Array, usize) {
         let part = self.ring.subarray(self.at, self.at + max_len as u32);
         let len = part.length();

@@ -1,4 +1,5 @@
-//! Reads ahead for callers that read a large file sequentially without a stripe scanner. The worker pool copies the bytes unchanged.
+//! Reads ahead for code that reads a large file sequentially with ordinary reads. The worker pool fetches the following bytes in parallel
+//! and passes them on unchanged.
 //!
 //! One file at a time is read ahead.
 
@@ -16,10 +17,10 @@ use web_sys::Blob;
 pub const READ_BYTES: usize = 1 << 20;
 /// Read-ahead starts after this many bytes have been read sequentially.
 const SEQUENTIAL_THRESHOLD: u64 = 500 << 10;
-/// A read that ends more than this many bytes ahead does not count as sequential.
+/// The maximum distance between the start of the buffered bytes and the end of a read. A read that reaches further is not sequential.
 const MAX_DISTANCE: u64 = 16 << 20;
 
-/// Detects sequential reads and serves them from a parallel stream.
+/// Detects sequential reads of a file, and serves them from bytes that the worker pool reads ahead in parallel.
 pub struct ReadAhead {
     pub workers: Rc<WorkerPool>,
     stream: RefCell<Option<FileStream>>,
@@ -30,7 +31,7 @@ pub struct ReadAhead {
 /// The read-ahead state of one file.
 struct FileStream {
     file: Blob,
-    /// The file offset to which the pool's offsets are relative.
+    /// The file offset at which read-ahead started. The offsets in `results` and `chunks` are relative to it.
     start: u64,
     results: StripeResults,
     /// The chunks that the last read touched. The next read may start in them again, to complete a record that was split.
@@ -86,7 +87,7 @@ impl ReadAhead {
         Some(FileStream {
             file: file.clone(),
             start,
-            // A stripe must fit into a pipe, or only one lane would make progress at a time.
+            // Limit each worker's part of the file to the size of its pipe. Otherwise only one worker would make progress at a time.
             results: self.workers.start_scan(
                 file,
                 &ScanTask { part, look },

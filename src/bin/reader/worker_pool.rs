@@ -1,8 +1,9 @@
-//! A pool of web workers (`static/ahead.js`) that stream and scan the stripes of a file in parallel. Each worker runs this same program.
+//! A pool of web workers (`static/ahead.js`) that scan a file in parallel. The file is divided into byte ranges called stripes. Each worker
+//! runs this same program.
 //!
-//! Stripes are assigned round-robin to a few [`Lane`]s, because a browser delivers several streams nearly twice as fast as one.
-//! Each lane sends its results to the recovery worker through a [`Pipe`], which needs a cross-origin isolated page. On any other page,
-//! or after a lane has failed, the recovery worker reads the file itself.
+//! Stripes are assigned round-robin to a few parallel streams, called [`Lane`]s, because a browser delivers several streams nearly twice as
+//! fast as one. Each lane sends its results to the recovery worker through a [`Pipe`], which needs a cross-origin isolated page. On any
+//! other page, or after a lane has failed, the recovery worker reads the file itself.
 
 use super::pass_through_scanner::PassThroughScanner;
 use super::pipe::{self, Pipe};
@@ -21,7 +22,7 @@ use web_sys::{Blob, Worker};
 /// The name that `static/worker.js` gives to the workers of the pool.
 pub const POOL_WORKER_NAME: &str = "ahead";
 
-/// The number of lanes and the sizes of stripes and pipes. `static/worker.js` sets and explains these values.
+/// The number of parallel streams, the minimum size for a parallel scan, and the stripe and pipe sizes. `static/worker.js` sets them.
 #[derive(Clone, Copy, serde::Deserialize)]
 pub struct PoolConfig {
     lanes: u32,
@@ -33,17 +34,17 @@ pub struct PoolConfig {
 /// The workers that are available for parallel scans.
 pub struct WorkerPool {
     all: Vec<Rc<PoolWorker>>,
-    /// The index of the worker that gets the next lane.
-    turn: Cell<usize>,
+    /// The index of the worker that gets the next stream. Streams are assigned round-robin.
+    next_worker: Cell<usize>,
     pub config: PoolConfig,
     failed: Cell<bool>,
 }
 
 struct PoolWorker {
     worker: Worker,
-    /// The ring buffers of this worker's finished lanes, kept because browsers allocate and free shared memory slowly. Only the same
-    /// worker reuses them, so a lane that has not yet noticed its cancellation cannot overwrite the data of the next lane.
-    spare: RefCell<Vec<Uint8Array>>,
+    /// The ring buffers of this worker's finished streams, kept for reuse because browsers allocate and free shared memory slowly. Only the
+    /// same worker reuses a buffer, so a cancelled stream that is still running cannot overwrite the data of the next one.
+    spare_rings: RefCell<Vec<Uint8Array>>,
 }
 
 impl WorkerPool {
@@ -51,19 +52,19 @@ impl WorkerPool {
     pub fn from_global_scope() -> Option<Self> {
         let pool = js::get_property(&js_sys::global(), POOL_WORKER_NAME)?;
         let all: Array = js::get_property(&pool, "all")?.dyn_into().ok()?;
-        let member = |worker: JsValue| PoolWorker {
+        let pool_worker = |worker: JsValue| PoolWorker {
             worker: worker.unchecked_into(),
-            spare: RefCell::default(),
+            spare_rings: RefCell::default(),
         };
         Some(Self {
             config: serde_wasm_bindgen::from_value(pool).ok()?,
-            all: all.into_iter().map(member).map(Rc::new).collect(),
-            turn: Cell::new(0),
+            all: all.into_iter().map(pool_worker).map(Rc::new).collect(),
+            next_worker: Cell::new(0),
             failed: Cell::new(false),
         })
     }
 
-    /// Returns true unless a lane has failed.
+    /// Returns true unless one of the pool's streams has failed.
     pub fn is_healthy(&self) -> bool {
         !self.failed.get()
     }
@@ -89,14 +90,15 @@ impl WorkerPool {
             end: Some(task.size()),
         };
         for lane in (0..shape.lanes).take(task.size().div_ceil(stripe) as usize) {
-            let member = self.all.get(self.turn.get())?;
-            self.turn.update(|turn| (turn + 1) % self.all.len());
-            let spare = member.spare.borrow_mut().pop();
-            let ring = spare.or_else(|| new_ring_buffer(shape.pipe))?;
+            let pool_worker = self.all.get(self.next_worker.get())?;
+            self.next_worker
+                .update(|index| (index + 1) % self.all.len());
+            let spare_ring = pool_worker.spare_rings.borrow_mut().pop();
+            let ring = spare_ring.or_else(|| new_ring_buffer(shape.pipe))?;
             let filled = Int32Array::new(&SharedArrayBuffer::new(4));
             let pipe = Pipe::new(ring.clone(), filled.clone());
-            lanes.pipes.push((pipe, member.clone()));
-            let order = Object::new();
+            lanes.pipes.push((pipe, pool_worker.clone()));
+            let job = Object::new();
             for (name, value) in [
                 ("module", wasm_bindgen::module()),
                 ("look", task.look.in_words().into()),
@@ -108,9 +110,9 @@ impl WorkerPool {
                 ("ring", ring.into()),
                 ("filled", filled.into()),
             ] {
-                Reflect::set(&order, &name.into(), &value).ok()?;
+                Reflect::set(&job, &name.into(), &value).ok()?;
             }
-            member.worker.post_message(&order).ok()?;
+            pool_worker.worker.post_message(&job).ok()?;
         }
         Some(Box::new(lanes))
     }
@@ -123,10 +125,10 @@ fn new_ring_buffer(bytes: u32) -> Option<Uint8Array> {
     Some(Uint8Array::new(&memory.ok()?))
 }
 
-/// Yields the results of one file's lanes in file order.
+/// Merges the scan results of one file's parallel streams, and yields them in file order.
 struct LaneResults {
     workers: Rc<WorkerPool>,
-    /// The first pipe delivers the current stripe.
+    /// One pipe per stream, with its worker. The list is rotated after each stripe, so the first pipe always delivers the current stripe.
     pipes: Vec<(Pipe, Rc<PoolWorker>)>,
     /// The end offset of the last stripe, or `None` once that stripe has arrived.
     end: Option<u64>,
@@ -154,23 +156,23 @@ impl Iterator for LaneResults {
 
 impl Drop for LaneResults {
     fn drop(&mut self) {
-        for (pipe, member) in self.pipes.drain(..) {
-            member.spare.borrow_mut().push(pipe.close());
+        for (pipe, pool_worker) in self.pipes.drain(..) {
+            pool_worker.spare_rings.borrow_mut().push(pipe.close());
         }
     }
 }
 
-/// Scans a series of stripes inside a pool worker. `static/ahead.js` calls its methods.
+/// One of the parallel streams of a scan. It runs in a pool worker and scans every n-th stripe. `static/ahead.js` calls its methods.
 #[wasm_bindgen]
 pub struct Lane {
-    walk: StripeScanState,
+    scan: StripeScanState,
     pipe: Pipe,
     unsent: Vec<u8>,
 }
 
 #[wasm_bindgen]
 impl Lane {
-    /// Creates a lane for a serialized scanner. Returns `None` if the scanner is unknown.
+    /// Creates a stream that uses the scanner whose serialized form is `look`. Returns `None` if that scanner is unknown.
     pub fn open(look: &str, size: f64, ring: Uint8Array, filled: Int32Array) -> Option<Self> {
         let look = match look == PassThroughScanner.in_words() {
             true => Arc::new(PassThroughScanner),
@@ -178,7 +180,7 @@ impl Lane {
         };
         let part = 0..size as u64;
         Some(Self {
-            walk: StripeScanState::new(ScanTask { part, look }),
+            scan: StripeScanState::new(ScanTask { part, look }),
             pipe: Pipe::new(ring, filled),
             unsent: Vec::new(),
         })
@@ -186,25 +188,25 @@ impl Lane {
 
     /// Starts the stripe `start..end`.
     pub fn begin(&mut self, start: f64, end: f64) {
-        self.walk.begin(start as u64..end as u64);
+        self.scan.begin(start as u64..end as u64);
     }
 
     /// Returns true if the scanner needs more bytes for the current stripe.
     pub fn wants_more(&self) -> bool {
-        self.walk.wants().is_some()
+        self.scan.wants().is_some()
     }
 
     /// Scans the next bytes of the stream and queues the results.
     pub fn take(&mut self, bytes: &Uint8Array) {
-        bytes.copy_to(self.walk.input_buffer(bytes.length() as usize));
-        if let Some(scanned) = self.walk.advance() {
+        bytes.copy_to(self.scan.input_buffer(bytes.length() as usize));
+        if let Some(scanned) = self.scan.advance() {
             pipe::encode_frame(scanned, &mut self.unsent);
         }
     }
 
     /// Queues the marker that ends the current stripe.
     pub fn end(&mut self) {
-        pipe::encode_frame(&self.walk.end(), &mut self.unsent);
+        pipe::encode_frame(&self.scan.end(), &mut self.unsent);
     }
 
     /// Sends queued results and returns true if none are left. Throws in JavaScript if the receiver has closed the pipe.

@@ -43,7 +43,8 @@ fn set_property(object: &Object, key: &str, value: &JsValue) -> Result<(), Strin
 
 #[wasm_bindgen]
 extern "C" {
-    /// The browser's UTF-8 encoder. `as_string` copies one character at a time, and an outcome may have millions.
+    /// The browser's UTF-8 encoder. It replaces `JsValue::as_string`, which copies one character at a time and is too slow for a recovery
+    /// result with millions of characters.
     type TextEncoder;
     #[wasm_bindgen(constructor)]
     fn new() -> TextEncoder;
@@ -62,8 +63,8 @@ pub fn decode_message<M: DeserializeOwned>(data: &JsValue) -> Result<M, String> 
     serde_json::from_str(&message).map_err(|error| error.to_string())
 }
 
-/// Grows the heap once before a large allocation phase. WebAssembly memory otherwise grows in 64 KiB steps, each a call to the browser.
-/// The allocator keeps the memory that is freed here.
+/// Grows the heap in one step before many allocations, by reserving `bytes` and freeing them again; the allocator keeps the freed memory.
+/// WebAssembly memory otherwise grows in 64 KiB steps, each of which is a call to the browser.
 pub fn grow_heap(bytes: usize) {
     let mut reserved = Vec::<u8>::new();
     // The size is only an estimate, so a failure does not mean that the real allocations will fail.

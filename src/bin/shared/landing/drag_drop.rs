@@ -1,4 +1,4 @@
-//! Captures the files and folders that the user drops or picks. The application walks them later.
+//! Captures the files and folders that the user drops or picks. The application lists the contents of the folders later.
 
 use crate::js;
 use gloo::events::{EventListener, EventListenerOptions};
@@ -48,8 +48,8 @@ pub enum DropEvent {
     Dropped(DropEntries),
 }
 
-/// Accepts drops anywhere in the window while `root` is in the document; the browser would otherwise navigate to the file.
-/// If both programs listen, only the first one receives the event.
+/// Accepts drops anywhere in the window while `root` is in the document; the browser would otherwise navigate to the file. If both the
+/// landing program and the full application are listening, only the listener that was added first receives the event.
 pub fn listen_for_drops(root: &Element, on_drag: &Callback<DropEvent>) -> Vec<EventListener> {
     let Some(window) = web_sys::window() else {
         return Vec::new();

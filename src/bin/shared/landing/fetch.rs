@@ -6,7 +6,8 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Response, Window};
 
-/// Loads the texts that are not compiled in, unless they are already loaded: all Chinese texts, or the English texts about stores.
+/// Fetches the localized texts that are not compiled in, unless they are already loaded. These are all the Chinese texts, or the English
+/// texts that describe stores.
 pub async fn load_texts(language: Language) -> Result<(), String> {
     if fetched::is_loaded(language) {
         return Ok(());

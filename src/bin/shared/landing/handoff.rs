@@ -1,4 +1,4 @@
-//! The queue through which the landing program passes the user's files to the application.
+//! The queue through which the small program of the landing page passes the user's files to the full application, which loads later.
 
 use js_sys::{Array, Reflect};
 use wasm_bindgen::JsCast;
@@ -9,13 +9,13 @@ pub const HANDOFF_KEY: &str = "storescope-handed";
 
 /// Returns the queue of chosen files, creating it if necessary.
 pub fn handoff_queue(window: &Window) -> Array {
-    let there = Reflect::get(window, &HANDOFF_KEY.into()).ok();
-    there
-        .and_then(|there| there.dyn_into().ok())
+    let existing = Reflect::get(window, &HANDOFF_KEY.into()).ok();
+    existing
+        .and_then(|existing| existing.dyn_into().ok())
         .unwrap_or_else(|| {
-            let waiting = Array::new();
+            let queue = Array::new();
             // Setting a property on `window` does not fail in any browser.
-            let _ = Reflect::set(window, &HANDOFF_KEY.into(), &waiting);
-            waiting
+            let _ = Reflect::set(window, &HANDOFF_KEY.into(), &queue);
+            queue
         })
 }

@@ -22,7 +22,7 @@ use storescope::language::Language;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// The properties of either program's root component.
+/// The properties of the root component, both in the landing program and in the full application.
 #[derive(Clone, PartialEq, Properties)]
 pub struct RootProps {
     pub language: Language,
@@ -56,7 +56,8 @@ pub async fn load_language(language: Language) -> Language {
     language
 }
 
-/// Renders the landing page, with an optional example result. `awaited` names the user's store that a link needs them to drop.
+/// Renders the landing page, with an optional example result. If the user followed a link to a local store that is not loaded, `awaited` is
+/// the name of that store, and the page asks the user to drop it.
 pub fn render_landing_page(
     samples: &[Sample],
     example: Option<Html>,
@@ -102,7 +103,7 @@ pub fn render_landing_page(
 
 fn render_sample_card(sample: &Sample, language: Language, on_sample: &Callback<String>) -> Html {
     let id = sample.id.clone();
-    let say = |part: &str| language.find(&format!("sample.{id}.{part}"));
+    let sample_text = |part: &str| language.find(&format!("sample.{id}.{part}"));
     let size = language.plain(
         "sample.size",
         &facts! { broker = release_label(&sample.release), bytes = sample.bytes },
@@ -110,7 +111,7 @@ fn render_sample_card(sample: &Sample, language: Language, on_sample: &Callback<
     html! {
         <li>
             <button id={format!("sample-{id}")} class="sample" data-id={id.clone()} onclick={on_sample.reform({ let id = id.clone(); move |_| id.clone() })}>
-                <b>{ say("title").unwrap_or(&id).to_owned() }</b><span>{ say("what") }</span><i>{ size }</i>
+                <b>{ sample_text("title").unwrap_or(&id).to_owned() }</b><span>{ sample_text("what") }</span><i>{ size }</i>
             </button>
         </li>
     }
@@ -130,8 +131,8 @@ fn render_lesson_link(
 ) -> Option<Html> {
     let title = sample.lesson.as_ref()?.in_language(language).to_owned();
     let id = sample.id.clone();
-    let taken = preferences::is_lesson_taken(&id);
-    let mark = taken
+    let is_answered = preferences::is_lesson_answered(&id);
+    let mark = is_answered
         .then(|| html! { <span aria-label={language.text("first.lesson.taken")}>{ " ✓" }</span> });
     Some(html! {
         <li><button id={format!("sample-{id}")} class="lesson-link" onclick={on_sample.reform(move |_| id.clone())}>{ title }{ mark }</button></li>

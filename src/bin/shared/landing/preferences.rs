@@ -76,7 +76,7 @@ pub fn save_language(language: Language) {
 }
 
 /// Returns true if the lesson has been answered in this browser.
-pub fn is_lesson_taken(name: &str) -> bool {
+pub fn is_lesson_answered(name: &str) -> bool {
     read_setting(&lesson_key(name)).is_some()
 }
 

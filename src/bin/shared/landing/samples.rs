@@ -19,7 +19,7 @@ pub struct Sample {
     /// The title of the sample's lesson, if it has one.
     #[serde(default)]
     pub lesson: Option<LessonTitle>,
-    /// True if a complete broker wrote the store with default settings. Such a sample opens at the result, like a user's own store.
+    /// True if a full broker with default settings wrote the store. Such a sample opens in the Result view, as a user's own store does.
     #[serde(default)]
     pub default_settings: bool,
 }

@@ -15,10 +15,10 @@ pub fn current_route() -> Route {
 }
 
 /// Calls back when the user navigates with the back or forward button, or edits the address.
-pub fn on_history_change(went: Callback<Route>) -> Option<EventListener> {
+pub fn on_history_change(on_route: Callback<Route>) -> Option<EventListener> {
     let window = web_sys::window()?;
     Some(EventListener::new(&window, "popstate", move |_| {
-        went.emit(current_route())
+        on_route.emit(current_route())
     }))
 }
 
@@ -49,7 +49,7 @@ fn write_history(route: &Route, write: impl Fn(&History, &str) -> Result<(), JsV
 fn route_url(window: &Window, route: &Route) -> String {
     let fragment = route.fragment();
     if fragment.is_empty() {
-        // An empty "#" would scroll to the top, so use the bare path.
+        // A URL that ends in a bare "#" would scroll the page to the top, so use the path without a fragment.
         let path = window.location().pathname();
         return path.unwrap_or_else(|_| "./".to_owned());
     }

@@ -29,7 +29,7 @@ impl App {
         self.cancel_slow_queries();
         self.cancel_recovery();
         self.send_comparison(CompareCommand::Stop);
-        // Keep the unmodified recovery, because the next one may be an edited copy to compare with it.
+        // Keep the result for the unmodified store. If the next load is an edited copy of that store, the page shows both results.
         let is_plain = |current: &Shared<LoadedStore>| current.request.is_unmodified();
         self.unmodified = self
             .current
@@ -59,14 +59,14 @@ impl App {
     }
 
     /// Loads the files and folders that the user dropped or picked.
-    pub(super) fn load_entries(&mut self, ctx: &Context<Self>, entries: DropEntries) {
+    pub(super) fn load_dropped_files(&mut self, ctx: &Context<Self>, entries: DropEntries) {
         let token = self.begin_load(
             ctx,
             StoreSource::Own(String::new()),
             RecoveryOptions::default(),
         );
         let link = ctx.link().clone();
-        self.await_files(ctx, token, async move {
+        self.await_input_files(ctx, token, async move {
             let counted = link.callback(move |walked| AppMsg::WalkProgress(token, walked));
             let on_listed = link.callback(move |files| AppMsg::Listed(token, Rc::new(files)));
             let files = input::collect_files(entries, counted, on_listed).await;
@@ -74,7 +74,8 @@ impl App {
         });
     }
 
-    /// Computes a preview from the file listing. It uses a separate worker, so that the others keep the current store if the user cancels.
+    /// Starts computing a preview of the result from the file listing. A separate worker does this, so that the regular workers still have
+    /// the previous store if the user cancels the load.
     pub(super) fn start_listing_preview(
         &mut self,
         ctx: &Context<Self>,
@@ -85,7 +86,7 @@ impl App {
             return;
         }
         let link = ctx.link().clone();
-        // Other responses are ignored, because the recovery worker will send them again.
+        // Only the preview is used. Any other response will come again from the recovery worker.
         let on_event = Callback::from(move |event| {
             if let WorkerEvent::Response(response) = event
                 && let Response::Foreseen(preview) = *response
@@ -115,7 +116,7 @@ impl App {
     }
 
     /// Waits for the input files and for the English texts, and then continues the load.
-    pub(super) fn await_files<F: Into<Rc<InputFiles>> + 'static>(
+    pub(super) fn await_input_files<F: Into<Rc<InputFiles>> + 'static>(
         &self,
         ctx: &Context<Self>,
         token: u32,
@@ -228,14 +229,14 @@ impl App {
             preview: None,
         });
         self.current = None;
-        self.await_files(ctx, token, async move {
+        self.await_input_files(ctx, token, async move {
             input::load_sample(&sample)
                 .await
                 .map_err(FailureCause::Fetch)
         });
     }
 
-    /// Opens a source with the given options, reusing the current recovery or its files where possible.
+    /// Opens a sample, capsule or local store with the given options. Reuses the current recovery or its files where possible.
     pub(super) fn open_source(
         &mut self,
         ctx: &Context<Self>,
@@ -250,7 +251,7 @@ impl App {
             if current.request != request {
                 return self.recover_again(ctx, current, request);
             }
-            let view = current.first_view();
+            let view = current.initial_view();
             self.screen = Screen::Recovery(current);
             if !self.route_matches(&source, &request) {
                 let route = Route {
@@ -266,14 +267,14 @@ impl App {
             StoreSource::Sample(id) => {
                 let id = id.clone();
                 let token = self.begin_load(ctx, source, request);
-                self.await_files(ctx, token, async move {
+                self.await_input_files(ctx, token, async move {
                     input::load_sample(&id).await.map_err(FailureCause::Fetch)
                 });
             }
             StoreSource::Capsule(address) => {
                 let address = address.clone();
                 let token = self.begin_load(ctx, source, request);
-                self.await_files(ctx, token, async move {
+                self.await_input_files(ctx, token, async move {
                     input::load_capsule(&address)
                         .await
                         .map_err(FailureCause::Fetch)
@@ -282,15 +283,15 @@ impl App {
             StoreSource::Own(name) => match self.inputs.get(name).cloned() {
                 Some(files) => {
                     let token = self.begin_load(ctx, source, request);
-                    self.await_files(ctx, token, async { Ok(files) });
+                    self.await_input_files(ctx, token, async { Ok(files) });
                 }
-                // The files are not available, so the landing page asks the user to drop them again.
+                // The page does not have the files of this local store, so the landing page asks the user to drop them again.
                 None => self.screen = Screen::Landing,
             },
         }
     }
 
-    /// Recovers the files that the workers already have with another release, other settings or another store folder.
+    /// Repeats the recovery with another release, other settings or another store folder. The workers reuse the files that they have.
     pub(super) fn recover_again(
         &mut self,
         ctx: &Context<Self>,
@@ -308,7 +309,7 @@ impl App {
         if let Some(work) = &mut self.work {
             work.stage = LoadStage::Starting;
         }
-        // The worker replaces this value if it opens a different store.
+        // Start with the summary of the current store. The worker sends a new summary only if it opens a different store.
         self.opened = Some(current.opened.clone());
         if let Err(why) = self.workers.recover(&request) {
             self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(why)));

@@ -76,7 +76,7 @@ pub enum AppMsg {
     Samples(Vec<Sample>),
     Worker(WorkerRole, WorkerEvent),
     Ask(ViewQuery),
-    /// The query with this id has become slow.
+    /// The query with this id has been running long enough for its progress to be shown.
     QuerySlow(u32),
     Compare(CompareCommand),
     /// Repeats the queries that failed.
@@ -105,9 +105,10 @@ struct App {
     example: Option<Shared<LoadedStore>>,
     /// The recovery of the store that the workers have open.
     current: Option<Shared<LoadedStore>>,
-    /// While the result is provisional: the bytes of unused space that have been verified, and their total.
+    /// The progress of checking that the files' unused space holds only zeros, as (checked, total) bytes. Until that
+    /// check ends, the result is provisional.
     verifying: Option<(u64, u64)>,
-    /// The next outcome replaces the provisional one.
+    /// True if the unused space turned out to hold data, so the next outcome from the worker replaces the provisional one.
     is_revised: bool,
     /// The recovery of the unmodified store, while an edited copy is open.
     unmodified: Option<Shared<LoadedStore>>,
@@ -117,7 +118,7 @@ struct App {
     pending: BTreeMap<u32, worker_events::PendingQuery>,
     /// The error of a failed query, until the user dismisses it.
     query_error: Option<FailureCause>,
-    /// Part of the views' key. Incrementing it recreates them, so that they repeat their queries.
+    /// A counter that is part of the views' Yew key. Incrementing it recreates the views, so that they repeat their queries.
     view_generation: u32,
     /// The receiver of the comparison worker's next reply.
     comparing: Option<Callback<CompareEvent<Answer>>>,
@@ -127,20 +128,20 @@ struct App {
     dragging: bool,
     last_token: u32,
     route: Route,
-    /// Delays the update of the address bar, because browsers limit the rate of history changes during scrubbing.
-    address: Option<Timeout>,
+    /// The timer that delays the update of the address bar. Browsers rate-limit history changes, and dragging a slider causes many.
+    address_bar_timer: Option<Timeout>,
     _listeners: Vec<EventListener>,
     timer: Option<Timeout>,
     partial: Rc<RefCell<PartialOutcome>>,
     /// Sends queries that do not come from a view.
     on_query: QuerySender,
-    /// The user has cancelled the worker that recovered the open store.
+    /// True if the user cancelled a slow query and thereby terminated the worker that recovered the open store.
     is_cancelled: bool,
-    /// The header opens dialogs, and the workbench shows them.
+    /// The open dialog. It is stored here because the header opens dialogs, but another component, the workbench, shows them.
     dialog: Option<Dialog>,
 }
 
-/// Work that finishes sooner shows no progress screen, which would only flash.
+/// The delay before the progress screen appears. For a shorter load, the screen would only flash.
 const PROGRESS_DELAY_MS: u32 = 300;
 const ADDRESS_BAR_DELAY_MS: u32 = 250;
 
@@ -192,7 +193,7 @@ impl Component for App {
             dragging: false,
             last_token: 0,
             route,
-            address: None,
+            address_bar_timer: None,
             _listeners: drag_drop::listen_for_drops(
                 &ctx.props().root,
                 &link.callback(AppMsg::Dragged),
@@ -221,7 +222,7 @@ impl Component for App {
             AppMsg::Dragged(DropEvent::Left) => self.dragging = false,
             AppMsg::Dragged(DropEvent::Dropped(entries)) | AppMsg::FilesPicked(entries) => {
                 self.dragging = false;
-                self.load_entries(ctx, entries);
+                self.load_dropped_files(ctx, entries);
             }
             AppMsg::Open(source, request) => self.open_source(ctx, source, request),
             AppMsg::OpenSample(id) => {
@@ -263,7 +264,8 @@ impl Component for App {
                 self.update_address_bar();
                 return false;
             }
-            // The previous store can be shown again only if the workers have not received the new files yet.
+            // Cancelling returns to the previous screen, but a previous store is still usable only if the workers do
+            // not have the new files yet.
             AppMsg::Cancel if self.workers.has_outcome() || self.screen == Screen::Landing => {
                 self.cancel_recovery();
                 self.work = None;
@@ -320,7 +322,7 @@ impl Component for App {
             AppMsg::CancelQueries => {
                 self.cancel_slow_queries();
                 self.is_cancelled = !self.workers.is_running(WorkerRole::Recover);
-                // Leave the waiting view, or it would repeat its query.
+                // Navigate away from the view that was waiting for the reply, or it would send its query again.
                 let view = match self.route.view {
                     View::Recovery => View::Recovery,
                     _ => View::Result,
@@ -352,7 +354,7 @@ impl Component for App {
                 { views::widgets::legend::render_pattern_defs() }
                 { self.view_screen(ctx) }
                 if let Some(what) = &self.query_error { { views::widgets::failure::render_query_error(what, self.language, ctx.link()) } }
-                else if let Some(long) = self.visible_slow_query() { { views::shell::progress::render_query_progress(long.progress, self.language, ctx.link()) } }
+                else if let Some(slow_query) = self.visible_slow_query() { { views::shell::progress::render_query_progress(slow_query.progress, self.language, ctx.link()) } }
                 if self.dragging { { landing::render_drop_overlay(self.language) } }
             </div>
         }
@@ -422,20 +424,20 @@ impl App {
 
     /// Navigates within the application and updates the address bar. Returns true if the route changed.
     fn navigate(&mut self, ctx: &Context<Self>, go: Navigation) -> bool {
-        let far = matches!(go, Navigation::To(_));
+        let is_new_history_entry = matches!(go, Navigation::To(_));
         let next = self.route.navigate(go);
         if next == self.route {
             return false;
         }
-        if !far {
+        if !is_new_history_entry {
             self.route = next;
             let link = ctx.link().clone();
-            self.address = Some(Timeout::new(ADDRESS_BAR_DELAY_MS, move || {
+            self.address_bar_timer = Some(Timeout::new(ADDRESS_BAR_DELAY_MS, move || {
                 link.send_message(AppMsg::ShowRoute)
             }));
             return true;
         }
-        if self.address.is_some() {
+        if self.address_bar_timer.is_some() {
             self.update_address_bar();
         }
         history::push(&next);
@@ -445,7 +447,7 @@ impl App {
 
     /// Makes `route` the current route, and opens its store if the source or the options changed.
     fn apply_route(&mut self, ctx: &Context<Self>, route: Route) {
-        self.address = None;
+        self.address_bar_timer = None;
         let old = std::mem::replace(&mut self.route, route);
         if old.source == self.route.source && old.asked == self.route.asked {
             return;
@@ -461,7 +463,7 @@ impl App {
     }
 
     fn update_address_bar(&mut self) {
-        self.address = None;
+        self.address_bar_timer = None;
         history::replace(&self.route);
     }
 }
@@ -482,12 +484,12 @@ async fn outcome_json(ask: QuerySender) -> Option<String> {
 
 /// Defines `window.storescope`, which gives tests and the browser console the outcome's JSON and the worker's memory use.
 fn expose_outcome_to_js(ask: QuerySender, memory: f64) {
-    let give = Closure::<dyn Fn() -> js_sys::Promise>::new(move || {
+    let get_json = Closure::<dyn Fn() -> js_sys::Promise>::new(move || {
         let json = outcome_json(ask.clone());
         wasm_bindgen_futures::future_to_promise(async { Ok(json.await.into()) })
     });
     let object = js_sys::Object::new();
-    let set = js_sys::Reflect::set(&object, &"outcomeJson".into(), &give.into_js_value());
+    let set = js_sys::Reflect::set(&object, &"outcomeJson".into(), &get_json.into_js_value());
     let bytes = Closure::<dyn Fn() -> f64>::new(move || memory);
     let _ = js_sys::Reflect::set(&object, &"wasmBytes".into(), &bytes.into_js_value());
     if set.is_ok() {

@@ -34,7 +34,7 @@ use storescope::store::{ReadError, StorePath};
 use storescope::view_model::compare::side_by_side::Comparison;
 use storescope::what_if::{OutcomeSummary, WhatIf};
 
-/// A query for a worker. The [`Question`] variant that it is sent as documents its meaning.
+/// A query for a worker. Each query is sent as a [`Question`] variant, and the documentation of that variant explains what it asks for.
 pub trait Query: PartialEq + 'static {
     /// What the worker replies with.
     type Reply: PartialEq;

@@ -23,7 +23,7 @@ impl QuerySender {
     }
 }
 
-/// A query and its reply handler in their wire types.
+/// A query and its reply handler, converted to the protocol's general `Question` and `Answer` types.
 pub struct ViewQuery {
     pub question: Question,
     pub reply: Callback<Answer>,
@@ -59,7 +59,7 @@ impl CompareSender {
     }
 }
 
-/// A command for the comparison worker, in the wire types.
+/// A command for the worker that runs comparisons. It uses the protocol's general `Question` and `Answer` types.
 pub enum CompareCommand {
     Ask(Box<Question>, Callback<CompareEvent<Answer>>),
     /// Cancels the running query.

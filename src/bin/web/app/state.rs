@@ -98,7 +98,8 @@ pub enum LoadStage {
     },
 }
 
-/// An outcome that is still arriving in chunks. Its steps are replayed as they arrive, so that the page is never blocked for long.
+/// A recovery outcome that is still arriving from the worker in chunks. Its steps are replayed chunk by chunk, so
+/// that the page is never blocked for long.
 #[derive(Default)]
 pub struct PartialOutcome {
     outcome: Option<Outcome>,
@@ -108,9 +109,9 @@ pub struct PartialOutcome {
 
 impl PartialOutcome {
     /// Adds a chunk. Its JSON is kept so that it can be forwarded to other workers.
-    pub fn add(&mut self, part: OutcomeChunk, json: JsValue) {
+    pub fn add_chunk(&mut self, part: OutcomeChunk, json: JsValue) {
         if matches!(part, OutcomeChunk::Head(_)) {
-            // Discard what is left of a cancelled outcome.
+            // This is the first chunk of a new outcome, so discard any chunks of a cancelled recovery.
             *self = Self::default();
         }
         self.chunks.push((part.detail_level(), json));
@@ -127,12 +128,12 @@ impl PartialOutcome {
         opened: StoreSummary,
         overview: Overview,
     ) -> Option<LoadedStore> {
-        self.into_loaded(work.token, &work.source, &work.request, opened, overview)
+        self.into_loaded_store(work.token, &work.source, &work.request, opened, overview)
     }
 
-    /// Finishes an outcome that replaces a provisional one.
-    pub fn revise(self, old: &LoadedStore, overview: Overview) -> Option<LoadedStore> {
-        self.into_loaded(
+    /// Completes an outcome that corrects the provisional result `old`, and takes the source and the options from `old`.
+    pub fn finish_revision(self, old: &LoadedStore, overview: Overview) -> Option<LoadedStore> {
+        self.into_loaded_store(
             old.token,
             &old.source,
             &old.request,
@@ -141,7 +142,7 @@ impl PartialOutcome {
         )
     }
 
-    fn into_loaded(
+    fn into_loaded_store(
         self,
         token: u32,
         source: &StoreSource,
@@ -185,7 +186,8 @@ pub struct LoadedStore {
     /// The JSON chunks of the outcome, kept for forwarding to other workers.
     pub chunks: Rc<[(OutcomeDetail, JsValue)]>,
     pub outcome: Outcome,
-    /// What retention would delete within an hour of a startup at the current time. The outcome itself does not depend on the clock.
+    /// Findings about the data that retention would delete within an hour if the broker started now. They are kept apart from the outcome,
+    /// which does not depend on the clock.
     pub first_hour: Vec<Finding>,
     pub replay: Rc<ReplayCache>,
     pub layout: Rc<TimelineLayout>,
@@ -198,13 +200,14 @@ pub struct LoadedStore {
 }
 
 impl LoadedStore {
-    /// Returns false for a sample or a capsule, which nobody starts today. Retention by the current time does not apply to them.
+    /// Returns true for the user's own store, on which a broker may be started now, so that retention by the current time matters. Returns
+    /// false for a sample or a capsule (an exported analysis).
     pub fn is_about_to_start(&self) -> bool {
         matches!(self.source, StoreSource::Own(_)) && self.opened.capsule.is_none()
     }
 
     /// Returns the view that opens first. A lesson asks its question before it shows any result.
-    pub fn first_view(&self) -> View {
+    pub fn initial_view(&self) -> View {
         match self.opened.lesson {
             Some(_) => View::Lesson,
             None if stories::has_story(&self.source) => View::Recovery,
@@ -212,7 +215,7 @@ impl LoadedStore {
         }
     }
 
-    /// Returns the views of a section that apply to this store. An edited copy has no plans.
+    /// Returns the views of a page section that apply to this store. For example, an edited copy has no view of repair plans.
     pub fn views(&self, section: sections::PageSection) -> impl Iterator<Item = View> {
         section.views().iter().copied().filter(|view| match view {
             View::Partitions => !self.outcome.partitions.is_empty(),
@@ -222,7 +225,7 @@ impl LoadedStore {
         })
     }
 
-    /// Returns the view that a route leads to. A view that this store does not have leads to the timeline.
+    /// Returns the view to show: the requested one, or the timeline if the requested view does not apply to this store.
     pub fn shown_view(&self, requested: View) -> View {
         let has_view = |section| self.views(section).any(|view| view == requested);
         match requested == View::Releases
@@ -234,7 +237,7 @@ impl LoadedStore {
     }
 
     /// Returns the inputs for drawing the diagram.
-    pub fn diagram_subject(&self, language: Language) -> DiagramInput<'_> {
+    pub fn diagram_input(&self, language: Language) -> DiagramInput<'_> {
         DiagramInput {
             outcome: &self.outcome,
             ground: &self.layout,
@@ -253,8 +256,9 @@ impl LoadedStore {
         }
     }
 
-    /// Returns the step at which the timeline opens: the key step of a sample's story, or else the deciding step.
-    pub fn first_step(&self) -> u32 {
+    /// Returns the step at which the timeline opens: the step that a sample's description highlights, or else the
+    /// step that decides the verdict.
+    pub fn initial_step(&self) -> u32 {
         let watched = match &self.source {
             StoreSource::Sample(id) if self.request.is_unmodified() => {
                 stories::step_to_watch(id, &self.outcome.trace)

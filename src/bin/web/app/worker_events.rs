@@ -20,7 +20,8 @@ use storescope::view_model::navigation::route::{Route, View};
 use storescope::view_model::results::overview::Overview;
 use yew::{Callback, Context};
 
-/// Returns the callback for worker events. It adds outcome chunks directly, because Yew would batch hundreds of them into one long task.
+/// Returns the callback for worker events. It adds outcome chunks to `partial` directly instead of sending them as Yew messages, because
+/// Yew would process hundreds of them in one long task.
 pub(super) fn worker_event_callback(
     ctx: &Context<App>,
     partial: Rc<RefCell<PartialOutcome>>,
@@ -28,7 +29,7 @@ pub(super) fn worker_event_callback(
     let link = ctx.link().clone();
     Callback::from(move |message| match message {
         (WorkerRole::Recover, WorkerEvent::Part(part, json)) => {
-            partial.borrow_mut().add(part, json)
+            partial.borrow_mut().add_chunk(part, json)
         }
         (role, event) => link.send_message(AppMsg::Worker(role, event)),
     })
@@ -87,7 +88,7 @@ impl App {
                 }
                 None => false,
             },
-            // Chunks arrive as a separate event, together with their JSON.
+            // Outcome chunks never get here. They arrive as `WorkerEvent::Part`, together with their JSON.
             Response::Part(_) => false,
             Response::Verifying { bytes, of } => {
                 self.verifying = Some((bytes, of));
@@ -103,10 +104,12 @@ impl App {
                 true
             }
             Response::ZeroTails(tails) => {
-                self.workers.set_zero_tails(*tails);
+                self.workers.set_unused_space_offsets(*tails);
                 false
             }
-            Response::Recovered { overview, .. } if self.is_revised => self.on_revised(*overview),
+            Response::Recovered { overview, .. } if self.is_revised => {
+                self.on_outcome_revised(*overview)
+            }
             Response::Recovered { overview, memory } => {
                 if self.on_recovered(*overview, memory) {
                     // Render in a separate task. With thousands of partitions, loading and rendering are each long enough to block input.
@@ -117,9 +120,9 @@ impl App {
             }
             Response::Counted { losses, sentence } => self.on_losses_counted(losses, sentence),
             Response::LossMap(losses) => {
-                self.update_loaded(|loaded| Some(loaded.with_loss_map(*losses)))
+                self.update_loaded_store(|loaded| Some(loaded.with_loss_map(*losses)))
             }
-            Response::FirstHour { hazards } => self.update_loaded(|loaded| {
+            Response::FirstHour { hazards } => self.update_loaded_store(|loaded| {
                 loaded.is_about_to_start().then(|| LoadedStore {
                     first_hour: hazards,
                     ..loaded.clone()
@@ -192,7 +195,7 @@ impl App {
     pub(super) fn on_recovered(&mut self, overview: Overview, memory: f64) -> bool {
         let partial = self.partial.take();
         let (Some(work), Some(opened)) = (self.work.take(), self.opened.take()) else {
-            // A replacement worker has repeated the recovery, and the page already has that outcome.
+            // No load is in progress: a restarted worker has repeated the recovery, and the page already has that outcome.
             return false;
         };
         let Some(loaded) = partial.finish(&work, opened, overview) else {
@@ -211,7 +214,7 @@ impl App {
         self.unmodified = plain.filter(|plain| loaded.is_edited_copy_of(plain));
         if !self.route_matches(&work.source, &work.request) {
             self.route = Route {
-                view: loaded.first_view(),
+                view: loaded.initial_view(),
                 asked: work.request,
                 ..Route::new(work.source)
             };
@@ -222,31 +225,36 @@ impl App {
         true
     }
 
-    /// Replaces the provisional outcome. The views and the other workers restart, because they hold the old one.
-    fn on_revised(&mut self, overview: Overview) -> bool {
+    /// Replaces the provisional outcome with the corrected one, after the files' supposedly unused space turned out to hold data. The views
+    /// and the other workers are restarted, because they hold the old outcome.
+    fn on_outcome_revised(&mut self, overview: Overview) -> bool {
         self.is_revised = false;
         let partial = self.partial.take();
         self.send_comparison(CompareCommand::Stop);
         self.workers.terminate(WorkerRole::Inspect);
         self.drop_orphaned_queries();
         self.view_generation = self.view_generation.wrapping_add(1);
-        self.update_loaded(|provisional| partial.revise(provisional, overview))
+        self.update_loaded_store(|provisional| partial.finish_revision(provisional, overview))
     }
 
     /// Adds the count of lost messages to the outcome.
     fn on_losses_counted(&mut self, losses: Option<LossCount>, sentence: String) -> bool {
-        // A worker that still verifies stays busy, so new work ends it before it can revise the old outcome.
+        // While the worker is still checking the files' unused space, leave it marked as busy. A new load then terminates it, so that it
+        // cannot send a correction of the old outcome.
         if self.verifying.is_none() {
             self.workers.mark_idle();
         }
-        self.update_loaded(|loaded| {
+        self.update_loaded_store(|loaded| {
             let losses = losses.filter(|losses| loaded.outcome.losses != Some(*losses))?;
             Some(loaded.with_losses(losses, sentence))
         })
     }
 
     /// Adds information that arrived after the result was first shown. `update` returns `None` if nothing changes.
-    fn update_loaded(&mut self, update: impl FnOnce(&LoadedStore) -> Option<LoadedStore>) -> bool {
+    fn update_loaded_store(
+        &mut self,
+        update: impl FnOnce(&LoadedStore) -> Option<LoadedStore>,
+    ) -> bool {
         let is_open = self.current.is_some();
         let Some(loaded) = self.current.as_mut().or(self.example.as_mut()) else {
             return false;
@@ -300,7 +308,8 @@ impl App {
             .find(|pending| pending.slow_timer.is_none())
     }
 
-    /// Returns the slow query that the user is waiting for. The automatic queries of a small store's first view do not count.
+    /// Returns the slow query whose progress should be shown. For a small store, the Result and Timeline views show none, because they send
+    /// their queries without the user asking.
     pub(super) fn visible_slow_query(&self) -> Option<&PendingQuery> {
         let (Screen::Recovery(loaded), None) = (&self.screen, &self.work) else {
             return None;
@@ -330,7 +339,7 @@ impl App {
             .retain(|_, pending| self.workers.is_running(pending.role));
     }
 
-    /// Replaces a terminated worker, unless another store is being loaded.
+    /// Starts a new worker for this role if the previous one was terminated. Does nothing while another store is being loaded.
     fn ensure_worker(&mut self, role: WorkerRole) -> Result<(), String> {
         match self.work {
             Some(_) => Ok(()),

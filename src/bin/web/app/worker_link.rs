@@ -29,7 +29,7 @@ pub enum WorkerEvent {
     Crashed(CrashReason),
 }
 
-/// A panic message may arrive after the browser's error event. It says more, so the error event is delayed by this long.
+/// How long the report of a worker's error event is delayed. A panic message may still arrive after that event, and is more informative.
 const PANIC_MESSAGE_WAIT_MS: u32 = 100;
 
 /// Owns a web worker and tracks which data it has received. Dropping the link terminates the worker.
@@ -127,21 +127,23 @@ impl WorkerLink {
         });
     }
 
-    /// Sends the offsets at which the unused space of the files starts, unless the worker already has them.
-    pub fn send_zero_tails(&mut self, tails: Rc<ZeroTails>) {
+    /// Sends the offset at which each file's zero-filled unused space starts, so that the worker need not read that space. Does nothing if
+    /// the worker already has these offsets.
+    pub fn send_unused_space_offsets(&mut self, tails: Rc<ZeroTails>) {
         let previous = self.zero_tails.replace(tails.clone());
         if previous.is_none_or(|previous| !Rc::ptr_eq(&previous, &tails)) {
             self.send(Request::ZeroTails(Box::new(ZeroTails::clone(&tails))));
         }
     }
 
-    /// Marks everything that the worker knows beyond `still_true` as stale.
-    pub fn invalidate_beyond(&mut self, still_true: OutcomeDetail) {
+    /// Records that the worker's copy of the outcome is valid only up to the detail level `still_true`, so that the
+    /// rest is sent again when needed.
+    pub fn invalidate_outcome_beyond(&mut self, still_true: OutcomeDetail) {
         self.outcome_detail = self.outcome_detail.min(still_true);
     }
 
-    /// Sends the query of a dedicated worker. That worker gets no other query, so the reply needs no id.
-    pub fn send_only_query(&self, query: impl Query) {
+    /// Sends a query to a worker that was started for this query only. The reply therefore needs no unique id.
+    pub fn send_single_query(&self, query: impl Query) {
         let question = query.into_question();
         self.send(Request::Ask { id: 0, question });
     }

@@ -1,7 +1,8 @@
-//! Manages the three web workers. One runs the recovery, one inspects bytes in the meantime, and one is started on demand to recover
-//! with other releases or edits.
+//! Manages the three web workers. The recovery worker simulates the recovery. The inspection worker answers queries in the meantime. The
+//! comparison worker is started on demand, to simulate other releases or edits.
 //!
-//! Only the recovery worker has the snapshots after recovery, so it answers queries about them. The inspection worker answers the rest.
+//! Only the recovery worker has the files as they are after recovery, so it answers queries about that state. The
+//! inspection worker answers all other queries.
 
 use super::input::InputFiles;
 use super::state::{LoadedStore, Shared};
@@ -21,7 +22,7 @@ pub enum WorkerRole {
 }
 
 impl WorkerRole {
-    /// Returns the worker that can answer a query. Only the recovery worker has the snapshots after recovery.
+    /// Returns the worker that can answer a query. Only the recovery worker has the files as they are after recovery.
     pub fn for_query(question: &Question) -> Self {
         match question.snapshot() {
             Snapshot::AfterLoad | Snapshot::AfterReput => Self::Recover,
@@ -66,7 +67,7 @@ impl Workers {
             busy: false,
             last_id: 0,
         };
-        // Start them early to hide their load time. A failure is reported when the worker is first needed.
+        // Start the workers now, so that they have loaded by the time they are needed. A failure is reported when the worker is first used.
         let _ = workers.get_or_start(WorkerRole::Recover);
         let _ = workers.get_or_start(WorkerRole::Inspect);
         workers
@@ -105,16 +106,17 @@ impl Workers {
         Ok(())
     }
 
-    /// Records a new or extended outcome. `still_true` is the part of the previous outcome that the workers may keep.
+    /// Records a new or extended outcome. The inspection and comparison workers keep their copy of the previous outcome only up to the
+    /// detail level `still_true`.
     pub fn set_outcome(&mut self, loaded: Shared<LoadedStore>, still_true: OutcomeDetail) {
         self.loaded = Some(loaded);
         for link in self.inspect.iter_mut().chain(&mut self.compare) {
-            link.invalidate_beyond(still_true);
+            link.invalidate_outcome_beyond(still_true);
         }
     }
 
-    /// Records where the unused space of each file starts, for the other workers.
-    pub fn set_zero_tails(&mut self, tails: ZeroTails) {
+    /// Records where each file's zero-filled unused space starts, so that the inspection and comparison workers need not read that space.
+    pub fn set_unused_space_offsets(&mut self, tails: ZeroTails) {
         self.zero_tails = Some(tails.into());
     }
 
@@ -130,7 +132,7 @@ impl Workers {
         }
     }
 
-    /// Returns true if the files that the workers have were recovered.
+    /// Returns true if a recovery has finished for the files that the workers currently have.
     pub fn has_outcome(&self) -> bool {
         self.loaded.is_some()
     }
@@ -158,7 +160,7 @@ impl Workers {
         };
         self.get_or_start(role)?.open_store(files);
         match role {
-            // The snapshots were lost with the old worker, so the new one repeats the recovery before it answers.
+            // The recovered state of the files was lost with the old worker, so the new worker repeats the recovery before it answers.
             WorkerRole::Recover => self.recover(&loaded.request),
             WorkerRole::Inspect | WorkerRole::Compare => Ok(()),
         }
@@ -178,11 +180,12 @@ impl Workers {
         if let Some(loaded) = self.loaded.clone().filter(|_| role != WorkerRole::Recover) {
             self.get_or_start(role)?
                 .send_outcome(&loaded, &loaded.request, question.needs());
-            // The comparison worker also produces downloads, so it gets only verified information.
+            // Tell the worker where the files' unused space starts. The comparison worker also builds downloads, so it gets these offsets
+            // only after the space has been confirmed to hold zeros.
             let tails = self.zero_tails.clone();
             if let Some(tails) = tails.filter(|tails| tails.verified || role == WorkerRole::Inspect)
             {
-                self.get_or_start(role)?.send_zero_tails(tails);
+                self.get_or_start(role)?.send_unused_space_offsets(tails);
             }
         }
         self.last_id = self.last_id.wrapping_add(1);

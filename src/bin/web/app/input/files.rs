@@ -42,7 +42,7 @@ impl InputFiles {
             && self.names.dirs.is_empty()
             && !only.contains('/')
         {
-            // A single file is probably an archive. Links refer to it by its name.
+            // A single file is probably an archive. Name the input after the file, because links identify an input by its name.
             self.names.name.clone_from(only);
             return self;
         }
@@ -88,7 +88,8 @@ pub(super) fn files_from_picker(list: &[File]) -> InputFiles {
     files.strip_root_folder()
 }
 
-/// Returns the stores that `storescope open` serves, in order. Each is an empty file, whose name tells a worker which store to use.
+/// Returns the stores that the `storescope open` command serves, in order. Each store is represented by an empty placeholder file, whose
+/// name tells the worker which store to read.
 pub fn served_stores() -> impl Iterator<Item = InputFiles> {
     let window = web_sys::window();
     let nodes = window.and_then(|window| Reflect::get(&window, &"storescope-nodes".into()).ok());

@@ -1,5 +1,5 @@
-//! Opens the files of a dropped folder through Chromium's `FileSystemHandle` API, which takes half the time. That API silently omits
-//! names that are invalid on Windows, such as the topic `a|b`, so it is used only to open files and never to list them.
+//! Opens the files of a dropped folder through Chromium's `FileSystemHandle` API, which is twice as fast as `FileSystemEntry`. The handle
+//! API silently omits names that are invalid on Windows, such as the topic `a|b`, so it is used only to open files and never to list them.
 //!
 //! The work runs in a worker (`static/folder.js`), because garbage-collecting so many handles would block the page for a second.
 
@@ -12,9 +12,11 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::Worker;
 use yew::Callback;
 
-/// Opens the files under the folder handles, and returns them by the full path of their entries. `counted` receives the running count.
-pub async fn open_files(handles: &JsValue, counted: Callback<usize>) -> Option<Map> {
-    // Use the handles only if they are ready. For a system folder the browser may first prompt the user.
+/// Opens all files in the given folders, and returns a map from each file's full path to the file. `on_progress`
+/// receives the number of files opened so far.
+pub async fn open_files(handles: &JsValue, on_progress: Callback<usize>) -> Option<Map> {
+    // Do not wait for the handles, because for a system folder the browser may first prompt the user. The race yields
+    // an empty array unless they are ready.
     let handles = Promise::race(&Array::of2(handles, &Array::new()));
     let settled = Array::from(&JsFuture::from(handles).await.ok()?).into_iter();
     let folders: Array = settled
@@ -29,16 +31,16 @@ pub async fn open_files(handles: &JsValue, counted: Callback<usize>) -> Option<M
     let mut listener = None;
     let ended = Promise::new(&mut |end, _| {
         worker.set_onerror(Some(&end));
-        let (files, counted) = (files.clone(), counted.clone());
+        let (files, on_progress) = (files.clone(), on_progress.clone());
         listener = Some(EventListener::new(&worker, "message", move |event| {
-            let Some(some) = js::get_property(event, "data").filter(Array::is_array) else {
+            let Some(batch) = js::get_property(event, "data").filter(Array::is_array) else {
                 return drop(end.call0(&JsValue::NULL));
             };
-            for pair in Array::from(&some) {
+            for pair in Array::from(&batch) {
                 let pair: Array = pair.unchecked_into();
                 files.set(&pair.get(0), &pair.get(1));
             }
-            counted.emit(files.size() as usize);
+            on_progress.emit(files.size() as usize);
         }));
     });
     JsFuture::from(ended).await.ok()?;

@@ -1,4 +1,4 @@
-//! Fetches a sample store or a capsule. Each sample store is one bundle file:
+//! Fetches a sample store or a capsule (an exported analysis). Each sample store is one bundle file:
 //!
 //! | bytes | content |
 //! |---|---|
@@ -36,14 +36,14 @@ struct BundleHeader {
 /// Fetches a sample's bundle and splits it into files.
 pub async fn load_sample(id: &str) -> Result<InputFiles, String> {
     let response = fetch_asset(&format!("samples/{id}.store")).await?;
-    let pack = response.blob().map_err(|error| js::error_message(&error))?;
-    let pack: Blob = await_promise(pack).await?.unchecked_into();
-    let head = read_blob(&slice_blob(&pack, 0, 4)?).await?;
+    let bundle = response.blob().map_err(|error| js::error_message(&error))?;
+    let bundle: Blob = await_promise(bundle).await?.unchecked_into();
+    let head = read_blob(&slice_blob(&bundle, 0, 4)?).await?;
     let length: [u8; 4] = head
         .try_into()
         .map_err(|_| "the sample file is empty".to_owned())?;
     let start = 4 + u64::from(u32::from_be_bytes(length));
-    let header = read_blob(&slice_blob(&pack, 4, start)?).await?;
+    let header = read_blob(&slice_blob(&bundle, 4, start)?).await?;
     let header: BundleHeader =
         serde_json::from_slice(&header).map_err(|error| error.to_string())?;
     let mut files = InputFiles::default();
@@ -51,13 +51,14 @@ pub async fn load_sample(id: &str) -> Result<InputFiles, String> {
     files.names.dirs = header.dirs;
     let mut at = start;
     for file in header.files {
-        files.push(file.path, &slice_blob(&pack, at, at + file.size)?.into());
+        files.push(file.path, &slice_blob(&bundle, at, at + file.size)?.into());
         at += file.size;
     }
     Ok(files)
 }
 
-/// Loads a capsule that is embedded in the link or stored on the page's own origin. A link cannot make the page contact another host.
+/// Loads a capsule (an exported analysis) that is embedded in the link or stored on the page's own origin. Other origins are refused, so
+/// that a link cannot make the page contact another host.
 pub async fn load_capsule(address: &str) -> Result<InputFiles, String> {
     let capsule: Blob = match address.strip_prefix(INLINE_PREFIX) {
         Some(inline) => {
@@ -92,7 +93,7 @@ async fn fetch_same_origin(address: &str) -> Result<Response, String> {
             "{address} is not on the host of this page ({origin}); other hosts are never contacted"
         ));
     }
-    // A redirect could lead to another origin.
+    // Refuse redirects, because they could lead to another origin.
     let init = RequestInit::new();
     init.set_redirect(RequestRedirect::Error);
     let pending = window()?.fetch_with_str_and_init(&url.href(), &init);

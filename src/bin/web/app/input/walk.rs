@@ -22,23 +22,23 @@ pub struct WalkProgress {
     pub opened: usize,
 }
 
-/// Collects all files under the entries and reports progress to `counted`. For a large folder, the last callback receives the listing
-/// early, with `null` handles for the files that a preview does not need.
+/// Collects all dropped or picked files, including those in subfolders. For a large folder, `on_listed` receives the listing early, so that
+/// a preview of the result can be shown. Files that the preview does not need have `null` handles in that listing.
 pub async fn collect_files(
     input: DropEntries,
-    counted: Callback<WalkProgress>,
+    on_progress: Callback<WalkProgress>,
     on_listed: Callback<InputFiles>,
 ) -> Result<InputFiles, String> {
-    let entries = array_at(&input, 0);
+    let entries = captured_array(&input, 0);
     if entries.is_empty() {
-        return Ok(files_from_picker(&array_at(&input, 1)));
+        return Ok(files_from_picker(&captured_array(&input, 1)));
     }
-    let mut pace = TimeSlicer {
-        counted,
-        rested: js_sys::Date::now(),
+    let mut slicer = TimeSlicer {
+        on_progress,
+        slice_start_ms: js_sys::Date::now(),
     };
     let mut names = InputPaths::default();
-    let entries = list_recursively(entries, &mut names, &mut pace).await?;
+    let entries = list_recursively(entries, &mut names, &mut slicer).await?;
     let listed = entries.len();
     let mut by_path = Map::new();
     if listed > LARGE_FOLDER_FILES {
@@ -46,20 +46,20 @@ pub async fn collect_files(
             yield_to_browser().await;
             on_listed.emit(files.strip_root_folder());
         }
-        let counted = pace
-            .counted
+        let on_progress = slicer
+            .on_progress
             .reform(move |opened| WalkProgress { listed, opened });
-        let found = fs_handles::open_files(&input.0.get(2), counted).await;
+        let found = fs_handles::open_files(&input.0.get(2), on_progress).await;
         by_path = found.unwrap_or_default();
     }
     let (mut files, mut paths) = (InputFiles::default(), names.files.into_iter());
     files.names.dirs = names.dirs;
-    for some in entries.chunks(CONCURRENT_REQUESTS) {
+    for chunk in entries.chunks(CONCURRENT_REQUESTS) {
         let file = |entry: &FileSystemEntry| match by_path.get(&entry.full_path().into()) {
             none if none.is_undefined() => open_entry(entry.unchecked_ref()).into(),
             file => file,
         };
-        for (handle, path) in await_all(some.iter().map(file))
+        for (handle, path) in await_all(chunk.iter().map(file))
             .await?
             .into_iter()
             .zip(&mut paths)
@@ -67,25 +67,26 @@ pub async fn collect_files(
             files.push(path, &handle);
         }
         let opened = files.handles.len().max(by_path.size() as usize);
-        pace.yield_if_due(WalkProgress { listed, opened }).await;
+        slicer.yield_if_due(WalkProgress { listed, opened }).await;
     }
     Ok(files.strip_root_folder())
 }
 
-/// Opens only the files that a preview needs. Returns `None` if they are too many or one fails; the full walk then reports the error.
+/// Opens only the files that the preview of the result needs. Returns `None` if there are too many, or if one cannot be opened. The error
+/// is then reported later, when all files are opened.
 async fn files_for_preview(names: &InputPaths, entries: &[FileSystemEntry]) -> Option<InputFiles> {
     let is_needed = preview::preview_file_filter(names.dirs.iter().map(String::as_str));
-    let wanted = |at: &usize| is_needed(&names.files[*at]);
-    let wanted: Vec<usize> = (0..entries.len()).filter(wanted).collect();
-    if wanted.len() > LARGE_FOLDER_FILES {
+    let needed = |at: &usize| is_needed(&names.files[*at]);
+    let needed: Vec<usize> = (0..entries.len()).filter(needed).collect();
+    if needed.len() > LARGE_FOLDER_FILES {
         return None;
     }
     let mut handles = vec![JsValue::NULL; entries.len()];
-    for some in wanted.chunks(CONCURRENT_REQUESTS) {
-        let files = some
+    for chunk in needed.chunks(CONCURRENT_REQUESTS) {
+        let files = chunk
             .iter()
             .map(|at| open_entry(entries[*at].unchecked_ref()));
-        for (at, file) in some.iter().zip(await_all(files).await.ok()?) {
+        for (at, file) in chunk.iter().zip(await_all(files).await.ok()?) {
             handles[*at] = file;
         }
     }
@@ -97,7 +98,7 @@ async fn files_for_preview(names: &InputPaths, entries: &[FileSystemEntry]) -> O
     })
 }
 
-/// Up to this many files, opening them through their entries is fast enough.
+/// A folder with more files than this counts as large: it gets an early preview, and its files are opened through the faster handle API.
 const LARGE_FOLDER_FILES: usize = 500;
 /// The number of concurrent requests. It is small because the page is blocked while the browser resolves each entry.
 const CONCURRENT_REQUESTS: usize = 32;
@@ -106,16 +107,16 @@ const TIME_SLICE_MS: f64 = 25.0;
 
 /// Reports progress and yields to the browser once per time slice.
 struct TimeSlicer {
-    counted: Callback<WalkProgress>,
-    rested: f64,
+    on_progress: Callback<WalkProgress>,
+    slice_start_ms: f64,
 }
 
 impl TimeSlicer {
-    async fn yield_if_due(&mut self, walked: WalkProgress) {
-        if js_sys::Date::now() - self.rested > TIME_SLICE_MS {
-            self.counted.emit(walked);
+    async fn yield_if_due(&mut self, progress: WalkProgress) {
+        if js_sys::Date::now() - self.slice_start_ms > TIME_SLICE_MS {
+            self.on_progress.emit(progress);
             yield_to_browser().await;
-            self.rested = js_sys::Date::now();
+            self.slice_start_ms = js_sys::Date::now();
         }
     }
 }
@@ -124,7 +125,7 @@ impl TimeSlicer {
 async fn list_recursively(
     mut found: Vec<FileSystemEntry>,
     names: &mut InputPaths,
-    pace: &mut TimeSlicer,
+    slicer: &mut TimeSlicer,
 ) -> Result<Vec<FileSystemEntry>, String> {
     let (mut files, mut readers) = (Vec::new(), Vec::new());
     loop {
@@ -141,16 +142,18 @@ async fn list_recursively(
         if readers.is_empty() {
             return Ok(files);
         }
-        let some = readers.split_off(readers.len().saturating_sub(CONCURRENT_REQUESTS));
-        let batches = await_all(some.iter().map(read_entries)).await?;
-        // Each call returns up to a hundred entries, and an empty list at the end of the folder.
-        for (reader, batch) in some.into_iter().zip(batches) {
+        let chunk = readers.split_off(readers.len().saturating_sub(CONCURRENT_REQUESTS));
+        let batches = await_all(chunk.iter().map(read_entries)).await?;
+        // Each `readEntries` call returns up to a hundred entries, so a folder is read again until the call returns an empty list.
+        for (reader, batch) in chunk.into_iter().zip(batches) {
             let batch = Array::from(&batch);
             readers.extend((batch.length() > 0).then_some(reader));
             found.extend(batch.iter().map(JsCast::unchecked_into));
         }
         let listed = files.len();
-        pace.yield_if_due(WalkProgress { listed, opened: 0 }).await;
+        slicer
+            .yield_if_due(WalkProgress { listed, opened: 0 })
+            .await;
     }
 }
 
@@ -196,7 +199,7 @@ async fn yield_to_browser() {
 }
 
 /// Returns one of the arrays that were captured from a drop or a file picker.
-fn array_at<T: JsCast>(input: &DropEntries, at: u32) -> Vec<T> {
+fn captured_array<T: JsCast>(input: &DropEntries, at: u32) -> Vec<T> {
     let list = Array::from(&input.0.get(at));
     list.iter().map(JsCast::unchecked_into).collect()
 }

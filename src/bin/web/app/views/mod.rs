@@ -63,11 +63,11 @@ impl ViewProps {
     pub fn selected_step(&self) -> u32 {
         let steps = 1..=self.loaded.step_count();
         let requested = self.route.step.filter(|step| steps.contains(step));
-        requested.unwrap_or_else(|| self.loaded.first_step())
+        requested.unwrap_or_else(|| self.loaded.initial_step())
     }
 
     /// Returns the recovery options with the detected release filled in, so that edits to a copy cannot change which release is used.
-    pub fn pinned_options(&self) -> RecoveryOptions {
+    pub fn options_with_pinned_release(&self) -> RecoveryOptions {
         let broker = &self.loaded.outcome.broker;
         RecoveryOptions {
             release: Some(broker.release_option(&broker.release)),
@@ -75,7 +75,7 @@ impl ViewProps {
         }
     }
 
-    /// Returns the plans, best first, once they have been simulated.
+    /// Returns the repair plans, best first, once they have been simulated.
     pub fn plans(&self) -> Option<&[Plan]> {
         Some(self.background.plans.as_ref()?.as_ref().ok()?.as_slice())
     }
@@ -87,7 +87,7 @@ impl ViewProps {
     }
 
     /// Returns the consumer offsets, if they have been loaded successfully.
-    pub fn loaded_offsets(&self) -> Option<&ConsumerOffsets> {
+    pub fn loaded_consumer_offsets(&self) -> Option<&ConsumerOffsets> {
         let offsets = self.consumer_offsets.as_ref()?.as_ref();
         offsets.ok().map(|offsets| &**offsets)
     }
@@ -127,7 +127,7 @@ where
 #[derive(Clone, Copy)]
 pub struct StepContext<'s> {
     pub loaded: &'s LoadedStore,
-    /// The state before the step, or before the whole group if the step is in a collapsed group.
+    /// The state before the selected step. If that step is in a collapsed group of steps, this is the state before the entire group.
     pub before: &'s MapState,
     pub now: &'s MapState,
     pub selected: u32,

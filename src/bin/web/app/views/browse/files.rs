@@ -1,4 +1,5 @@
-//! The Files view lists every file with its role, its size before and after recovery, its fate, and the effect of deleting it.
+//! The Files view lists every file with its role, its size before and after recovery, what recovery does to it, and
+//! the effect of deleting it.
 
 use crate::app::query;
 use crate::app::views::widgets::view_links::render_view_links;
@@ -130,17 +131,22 @@ pub fn FilesView(props: &ViewProps) -> Html {
     }
 }
 
-/// Returns the first files whose path, role or fate contains all the words, and the total number of matches.
+/// Returns the first files that match all the search words, and the total number of matches. A word may match the path, the role, or the
+/// label of what recovery does to the file.
 fn matching_files(files: &[FileFate], words: &str, language: Language) -> (Vec<FileFate>, usize) {
     let words: Vec<String> = words.split_whitespace().map(str::to_lowercase).collect();
-    // Cache the lowercase labels, because thousands of files share the same role and fate.
+    // Cache the lowercase labels, because thousands of files have the same role and the same recovery result.
     let mut labels = HashMap::new();
     let mut all = files.iter().filter(|file| {
         let text = |key: &str| language.find(key).unwrap_or("").to_lowercase();
-        let call = || text(&format!("file.{}", file.role)) + " " + &text(&fate_text_key(file.fate));
+        let build_label =
+            || text(&format!("file.{}", file.role)) + " " + &text(&fate_text_key(file.fate));
         words.iter().all(|word| {
             let kind = (file.role.as_str(), discriminant(&file.fate));
-            labels.entry(kind).or_insert_with(call).contains(word)
+            labels
+                .entry(kind)
+                .or_insert_with(build_label)
+                .contains(word)
                 || file.path.as_str().to_lowercase().contains(word)
         })
     });
@@ -153,7 +159,8 @@ fn matching_files(files: &[FileFate], words: &str, language: Language) -> (Vec<F
     (first, count)
 }
 
-/// Renders the options of a file menu for other views. Files that do not fit into the menu must be selected in the Files view.
+/// Renders the options of a drop-down list of files, for use in other views. If there are too many files, the last option says how many are
+/// left out; the user selects those in the Files view.
 pub fn render_file_options(
     files: &[&StorePath],
     chosen: Option<&StorePath>,
@@ -282,7 +289,7 @@ struct FileStepsProps {
     view: ViewProps,
 }
 
-/// Lists the steps that touched a file. A worker searches traces that are too long to scan within one frame.
+/// Lists the recovery steps that affect a file. If there are too many steps to search within one frame, a worker searches them.
 #[component]
 fn FileSteps(props: &FileStepsProps) -> Html {
     let ViewProps {
@@ -293,8 +300,8 @@ fn FileSteps(props: &FileStepsProps) -> Html {
         ask,
         ..
     } = &props.view;
-    let found = use_state(|| None::<Vec<Step>>);
-    let (ask, set, all) = (ask.clone(), found.setter(), loaded.clone());
+    let file_steps = use_state(|| None::<Vec<Step>>);
+    let (ask, set, all) = (ask.clone(), file_steps.setter(), loaded.clone());
     use_effect_with(props.file.clone(), move |file| {
         if all.step_count() <= 100_000 {
             return set.set(Some(file_rows::steps_affecting(&all.outcome, file)));
@@ -315,7 +322,7 @@ fn FileSteps(props: &FileStepsProps) -> Html {
             </li>
         }
     };
-    match found.as_deref() {
+    match file_steps.as_deref() {
         None => html! { <p class="quiet">{ "…" }</p> },
         Some([]) => html! { <p class="quiet">{ language.text("files.no-steps") }</p> },
         Some(steps) => html! { <ol class="touching">{ for steps.iter().map(step) }</ol> },

@@ -49,9 +49,9 @@ pub struct HexView {
     field: Option<usize>,
     needle: String,
     /// True while a search is running.
-    seeking: bool,
+    is_searching: bool,
     search_error: Option<&'static str>,
-    seek: u32,
+    search_id: u32,
 }
 
 impl Component for HexView {
@@ -64,9 +64,9 @@ impl Component for HexView {
             inspected: None,
             field: None,
             needle: ctx.props().route.filter(View::Bytes).to_owned(),
-            seeking: false,
+            is_searching: false,
             search_error: None,
-            seek: 0,
+            search_id: 0,
         };
         view.request_bytes(ctx, None);
         view
@@ -143,8 +143,8 @@ impl Component for HexView {
             Msg::Typed(text) => {
                 self.needle = text;
                 self.search_error = None;
-                self.seek = self.seek.wrapping_add(1);
-                self.seeking = false;
+                self.search_id = self.search_id.wrapping_add(1);
+                self.is_searching = false;
             }
             Msg::Search => {
                 let Some(place) = &route.place else {
@@ -154,13 +154,13 @@ impl Component for HexView {
                     self.search_error = Some("bytes.find.what");
                     return true;
                 }
-                self.seek = self.seek.wrapping_add(1);
-                self.seeking = true;
+                self.search_id = self.search_id.wrapping_add(1);
+                self.is_searching = true;
                 self.search_from(ctx, place.offset.saturating_add(1));
             }
-            Msg::SearchResult(seek, _) if seek != self.seek => return false,
+            Msg::SearchResult(search_id, _) if search_id != self.search_id => return false,
             Msg::SearchResult(_, Ok(SearchResult::Found(offset))) => {
-                self.seeking = false;
+                self.is_searching = false;
                 self.search_error = None;
                 let length =
                     find::parse_search_term(&self.needle).map_or(1, |needle| needle.len() as u64);
@@ -175,7 +175,7 @@ impl Component for HexView {
             }
             Msg::SearchResult(_, Ok(SearchResult::NotYet(next))) => self.search_from(ctx, next),
             Msg::SearchResult(..) => {
-                self.seeking = false;
+                self.is_searching = false;
                 self.search_error = Some("bytes.find.none");
             }
         }
@@ -236,13 +236,15 @@ impl HexView {
             offset,
             ..place.clone()
         };
-        let seek = self.seek;
+        let search_id = self.search_id;
         let query = query::SearchBytes {
             place,
             needle,
             budget: SEARCH_CHUNK_BYTES,
         };
-        send_query(ctx, query, move |result| Msg::SearchResult(seek, result));
+        send_query(ctx, query, move |result| {
+            Msg::SearchResult(search_id, result)
+        });
     }
 
     fn render_file_picker(&self, ctx: &Context<Self>) -> Html {
@@ -292,8 +294,8 @@ impl HexView {
                     <input id="bytes-find" type="search" value={self.needle.clone()} oninput={typed} onkeydown={entered}
                         placeholder={language.text("bytes.find.example")} /></label>
                 <button class="small" id="bytes-next" onclick={link.callback(|_| Msg::Search)}>
-                    { language.text(if self.seeking { "bytes.find.running" } else { "bytes.find.next" }) }</button>
-                if let Some(sought) = self.search_error { <span class="problem-inline" role="status">{ language.text(sought) }</span> }
+                    { language.text(if self.is_searching { "bytes.find.running" } else { "bytes.find.next" }) }</button>
+                if let Some(error_key) = self.search_error { <span class="problem-inline" role="status">{ language.text(error_key) }</span> }
                 <span class="images" role="group" aria-label={language.text("image.label")}>
                     { image(Snapshot::Before, "image.before") }
                     { image(Snapshot::AfterLoad, "image.load") }
@@ -313,7 +315,7 @@ impl HexView {
         let tree = Some(&inspected.fields).filter(|tree| !tree.rows.is_empty());
         let rows = byte_rows::rows_of_width(BYTES_PER_ROW, inspected.from, &inspected.bytes, tree);
         let end = inspected.from + inspected.bytes.len() as u64;
-        let turn = |key: &'static str, to: Option<u64>| {
+        let page_button = |key: &'static str, to: Option<u64>| {
             let onclick = to.map(|to| link.callback(move |_: MouseEvent| Msg::From(to)));
             html! { <button class="small" disabled={to.is_none()} {onclick}>{ language.text(key) }</button> }
         };
@@ -343,7 +345,7 @@ impl HexView {
         html! {
             <>
             <div class="byte-range">
-                { turn("bytes.earlier", before) }{ turn("bytes.later", after) }
+                { page_button("bytes.earlier", before) }{ page_button("bytes.later", after) }
                 <span class="quiet">{ language.plain("bytes.range", &of) }</span>
                 { clipboard::render_copy_buttons(chosen, &ctx.props().copy, language) }
             </div>
@@ -374,7 +376,8 @@ impl HexView {
                 let start = at;
                 at += (run.hex.len() as u64 + 1) / 3;
                 let of = run.field;
-                // A search hit or a jump target may cover only a few bytes of a field.
+                // Highlight these bytes if they overlap a short selection, such as a search hit, which may cover only
+                // a few bytes of a field.
                 let chosen = start < place.offset + place.length.clamp(1, 64)
                     && place.offset < at
                     && place.length <= 64;
@@ -391,7 +394,7 @@ impl HexView {
                     .map(|row| row.name.clone());
                 let onclick = link.batch_callback(move |_: MouseEvent| match of {
                     Some(_) => vec![Msg::Field(of)],
-                    // These bytes are outside this record, so select them to decode the record that they belong to.
+                    // The clicked bytes are outside the decoded record. Selecting them decodes the record that contains them.
                     None => vec![Msg::Choose(start)],
                 });
                 html! { <span {class} title={name} {onclick}>{ &run.hex }</span> }

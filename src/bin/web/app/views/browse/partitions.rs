@@ -50,7 +50,7 @@ impl Component for PartitionsView {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
-        if let Some(now) = self.scroll.if_resized(&self.node) {
+        if let Some(now) = self.scroll.current_if_resized(&self.node) {
             ctx.link().send_message(Msg::Scrolled(now));
         }
         if first {
@@ -159,10 +159,10 @@ impl PartitionsView {
                     <td class="mono" title={partition.name.clone()}>{ &partition.name }</td>
                     <td class={format!("tone-{tone}")}>{ partitions::verdict_label(partition.verdict, language) }</td>
                     <td class="c-number">{ cut }</td>
-                    <td class="c-number">{ format_change(partition.log_end) }</td>
-                    <td class="c-number">{ format_change(partition.high_watermark) }</td>
-                    <td class="c-number">{ format_change(partition.recovery_point) }</td>
-                    <td class="c-number">{ format_change(partition.log_start) }</td>
+                    <td class="c-number">{ format_before_after(partition.log_end) }</td>
+                    <td class="c-number">{ format_before_after(partition.high_watermark) }</td>
+                    <td class="c-number">{ format_before_after(partition.recovery_point) }</td>
+                    <td class="c-number">{ format_before_after(partition.log_start) }</td>
                 </tr>
             }
         };
@@ -230,7 +230,7 @@ fn selected_partition(props: &ViewProps) -> Option<&PartitionFate> {
 }
 
 /// Formats an offset as `4 096`, or as `4 096 → 4 000` if recovery changes it.
-fn format_change(moved: BeforeAfter) -> String {
+fn format_before_after(moved: BeforeAfter) -> String {
     match (moved.before, moved.after) {
         (Some(before), Some(after)) if before != after => {
             format!("{} → {}", numbers::grouped(before), numbers::grouped(after))
@@ -259,9 +259,9 @@ fn render_partition_detail(partition: &PartitionFate, props: &ViewProps) -> Html
             { render_segments(&drawing) }
             <dl class="facts">
                 { for drawing.ticks.iter().map(|tick| html! {
-                    <><dt><code>{ tick.name }</code></dt><dd class="mono" data-mark={tick.name}>{ format_change(tick.moved) }</dd></>
+                    <><dt><code>{ tick.name }</code></dt><dd class="mono" data-mark={tick.name}>{ format_before_after(tick.moved) }</dd></>
                 }) }
-                <dt>{ language.text("partitions.segments") }</dt><dd class="mono">{ format_change(partition.segments) }</dd>
+                <dt>{ language.text("partitions.segments") }</dt><dd class="mono">{ format_before_after(partition.segments) }</dd>
             </dl>
             <p><button id="partition-on-map" class="small" onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>{ language.text("partitions.on-map") }</button></p>
             <h3>{ language.text("partitions.steps") }</h3>
@@ -285,7 +285,7 @@ fn render_segments(drawing: &PartitionDrawing) -> Html {
                 <path class="edge" d={format!("M{:.1} 8v18", bar.x)} />
             }) }
             { for drawing.ticks.iter().filter_map(|tick| Some((tick, tick.x?))).map(|(tick, x)| html! {
-                <path class="tick" d={format!("M{x:.1} 3v28")}><title>{ format!("{} {}", tick.name, format_change(tick.moved)) }</title></path>
+                <path class="tick" d={format!("M{x:.1} 3v28")}><title>{ format!("{} {}", tick.name, format_before_after(tick.moved)) }</title></path>
             }) }
         </svg>
     }

@@ -1,5 +1,5 @@
-//! The simulations in addition to the shown one: other versions, plans, scripts and the user's own edits. They run one at a time, in
-//! workers, so that the page stays responsive. This module tracks which of them are done, running or waiting.
+//! Queues the background jobs and keeps their results. The jobs simulate other releases, repair plans and the user's own edits, and build
+//! repair scripts. They run one at a time in workers, so that the page stays responsive.
 
 use crate::app::query;
 use crate::app::query_sender::CompareEvent;
@@ -14,16 +14,17 @@ use storescope::view_model::compare::side_by_side::Comparison;
 use storescope::what_if::WhatIf;
 use yew::Callback;
 
-/// Stores up to this size are compared across releases automatically. Each run reads the store again, so larger ones wait for a request.
+/// Stores up to this size are compared across releases automatically. Each comparison reads the store again, so a larger store is compared
+/// only when the user asks.
 const MAX_AUTOMATIC_BYTES: u64 = 256 << 20;
 
 /// A request for a background run, or an event from the worker.
 pub enum BackgroundRunMsg {
-    /// Runs every release that is compatible with the files, and every later one.
+    /// Simulates every broker release that is compatible with the files, and every later release.
     All,
-    /// Runs one release, given by its full name.
+    /// Simulates one broker release, given by its full name.
     One(String),
-    /// Searches for plans that lose less.
+    /// Searches for repair plans that lose fewer messages than an unrepaired startup.
     Plans,
     /// Generates the script of the plan with this index.
     Script(usize),
@@ -53,7 +54,7 @@ pub struct BackgroundRuns {
     /// The download URLs of repaired stores, by plan index. They become invalid when the worker ends.
     pub archives: BTreeMap<usize, Result<String, String>>,
     pub repairs: Option<Result<Shared<Vec<Repair>>, String>>,
-    /// The user's latest what-if and its result.
+    /// The edits that the user simulated most recently, and the result of that simulation.
     pub tried: Option<(WhatIf, ComparisonResult)>,
     pub running: Option<Job>,
     waiting: VecDeque<Job>,
@@ -95,7 +96,7 @@ impl BackgroundRuns {
     }
 
     /// Returns true if the store is small enough to run all other releases automatically.
-    pub fn runs_automatically(loaded: &LoadedStore) -> bool {
+    pub fn compares_automatically(loaded: &LoadedStore) -> bool {
         has_verdict(loaded)
             && loaded.opened.bytes <= MAX_AUTOMATIC_BYTES
             && !loaded.outcome.has_many_files()
@@ -128,10 +129,10 @@ impl BackgroundRuns {
                         return false;
                     }
                     CompareEvent::Finished(Some(result)) => {
-                        self.store_result(result, &props.loaded)
+                        self.record_job_result(result, &props.loaded)
                     }
                     CompareEvent::Finished(None) => {}
-                    CompareEvent::Failed(why) => self.store_error(ran, why),
+                    CompareEvent::Failed(why) => self.record_job_error(ran, why),
                     CompareEvent::Stopped => {
                         self.waiting.clear();
                         self.archives.clear();
@@ -140,7 +141,7 @@ impl BackgroundRuns {
                 }
             }
         }
-        self.run_next(props, on_event);
+        self.start_next_job(props, on_event);
         true
     }
 
@@ -156,7 +157,7 @@ impl BackgroundRuns {
         self.running.as_ref() == Some(run) || self.waiting.contains(run)
     }
 
-    fn store_result(&mut self, result: JobResult, loaded: &LoadedStore) {
+    fn record_job_result(&mut self, result: JobResult, loaded: &LoadedStore) {
         match result {
             JobResult::ReleaseGroups(groups) => {
                 self.release_groups = groups;
@@ -181,7 +182,7 @@ impl BackgroundRuns {
         }
     }
 
-    fn store_error(&mut self, ran: Option<Job>, why: String) {
+    fn record_job_error(&mut self, ran: Option<Job>, why: String) {
         match ran {
             Some(Job::Release(release)) => {
                 self.by_release.insert(release, Err(why));
@@ -199,7 +200,7 @@ impl BackgroundRuns {
         }
     }
 
-    fn run_next(&mut self, props: &ViewProps, on_event: Callback<CompareEvent<JobResult>>) {
+    fn start_next_job(&mut self, props: &ViewProps, on_event: Callback<CompareEvent<JobResult>>) {
         while self.running.is_none()
             && let Some(job) = self.waiting.pop_front()
         {
@@ -226,7 +227,7 @@ impl BackgroundRuns {
                     JobResult::Release(release.clone(), reply.map(|boxed| Shared::new(*boxed)))
                 });
             }
-            // The worker that recovered has already read the store, and keeps the assessment for the exports.
+            // Ask the recovery worker, not the comparison worker. It has already read the store, and it keeps its result for the exports.
             Job::Plans => {
                 let is_about_to_start = props.loaded.is_about_to_start();
                 let on_event = on_event.clone();
@@ -268,8 +269,8 @@ impl BackgroundRuns {
         Some(())
     }
 
-    /// Returns the release groups other than that of the shown recovery.
-    fn other_groups<'o>(
+    /// Returns the groups of releases that recover identically, except the group of the shown release.
+    fn other_release_groups<'o>(
         &'o self,
         loaded: &'o LoadedStore,
     ) -> impl Iterator<Item = &'o Vec<String>> {
@@ -279,26 +280,30 @@ impl BackgroundRuns {
 
     fn releases_to_run(&self, loaded: &LoadedStore) -> Vec<String> {
         let broker = &loaded.outcome.broker;
-        let firsts = self.other_groups(loaded).filter_map(|group| group.first());
+        let firsts = self
+            .other_release_groups(loaded)
+            .filter_map(|group| group.first());
         firsts
             .map(|release| broker.release_option(release))
             .collect()
     }
 
-    /// Yields each other release group, with the release that represents it and its result so far.
-    pub fn group_results<'o>(
+    /// Yields each group of releases except that of the shown release, with the release that is simulated for the
+    /// group, and its result if there is one yet.
+    pub fn release_group_results<'o>(
         &'o self,
         loaded: &'o LoadedStore,
     ) -> impl Iterator<Item = (&'o Vec<String>, String, Option<&'o ComparisonResult>)> {
-        self.other_groups(loaded).filter_map(|group| {
+        self.other_release_groups(loaded).filter_map(|group| {
             let release = loaded.outcome.broker.release_option(group.first()?);
             let result = self.by_release.get(&release);
             Some((group, release, result))
         })
     }
 
-    /// Returns the differences for all the other release groups, or `None` until every one has finished successfully.
-    pub fn all_differences<'o>(
+    /// Returns how each other group of releases differs from the shown recovery, or `None` until all groups have been
+    /// simulated successfully.
+    pub fn all_release_differences<'o>(
         &'o self,
         loaded: &'o LoadedStore,
     ) -> Option<Vec<ReleaseDifferences<'o>>> {
@@ -313,11 +318,11 @@ impl BackgroundRuns {
                     differs: &comparison.differs,
                 })
             };
-        self.group_results(loaded).map(other).collect()
+        self.release_group_results(loaded).map(other).collect()
     }
 }
 
-/// Returns false if the store is unreadable, in which case other releases would give no result either.
+/// Returns true if the simulation reached a verdict. It reaches none if the store is unreadable, and other releases would then fail too.
 pub fn has_verdict(loaded: &LoadedStore) -> bool {
     loaded.outcome.end.kind != EndKind::Unreadable
 }

@@ -1,4 +1,5 @@
-//! Compares the recovery with that of another store, such as the same store after a repair, a replica, or a capsule of either.
+//! Compares the shown recovery with that of another store, such as a replica or the same store after a repair. The other store may also be
+//! given as a capsule (an exported analysis).
 
 use super::second_store::SecondStore;
 use super::side_by_side_table::{ComparedRecovery, render_side_by_side};
@@ -19,7 +20,7 @@ pub fn render_store_comparison(view: &ViewProps) -> Html {
         view.loaded.request.clone(),
     );
     let query = move |opened: Option<Box<StoreSummary>>| {
-        // A capsule records its own release and settings. Other files are assumed to belong to the same broker.
+        // A capsule (an exported analysis) records its own release and settings. Any other input is recovered with those of the open store.
         let is_capsule = opened.is_some_and(|opened| opened.capsule.is_some());
         let asked = match is_capsule {
             true => RecoveryOptions::default(),

@@ -4,7 +4,7 @@ use super::background_runs::{BackgroundRunMsg, BackgroundRuns, ComparisonResult}
 use super::other_store::render_store_comparison;
 use super::run_progress::{BackgroundRunProps, render_run_progress};
 use super::side_by_side_table::{ComparedRecovery, render_side_by_side};
-use super::test_matrix::TestMatrix;
+use super::test_matrix::TestedReleasesTable;
 use crate::app::views::ViewProps;
 use crate::app::views::sentence;
 use crate::app::views::widgets::release_picker::{self, selected_release};
@@ -24,7 +24,7 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
     } = &props.view;
     let requested = requested_release(&props.view);
     {
-        // A link may open this view before the release has been run.
+        // A link may select a release that has not been simulated yet, so start that simulation here.
         let run = props.run.clone();
         let is_open = requested.as_ref().is_some_and(|release| {
             !background.by_release.contains_key(release) && !background.is_stopped
@@ -36,7 +36,7 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
         });
     }
     let named = |release: &str| props.view.loaded.outcome.broker.display_name(release);
-    let chosen = requested.or_else(|| default_comparison(background, &props.view));
+    let chosen = requested.or_else(|| default_release_to_compare(background, &props.view));
     let left = current_release_label(&props.view);
     let lead = language.sentence("beside.lead", &facts! { release = left });
     let known = chosen
@@ -64,7 +64,7 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
                 None => html! {},
             } }
             { render_store_comparison(&props.view) }
-            <TestMatrix ..props.view.clone() />
+            <TestedReleasesTable ..props.view.clone() />
         </div>
     }
 }
@@ -92,9 +92,9 @@ fn current_release_label(view: &ViewProps) -> String {
 }
 
 /// Returns the default release to compare with: the first whose result differs, or else the newest that has finished.
-fn default_comparison(background: &BackgroundRuns, view: &ViewProps) -> Option<String> {
+fn default_release_to_compare(background: &BackgroundRuns, view: &ViewProps) -> Option<String> {
     let known: Vec<(String, &Comparison)> = background
-        .group_results(&view.loaded)
+        .release_group_results(&view.loaded)
         .filter_map(|(_, release, known)| Some((release, &**known?.as_ref().ok()?)))
         .collect();
     let differs = known
@@ -174,7 +174,7 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
     html! {
         <>
         if background.is_stopped { <span class="quiet" role="status">{ language.text("beside.stopped") }</span> }
-        if background.all_differences(loaded).is_none() {
+        if background.all_release_differences(loaded).is_none() {
             <button class="small" id="beside-all" onclick={all}>{ language.text("beside.all") }</button>
         }
         </>
@@ -193,7 +193,10 @@ fn render_release_groups(chosen: Option<&str>, props: &BackgroundRunProps) -> Ht
                 .unwrap_or_else(|| language.text("differs.same").to_owned())
         }
     };
-    let mut rows = view.background.group_results(&view.loaded).peekable();
+    let mut rows = view
+        .background
+        .release_group_results(&view.loaded)
+        .peekable();
     if rows.peek().is_none() {
         return html! {};
     }

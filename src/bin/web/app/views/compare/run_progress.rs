@@ -25,7 +25,7 @@ pub fn render_run_progress(props: &BackgroundRunProps) -> Html {
         <>
         <progress max={of.map(|of| of.max(1).to_string())} value={done.map(|done| done.to_string())} />
         <span class="quiet" role="status">{ progress_text(run, props) }</span>
-        // Plans run in the main worker, whose slow queries already get a cancel button from the application.
+        // Plans need no stop button here. They run as an ordinary query, and the application shows a cancel button for slow queries.
         if *run != Job::Plans { <button class="small" id="beside-stop" onclick={stop}>{ props.view.language.text("beside.stop") }</button> }
         </>
     }

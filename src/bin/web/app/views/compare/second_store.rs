@@ -30,14 +30,14 @@ pub struct SecondStoreProps<Q: Query> {
     /// The open store's recovery, if the worker needs it to answer the query.
     #[prop_or_default]
     pub baseline: Option<Shared<LoadedStore>>,
-    /// Builds the query. It receives the description of the second store only if the worker was given the open store's recovery.
+    /// Builds the query for the second store. The argument is that store's summary if `baseline` is set, and `None` otherwise.
     pub query: Callback<Option<Box<StoreSummary>>, Q>,
     pub show: Callback<Rc<Q::Reply>, Result<Html, String>>,
 }
 
 /// A choice of the second store, or an event from its worker.
 pub enum Msg {
-    /// Selects the served node with this index.
+    /// Selects, by index, one of the other nodes that `storescope open` serves.
     Chosen(usize),
     Dropped(Result<InputFiles, String>),
     Worker(WorkerEvent),
@@ -119,7 +119,7 @@ impl<Q: Query> Component for SecondStore<Q> {
         let ondrop = {
             let on_files = on_files.clone();
             move |event: DragEvent| {
-                // This stops the window's listener from opening the drop as the main store.
+                // Mark the drop as handled, so that the window's listener does not open the files as the main store.
                 event.prevent_default();
                 if let Some(transfer) = event.data_transfer() {
                     on_files.emit(DropEntries::from_drop(&transfer));
@@ -134,7 +134,7 @@ impl<Q: Query> Component for SecondStore<Q> {
                     <p class="say">{ sentence::render_sentence(&language.sentence(lead, &Default::default())) }</p>
                     { render_file_pickers(*language, &on_files) }
                 } else {
-                    { self.nodes(ctx) }
+                    { self.render_node_buttons(ctx) }
                 }
                 if self.worker.is_some() { <p class="quiet say" role="status">{ language.text("nodes.running") }</p> }
                 { for shown.map(|shown| shown.unwrap_or_else(|why| {
@@ -147,7 +147,7 @@ impl<Q: Query> Component for SecondStore<Q> {
 
 impl<Q: Query> SecondStore<Q> {
     /// Renders a button for each served node, and a link that opens the selected one.
-    fn nodes(&self, ctx: &Context<Self>) -> Html {
+    fn render_node_buttons(&self, ctx: &Context<Self>) -> Html {
         let SecondStoreProps {
             language, shown, ..
         } = ctx.props();
@@ -194,7 +194,7 @@ impl<Q: Query> SecondStore<Q> {
     ) -> Result<(), String> {
         let query = ctx.props().query.emit(opened);
         let worker = self.worker.as_ref().ok_or("the worker is gone")?;
-        worker.send_only_query(query);
+        worker.send_single_query(query);
         Ok(())
     }
 }

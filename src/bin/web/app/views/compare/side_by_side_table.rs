@@ -72,7 +72,7 @@ fn render_divergent_steps(left: &str, other: &ComparedRecovery<'_>, view: &ViewP
     let ComparedRecovery {
         name: right,
         comparison,
-        route: there,
+        route: other_route,
     } = other;
     if comparison.all_parted == 0 {
         return html! { <p class="say" id="beside-no-steps">{ language.text("beside.no-steps") }</p> };
@@ -86,22 +86,27 @@ fn render_divergent_steps(left: &str, other: &ComparedRecovery<'_>, view: &ViewP
             <thead><tr>
                 <th scope="col">{ left }</th><th scope="col">{ right }</th><th scope="col">{ language.text("beside.rule") }</th>
             </tr></thead>
-            <tbody>{ for comparison.parted.iter().map(|pair| render_divergent_step(pair, there, view)) }</tbody>
+            <tbody>{ for comparison.parted.iter().map(|pair| render_divergent_step(pair, other_route, view)) }</tbody>
         </table>
         if more > 0 { <p class="quiet say">{ language.plain("beside.more", &facts! { n = more }) }</p> }
         </>
     }
 }
 
-/// Renders one divergent step. A click opens it in the shown recovery, or in the other one if only that has the step.
-fn render_divergent_step(pair: &DivergentStep, there: &Option<Route>, view: &ViewProps) -> Html {
+/// Renders a step at which the two recoveries differ. A click on the row opens the step in the shown recovery, or in the other recovery if
+/// the shown one has no such step.
+fn render_divergent_step(
+    pair: &DivergentStep,
+    other_route: &Option<Route>,
+    view: &ViewProps,
+) -> Html {
     let ViewProps {
         language,
         route,
         go,
         ..
     } = view;
-    let leads = |to: Route| {
+    let click_handler = |to: Route| {
         let go = go.clone();
         Callback::from(move |event: MouseEvent| {
             event.stop_propagation();
@@ -109,18 +114,18 @@ fn render_divergent_step(pair: &DivergentStep, there: &Option<Route>, view: &Vie
         })
     };
     let to_left = pair.left.as_ref().map(|step| route.at_step(step.number));
-    let to_right = pair.right.as_ref().zip(there.as_ref());
-    let to_right = to_right.map(|(step, there)| there.at_step(step.number));
+    let to_right = pair.right.as_ref().zip(other_route.as_ref());
+    let to_right = to_right.map(|(step, other_route)| other_route.at_step(step.number));
     let cell = |step: &Option<Step>, to: &Option<Route>, side: &'static str| match (step, to) {
         (Some(step), to) => html! {
-            <td><button class="plain" data-side={side} data-step={step.number.to_string()} disabled={to.is_none()} onclick={to.clone().map(leads)}>
+            <td><button class="plain" data-side={side} data-step={step.number.to_string()} disabled={to.is_none()} onclick={to.clone().map(click_handler)}>
                 <span class="no">{ step.number }</span>
                 <span class="says">{ sentence::render_sentence(&steps::sentence(step, *language)) }</span>
             </button></td>
         },
         _ => html! { <td class="quiet">{ language.text("beside.no-step") }</td> },
     };
-    let row = to_left.clone().or(to_right.clone()).map(leads);
+    let row = to_left.clone().or(to_right.clone()).map(click_handler);
     html! {
         <tr onclick={row} data-rule={pair.left.as_ref().or(pair.right.as_ref()).map(|step| step.rule.to_string())}>
             { cell(&pair.left, &to_left, "left") }

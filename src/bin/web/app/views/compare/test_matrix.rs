@@ -16,7 +16,7 @@ const COLUMN_KEYS: [&str; 5] = [
 
 /// The table of tested releases.
 #[component]
-pub fn TestMatrix(props: &ViewProps) -> Html {
+pub fn TestedReleasesTable(props: &ViewProps) -> Html {
     let (language, family) = (props.language, &props.loaded.outcome.broker.family);
     let lines = use_state(Vec::new);
     let (ask, setter) = (props.ask.clone(), lines.setter());

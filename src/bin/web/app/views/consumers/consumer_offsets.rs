@@ -65,7 +65,7 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
                 { render_group_table(offsets, &filter, language) }
                 { render_end_offsets(offsets, language) }
                 { render_queue_table(offsets, &filter, language) }
-                { render_source_files(offsets, language) }
+                { render_offset_files(offsets, language) }
                 if !has_nodes { { other_node(ours) } }
                 </>
             }
@@ -79,13 +79,14 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
     }
 }
 
-/// Renders one summary row per group. It is omitted if every group has only one queue, as the main table then says the same.
+/// Renders a table with the totals of each consumer group. If every group has only one queue, the table would repeat
+/// the main table and is omitted.
 fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
     let all = consumer_offsets::totals_by_group(offsets);
     if all.len() == offsets.groups.len() {
         return html! {};
     }
-    let (groups, hidden) = first_matches(&all, |_| true);
+    let (groups, hidden) = first_matching_rows(&all, |_| true);
     let heads = ["group", "legend-again", "legend-skipped", "waiting"];
     let row = |of: &consumer_offsets::GroupTotals<'_>| {
         let numbers = [long_of(of.again), long_of(of.never), of.waiting];
@@ -135,7 +136,7 @@ fn render_incidents(offsets: &Offsets, props: &ViewProps) -> Html {
 }
 
 /// Returns the first rows that pass a filter, and the number of further matches.
-fn first_matches<T>(rows: &[T], is_shown: impl Fn(&T) -> bool) -> (Vec<&T>, usize) {
+fn first_matching_rows<T>(rows: &[T], is_shown: impl Fn(&T) -> bool) -> (Vec<&T>, usize) {
     let shown: Vec<&T> = rows.iter().filter(|row| is_shown(row)).collect();
     let more = shown.len().saturating_sub(MAX_ROWS);
     (shown.into_iter().take(MAX_ROWS).collect(), more)
@@ -162,7 +163,7 @@ fn render_group_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
         .iter()
         .partition(|group| consumer_offsets::resumes_elsewhere(group));
     let sorted = [moved, others].concat();
-    let (rows, hidden) = first_matches(&sorted, |row| {
+    let (rows, hidden) = first_matching_rows(&sorted, |row| {
         row.group.contains(filter) || row.topic.contains(filter)
     });
     let row = |group: &&GroupProgress| {
@@ -260,7 +261,7 @@ fn render_end_offsets(offsets: &Offsets, language: Language) -> Html {
 }
 
 fn render_queue_table(offsets: &Offsets, filter: &str, language: Language) -> Html {
-    let (rows, hidden) = first_matches(&offsets.topics, |row| row.topic.contains(filter));
+    let (rows, hidden) = first_matching_rows(&offsets.topics, |row| row.topic.contains(filter));
     let row = |ends: &QueueEnds| {
         html! {
             <tr data-queue={format!("{}/{}", ends.topic, ends.queue_id)}>
@@ -292,7 +293,7 @@ fn render_queue_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
 }
 
 /// Lists the files that hold consumer offsets, and whether the broker uses each one.
-fn render_source_files(offsets: &Offsets, language: Language) -> Html {
+fn render_offset_files(offsets: &Offsets, language: Language) -> Html {
     html! {
         <ul class="position-files">
             { for offsets.sources.iter().map(|file| {

@@ -1,6 +1,6 @@
 //! The crash lab. The user picks a location, applies damage to it, and sees the new recovery next to the original one.
 //!
-//! The route holds all the applied actions. The damaged copy is opened like any other store, so every other view shows it too.
+//! The URL holds all the damage that has been applied. The damaged copy is opened like any other store, so every other view shows it too.
 
 use super::write_messages::{WriteMessagesForm, route_with_pinned_release};
 use crate::app::query;
@@ -33,7 +33,7 @@ use yew::prelude::*;
 /// A user action or a worker reply in the crash lab.
 pub enum Msg {
     Width(f64),
-    /// The pointer was pressed on the map.
+    /// The user clicked on the diagram of the log.
     Point(MouseEvent),
     Pointed(i64, Vec<LogRecordSpan>),
     Choose(Location),
@@ -101,7 +101,7 @@ impl Component for CrashLab {
             self.measure = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
             let is_changed = !ctx.props().loaded.request.is_unmodified();
             if is_changed && let Some(now) = self.now.cast::<HtmlElement>() {
-                // The pressed button was removed with the previous view, so move the focus to the new result.
+                // Applying damage recreates this view and removes the button that had the focus, so move the focus to the new verdict.
                 let _ = now.focus();
             }
         }
@@ -128,8 +128,8 @@ impl Component for CrashLab {
                 return false;
             }
             Msg::Pointed(offset, records) => {
-                let holds = |record: &&LogRecordSpan| record.log_offset <= offset;
-                if let Some(record) = records.iter().rfind(holds) {
+                let starts_before = |record: &&LogRecordSpan| record.log_offset <= offset;
+                if let Some(record) = records.iter().rfind(starts_before) {
                     go.emit(Navigation::Choose(Some(record.place.clone())));
                 }
                 return false;
@@ -181,8 +181,8 @@ impl Component for CrashLab {
 fn selected_location(props: &ViewProps) -> Option<&Location> {
     let place = props.route.place.as_ref()?;
     let mut files = props.loaded.outcome.files.iter();
-    let is_there = files.any(|file| file.path == place.file && file.before.is_some());
-    is_there.then_some(place)
+    let exists = files.any(|file| file.path == place.file && file.before.is_some());
+    exists.then_some(place)
 }
 
 /// Selects the last record that the broker keeps, as the default location.
@@ -205,7 +205,8 @@ fn request_records_around(
 }
 
 impl CrashLab {
-    /// Requests the fields at the selected location, the records around it, and the data at risk after it.
+    /// Requests the fields at the selected location, the records around it, and the unflushed data after it that a
+    /// power failure could lose.
     fn inspect_selection(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
         (self.inspected, self.at_risk) = (None, None);
@@ -241,7 +242,8 @@ impl CrashLab {
         });
     }
 
-    /// Gets the recovery of the undamaged store. It is reused if the page has shown it, and simulated if the user came by a link.
+    /// Gets the recovery of the undamaged store, for comparison. Reuses an earlier result if the page has one, and otherwise (when a link
+    /// opened the damaged copy directly) asks a worker to simulate it.
     fn load_baseline(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
         let loaded = &props.loaded;
@@ -257,7 +259,7 @@ impl CrashLab {
             asked: RecoveryOptions {
                 edits: Vec::new(),
                 actions: Vec::new(),
-                ..props.pinned_options()
+                ..props.options_with_pinned_release()
             },
             edits: Vec::new(),
         };
@@ -336,7 +338,8 @@ impl CrashLab {
         }
     }
 
-    /// Renders the form that selects a location by file and offset, without a pointer, and edits its fields.
+    /// Renders the form for selecting a location by file and offset, which works without a mouse, and for editing the
+    /// fields at that location.
     fn render_location_form(&self, ctx: &Context<Self>) -> Html {
         let (props, link) = (ctx.props(), ctx.link());
         let language = props.language;
@@ -488,7 +491,7 @@ impl CrashLab {
             let go = go.clone();
             Callback::from(move |_: MouseEvent| go.emit(Navigation::To(Box::new(route.clone()))))
         };
-        let turn = |id: &'static str, key: &'static str, there: Option<Route>| {
+        let route_button = |id: &'static str, key: &'static str, there: Option<Route>| {
             html! { <button class="small" {id} disabled={there.is_none()} onclick={there.map(to)}>{ language.text(key) }</button> }
         };
         let one = |(number, action): (usize, &LabAction)| {
@@ -501,7 +504,7 @@ impl CrashLab {
             }
         };
         let actions = &route.asked.actions;
-        // A lesson or a plan may open the lab on a copy that already has edits.
+        // A lesson or a repair plan may open the lab on a copy that is already edited. Those edits get one entry at the top of the list.
         let edits = &route.asked.edits;
         let changed = (!edits.is_empty()).then(|| {
             let facts = facts! { files = plans::changed_files(edits).join(", ") };
@@ -525,10 +528,10 @@ impl CrashLab {
                 <h2 id="lab-happened">{ language.text("lab.happened") }</h2>
                 if actions.is_empty() && changed.is_none() { <p class="quiet">{ language.text("lab.nothing-yet") }</p> }
                 <ol id="lab-actions">{ for changed }{ for actions.iter().enumerate().map(one) }</ol>
-                <div class="row">{ turn("lab-undo", "lab.undo", route.undone()) }{ turn("lab-redo", "lab.redo", route.redone()) }</div>
+                <div class="row">{ route_button("lab-undo", "lab.undo", route.undone()) }{ route_button("lab-redo", "lab.redo", route.redone()) }</div>
                 { for lab::shutdown_marker_offer(&props.loaded.outcome).map(|offer| render_damage_button(offer, ctx)) }
                 <WriteMessagesForm ..props.clone() />
-                { turn("lab-steps", "lab.see-steps", Some(Route { place: None, ..route.in_view(View::Recovery) })) }
+                { route_button("lab-steps", "lab.see-steps", Some(Route { place: None, ..route.in_view(View::Recovery) })) }
             </aside>
         }
     }

@@ -34,9 +34,9 @@ pub struct LessonView {
     node: NodeRef,
     explanation: NodeRef,
     width: f64,
-    _measure: Option<WidthObserver>,
-    /// The map of the store before recovery.
-    found: MapState,
+    _width_observer: Option<WidthObserver>,
+    /// The state of the log, queues and index before recovery, for the diagram.
+    initial_map: MapState,
     /// The outcome as JSON, in which the lesson looks up the correct answer. It is `None` until the worker replies.
     outcome: Option<Value>,
     consumer_offsets: Value,
@@ -69,8 +69,8 @@ impl Component for LessonView {
             node: NodeRef::default(),
             explanation: NodeRef::default(),
             width: 0.0,
-            _measure: None,
-            found: loaded.outcome.map.as_found(&loaded.outcome.trace),
+            _width_observer: None,
+            initial_map: loaded.outcome.map.as_found(&loaded.outcome.trace),
             outcome: None,
             consumer_offsets: Value::Null,
             is_answered_now: false,
@@ -79,7 +79,7 @@ impl Component for LessonView {
 
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
         if first && let Some(element) = self.node.cast::<Element>() {
-            self._measure = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
+            self._width_observer = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
         }
         let explanation = self.explanation.cast::<Element>();
         if self.is_answered_now
@@ -166,7 +166,7 @@ impl LessonView {
             loaded, language, ..
         } = ctx.props();
         let now = match selected_answer(ctx) {
-            None => &self.found,
+            None => &self.initial_map,
             Some(_) => &loaded.replay.last,
         };
         let shown = StepContext {
@@ -213,7 +213,7 @@ impl LessonView {
                 .is_some_and(|choice| choice.is == *answer)
         };
         let right = lesson.choices.iter().find(|choice| choice.is == *answer);
-        let truth = right.map_or_else(
+        let correct_answer = right.map_or_else(
             || answer.to_string(),
             |choice| choice.says.in_language(language).to_owned(),
         );
@@ -222,7 +222,7 @@ impl LessonView {
         } else {
             "lesson.other"
         };
-        let verdict = language.sentence(verdict, &facts! { answer = truth });
+        let verdict = language.sentence(verdict, &facts! { answer = correct_answer });
         let rule = lesson.rule.as_deref();
         let step = loaded
             .outcome

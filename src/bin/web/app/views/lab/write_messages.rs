@@ -1,4 +1,4 @@
-//! The lab's form for writing messages to the copy with a simulated broker, and for choosing the point at which that broker crashes.
+//! The crash lab's form for writing messages to a copy of the store with a simulated broker, and for choosing when that broker crashes.
 
 use crate::app::views::ViewProps;
 use storescope::broker::RecoveryOptions;
@@ -22,7 +22,7 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
         ..
     } = props;
     let language = *language;
-    // Start from the message that was written last.
+    // Prefill the form with the message that the user wrote last, if there is one.
     let message = use_state(|| {
         let last = route.asked.actions.iter().rev();
         let written = last.filter_map(|action| match action {
@@ -119,7 +119,7 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
 pub fn route_with_pinned_release(props: &ViewProps) -> Route {
     Route {
         asked: RecoveryOptions {
-            release: props.pinned_options().release,
+            release: props.options_with_pinned_release().release,
             ..props.route.asked.clone()
         },
         ..props.route.clone()

@@ -1,4 +1,4 @@
-//! The banner at the top of the Result and Timeline sections: the action, the cause and the fix.
+//! The banner at the top of the Result and Timeline sections. It shows the recommended action, the cause of the problem and the fix.
 
 use super::plans::SCRIPT_FILTER;
 use crate::app::views::compare::background_runs::has_verdict;
@@ -14,7 +14,8 @@ use storescope::view_model::results::verdict;
 use storescope::view_model::summary::{self, Summary};
 use yew::prelude::*;
 
-/// Returns the summary with the advice, or `None` while the plans are being simulated and for an edited copy, which gets no advice.
+/// Returns the summary of the result with the recommended action. Returns `None` while the repair plans are being simulated, and for an
+/// edited copy of the store, which gets no recommendation.
 pub fn current_summary(view: &ViewProps) -> Option<Summary> {
     let ViewProps {
         loaded, background, ..
@@ -52,7 +53,7 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
     render_banner_frame(summary, details, button.unwrap_or_default())
 }
 
-/// Renders only the action, with a button that leads to the rest.
+/// Renders a short banner with only the recommended action, and a button that opens the Result view for the details.
 pub fn render_compact_banner(view: &ViewProps) -> Html {
     let Some(summary) = current_summary(view) else {
         return render_banner_without_advice(view);
@@ -95,7 +96,7 @@ fn render_banner_without_advice(view: &ViewProps) -> Html {
     }
 }
 
-/// Renders a button that opens the best plan, and its script if it has one.
+/// Renders a button that opens the best repair plan, and its script if it has one.
 fn render_plan_button(view: &ViewProps) -> Html {
     let Some(best) = view
         .plans()
@@ -115,7 +116,7 @@ fn render_plan_button(view: &ViewProps) -> Html {
     html! { <button id="to-plans" class="primary" onclick={view.go_to(route)}>{ view.language.text(label) }</button> }
 }
 
-/// Asks for the version if it was guessed and another one gives a different result.
+/// Asks the user for the broker version, if the version was guessed and another version would give a different result.
 fn render_release_prompt(view: &ViewProps) -> Html {
     let ViewProps {
         loaded,
@@ -125,7 +126,9 @@ fn render_release_prompt(view: &ViewProps) -> Html {
         background,
         ..
     } = view;
-    let all = background.all_differences(loaded).unwrap_or_default();
+    let all = background
+        .all_release_differences(loaded)
+        .unwrap_or_default();
     let choices = release_chips::release_options(
         &loaded.outcome,
         &background.release_groups,

@@ -1,4 +1,4 @@
-//! The cards next to the result diagram: the options, the numbers and the warnings.
+//! The cards next to the result diagram: the ways to start the broker, the key numbers and the warnings.
 
 use crate::app::views::{ViewProps, sentence};
 use storescope::decode::num::long_of;
@@ -10,10 +10,10 @@ use storescope::view_model::results::consumer_offsets;
 use storescope::view_model::summary::{OptionRow, Summary, Warning};
 use yew::prelude::*;
 
-/// The number of plans that are shown next to the unrepaired startup. The Plans view has all of them.
+/// The number of repair plans that are shown in addition to the unrepaired startup. The Plans view has all of them.
 const MAX_REPAIRS: usize = 2;
 const MAX_NUMBERS: usize = 3;
-/// Warnings are shown until they have about this many words together. The rest are listed under one more entry.
+/// The approximate word limit for all visible warnings together. Further warnings are collapsed under a single entry.
 const WARNING_WORDS: usize = 16;
 const MAX_WARNINGS: usize = 2;
 
@@ -85,7 +85,7 @@ fn render_impact_card(view: &ViewProps, summary: &Summary) -> Html {
 
 fn render_warnings_card(view: &ViewProps, summary: &Summary) -> Html {
     let language = view.language;
-    let groups = view.loaded_offsets().map_or(0, |offsets| {
+    let groups = view.loaded_consumer_offsets().map_or(0, |offsets| {
         consumer_offsets::serious_incident_labels(offsets, language).len()
     });
     if summary.warnings.is_empty() && groups == 0 {

@@ -39,9 +39,9 @@ impl Component for CheckView {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        // The findings of the recovery itself are listed too.
-        let noticed = &ctx.props().loaded.outcome.findings;
-        let (Some(checked), noticed) = (&self.checked, noticed) else {
+        // List the findings of the recovery simulation too, in addition to those of the full check.
+        let recovery_findings = &ctx.props().loaded.outcome.findings;
+        let (Some(checked), recovery_findings) = (&self.checked, recovery_findings) else {
             return html! {
                 <div class="view check-view" id="check-view"><p class="quiet say" role="status">{ language.text("check.running") }</p></div>
             };
@@ -49,7 +49,7 @@ impl Component for CheckView {
         let all: Vec<&Finding> = checked
             .findings
             .iter()
-            .chain(noticed.iter().filter(|one| {
+            .chain(recovery_findings.iter().filter(|one| {
                 let is_same = |two: &Finding| two.id == one.id && two.place == one.place;
                 !checked.findings.iter().any(is_same)
             }))
@@ -110,7 +110,8 @@ pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProp
     }
 }
 
-/// Renders links to the messages that a hazard affects. The first is skipped because the finding already links to it.
+/// Renders links to the messages that a hazard (silent harm done by startup) affects. The first message is skipped,
+/// because the finding already links to it.
 fn render_affected_messages(hazard: &Hazard, props: &ViewProps) -> Html {
     let others = hazard.places.get(1..).unwrap_or(&[]);
     if others.is_empty() {

@@ -26,7 +26,7 @@ use storescope::view_model::results::losses;
 use web_sys::{HtmlInputElement, Url};
 use yew::prelude::*;
 
-/// A user action or a worker reply. A leading `u32` is the generation of the filter that the reply belongs to.
+/// A user action or a worker reply. The `u32` in a reply identifies the filter that it belongs to, so that stale replies are ignored.
 pub enum Msg {
     Filter(String),
     /// The user has asked to scan a log that is too large to scan automatically.
@@ -55,10 +55,10 @@ pub struct LossesView {
     parsed: ParsedLossFilter,
     /// True if the log is scanned for lost messages, either automatically or on request.
     is_scan_enabled: bool,
-    unread: Option<ReadError>,
+    read_error: Option<ReadError>,
     /// The topics that lose the most messages.
     topics: Vec<LostTopic>,
-    /// The generation of the filter. Replies for an earlier one are ignored.
+    /// A counter that is incremented whenever the filter is applied. Replies that carry an earlier value are stale and ignored.
     search: u32,
     total: u64,
     cached_rows: RowCache<Loss>,
@@ -94,7 +94,7 @@ impl Component for LossesView {
             parsed: ParsedLossFilter::default(),
             is_scan_enabled: outcome.ledger.total.bytes <= LARGE_LOG_BYTES
                 || ctx.props().loaded.opened.capsule.is_some() && outcome.losses.is_some(),
-            unread: None,
+            read_error: None,
             topics: Vec::new(),
             search: 0,
             total: 0,
@@ -117,7 +117,7 @@ impl Component for LossesView {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        if let Some(now) = self.scroll.if_resized(&self.node) {
+        if let Some(now) = self.scroll.current_if_resized(&self.node) {
             ctx.link().send_message(Msg::Scrolled(now));
         }
     }
@@ -134,13 +134,13 @@ impl Component for LossesView {
                 self.request_losses(ctx);
             }
             Msg::Topics(topics) => self.topics = topics,
-            Msg::Rows(_, _, Err(unread)) => {
-                self.unread = Some(unread);
+            Msg::Rows(_, _, Err(read_error)) => {
+                self.read_error = Some(read_error);
                 // Clear the cache, so that scrolling repeats the query.
                 self.cached_rows = RowCache::default();
             }
             Msg::Rows(_, from, Ok(rows)) => {
-                let has_changed = self.unread.take().is_some()
+                let has_changed = self.read_error.take().is_some()
                     || self.total != rows.total
                     || !self.cached_rows.has(self.scroll.visible_rows(self.total));
                 self.total = rows.total;
@@ -179,15 +179,15 @@ impl Component for LossesView {
             loaded, language, ..
         } = ctx.props();
         let Some(count) = &loaded.outcome.losses else {
-            return html! { <div class="view losses-view" id="losses-view"><p class="say">{ self.render_no_count(ctx) }</p></div> };
+            return html! { <div class="view losses-view" id="losses-view"><p class="say">{ self.render_scan_status(ctx) }</p></div> };
         };
         html! {
             <div class="view losses-view" id="losses-view" data-lost={count.lost().to_string()}>
                 <p class="say" id="losses-sum">{ sentence::render_sentence(&losses::describe_totals(Some(count), &loaded.outcome.broker, *language)) }</p>
                 { render_other_hazards(ctx.props()) }
-                { self.topics(ctx) }
+                { self.render_losses_by_topic(ctx) }
                 { self.render_toolbar(ctx) }
-                if let Some(error) = &self.unread { <p class="say problem-inline" role="alert">{ describe_read_error(error, *language) }</p> }
+                if let Some(error) = &self.read_error { <p class="say problem-inline" role="alert">{ describe_read_error(error, *language) }</p> }
                 { self.render_table(ctx) }
                 { self.render_selected_loss(ctx) }
             </div>
@@ -197,12 +197,12 @@ impl Component for LossesView {
 
 impl LossesView {
     /// Renders the reason why there is no list, or the button that starts the scan.
-    fn render_no_count(&self, ctx: &Context<Self>) -> Html {
+    fn render_scan_status(&self, ctx: &Context<Self>) -> Html {
         let ViewProps {
             loaded, language, ..
         } = ctx.props();
         let outcome = &loaded.outcome;
-        if let Some(error) = &self.unread {
+        if let Some(error) = &self.read_error {
             return html! { <span class="problem-inline" role="alert">{ describe_read_error(error, *language) }</span> };
         }
         if !outcome.end.is_loaded() {
@@ -290,13 +290,13 @@ impl LossesView {
                 if !self.parsed.unknown.is_empty() {
                     <span class="problem-inline" role="alert">{ language.plain("messages.unknown", &facts! { words = self.parsed.unknown.join(", ") }) }</span>
                 }
-                { self.export(ctx) }
+                { self.render_download_button(ctx) }
             </div>
         }
     }
 
     /// Renders the losses by topic and by hour. Each number is a button that filters the list.
-    fn topics(&self, ctx: &Context<Self>) -> Html {
+    fn render_losses_by_topic(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         let one = |topic: &LostTopic| {
             let word = message_filter::format_term("topic", &topic.topic);
@@ -327,7 +327,7 @@ impl LossesView {
     }
 
     /// Renders the download button. It asks for confirmation first, because the file contains real topics and keys.
-    fn export(&self, ctx: &Context<Self>) -> Html {
+    fn render_download_button(&self, ctx: &Context<Self>) -> Html {
         let (link, language) = (ctx.link(), ctx.props().language);
         let to =
             |export: DownloadState| link.callback(move |_: MouseEvent| Msg::Export(export.clone()));
@@ -418,7 +418,7 @@ impl LossesView {
     }
 }
 
-/// Renders the hazards of startup that are not counted as lost messages.
+/// Renders the other harm that startup does silently, apart from the messages that are counted as lost.
 fn render_other_hazards(view: &ViewProps) -> Html {
     let (language, terms) = (view.language, view.terms());
     let costs = view.loaded.outcome.hazards();

@@ -1,5 +1,5 @@
-//! A form for a custom what-if: any repairs, one more deleted file, another release and other settings. Its result is shown next to
-//! the recovery of the unmodified store.
+//! A form with which the user simulates their own changes: any repairs, the deletion of one file, another release and other settings. The
+//! result is shown next to the recovery of the unmodified store.
 
 use crate::app::views::ViewProps;
 use crate::app::views::compare::background_runs::{BackgroundRunMsg, Job};
@@ -115,7 +115,7 @@ impl ManualEditsForm {
                     value: value.to_owned(),
                 }),
         );
-        let mut request = view.pinned_options();
+        let mut request = view.options_with_pinned_release();
         request.release = self.release.clone().or(request.release);
         WhatIf {
             asked: request,

@@ -18,7 +18,7 @@ use storescope::view_model::diagram::{self, Command, DiagramInput, OpenFolds};
 use web_sys::Element;
 use yew::prelude::*;
 
-/// The Browse section lists all queues and partitions.
+/// The maximum number of queues or partitions in the diagram's table. The Browse section lists them all.
 const MAX_TABLE_ROWS: usize = 500;
 
 /// The component of the Result view.
@@ -27,7 +27,7 @@ pub fn ResultScreen(view: &ViewProps) -> Html {
     let summary = banner::current_summary(view);
     html! {
         <div class="result" id="result">
-            if view.loaded.opened.stores.len() > 1 { <replicas::Replicas ..view.clone() /> }
+            if view.loaded.opened.stores.len() > 1 { <replicas::ReplicaComparisonCard ..view.clone() /> }
             { banner::render_full_banner(view, summary.as_ref()) }
             <ResultDiagram ..view.clone() />
             <div class="result-cards">{ summary.map(|summary| cards::render_cards(view, &summary)) }</div>
@@ -49,7 +49,7 @@ fn ResultDiagram(view: &ViewProps) -> Html {
         });
         move || drop(observer)
     });
-    let subject = view.loaded.diagram_subject(language);
+    let subject = view.loaded.diagram_input(language);
     let drawn =
         (*width > 0.0 && !*shows_table).then(|| diagram::draw_result(&subject, *folds, *width));
     let on_command = Callback::from(move |command| {

@@ -16,7 +16,7 @@ use storescope::view_model::results::startup_time;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// The filter of this view that opens the script of the best plan.
+/// The filter value in the route that makes the Plans view open with the script of the best plan expanded.
 pub const SCRIPT_FILTER: &str = "script";
 
 /// The component of the Plans view.
@@ -27,7 +27,7 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
         background,
         ..
     } = &props.view;
-    // This holds the index of the plan whose script is open.
+    // The index of the plan whose repair script is expanded, if there is one.
     let open_script = use_state(|| None::<usize>);
     let best = props.view.plans().and_then(<[_]>::first);
     let has_script = best.is_some_and(|best| !best.is_unrepaired() && !best.needs_a_backup());
@@ -45,7 +45,7 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
             }
         }
     });
-    // The disk speed is in MB/s.
+    // The assumed disk speed in MB/s, from which the startup time is estimated.
     let speed = use_state(|| startup_time::DEFAULT_DISK_SPEED);
     let shown = match &background.plans {
         Some(Ok(plans)) => {
@@ -186,7 +186,7 @@ impl PlanCard<'_> {
                 let there = from.route.in_view(View::Recovery);
                 let there = there.with_options(plan_text::options_with_edits(
                     plan.steps(),
-                    &from.pinned_options(),
+                    &from.options_with_pinned_release(),
                 ));
                 from.go.emit(Navigation::To(Box::new(there)));
             }

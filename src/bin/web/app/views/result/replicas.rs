@@ -1,4 +1,4 @@
-//! Compares the nodes if the input holds several: which should lead, and what to do with the others.
+//! Compares the replicas if the input holds the stores of several nodes. It says which node should lead, and what to do with the others.
 
 use super::super::{ViewProps, sentence};
 use crate::app::query;
@@ -10,12 +10,12 @@ use storescope::facts;
 use storescope::view_model::compare::{nodes, replicas};
 use yew::prelude::*;
 
-/// `storescope replicas` prints all rows.
+/// The maximum number of rows in the table. The `storescope replicas` command prints them all.
 const MAX_ROWS: usize = 60;
 
-/// Shows the comparison, and a button for the analysis of each store.
+/// Shows the comparison of the replicas, and a button for each store that opens its own analysis.
 #[component]
-pub fn Replicas(view: &ViewProps) -> Html {
+pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
     let language = view.language;
     let comparison = use_state(|| None::<Result<Rc<ReplicaComparison>, Explanation>>);
     let (ask, setter) = (view.ask.clone(), comparison.setter());
@@ -42,7 +42,7 @@ pub fn Replicas(view: &ViewProps) -> Html {
         <p class="row">{ language.text("replicas.analyse") }{ for view.loaded.opened.stores.iter().map(store_button) }</p>
     };
     match &*comparison {
-        Some(Ok(comparison)) => comparison_card(comparison, stores, view),
+        Some(Ok(comparison)) => render_comparison_card(comparison, stores, view),
         Some(Err(why)) => {
             html! { <section class="card replicas"><p>{ nodes::describe_refusal(why, language) }</p>{ stores }</section> }
         }
@@ -52,7 +52,7 @@ pub fn Replicas(view: &ViewProps) -> Html {
     }
 }
 
-fn comparison_card(comparison: &ReplicaComparison, stores: Html, view: &ViewProps) -> Html {
+fn render_comparison_card(comparison: &ReplicaComparison, stores: Html, view: &ViewProps) -> Html {
     let language = view.language;
     let advice = replicas::advice(comparison, language);
     let (headings, rows) = replicas::table(comparison, language);

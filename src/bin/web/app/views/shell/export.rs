@@ -1,4 +1,4 @@
-//! The Export dialog: the report, the evidence capsule, a link and the JSON.
+//! The Export dialog. It offers the report, the capsule (a small export of the analysis that can be reopened), a link and the JSON.
 
 use super::author_notes::render_author_notes;
 use super::export_messages::ExportMessages;
@@ -42,11 +42,13 @@ enum ExportStatus {
     Waiting,
     Saved,
     Copied,
-    /// A capsule was saved. The value is the table of real names, if the capsule uses aliases.
+    /// A capsule (an exported analysis) was saved. If its names are redacted, the value is the table that maps the
+    /// aliases to the real names.
     Capsule(Option<String>),
-    /// The capsule is too long for a link. The value is its length in characters.
+    /// The exported analysis is too long to embed in a link. The value is its length in characters.
     TooLong(usize),
-    /// The browser allows copying only shortly after a click. The text is ready, so a second click copies it at once.
+    /// Copying failed, because the browser allows it only shortly after a click. The value is the finished text,
+    /// which a second click copies.
     PressAgain(String),
     Failed(String),
 }
@@ -66,7 +68,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
     let toggle_names = {
         let status = status.clone();
         move |_: Event| {
-            // A text that is waiting to be copied was generated with the other redaction setting.
+            // Discard any text that is still waiting to be copied, because it was generated with the previous redaction setting.
             status.set(ExportStatus::Nothing);
             names.set(!with_names);
         }
@@ -105,7 +107,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
             });
         })
     };
-    let pack = |name: &'static str| {
+    let export_capsule = |name: &'static str| {
         let (status, ask) = (status.clone(), view.ask.clone());
         Callback::from(move |_: MouseEvent| {
             status.set(ExportStatus::Waiting);
@@ -149,8 +151,8 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                     <h3>{ text("export.capsule") }</h3>
                     <p>{ text("export.capsule.holds") }</p>
                     <div class="row">
-                        <button id="capsule-save" disabled={waiting} onclick={pack(CAPSULE_ZIP_FILE)}>{ text("capsule.save") }</button>
-                        <button id="capsule-page" disabled={waiting} onclick={pack(CAPSULE_HTML_FILE)}>{ text("capsule.page") }</button>
+                        <button id="capsule-save" disabled={waiting} onclick={export_capsule(CAPSULE_ZIP_FILE)}>{ text("capsule.save") }</button>
+                        <button id="capsule-page" disabled={waiting} onclick={export_capsule(CAPSULE_HTML_FILE)}>{ text("capsule.page") }</button>
                         if is_page_shareable() && !with_names { <button id="capsule-link" disabled={waiting} onclick={link}>{ text("capsule.link") }</button> }
                         { render_alias_table_button(&status, language) }
                     </div>
@@ -216,7 +218,7 @@ fn save_capsule(capsule: Result<(String, Option<String>), String>, name: &str) -
     }
 }
 
-/// Renders the button that saves the table of real names. That table is for the author and is never part of the capsule.
+/// Renders the button that saves the table of aliases and real names. The table is for the author and is never part of the redacted export.
 fn render_alias_table_button(status: &ExportStatus, language: Language) -> Html {
     let ExportStatus::Capsule(Some(names)) = status else {
         return html! {};
@@ -253,7 +255,7 @@ fn is_page_shareable() -> bool {
     protocol.as_deref() != Some("file:") && !is_private
 }
 
-/// Returns a link that contains the capsule.
+/// Returns a link to this page with the encoded capsule (an exported analysis) embedded in it.
 fn capsule_link(capsule: &str) -> String {
     absolute_link(
         &Route::new(StoreSource::Capsule(format!("{INLINE_PREFIX}{capsule}")))

@@ -13,7 +13,7 @@ use yew::prelude::*;
 const FILE_NAME: &str = "storescope-messages.jsonl";
 
 #[derive(PartialEq)]
-enum Status {
+enum MessageExportStatus {
     Idle,
     Exporting,
     Saved(ExportSummary),
@@ -23,7 +23,7 @@ enum Status {
 /// Saves the lost messages, or all messages, that match an optional filter.
 #[component]
 pub fn ExportMessages(view: &ViewProps) -> Html {
-    let status = use_state(|| Status::Idle);
+    let status = use_state(|| MessageExportStatus::Idle);
     let filter_input = use_node_ref();
     let language = view.language;
     let save = |only_lost: bool| {
@@ -34,11 +34,11 @@ pub fn ExportMessages(view: &ViewProps) -> Html {
                 .map(|input| input.value());
             let parsed = message_filter::parse(&text.unwrap_or_default(), view.filter_fields());
             if let Some(word) = parsed.unknown.first() {
-                return status.set(Status::Failed(
+                return status.set(MessageExportStatus::Failed(
                     language.plain("exported.bad-filter", &facts! { word = word }),
                 ));
             }
-            status.set(Status::Exporting);
+            status.set(MessageExportStatus::Exporting);
             let status = status.clone();
             let selection = ExportSelection {
                 only_lost,
@@ -46,20 +46,22 @@ pub fn ExportMessages(view: &ViewProps) -> Html {
             };
             view.ask
                 .send(query::ExportMessages { selection }, move |file| {
-                    status.set(download(file));
+                    status.set(download_messages(file));
                 });
         }
     };
-    let is_busy = *status == Status::Exporting;
+    let is_busy = *status == MessageExportStatus::Exporting;
     let report = match &*status {
-        Status::Idle => html! {},
-        Status::Exporting => html! { language.text("export.working") },
-        Status::Saved(summary) => html! {
+        MessageExportStatus::Idle => html! {},
+        MessageExportStatus::Exporting => html! { language.text("export.working") },
+        MessageExportStatus::Saved(summary) => html! {
             <span id="messages-saved" data-count={summary.exported.to_string()}>
                 { for export::sentences(summary, language).iter().map(|text| html! { <>{ sentence::render_sentence(text) }{ " " }</> }) }
             </span>
         },
-        Status::Failed(why) => html! { language.plain("report.failed", &facts! { why = why }) },
+        MessageExportStatus::Failed(why) => {
+            html! { language.plain("report.failed", &facts! { why = why }) }
+        }
     };
     html! {
         <section>
@@ -75,7 +77,7 @@ pub fn ExportMessages(view: &ViewProps) -> Html {
     }
 }
 
-fn download(file: Result<(String, ExportSummary), String>) -> Status {
+fn download_messages(file: Result<(String, ExportSummary), String>) -> MessageExportStatus {
     let saved = file.and_then(|(url, summary)| {
         if summary.exported > 0 {
             download::download_url(&url, FILE_NAME)
@@ -83,5 +85,5 @@ fn download(file: Result<(String, ExportSummary), String>) -> Status {
         }
         Ok(summary)
     });
-    saved.map_or_else(Status::Failed, Status::Saved)
+    saved.map_or_else(MessageExportStatus::Failed, MessageExportStatus::Saved)
 }

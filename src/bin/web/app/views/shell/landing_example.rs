@@ -1,5 +1,5 @@
-//! The example on the landing page: a small map of a real recovery, with the current step as its caption. It plays until the user's
-//! first input, unless the system prefers reduced motion. A button and a slider control it.
+//! The example on the landing page: a small animated diagram of a real recovery, with the current step as its caption. It plays until the
+//! user's first input, unless the system prefers reduced motion. A button and a slider control it.
 
 use crate::app::state::{LoadedStore, Shared};
 use crate::app::views::timeline::map::diagram::{MapOptions, render_map};
@@ -38,13 +38,13 @@ pub enum Msg {
 pub struct LandingExample {
     node: NodeRef,
     width: f64,
-    _measure: Option<WidthObserver>,
-    /// The shown step. `None` shows the final state with the caption of the deciding step.
+    _width_observer: Option<WidthObserver>,
+    /// The shown recovery step. `None` shows the final state, with the caption of the step that decides the verdict.
     step: Option<u32>,
     now: MapState,
     rows: Vec<StepRow>,
     playing: Option<Timeout>,
-    _acts: Vec<EventListener>,
+    _input_listeners: Vec<EventListener>,
 }
 
 const STEP_MS: u32 = 420;
@@ -58,35 +58,37 @@ impl Component for LandingExample {
     fn create(ctx: &Context<Self>) -> Self {
         let loaded = &ctx.props().loaded;
         let link = ctx.link();
-        let acts = match web_sys::window() {
+        let input_listeners = match web_sys::window() {
             Some(window) if !prefers_less_motion() => ["pointerdown", "keydown", "wheel"]
                 .into_iter()
-                .map(|act| {
+                .map(|event_name| {
                     let link = link.clone();
-                    EventListener::new(&window, act, move |_| link.send_message(Msg::UserInput))
+                    EventListener::new(&window, event_name, move |_| {
+                        link.send_message(Msg::UserInput)
+                    })
                 })
                 .collect(),
             _ => Vec::new(),
         };
-        let mut picture = Self {
+        let mut example = Self {
             node: NodeRef::default(),
             width: 0.0,
-            _measure: None,
+            _width_observer: None,
             step: None,
             now: loaded.replay.last.clone(),
             rows: steps::rows(&loaded.outcome.trace, &loaded.runs, &BTreeSet::new()),
             playing: None,
-            _acts: acts,
+            _input_listeners: input_listeners,
         };
-        if !picture._acts.is_empty() {
-            picture.schedule_tick(ctx, END_PAUSE_MS / 2);
+        if !example._input_listeners.is_empty() {
+            example.schedule_tick(ctx, END_PAUSE_MS / 2);
         }
-        picture
+        example
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
         if first && let Some(element) = self.node.cast::<Element>() {
-            self._measure = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
+            self._width_observer = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
         }
     }
 
@@ -109,7 +111,7 @@ impl Component for LandingExample {
                 self.schedule_tick(ctx, if is_last { END_PAUSE_MS } else { STEP_MS });
             }
             Msg::UserInput => {
-                self._acts.clear();
+                self._input_listeners.clear();
                 return self.playing.take().is_some();
             }
             Msg::Play if self.playing.is_some() => self.playing = None,

@@ -1,5 +1,5 @@
-//! The notices at the top of every section and of the Export dialog. They say when the result is provisional, or is not about
-//! the user's files as they are.
+//! The notices at the top of every section and of the Export dialog. They warn that the result is provisional, or that it describes an
+//! edited copy or an exported analysis instead of the user's original files.
 
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
@@ -9,7 +9,8 @@ use storescope::view_model::navigation::route::Route;
 use storescope::view_model::results::plans;
 use yew::prelude::*;
 
-/// Renders the notices. While the result is provisional, `verifying` holds the verified and total bytes of unused space.
+/// Renders the notices. The result is provisional while a worker checks that the files' unused space holds only zeros, and `verifying` then
+/// holds the checked and total bytes.
 pub fn render_notices(view: &ViewProps, verifying: Option<(u64, u64)>) -> Html {
     html! {
         <>
@@ -43,7 +44,7 @@ fn render_edited_notice(view: &ViewProps) -> Html {
     let Some(edits) = describe_edits(view) else {
         return html! {};
     };
-    // The lab's actions move to the redo list, so that the user can apply them again.
+    // The button returns to the original store. It moves the crash lab's actions to the redo list, so that the user can apply them again.
     let undone = view.route.all_undone();
     let unedited = view
         .unmodified

@@ -46,9 +46,11 @@ use yew::prelude::*;
 #[derive(PartialEq, Properties)]
 pub struct WorkbenchProps {
     pub view: ViewProps,
-    /// The progress of verifying the unused space, while the result is provisional.
+    /// The checked and total bytes, while a worker checks that the files' unused space holds only zeros. The result
+    /// is provisional until then.
     pub verifying: Option<(u64, u64)>,
-    /// The user has cancelled the main worker, so the plans are not simulated again until they ask.
+    /// True if the user has cancelled the recovery worker. Background jobs, such as the search for repair plans, then
+    /// start only on request.
     pub is_cancelled: bool,
     pub dialog: Option<Dialog>,
     pub set_dialog: Callback<Option<Dialog>>,
@@ -94,18 +96,18 @@ impl Dialog {
 /// The component that owns the state which the views of one store share.
 pub struct Workbench {
     /// True if a dialog has just opened and must take the focus.
-    opened: bool,
-    before: Option<HtmlElement>,
+    dialog_needs_focus: bool,
+    focus_before_dialog: Option<HtmlElement>,
     /// The toast at the bottom of the page, and the timer that hides it.
     toast: Option<(String, Timeout)>,
     background: BackgroundRuns,
     /// The bytes that the current background run has read, and their total.
     progress: Option<(u64, u64)>,
-    /// True once the consumer offsets have been requested. The first view that needs them does so.
+    /// True once the consumer offsets have been requested, so that the worker is asked only once, however many views need them.
     has_requested_offsets: bool,
     consumer_offsets: Option<Result<Shared<ConsumerOffsets>, String>>,
     /// The timer that starts the background runs after the first render.
-    _begin: Option<Timeout>,
+    _background_timer: Option<Timeout>,
     copy: Callback<String>,
     _keys: Option<EventListener>,
 }
@@ -116,24 +118,24 @@ impl Component for Workbench {
 
     fn create(ctx: &Context<Self>) -> Self {
         Self {
-            opened: false,
-            before: None,
+            dialog_needs_focus: false,
+            focus_before_dialog: None,
             toast: None,
             background: BackgroundRuns::idle(ctx.props().is_cancelled),
             progress: None,
             has_requested_offsets: false,
             consumer_offsets: None,
-            _begin: (background_runs::has_verdict(&ctx.props().view.loaded)
+            _background_timer: (background_runs::has_verdict(&ctx.props().view.loaded)
                 && !ctx.props().is_cancelled)
                 .then(|| {
                     let link = ctx.link().clone();
                     let is_unmodified = ctx.props().view.loaded.request.is_unmodified();
-                    let is_small = BackgroundRuns::runs_automatically(&ctx.props().view.loaded);
+                    let is_small = BackgroundRuns::compares_automatically(&ctx.props().view.loaded);
                     Timeout::new(BACKGROUND_DELAY_MS, move || {
                         if is_small {
                             link.send_message(Msg::RequestOffsets);
                         }
-                        // The advice comes from the plans, so they are worked out for a store of any size.
+                        // The recommended action depends on the repair plans, so they are simulated for a store of any size.
                         if is_unmodified {
                             link.send_message(Msg::Background(BackgroundRunMsg::Plans));
                         }
@@ -149,21 +151,21 @@ impl Component for Workbench {
 
     fn changed(&mut self, ctx: &Context<Self>, old: &WorkbenchProps) -> bool {
         match (old.dialog, ctx.props().dialog) {
-            (None, Some(_)) => self.before = focused_element(),
+            (None, Some(_)) => self.focus_before_dialog = focused_element(),
             (Some(_), None) => {
-                if let Some(before) = self.before.take() {
+                if let Some(focus_before_dialog) = self.focus_before_dialog.take() {
                     // If the element has been removed, the focus stays on the document.
-                    let _ = before.focus();
+                    let _ = focus_before_dialog.focus();
                 }
             }
             _ => {}
         }
-        self.opened |= old.dialog != ctx.props().dialog;
+        self.dialog_needs_focus |= old.dialog != ctx.props().dialog;
         true
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        if std::mem::take(&mut self.opened)
+        if std::mem::take(&mut self.dialog_needs_focus)
             && let Some(dialog) = ctx.props().dialog
         {
             focus_by_id(dialog.initial_focus_id());
@@ -297,7 +299,7 @@ impl Workbench {
             progress: self.progress,
             run: ctx.link().callback(Msg::Background),
         };
-        // In the Timeline and Result views, the banner is the heading.
+        // Add a heading for screen readers, except in the Timeline and Result views, whose banner serves as the heading.
         let heading = (!matches!(view, View::Recovery | View::Result))
             .then(|| props.broker_text(view.title()));
         let content = match view {
@@ -327,8 +329,8 @@ impl Workbench {
 
     fn show_toast(&mut self, ctx: &Context<Self>, text: String) -> bool {
         let link = ctx.link().clone();
-        let over = Timeout::new(TOAST_MS, move || link.send_message(Msg::Toast(None)));
-        self.toast = Some((text, over));
+        let hide_timer = Timeout::new(TOAST_MS, move || link.send_message(Msg::Toast(None)));
+        self.toast = Some((text, hide_timer));
         true
     }
 }
@@ -392,7 +394,7 @@ fn run_palette_action(props: &ViewProps, act: PaletteAction) {
     match act {
         PaletteAction::View(view) => to(route.in_view(view)),
         PaletteAction::Key(key) => {
-            // A key does nothing while the palette is open, so it is pressed after the palette has closed.
+            // Shortcuts are disabled while the palette is open, so send the key press after the palette has closed.
             Timeout::new(0, move || dispatch_key(key)).forget();
         }
         PaletteAction::Button("copy-json") => export::copy_json(props),
@@ -418,7 +420,7 @@ fn run_palette_action(props: &ViewProps, act: PaletteAction) {
     }
 }
 
-/// The number of log bytes that the map shows after a jump to an offset.
+/// The number of log bytes that the timeline's diagram shows after a jump to an offset.
 const JUMP_WINDOW_BYTES: i64 = 1024;
 const TOAST_MS: u32 = 2600;
 const BACKGROUND_DELAY_MS: u32 = 300;

@@ -1,6 +1,6 @@
 //! The timeline's byte panel: a hex dump coloured by field, and a table of the fields. Selecting a field in one highlights it in the other.
 
-use super::messages::{BytesRequest, PAGE_BYTES, TimelineLink, TimelineMsg};
+use super::messages::{BytesRequest, PAGE_BYTES, TimelineMsg, TimelineSender};
 use crate::app::views::widgets::clipboard;
 use crate::app::views::widgets::scroll::scroll_within_container;
 use crate::app::views::{icons, sentence};
@@ -21,7 +21,7 @@ pub fn render_byte_panel(
     request: Option<&BytesRequest>,
     field: Option<usize>,
     language: Language,
-    link: &TimelineLink,
+    link: &TimelineSender,
     links: Html,
 ) -> Html {
     let say = |text: String| html! { <p class="quiet say">{ text }</p> };
@@ -65,7 +65,7 @@ fn render_bytes(
     inspected: &InspectedBytes,
     field: Option<usize>,
     language: Language,
-    link: &TimelineLink,
+    link: &TimelineSender,
 ) -> Html {
     let offset = i64::try_from(inspected.fields.start.max(inspected.from)).unwrap_or(i64::MAX);
     let head = facts! { file = log_bars::short_name(inspected.place.file.name()), offset = offset };
@@ -126,7 +126,7 @@ fn render_page_button(
     icon: Html,
     to: Option<u64>,
     language: Language,
-    link: &TimelineLink,
+    link: &TimelineSender,
 ) -> Html {
     let label = language.text(key);
     let onclick = to.map(|from| link.callback(move |_: MouseEvent| TimelineMsg::Bytes { from }));
@@ -137,7 +137,7 @@ fn render_fields(
     inspected: &InspectedBytes,
     field: Option<usize>,
     language: Language,
-    link: &TimelineLink,
+    link: &TimelineSender,
 ) -> Html {
     let differs = |stored: &str, computed: &str| {
         language.plain(

@@ -9,7 +9,7 @@ use storescope::recovery::replay::trace::Snapshot;
 use storescope::view_model::layout::selection;
 use yew::prelude::*;
 
-/// The number of bytes on each side of an offset that the magnifier covers.
+/// The number of log bytes on each side of an offset whose records are shown in the magnifier, the enlarged strip below the log diagram.
 const MAGNIFIER_BYTES: u64 = 2048;
 
 impl TimelineView {
@@ -71,7 +71,7 @@ impl TimelineView {
         });
     }
 
-    /// Fetches the records around a log offset for the magnifier, unless they are already requested.
+    /// Fetches the records around a log offset for the enlarged strip below the log diagram, unless they have already been requested.
     pub(super) fn request_records(&mut self, ctx: &Context<Self>, around: i64) {
         if self.records.as_ref().map(|requested| requested.around) == Some(around) {
             return;

@@ -1,6 +1,6 @@
-//! A slider that moves through the individual messages of a step that reads many.
+//! A slider for a recovery step that reads many messages. It moves through that step one message at a time.
 
-use super::messages::{TimelineLink, TimelineMsg};
+use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::Playback;
 use crate::app::views::StepContext;
 use storescope::facts;
@@ -11,7 +11,7 @@ use yew::prelude::*;
 pub fn render_message_slider(
     shown: &StepContext<'_>,
     playback: &Playback,
-    link: &TimelineLink,
+    link: &TimelineSender,
 ) -> Html {
     let Some(run) = playback.message_run(shown.loaded) else {
         return html! {};
@@ -19,7 +19,7 @@ pub fn render_message_slider(
     let language = shown.language;
     let (number, is_exact) = playback.messages_read(&run);
     let offset = playback.inside.unwrap_or(run.stretch.to);
-    let says = facts! { number = number, of = run.messages, offset = offset };
+    let position = facts! { number = number, of = run.messages, offset = offset };
     let key = if is_exact {
         "inside.message"
     } else {
@@ -30,14 +30,14 @@ pub fn render_message_slider(
         input.value().parse().ok().map(TimelineMsg::Message)
     });
     let label = language.text("inside.label");
-    let says = language.plain(key, &says);
+    let position = language.plain(key, &position);
     html! {
         <div class="inside" id="inside" data-message={number.to_string()} data-of={run.messages.to_string()} data-offset={offset.to_string()}
             data-known={is_exact.to_string()}>
             <label for="inside-slider">{ label }</label>
-            <input id="inside-slider" type="range" min="0" max={run.messages.to_string()} value={number.to_string()} aria-valuetext={says.clone()}
+            <input id="inside-slider" type="range" min="0" max={run.messages.to_string()} value={number.to_string()} aria-valuetext={position.clone()}
                 title={language.text("inside.title")} {oninput} />
-            <span class="position">{ says }</span>
+            <span class="position">{ position }</span>
         </div>
     }
 }

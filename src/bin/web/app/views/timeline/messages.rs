@@ -1,4 +1,5 @@
-//! The messages and data that the timeline shares with its parts, so that no part depends on the timeline component.
+//! The UI messages and data types that the timeline shares with its panels and drawings, so that these do not depend
+//! on the timeline component.
 
 use super::skipped_check;
 use storescope::broker::LogRecordSpan;
@@ -12,11 +13,11 @@ use storescope::view_model::layout::selection::StepMove;
 use web_sys::{KeyboardEvent, PointerEvent, WheelEvent};
 use yew::Callback;
 
-/// Sends messages from a part to the timeline.
+/// Sends UI messages from one of the timeline's panels or drawings to the timeline component.
 #[derive(Clone)]
-pub struct TimelineLink(pub Callback<TimelineMsg>);
+pub struct TimelineSender(pub Callback<TimelineMsg>);
 
-impl TimelineLink {
+impl TimelineSender {
     /// Returns a callback that turns each event into one message.
     pub fn callback<E: 'static>(
         &self,
@@ -42,7 +43,7 @@ impl TimelineLink {
 /// A user action or a worker reply in the timeline.
 pub enum TimelineMsg {
     Select(u32),
-    /// Selects the step that a story refers to, and keeps the story panel open.
+    /// Selects the step that a sample's description refers to, and keeps that description open.
     Watch(u32),
     Move(StepMove),
     Scrub(PointerEvent),
@@ -54,7 +55,7 @@ pub enum TimelineMsg {
     /// Expands or collapses the group that contains the selected step.
     FoldHere,
     ShiftSteps(isize),
-    /// Moves the step list to the selected step after a jump.
+    /// Scrolls the step list to the selected step, one frame after a long jump.
     CatchUp,
     Play,
     Tick,
@@ -73,9 +74,9 @@ pub enum TimelineMsg {
     Lanes(LaneFilter),
     Map(Command),
     Partitions(Command),
-    /// The records of the close-up with this range.
+    /// The worker's reply with the records in this zoomed-in range of the log.
     CloseUpRecords((i64, i64), Result<Vec<LogRecordSpan>, ReadError>),
-    /// The bytes of the close-up with this range.
+    /// The worker's reply with the bytes in this zoomed-in range of the log.
     CloseUpBytes((i64, i64), Result<InspectedBytes, ReadError>),
     Table,
     SkippedCheck(skipped_check::SkippedCheckMsg),
@@ -131,7 +132,7 @@ pub struct CloseUpData {
     pub file_start: i64,
 }
 
-/// A change of the log range that the map shows.
+/// A command that zooms or pans the diagram of the log.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum ZoomCommand {
     In,
@@ -141,7 +142,7 @@ pub enum ZoomCommand {
     Step,
     /// Pans by this fraction of the visible range.
     Pan(f64),
-    /// Zooms by a factor around a pixel position on the map.
+    /// Zooms by a factor around a pixel position in the diagram.
     At {
         x: f64,
         factor: f64,

@@ -1,4 +1,5 @@
-//! The Timeline section replays the recovery of one store. The map, the step list and all the panels follow one selected step.
+//! The Timeline section replays the recovery of one store. The log diagram (the map), the step list and the panels
+//! all show the selected step.
 
 mod byte_panel;
 mod counters;
@@ -36,7 +37,7 @@ use map::phase_strip::{self, render_phase_strip};
 use map::table::render_map_table;
 use map::toolbar::render_map_toolbar;
 use message_slider::render_message_slider;
-use messages::{BytesRequest, CloseUpData, RecordsRequest, SidePanel, TimelineLink, TimelineMsg};
+use messages::{BytesRequest, CloseUpData, RecordsRequest, SidePanel, TimelineMsg, TimelineSender};
 use partition_summary::render_partition_summary;
 use playback::{Playback, SPEEDS, SubStepRequester};
 use player::render_player_controls;
@@ -77,28 +78,29 @@ pub struct TimelineView {
     records: Option<RecordsRequest>,
     close_up: CloseUpData,
     choice: LaneFilter,
-    /// The queues that the filter allows on the map.
+    /// The queues that pass the user's filter and may be drawn in the diagram.
     queues: Vec<(usize, String)>,
     /// The pointer's x position and the visible log range at the start of a drag.
     drag: Option<(f64, (i64, i64))>,
     field: Option<usize>,
     folds: OpenFolds,
     partition_folds: OpenFolds,
-    /// The partition that the step is about, and the range of its segments. The byte map shows it until the user zooms.
+    /// The name of the partition that the selected step concerns, and the range of its segments. The log diagram
+    /// shows this range until the user zooms.
     partition: Option<(String, (i64, i64))>,
-    /// True if the map shows where the consumer groups resume.
+    /// True if the diagram shows where the consumer groups resume.
     shows_consumers: bool,
     consumers: Option<ResumePoints>,
     table: bool,
     skipped_check: SkippedCheckCard,
-    /// The unmodified recovery, which is shown below that of an edited copy.
+    /// If the store is an edited copy: the recovery of the unmodified store, which is drawn below it for comparison.
     unmodified: Option<UnmodifiedRecovery>,
     panel: SidePanel,
     /// The element to scroll to after the next render.
     reveal: Option<ScrollTarget>,
     drawings: NodeRef,
     width: f64,
-    _measure: Option<WidthObserver>,
+    _width_observer: Option<WidthObserver>,
     _keys: Option<EventListener>,
     _wheel: Option<EventListener>,
 }
@@ -153,7 +155,7 @@ impl Component for TimelineView {
             reveal: None,
             drawings: NodeRef::default(),
             width: 0.0,
-            _measure: None,
+            _width_observer: None,
             _keys: listen_to_keys(ctx.link().callback(TimelineMsg::Key)),
             _wheel: None,
         };
@@ -167,12 +169,12 @@ impl Component for TimelineView {
         let ViewProps {
             loaded, language, ..
         } = ctx.props();
-        // The lost messages are counted after the verdict was first shown.
+        // Rebuild the verdict for a new language, and when the count of lost messages arrives, which is after the verdict is first shown.
         if old.language != *language || old.loaded.outcome.losses != loaded.outcome.losses {
             self.verdict = loaded.basis.verdict(&loaded.outcome, *language);
         }
         if old.consumer_offsets != ctx.props().consumer_offsets {
-            self.update_consumer_marks(ctx);
+            self.update_resume_points(ctx);
         }
         let Route { inside, zoom, .. } = ctx.props().route;
         if old.route.filter(View::Recovery) != ctx.props().route.filter(View::Recovery) {
@@ -192,7 +194,7 @@ impl Component for TimelineView {
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
         if first && let Some(element) = self.drawings.cast::<Element>() {
             self._wheel = zoom::listen_to_wheel(&element, ctx.link().callback(TimelineMsg::Wheel));
-            self._measure =
+            self._width_observer =
                 WidthObserver::observe(element, ctx.link().callback(TimelineMsg::Width));
         }
         if !self.is_laid_out() {
@@ -217,7 +219,7 @@ impl Component for TimelineView {
                 | TimelineMsg::ByMessage { .. }
         ) {
             self.playback.stop();
-            // A user who selects a step wants that step's rule rather than the story.
+            // When the user selects a step, replace the sample's description with the rule that explains the step.
             if self.panel == SidePanel::Story {
                 self.panel = SidePanel::Rule;
             }
@@ -253,7 +255,7 @@ impl Component for TimelineView {
             TimelineMsg::ShiftSteps(by) => {
                 self.window = steps::extend_window(&self.window, by, self.rows.len());
             }
-            TimelineMsg::CatchUp => self.reveal_selected(),
+            TimelineMsg::CatchUp => self.reveal_selected_step(),
             TimelineMsg::Play if self.playback.is_playing() => self.playback.stop(),
             TimelineMsg::Play => {
                 if self.playback.next_frame(loaded, &self.rows).is_none() {
@@ -361,7 +363,7 @@ impl Component for TimelineView {
             TimelineMsg::ToggleConsumers => {
                 self.shows_consumers = !self.shows_consumers;
                 ctx.props().request_offsets.emit(());
-                self.update_consumer_marks(ctx);
+                self.update_resume_points(ctx);
             }
             TimelineMsg::Show(panel) => self.show_panel(ctx, panel),
             TimelineMsg::Record(place) => {
@@ -407,7 +409,7 @@ impl Component for TimelineView {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let link = &TimelineLink(ctx.link().callback(|message| message));
+        let link = &TimelineSender(ctx.link().callback(|message| message));
         let picked = ctx.props().route.place.as_ref();
         let shown = self.step_context(ctx);
         let place = self.selected_location(ctx);
@@ -495,7 +497,8 @@ impl Component for TimelineView {
 }
 
 impl TimelineView {
-    /// Returns true once the browser has measured the width. Drawing waits for that, which also splits the first render into two short tasks.
+    /// Returns true once the browser has measured the width of the drawings. They are not rendered earlier, which also splits the first
+    /// render into two short tasks.
     fn is_laid_out(&self) -> bool {
         self.width > 0.0
     }
@@ -515,11 +518,11 @@ impl TimelineView {
     }
 
     /// Draws one row per partition, if the store has several.
-    fn render_partition_diagram(&self, shown: &StepContext<'_>, link: &TimelineLink) -> Html {
+    fn render_partition_diagram(&self, shown: &StepContext<'_>, link: &TimelineSender) -> Html {
         if shown.loaded.outcome.partitions.len() < 2 {
             return html! {};
         }
-        let subject = shown.loaded.diagram_subject(shown.language);
+        let subject = shown.loaded.diagram_input(shown.language);
         let drawn = diagram::partitions::draw(
             &subject,
             self.partition_folds,
@@ -533,8 +536,8 @@ impl TimelineView {
         svg::render_diagram("partition-map", &drawn, interaction, html! {})
     }
 
-    /// Finds the partition that is loaded at the selected step. Between partitions, the byte map shows the most affected one.
-    fn follow_partition(&mut self, ctx: &Context<Self>) {
+    /// Chooses the partition for the log diagram: the one that the broker is loading at the selected step, or else the most affected one.
+    fn update_shown_partition(&mut self, ctx: &Context<Self>) {
         let outcome = &ctx.props().loaded.outcome;
         let step = self.playback.selected;
         let mut all = outcome.partitions.iter();
@@ -560,7 +563,7 @@ impl TimelineView {
         false
     }
 
-    /// Updates all the parts to the route's position, which is after a step or inside it.
+    /// Updates the diagram and the panels to the position in the route: the end of a step, or a message inside a step.
     fn sync_with_route(&mut self, ctx: &Context<Self>) {
         let ViewProps { loaded, route, .. } = ctx.props();
         let step = ctx.props().selected_step();
@@ -577,8 +580,8 @@ impl TimelineView {
             plain.seek(step);
         }
         if moved {
-            self.follow_selected(ctx);
-            self.follow_partition(ctx);
+            self.scroll_list_to_selected_step(ctx);
+            self.update_shown_partition(ctx);
             self.inspect_selection(ctx);
         }
         let interest = self.playback.inside.or_else(|| {
@@ -589,8 +592,8 @@ impl TimelineView {
         }
     }
 
-    fn update_consumer_marks(&mut self, ctx: &Context<Self>) {
-        let offsets = ctx.props().loaded_offsets();
+    fn update_resume_points(&mut self, ctx: &Context<Self>) {
+        let offsets = ctx.props().loaded_consumer_offsets();
         let offsets = offsets.filter(|_| self.shows_consumers);
         self.consumers = offsets.map(consumer_offsets::resume_points);
         self.update_queue_rows(ctx);
@@ -602,7 +605,7 @@ impl TimelineView {
         self.queues = self
             .choice
             .apply(&loaded.layout.queues, &loaded.replay.last);
-        // Only the first queues get a row, so put those with a consumer group first.
+        // The diagram has rows for only the first few queues, so move the queues that have a consumer group to the front.
         if let Some(readers) = &self.consumers {
             self.queues
                 .sort_by_key(|(_, name)| !readers.contains_key(name));
@@ -621,14 +624,15 @@ impl TimelineView {
     fn rebuild_step_rows(&mut self, ctx: &Context<Self>) {
         let loaded = &ctx.props().loaded;
         self.rows = steps::rows(&loaded.outcome.trace, &loaded.runs, &self.open);
-        self.reveal_selected();
+        self.reveal_selected_step();
     }
 
-    /// Scrolls the step list to the selection. A long jump replaces every row, which doubles the render time, so it waits one frame.
-    fn follow_selected(&mut self, ctx: &Context<Self>) {
+    /// Scrolls the step list to the selected step. After a long jump, scrolling is delayed by one frame, because it replaces every row and
+    /// would double the render time.
+    fn scroll_list_to_selected_step(&mut self, ctx: &Context<Self>) {
         let at = steps::row_index_of(&self.rows, self.playback.selected).unwrap_or(0);
         if self.window.is_empty() || self.window.contains(&at) {
-            return self.reveal_selected();
+            return self.reveal_selected_step();
         }
         let link = ctx.link().clone();
         self.scroll_timer.get_or_insert_with(|| {
@@ -636,7 +640,7 @@ impl TimelineView {
         });
     }
 
-    fn reveal_selected(&mut self) {
+    fn reveal_selected_step(&mut self) {
         self.scroll_timer = None;
         let at = steps::row_index_of(&self.rows, self.playback.selected).unwrap_or(0);
         self.window = steps::window_around(&self.window, at, self.rows.len());
@@ -655,7 +659,7 @@ impl TimelineView {
         key: &'static str,
         id: &'static str,
         language: Language,
-        link: &TimelineLink,
+        link: &TimelineSender,
     ) -> Html {
         let chosen = self.panel == panel;
         html! {

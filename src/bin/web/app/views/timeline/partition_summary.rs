@@ -78,7 +78,7 @@ pub fn render_verdict_chip(
     }
 }
 
-/// Returns the route to a partition's deciding step, with the map zoomed to its segments and its row pinned on top.
+/// Returns the route to the step that decides a partition's verdict, with the diagram zoomed to its segments and its row pinned on top.
 pub fn partition_route(props: &ViewProps, partition: &PartitionFate) -> Route {
     let ViewProps { loaded, route, .. } = props;
     let step = partitions::deciding_step(&loaded.outcome, partition);

@@ -1,7 +1,7 @@
-//! Tracks the player's position and the store's state there, and advances the position during playback.
+//! Tracks the playback position in the recovery and the state of the store at that position, and advances the position during playback.
 //!
-//! Inside a step that reads many messages, the player can stop at any message. A worker computes these sub-steps on demand, and the
-//! store is shown as it was before the step until they arrive.
+//! Inside a step that reads many messages, playback can stop at any message. These stops are called sub-steps. A worker computes them on
+//! demand, and until they arrive, the store is shown as it was before the step.
 
 use crate::app::state::LoadedStore;
 use gloo::timers::callback::Timeout;
@@ -23,12 +23,12 @@ pub struct Playback {
     playing: Option<Timeout>,
 }
 
-/// The state of the request for one log range's sub-steps.
+/// The state of the request for the sub-steps (the states after single messages) in one range of the log.
 enum SubStepState {
     Nothing,
     Waiting(SubStepRange),
     Loaded(SubSteps),
-    /// The request failed, so the step is shown without sub-steps.
+    /// The request failed, so the step is shown as a whole instead of message by message.
     Failed(SubStepRange),
 }
 
@@ -44,9 +44,9 @@ const STEP_MS: f64 = 800.0;
 const SUB_STEP_MS: f64 = 70.0;
 /// The approximate number of frames in which one step's messages are played.
 const FRAMES_PER_STEP: usize = 24;
-/// Computing sub-steps repeats the recovery, so playback enters a step automatically only for stores up to this size.
+/// Playback goes through a step message by message only for stores up to this size, because computing those states repeats the recovery.
 const MAX_AUTO_SUB_STEP_BYTES: u64 = 256 << 20;
-/// Playback does not enter a step with fewer messages than this.
+/// A step with fewer messages than this is played as a whole instead of message by message.
 const MIN_MESSAGES_TO_ENTER: i64 = 4;
 
 impl Playback {
@@ -63,7 +63,8 @@ impl Playback {
         }
     }
 
-    /// Moves to the state after `step`, or to the log offset `inside` it. `rows` gives the groups of collapsed steps.
+    /// Moves to the state after `step` or, if `inside` is set, to that log offset within the step. `rows` tells which
+    /// steps are collapsed into groups.
     pub fn seek(
         &mut self,
         loaded: &LoadedStore,
@@ -171,7 +172,8 @@ impl Playback {
         }
     }
 
-    /// Returns the navigation to the point where `number` messages have been read. The last message leads to the step itself.
+    /// Returns the navigation to the point in the selected step at which `number` messages have been read. After the
+    /// last message, that is the end of the step.
     pub fn go_to_message(&self, run: &RunOfMessages, number: i64) -> Navigation {
         let step = self.selected;
         if number >= run.messages {
@@ -192,7 +194,7 @@ impl Playback {
                     .get(at)
                     .map_or(to, |sub_step| sub_step.log_offset)
             }
-            // Estimate the offset. When the sub-steps arrive, it selects the message before that offset.
+            // The exact offsets have not arrived yet, so interpolate. Once they arrive, the last message before this offset is selected.
             None => {
                 let part = number as f64 / run.messages.max(1) as f64;
                 from.saturating_add(((to - from) as f64 * part) as i64)
@@ -201,7 +203,7 @@ impl Playback {
         Navigation::Inside(step, offset.min(to - 1).max(from))
     }
 
-    /// Returns the navigation to the next or previous sub-step.
+    /// Returns the navigation to the next or previous message at which playback can stop inside the selected step.
     pub fn step_by_message(&self, run: &RunOfMessages, forward: bool) -> Option<Navigation> {
         let step = self.selected;
         let SubStepRange { from, to, .. } = run.stretch;
@@ -255,7 +257,7 @@ impl Playback {
     pub fn next_frame(&self, loaded: &LoadedStore, rows: &[StepRow]) -> Option<Navigation> {
         if let (Some(offset), Some(run)) = (self.inside, self.message_run(loaded)) {
             let Some(sub_steps) = self.loaded_sub_steps(run.stretch) else {
-                // Stay here while the sub-steps are loading, and skip them if they failed.
+                // Stay at this position while the per-message states are loading. If loading failed, skip to the end of the step.
                 return matches!(self.sub_steps, SubStepState::Waiting(_))
                     .then_some(Navigation::Inside(self.selected, offset))
                     .or(Some(Navigation::Step(self.selected)));
@@ -297,5 +299,5 @@ fn estimate_messages_before(run: &RunOfMessages, offset: i64) -> i64 {
     (part * run.messages as f64) as i64
 }
 
-/// A callback that requests the sub-steps of a log range.
+/// A callback that asks a worker for the sub-steps (the states after single messages) in a range of the log.
 pub struct SubStepRequester<'a>(pub &'a dyn Fn(SubStepRange));

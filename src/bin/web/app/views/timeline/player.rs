@@ -1,6 +1,6 @@
-//! The player controls above the phase strip: step, play, jump to either end, and jump to the deciding step.
+//! The playback controls of the timeline: previous, next, play, jump to either end, and jump to the step that decides the verdict.
 
-use super::messages::{TimelineLink, TimelineMsg};
+use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::{Playback, SPEEDS};
 use crate::app::views::widgets::legend::render_step_legend;
 use crate::app::views::{StepContext, icons};
@@ -13,7 +13,7 @@ use yew::prelude::*;
 pub fn render_player_controls(
     shown: &StepContext<'_>,
     playback: &Playback,
-    link: &TimelineLink,
+    link: &TimelineSender,
 ) -> Html {
     let playing = playback.is_playing();
     let language = shown.language;

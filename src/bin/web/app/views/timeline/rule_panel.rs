@@ -1,4 +1,4 @@
-//! Explains the selected step with its rule from the decision table, and the reference to the broker's source.
+//! Explains the selected step with the recovery rule that it applies, and a reference to the broker's source code.
 
 use crate::app::views::widgets::term_tooltips::render_with_terms;
 use crate::app::views::{StepContext, sentence};

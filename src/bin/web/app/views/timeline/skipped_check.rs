@@ -1,5 +1,5 @@
-//! The card for a startup that skips the broker's own validation, as Kafka does after a clean shutdown. It contrasts the startup's
-//! verdict with a full check of the same files, and simulates deleting the files that cause the skip.
+//! The card for a startup that skips the broker's own validation, as Kafka does after a clean shutdown. It shows the startup's verdict next
+//! to a full check of the same files. It can also simulate deleting the files that make the broker skip validation.
 
 use crate::app::query;
 use crate::app::views::{ViewProps, sentence};
@@ -21,7 +21,7 @@ pub enum SkippedCheckMsg {
     Check,
     Checked(Box<CheckReport>),
     WhatIf,
-    /// The result of deleting the set of files with this index.
+    /// The result of simulating startup without one set of files. The `usize` is the index of that set.
     WhatIfResult(usize, Result<Box<OutcomeSummary>, String>),
 }
 
@@ -39,8 +39,8 @@ impl SkippedCheckCard {
     pub fn new(props: &ViewProps, link: &Callback<SkippedCheckMsg>) -> Self {
         let mut card = Self::default();
         let outcome = &props.loaded.outcome;
-        let is_spared = !outcome.spared.is_empty();
-        if is_spared && outcome.ledger.total.bytes <= LARGE_LOG_BYTES {
+        let skips_validation = !outcome.spared.is_empty();
+        if skips_validation && outcome.ledger.total.bytes <= LARGE_LOG_BYTES {
             card.start_full_check(props, link);
         }
         card
@@ -206,11 +206,11 @@ fn render_check_result(checked: &CheckReport, props: &ViewProps) -> Html {
         go,
         ..
     } = props;
-    // Startup deals with the damage that it encounters. The rest remains for consumers to hit.
-    let met = checked.decisive_problem_count();
-    let wrong = checked.problem_count().saturating_sub(met);
+    // Count the problems that startup itself encounters and handles. The others stay in the files, and consumers will run into them.
+    let handled = checked.decisive_problem_count();
+    let wrong = checked.problem_count().saturating_sub(handled);
     let mut verdict = Sentence::default();
-    if wrong > 0 || met == 0 {
+    if wrong > 0 || handled == 0 {
         let key = if wrong == 0 {
             "self-check.audit.sound"
         } else {
@@ -219,8 +219,8 @@ fn render_check_result(checked: &CheckReport, props: &ViewProps) -> Html {
         let totals = facts! { records = checked.seen.messages, n = wrong };
         verdict = language.sentence(key, &totals);
     }
-    if met > 0 {
-        verdict = verdict.then(language.sentence("self-check.audit.met", &facts! { n = met }));
+    if handled > 0 {
+        verdict = verdict.then(language.sentence("self-check.audit.met", &facts! { n = handled }));
     }
     let to = route.in_view(View::Check);
     let go = go.clone();
@@ -236,7 +236,7 @@ fn render_check_result(checked: &CheckReport, props: &ViewProps) -> Html {
                     <li data-finding={finding.id.clone()}>{ sentence::render_sentence(&language.finding(finding)) }</li>
                 }) }
             </ul>
-            if wrong > 0 || met > 0 { <button class="small" onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>{ language.text("nav.check") }</button> }
+            if wrong > 0 || handled > 0 { <button class="small" onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>{ language.text("nav.check") }</button> }
         </div>
     }
 }

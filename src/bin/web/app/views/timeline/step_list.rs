@@ -1,6 +1,6 @@
 //! The list of recovery steps, in which runs of similar steps are collapsed.
 
-use super::messages::{TimelineLink, TimelineMsg};
+use super::messages::{TimelineMsg, TimelineSender};
 use crate::app::state::{LoadedStore, Shared};
 use crate::app::views::widgets::scroll::scroll_within_container;
 use crate::app::views::widgets::term_tooltips::render_with_terms_in_button;
@@ -22,7 +22,7 @@ pub fn render_step_list(
     loaded: &Shared<LoadedStore>,
     rows: &[StepRow],
     window: &Range<usize>,
-    link: &TimelineLink,
+    link: &TimelineSender,
 ) -> Html {
     let language = shown.language;
     let line = |row: &StepRow| {
@@ -62,14 +62,14 @@ struct StepRowProps {
     later: bool,
     loaded: Shared<LoadedStore>,
     language: Language,
-    link: TimelineLink,
+    link: TimelineSender,
 }
 
 /// The link is not compared, because it always leads to the same component.
 impl PartialEq for StepRowProps {
     fn eq(&self, other: &Self) -> bool {
-        let looks = |line: &Self| (line.current, line.later, line.language, line.loaded.token);
-        self.row == other.row && looks(self) == looks(other)
+        let appearance = |line: &Self| (line.current, line.later, line.language, line.loaded.token);
+        self.row == other.row && appearance(self) == appearance(other)
     }
 }
 
@@ -88,7 +88,7 @@ impl StepRowProps {
         let outcome = &self.loaded.outcome;
         let step = steps::step(&outcome.trace, number)?;
         let class = classes!(
-            self.class(),
+            self.row_classes(),
             format!("step-{}", steps::tone(outcome, step).id()),
             (number == self.loaded.basis.deciding).then_some("deciding")
         );
@@ -118,7 +118,7 @@ impl StepRowProps {
         };
         let label = self.language.text(label);
         Some(html! {
-            <li class={classes!(self.class(), "group", open.then_some("open"))}>
+            <li class={classes!(self.row_classes(), "group", open.then_some("open"))}>
                 <button data-first={first.to_string()} data-last={last.to_string()} aria-current={self.current.then_some("step")}
                     tabindex={self.tabindex()} onclick={choose}>{ self.render_label(format!("{first}–{last}"), &description) }</button>
                 <button class="fold plain" aria-expanded={open.to_string()} aria-label={label} title={label} onclick={fold}>{ icons::chevron() }</button>
@@ -126,7 +126,7 @@ impl StepRowProps {
         })
     }
 
-    fn class(&self) -> Classes {
+    fn row_classes(&self) -> Classes {
         classes!(
             "step",
             self.current.then_some("current"),

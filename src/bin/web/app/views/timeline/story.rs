@@ -1,6 +1,6 @@
 //! The story panel of a sample: what happened to the store, what to watch for, and why the broker reacts as it does.
 
-use super::messages::{TimelineLink, TimelineMsg};
+use super::messages::{TimelineMsg, TimelineSender};
 use crate::app::views::StepContext;
 use crate::app::views::widgets::term_tooltips::render_with_terms;
 use storescope::recovery::Facts;
@@ -8,14 +8,14 @@ use storescope::view_model::navigation::stories;
 use yew::prelude::*;
 
 /// Renders the story, with a button that goes to its key step.
-pub fn render_story_panel(shown: &StepContext<'_>, link: &TimelineLink) -> Html {
+pub fn render_story_panel(shown: &StepContext<'_>, link: &TimelineSender) -> Html {
     let (id, language, terms) = (shown.loaded.source.name(), shown.language, shown.terms());
     let part = |part: &str, head: &'static str| {
         let paragraph = language.sentence(&format!("story.{id}.{part}"), &Facts::new());
         html! { <p><b>{ language.text(head) }</b>{ " " }{ render_with_terms(&paragraph, &terms) }</p> }
     };
     let step = stories::step_to_watch(id, &shown.loaded.outcome.trace);
-    // The button is not needed while that step is selected, as it is at first.
+    // Hide the button if its step is already selected, as it is when the sample opens.
     let step = step.filter(|step| *step != shown.selected);
     let show = step.map(|step| {
         html! {

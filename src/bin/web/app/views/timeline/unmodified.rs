@@ -1,4 +1,4 @@
-//! The startup on the unedited store, shown below that of an edited copy at the matching step.
+//! Shows the recovery of the unmodified store below the recovery of an edited copy, at the corresponding step.
 
 use super::map::diagram::{MapOptions, render_map};
 use crate::app::state::{LoadedStore, Shared};
@@ -38,7 +38,7 @@ impl UnmodifiedRecovery {
         self.now = self.loaded.replay.at(&outcome.trace, self.step);
     }
 
-    /// Renders the unmodified store's map with the same log range as the main map.
+    /// Renders the diagram of the unmodified store, with the same range of the log as the main diagram.
     pub fn render(&self, shown: &StepContext<'_>, window: Option<(i64, i64)>) -> Html {
         let loaded = &self.loaded;
         let language = shown.language;

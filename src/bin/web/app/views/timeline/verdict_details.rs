@@ -1,6 +1,6 @@
 //! The details below the timeline: how the startup ends, its numbers, its reasons and its findings.
 
-use super::messages::{TimelineLink, TimelineMsg};
+use super::messages::{TimelineMsg, TimelineSender};
 use crate::app::views::compare::background_runs::{BackgroundRuns, has_verdict};
 use crate::app::views::widgets::term_tooltips::render_with_terms;
 use crate::app::views::{StepContext, ViewProps, sentence};
@@ -13,12 +13,12 @@ use storescope::view_model::navigation::route::{Navigation, Route, View};
 use storescope::view_model::results::verdict::{ReasonChip, StatTile, Verdict};
 use yew::prelude::*;
 
-/// Renders the card with the verdict's headline, tiles, reasons and findings.
+/// Renders the card with the verdict's headline, key numbers, reasons and findings.
 pub fn render_verdict_details(
     shown: &StepContext<'_>,
     verdict: &Verdict,
     view: &ViewProps,
-    link: &TimelineLink,
+    link: &TimelineSender,
 ) -> Html {
     let language = shown.language;
     let because = verdict
@@ -50,7 +50,7 @@ fn render_tile(tile: &StatTile) -> Html {
     }
 }
 
-fn render_chip(chip: &ReasonChip, link: &TimelineLink) -> Html {
+fn render_chip(chip: &ReasonChip, link: &TimelineSender) -> Html {
     let class = classes!("chip", format!("chip-{}", chip.tone.id()));
     let text = sentence::render_sentence(&chip.text);
     match chip.step {
@@ -71,7 +71,7 @@ fn render_process_offset_chip(shown: &StepContext<'_>) -> Html {
     html! { <span class="chip" id="process-offset" data-value={offset.to_string()}>{ sentence::render_sentence(&text) }</span> }
 }
 
-/// Renders a chip with the result for each group of other releases. A click opens the comparison.
+/// Renders a small button for each other group of broker releases, which says how its result differs. A click opens the comparison.
 fn render_release_chips(view: &ViewProps) -> Html {
     let ViewProps {
         loaded,
@@ -84,13 +84,13 @@ fn render_release_chips(view: &ViewProps) -> Html {
     if !has_verdict(loaded) {
         return html! {};
     }
-    let leads = |to: Route| {
+    let click_handler = |to: Route| {
         let go = go.clone();
         Callback::from(move |_: MouseEvent| go.emit(Navigation::To(Box::new(to.clone()))))
     };
-    let Some(all) = background.all_differences(loaded) else {
+    let Some(all) = background.all_release_differences(loaded) else {
         let runs = background.running.is_some()
-            || (BackgroundRuns::runs_automatically(loaded)
+            || (BackgroundRuns::compares_automatically(loaded)
                 && *background == BackgroundRuns::default());
         let key = if runs {
             "chip.releases-running"
@@ -98,7 +98,7 @@ fn render_release_chips(view: &ViewProps) -> Html {
             "chip.releases-open"
         };
         return html! {
-            <button class="chip quiet" data-releases={if runs { "running" } else { "open" }} onclick={leads(route.in_view(View::Releases))}>
+            <button class="chip quiet" data-releases={if runs { "running" } else { "open" }} onclick={click_handler(route.in_view(View::Releases))}>
                 { language.text(key) }
             </button>
         };
@@ -111,13 +111,13 @@ fn render_release_chips(view: &ViewProps) -> Html {
             let to = route.in_filtered(View::Releases, release.clone());
             html! {
                 <button class={classes!("chip", format!("chip-{}", chip.tone.id()))} data-releases={release}
-                    data-same={chip.is_same.to_string()} onclick={leads(to)}>{ sentence::render_sentence(&chip.text) }</button>
+                    data-same={chip.is_same.to_string()} onclick={click_handler(to)}>{ sentence::render_sentence(&chip.text) }</button>
             }
         })
         .collect()
 }
 
-/// The maximum number of findings shown. Ten thousand unknown files produce one finding each.
+/// The maximum number of findings shown. There may be thousands, because every unknown file produces one.
 const MAX_FINDINGS: usize = 40;
 
 fn render_findings(findings: &[Finding], language: Language) -> Html {

@@ -1,7 +1,7 @@
-//! Zooms and pans the map by keyboard, wheel and pointer, and fetches the details for a close zoom.
+//! Zooms and pans the log diagram by keyboard, wheel and pointer, and fetches the records and bytes that a high zoom level shows.
 
 use super::TimelineView;
-use super::map::phase_strip::{NAME_COLUMN_WIDTH, closest_to_target};
+use super::map::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor};
 use super::messages::{TimelineMsg, ZoomCommand};
 use crate::app::query;
 use crate::app::views::send_query;
@@ -15,7 +15,7 @@ use web_sys::{Element, PointerEvent, WheelEvent};
 use yew::prelude::*;
 
 impl TimelineView {
-    /// Returns the range that the map shows, or `None` for the whole log.
+    /// Returns the range of log offsets that the diagram shows, or `None` for the entire log.
     pub(super) fn zoom_range(&self, ctx: &Context<Self>) -> Option<(i64, i64)> {
         let partition = self.partition.as_ref().map(|(_, range)| *range);
         ctx.props()
@@ -122,7 +122,7 @@ impl TimelineView {
             }) {
                 return false;
             }
-            if let Some(area) = closest_to_target(event, ".map-area") {
+            if let Some(area) = closest_target_ancestor(event, ".map-area") {
                 // If capturing fails, the drag merely ends when the pointer leaves the map.
                 let _ = area.set_pointer_capture(event.pointer_id());
             }
@@ -138,7 +138,7 @@ impl TimelineView {
         false
     }
 
-    /// Fetches the records of the visible range, and then also its bytes, if the range is small enough.
+    /// Fetches the records of the visible range if the range is small enough, and also its bytes if it is smaller still.
     pub(super) fn request_close_up(&mut self, ctx: &Context<Self>) {
         let loaded = &ctx.props().loaded;
         let window = ctx.props().route.zoom;

@@ -1,4 +1,5 @@
-//! Writes to the clipboard, and finds the text to copy under the pointer or the focus: a number without separators, or a row with tabs between its cells.
+//! Writes to the clipboard, and finds the text to copy under the pointer or the keyboard focus. That text is a number without separators,
+//! or a row with tabs between its cells.
 
 use storescope::language::Language;
 use storescope::view_model::browse::byte_rows;
@@ -129,7 +130,8 @@ pub async fn copy_to_clipboard(text: &str) -> bool {
         .is_ok()
 }
 
-/// Copies through a temporary text area. A page that is served over plain HTTP has no Clipboard API.
+/// Copies text by selecting it in a temporary text area. This is the fallback for a page served over plain HTTP,
+/// which has no Clipboard API.
 fn copy_by_selection(text: &str) -> Option<bool> {
     let document: web_sys::HtmlDocument = web_sys::window()?.document()?.unchecked_into();
     let focused = document.active_element();

@@ -35,11 +35,11 @@ pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &S
         failure.cause,
         FailureCause::EmptyInput | FailureCause::WorkerCrash(CrashReason::OutOfMemory)
     );
-    let is_there = !matches!(
+    let can_retry = !matches!(
         failure.cause,
         FailureCause::EmptyInput | FailureCause::Drop(_)
     );
-    let retry = failure.retry.clone().filter(|_| is_there);
+    let retry = failure.retry.clone().filter(|_| can_retry);
     let again = retry.map(|(source, request)| {
         let again = link.callback(move |_: MouseEvent| AppMsg::Open(source.clone(), request.clone()));
         html! { <button id="try-again" onclick={again}>{ language.text("action.try-again") }</button> }

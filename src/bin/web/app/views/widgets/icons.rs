@@ -1,4 +1,4 @@
-//! The icons of the players and the map toolbar.
+//! The icons of the playback controls and of the log diagram's toolbar.
 
 use crate::landing::icons::icon;
 use yew::prelude::*;
@@ -33,7 +33,7 @@ pub fn pause() -> Html {
     icon("M4 3h3v10H4zM9 3h3v10H9z")
 }
 
-/// Draws a target, the icon for the deciding step.
+/// Draws a target, the icon for going to the step that decides the verdict.
 pub fn target() -> Html {
     icon(
         "M8 1a7 7 0 1 0 0 14A7 7 0 0 0 8 1zm0 1.6a5.4 5.4 0 1 1 0 10.8A5.4 5.4 0 0 1 8 2.6zM8 5.4a2.6 2.6 0 1 0 0 5.2 2.6 2.6 0 0 0 0-5.2z",
@@ -60,7 +60,7 @@ pub fn zoom_to_fit() -> Html {
     icon("M2 3h1.500v10H2zM12.500 3H14v10h-1.500zM7 4.500 4 8l3 3.500V9h2v2.500L12 8 9 4.500V7H7z")
 }
 
-/// Draws the icon for going to the next decision.
+/// Draws the icon for going to the next step at which the broker makes a decision.
 pub fn next_decision() -> Html {
     icon("M2 3v10l5-5zM11 4.500a3.500 3.500 0 1 0 0 7 3.500 3.500 0 0 0 0-7z")
 }

@@ -1,4 +1,4 @@
-//! The patterns of the diagrams, and the legend that names them.
+//! The SVG fill patterns of the diagrams, and the legend that explains them.
 
 use super::svg;
 use storescope::language::Language;
@@ -15,12 +15,12 @@ const STEP_TONES: [Tone; 6] = [
     Tone::Blank,
 ];
 
-/// Returns the SVG `fill` value for a tone.
+/// Returns the SVG `fill` value for a tone, which is a colour with a meaning such as "verified" or "lost".
 pub fn fill_for_tone(tone: Tone) -> String {
     Paint::from_tone(tone).fill()
 }
 
-/// Defines the patterns for all diagrams of the page.
+/// Renders the SVG definitions of the fill patterns, which all diagrams of the page share.
 pub fn render_pattern_defs() -> Html {
     html! { <svg class="patterns" width="0" height="0" aria-hidden="true">{ svg::render_static_element(&paint::patterns()) }</svg> }
 }
@@ -30,7 +30,7 @@ pub fn render_step_legend(language: Language) -> Html {
     render_paint_legend(&STEP_TONES.map(Paint::from_tone), language)
 }
 
-/// Renders a legend with one entry for each paint.
+/// Renders a legend with one entry for each of the given fill styles.
 pub fn render_paint_legend(paints: &[Paint], language: Language) -> Html {
     render_legend_entries(
         paints.iter().map(|paint| (*paint, paint.legend())),

@@ -1,4 +1,4 @@
-//! The drop-down list of broker releases, which the header, the settings and the what-if form share.
+//! The drop-down list of broker releases, which the header, the Settings dialog and the form for manual edits share.
 
 use crate::app::state::{LoadedStore, Shared};
 use storescope::facts;
@@ -24,7 +24,7 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
         loaded, language, ..
     } = props;
     let mut releases = supported_releases(loaded);
-    // The command line and links may give a short name such as `4.9.3`.
+    // The command line and links may give a short name such as `4.9.3`, so expand it to the full name that the list uses.
     let chosen = props.chosen.clone().map(|chosen| {
         let full_name = loaded.outcome.broker.release_option(&chosen);
         if releases.contains(&full_name) {
@@ -35,7 +35,8 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
     });
     let node = use_node_ref();
     {
-        // A select ignores its options' attributes once the user has changed it, so set its value directly, as the back button requires.
+        // Set the value of the `<select>` directly. Once the user has changed it, the browser ignores the `selected` attribute of its
+        // options, so it would not follow the back button.
         let (node, chosen) = (node.clone(), chosen.clone());
         use_effect(move || {
             if let Some(select) = node.cast::<HtmlSelectElement>() {

@@ -9,7 +9,7 @@ use yew::virtual_dom::VTag;
 /// The handlers that make a diagram interactive.
 #[derive(Clone, Copy, Default)]
 pub struct DiagramInteraction<'i> {
-    /// Receives the commands of the diagram's buttons. Without it they are plain text.
+    /// Receives the command of a diagram button when it is pressed. With `None`, the buttons are drawn as plain text.
     pub on_command: Option<&'i Callback<Command>>,
     /// The terms that get an explanation when the pointer is on them.
     pub terms: Option<&'i Glossary>,
@@ -41,7 +41,7 @@ fn render_element(element: &Element, interaction: DiagramInteraction<'_>) -> Htm
     let on_activate = element.command.clone().zip(interaction.on_command);
     let is_button = on_activate.is_some();
     let mut tag = match on_activate {
-        Some((command, on_command)) => button_group(&on_command.reform(move |()| command.clone())),
+        Some((command, on_command)) => svg_button(&on_command.reform(move |()| command.clone())),
         None => VTag::new(element.tag),
     };
     for (name, value) in &element.attributes {
@@ -67,8 +67,8 @@ fn render_element(element: &Element, interaction: DiagramInteraction<'_>) -> Htm
     tag.into()
 }
 
-/// Returns a group that works as a button, also with Enter and the space bar.
-fn button_group(on_activate: &Callback<()>) -> VTag {
+/// Returns an SVG `<g>` element that works as a button: it reacts to a click, to Enter and to the space bar.
+fn svg_button(on_activate: &Callback<()>) -> VTag {
     let onclick = on_activate.reform(|_: MouseEvent| ());
     let onkeydown = on_activate.filter_reform(|event: KeyboardEvent| {
         matches!(event.key().as_str(), "Enter" | " ").then(|| event.prevent_default())

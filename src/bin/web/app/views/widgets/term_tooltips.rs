@@ -41,7 +41,7 @@ fn render_marked_sentence(
 
 /// The tooltip that explains the term under the pointer or the focus.
 pub struct TermTooltip {
-    of: Option<ActiveTerm>,
+    active: Option<ActiveTerm>,
     node: NodeRef,
     _listeners: Vec<EventListener>,
 }
@@ -82,7 +82,7 @@ impl Component for TermTooltip {
                 .map(|document| EventListener::new(document, kind, on_event))
         };
         Self {
-            of: None,
+            active: None,
             node: NodeRef::default(),
             _listeners: ["pointerover", "focusin", "keydown"]
                 .into_iter()
@@ -93,26 +93,26 @@ impl Component for TermTooltip {
 
     fn update(&mut self, _: &Context<Self>, Msg::At(element): Msg) -> bool {
         let term = element.and_then(|element| element.closest("[data-term]").ok().flatten());
-        let word = term.and_then(|element| {
+        let active_term = term.and_then(|element| {
             let key = element.get_attribute("data-term")?;
             Some(ActiveTerm { key, element })
         });
-        let was_there = self.of.is_some();
-        self.of = word;
-        was_there || self.of.is_some()
+        let was_visible = self.active.is_some();
+        self.active = active_term;
+        was_visible || self.active.is_some()
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        if let (Some(word), Some(shown)) = (&self.of, self.node.cast::<HtmlElement>()) {
-            position_tooltip(&word.element, &shown);
+        if let (Some(active_term), Some(shown)) = (&self.active, self.node.cast::<HtmlElement>()) {
+            position_tooltip(&active_term.element, &shown);
         }
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let meaning = self
-            .of
+            .active
             .as_ref()
-            .and_then(|word| glossary::definition(&word.key, ctx.props().language));
+            .and_then(|active_term| glossary::definition(&active_term.key, ctx.props().language));
         html! {
             <div id="meaning" role="tooltip" ref={self.node.clone()} hidden={meaning.is_none()}>
                 { for meaning.as_ref().map(sentence::render_sentence) }
@@ -122,7 +122,7 @@ impl Component for TermTooltip {
 }
 
 /// Positions the tooltip below the term, or above it near the bottom of the window, and keeps it inside the window.
-fn position_tooltip(word: &Element, shown: &HtmlElement) {
+fn position_tooltip(active_term: &Element, shown: &HtmlElement) {
     const GAP: f64 = 6.0;
     let Some(window) = web_sys::window() else {
         return;
@@ -133,7 +133,7 @@ fn position_tooltip(word: &Element, shown: &HtmlElement) {
         return;
     };
     let (at, own) = (
-        word.get_bounding_client_rect(),
+        active_term.get_bounding_client_rect(),
         shown.get_bounding_client_rect(),
     );
     let left = at.left().min(width - own.width() - GAP).max(GAP);

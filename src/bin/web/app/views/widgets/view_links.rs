@@ -18,17 +18,17 @@ pub fn render_view_links(place: &Location, props: &ViewProps) -> Html {
         ..
     } = props;
     let has_records = loaded.outcome.broker.has_records();
-    let holds: &[View] = match file_rows::lane_kind(&loaded.outcome, &place.file) {
+    let content_views: &[View] = match file_rows::lane_kind(&loaded.outcome, &place.file) {
         Some(LaneKind::Log) => &[View::Messages],
         Some(LaneKind::Queue) => &[View::Queues],
-        // The Queues view also shows the contents of a Kafka segment's indexes.
+        // For Kafka, both the Queues view and the Index view show the contents of a segment's index files.
         Some(LaneKind::Index) if has_records => &[View::Queues, View::Index],
         Some(LaneKind::Index) => &[View::Index],
         None => &[],
     };
-    let there = place.image != Snapshot::Missing;
-    let always = [Some(View::Files), there.then_some(View::Bytes)];
-    let views = holds.iter().copied().filter(|_| there);
+    let file_exists = place.image != Snapshot::Missing;
+    let always = [Some(View::Files), file_exists.then_some(View::Bytes)];
+    let views = content_views.iter().copied().filter(|_| file_exists);
     let views = views.chain(always.into_iter().flatten());
     let other = views.filter(|view| *view != route.view);
     html! {

@@ -34,7 +34,7 @@ impl ScrollState {
     }
 
     /// Returns the current scroll state if the viewport height has changed.
-    pub fn if_resized(self, node: &NodeRef) -> Option<Self> {
+    pub fn current_if_resized(self, node: &NodeRef) -> Option<Self> {
         let now = Self::from_element(&node.cast::<Element>()?);
         ((now.height - self.height).abs() > 1.0).then_some(now)
     }

@@ -25,7 +25,7 @@ use yew::prelude::*;
 /// The number of entries that one query checks in the search for an invalid entry.
 const ENTRIES_PER_QUERY: u64 = 20_000;
 
-/// A user action or a worker reply. A leading `u32` is the generation of the list that the reply belongs to.
+/// A user action or a worker reply. The `u32` in a reply identifies the list that it was requested for, so that stale replies are ignored.
 pub enum Msg {
     Lane(String),
     Named(String),
@@ -36,7 +36,7 @@ pub enum Msg {
     Scrolled(ScrollState),
     Step(virtual_table::RowMove),
     Choose(u64, Location),
-    NextWrong,
+    FindNextInvalid,
     Wrong(u32, u64, Option<u64>),
     Topic(String),
     Key(String),
@@ -55,7 +55,7 @@ pub struct EntryListView {
     settings: ListRoute,
     /// The text that filters the list names.
     name_filter: String,
-    /// The generation of the shown list. Replies for an earlier one are ignored.
+    /// A counter that is incremented whenever a list is loaded. Replies that carry an earlier value are stale and ignored.
     generation: u32,
     list: Option<EntryList>,
     cached_rows: RowCache<EntryRow>,
@@ -65,7 +65,7 @@ pub struct EntryListView {
     reveal: Option<u64>,
     /// The row that the search for the next invalid entry has reached, while it runs.
     seeking: Option<u64>,
-    none_wrong: bool,
+    has_no_invalid_entry: bool,
     looked_up: Option<KeyQueryResult>,
     pulled: Option<PullResponse>,
     fetched: Option<FetchResponse>,
@@ -89,7 +89,7 @@ impl Component for EntryListView {
             pending_row: None,
             reveal: None,
             seeking: None,
-            none_wrong: false,
+            has_no_invalid_entry: false,
             looked_up: None,
             pulled: None,
             fetched: None,
@@ -121,7 +121,7 @@ impl Component for EntryListView {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        if let Some(now) = self.scroll.if_resized(&self.node) {
+        if let Some(now) = self.scroll.current_if_resized(&self.node) {
             ctx.link().send_message(Msg::Scrolled(now));
         }
         if let Some(row) = self.reveal.take() {
@@ -132,7 +132,7 @@ impl Component for EntryListView {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Lane(name) => {
-                // Clear the selection, because it is in another list and would switch back to that list.
+                // Clear the selection. The selected entry is in the previous list, so keeping it would switch the view back to that list.
                 ctx.props().go.emit(Navigation::Choose(None));
                 self.settings.list = Some(name);
                 return self.update_route(ctx, true);
@@ -178,12 +178,12 @@ impl Component for EntryListView {
                 ctx.props().go.emit(Navigation::Choose(Some(place)));
                 return false;
             }
-            Msg::NextWrong if self.seeking.take().is_some() => {}
-            Msg::NextWrong => {
-                self.none_wrong = false;
+            Msg::FindNextInvalid if self.seeking.take().is_some() => {}
+            Msg::FindNextInvalid => {
+                self.has_no_invalid_entry = false;
                 self.search_invalid_entry(ctx, self.at.map_or(0, |at| at + 1));
             }
-            // The search was stopped.
+            // The user has stopped the search for invalid entries, so ignore its reply.
             Msg::Wrong(..) if self.seeking.is_none() => return false,
             Msg::Wrong(_, _, Some(row)) => {
                 self.seeking = None;
@@ -194,7 +194,7 @@ impl Component for EntryListView {
             }
             Msg::Wrong(..) => {
                 self.seeking = None;
-                self.none_wrong = true;
+                self.has_no_invalid_entry = true;
             }
             Msg::Topic(text) => self.settings.topic = text,
             Msg::Key(text) => self.settings.key = text,
@@ -246,7 +246,7 @@ fn list_kind(props: &ViewProps) -> LaneKind {
     }
 }
 
-/// Returns the store's lists of the kind that this view shows.
+/// Returns the store's queues or its index files, depending on which of the two views is shown.
 fn available_lists(props: &ViewProps) -> Vec<BrowsableList<'_>> {
     let loaded = &props.loaded;
     list_names::browsable_lists(&loaded.outcome, &loaded.replay.last, list_kind(props))
@@ -272,7 +272,7 @@ impl EntryListView {
     fn reload_list(&mut self, ctx: &Context<Self>) {
         self.generation = self.generation.wrapping_add(1);
         (self.list, self.cached_rows) = (None, RowCache::default());
-        (self.at, self.error, self.seeking, self.none_wrong) = (None, None, None, false);
+        (self.at, self.error, self.seeking, self.has_no_invalid_entry) = (None, None, None, false);
         self.scroll.top = 0.0;
         let props = ctx.props();
         let kind = list_kind(props);
@@ -299,7 +299,7 @@ impl EntryListView {
         send_query(ctx, query, move |list| Msg::Listed(generation, list));
     }
 
-    /// Asks the worker which list of this kind contains a location.
+    /// Asks the worker which queue or index file contains a location.
     fn request_containing_list(&self, ctx: &Context<Self>, place: Location) {
         let kind = list_kind(ctx.props());
         send_query(ctx, query::ListOf { kind, place }, Msg::ListOf);
@@ -374,7 +374,7 @@ impl EntryListView {
         let (settings, snapshot) = (&self.settings, self.settings.image());
         match list_kind(ctx.props()) {
             LaneKind::Index if !settings.key.is_empty() => {
-                // An invalid time means no limit, and the form shows an error.
+                // If the typed time range is invalid, search all times. The form shows an error in that case.
                 let time = time_range::parse_time_range(&settings.time).unwrap_or(0..=i64::MAX);
                 let key = KeyQuery {
                     topic: settings.topic.clone(),

@@ -17,7 +17,7 @@ use storescope::view_model::browse::{byte_rows, time_range};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// The maximum number of lists in the selector. The user filters by name to reach the rest.
+/// The maximum number of queues or index files in the selector. The user filters by name to reach the rest.
 const MAX_LISTS: usize = 150;
 
 impl EntryListView {
@@ -41,7 +41,7 @@ impl EntryListView {
             let name = lane.name.to_owned();
             let on = self.settings.list.as_ref() == Some(&name);
             let choose = name.clone();
-            // Names of one kind share a prefix, so a long name is elided in the middle and keeps its end.
+            // The names share a prefix and differ at the end, so a long name is shortened in the middle.
             let last = name.len().saturating_sub(12);
             let at = name
                 .rfind('/')
@@ -69,10 +69,11 @@ impl EntryListView {
         }
     }
 
-    /// Renders the list's name and size, the search for invalid entries, and the snapshot switch.
+    /// Renders the list's name and size, the button that finds the next invalid entry, and the switch between the
+    /// states before and after recovery.
     pub(super) fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
         let (link, language) = (ctx.link(), ctx.props().language);
-        // Kafka's startup ends with loading, so it has no snapshot after reput.
+        // Reput is RocketMQ's last startup phase. Kafka's startup ends with loading the logs, so it has no "after reput" state.
         let has_records = ctx.props().loaded.outcome.broker.has_records();
         let images = SNAPSHOT_IDS
             .into_iter()
@@ -91,11 +92,11 @@ impl EntryListView {
                 <b>{ self.settings.list.as_deref().unwrap_or("") }</b>
                 <span class="quiet" id="entries-count" data-rows={self.row_count().to_string()}>
                     { language.plain("lists.entries", &facts! { n = self.row_count() }) }</span>
-                <button class="small" id="next-wrong" onclick={link.callback(|_| Msg::NextWrong)} disabled={self.row_count() == 0}>
+                <button class="small" id="next-wrong" onclick={link.callback(|_| Msg::FindNextInvalid)} disabled={self.row_count() == 0}>
                     { self.seeking.map_or(language.text("lists.next-wrong").to_owned(), |at| {
                         language.plain("lists.seeking", &facts! { n = at, of = self.row_count() })
                     }) }</button>
-                if self.none_wrong { <span class="quiet" role="status" id="none-wrong">{ language.text("lists.none-wrong") }</span> }
+                if self.has_no_invalid_entry { <span class="quiet" role="status" id="none-wrong">{ language.text("lists.none-wrong") }</span> }
                 if let Some(error) = &self.error { <span class="problem-inline" role="alert">{ describe_read_error(error, language) }</span> }
                 <span class="images" role="group" aria-label={language.text("image.label")}>{ for images.map(image) }</span>
             </div>

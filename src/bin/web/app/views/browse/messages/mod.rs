@@ -28,7 +28,7 @@ use yew::prelude::*;
 const SEARCH_CHUNK_BYTES: u64 = 16 << 20;
 const FILTER_DEBOUNCE_MS: u32 = 300;
 
-/// A user action or a worker reply. A leading `u32` is the generation of the search that the reply belongs to.
+/// A user action or a worker reply. The `u32` in a reply identifies the search that it belongs to, so that stale replies are ignored.
 pub enum Msg {
     Typed(String),
     Filter(String),
@@ -50,7 +50,7 @@ pub struct MessagesView {
     /// The timer that applies the filter once the user stops typing.
     debounce: Option<Timeout>,
     parsed: ParsedMessageFilter,
-    /// The generation of the search. Replies for an earlier one are ignored.
+    /// A counter that is incremented for each new search. Replies that carry an earlier value are stale and ignored.
     search: u32,
     rows: u64,
     read: LogScanProgress,
@@ -110,7 +110,7 @@ impl Component for MessagesView {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        if let Some(now) = self.scroll.if_resized(&self.node) {
+        if let Some(now) = self.scroll.current_if_resized(&self.node) {
             ctx.link().send_message(Msg::Scrolled(now));
         }
         if let Some(row) = self.reveal.take() {
@@ -150,7 +150,7 @@ impl Component for MessagesView {
                 }
             }
             Msg::Found(_, Err(error)) | Msg::Rows(_, _, Err(error)) => self.error = Some(error),
-            // The worker keeps one search and has replaced this one, so start it again.
+            // The worker keeps only one search at a time. An empty reply means that another search has replaced ours, so start ours again.
             Msg::Rows(_, _, Ok(rows)) if rows.is_empty() => self.restart_search(ctx),
             Msg::Rows(_, from, Ok(rows)) => {
                 let is_missed = !self.cached_rows.has(self.scroll.visible_rows(self.rows));
@@ -380,7 +380,7 @@ impl MessagesView {
             Ok(message) => message,
             Err(error) => return say(&describe_read_error(error, language)),
         };
-        // A location from a link may point to any byte of the message.
+        // The selection may come from a link and point to any byte of the message, so check that the row contains that byte.
         let row = self.at.and_then(|at| self.cached_rows.row(at));
         let row = row.filter(|row| {
             let end = row.place.offset + row.place.length;

@@ -229,7 +229,7 @@ impl MessagesView {
         let offset = match (&row.what, row.log_offset) {
             (RowContent::Record(record), _) => numbers::grouped(record.offset),
             (RowContent::Message(_), Some(offset)) => numbers::grouped(offset),
-            // For Kafka, the position on the map's axis is not a partition offset, so it is not shown.
+            // Show this offset only for RocketMQ. For Kafka it is a position in the log diagram, not a partition offset.
             (RowContent::End(_), Some(offset)) if !has_records => numbers::grouped(offset),
             _ => place.clone(),
         };
@@ -241,13 +241,13 @@ impl MessagesView {
                 html! { <td colspan={(columns - 1).to_string()}>{ says }</td> }
             }
         };
-        let of_log = match &row.what {
+        let data_offset = match &row.what {
             RowContent::Record(record) => Some(record.offset),
             _ => row.log_offset,
         };
         html! {
             <tr key={self.cached_rows.key(number)} {class} aria-rowindex={index} aria-selected={on.to_string()} {onclick}
-                data-offset={of_log.map(|offset| offset.to_string())} data-fate={fate_id(row.fate)}>
+                data-offset={data_offset.map(|offset| offset.to_string())} data-fate={fate_id(row.fate)}>
                 <td class={OFFSET_COLUMN.0} title={place}>{ offset }</td>{ cells }
             </tr>
         }
@@ -327,7 +327,7 @@ fn key_and_value_text(record: &BatchRecord) -> (String, String) {
     (key.join(" "), value.join(" "))
 }
 
-/// Returns the id of a fate, for CSS classes and data attributes.
+/// Returns the id of what recovery does to a row, for CSS classes and data attributes.
 pub(super) fn fate_id(fate: RowFate) -> &'static str {
     match fate {
         RowFate::Kept => "kept",
@@ -336,7 +336,7 @@ pub(super) fn fate_id(fate: RowFate) -> &'static str {
     }
 }
 
-/// Returns the text key of a fate.
+/// Returns the key of the localized text that says whether recovery keeps or truncates a row.
 pub(super) fn fate_text_key(fate: RowFate) -> &'static str {
     match fate {
         RowFate::Kept => "row.fate.kept",
@@ -345,7 +345,7 @@ pub(super) fn fate_text_key(fate: RowFate) -> &'static str {
     }
 }
 
-/// Renders a row's badges, which repeat its colour in words.
+/// Renders the badges that mark a row as truncated or invalid, so that colour is not the only cue.
 fn render_fate_badges(row: &MessageRow, language: Language) -> Html {
     let wrong = row.wrong.first();
     let why = wrong.map(|why| language.plain(&format!("row.{}", why.id), &why.facts));

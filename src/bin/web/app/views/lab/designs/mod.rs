@@ -1,6 +1,7 @@
-//! Compares the designs of RocketMQ and Kafka. Both brokers recover from the same crash and answer the same questions side by side.
+//! Compares the designs of RocketMQ and Kafka. Both brokers recover from the same crash, and a table shows side by side how each one
+//! handles it, as answers to a fixed list of questions.
 //!
-//! The top of the screen shows how many of the same orders each broker keeps. The view model provides the answers.
+//! Both brokers stored the same purchase orders, and the top of the screen shows how many each keeps. The view model provides the answers.
 
 mod sample_recovery;
 
@@ -24,7 +25,7 @@ use storescope::view_model::navigation::route::{Navigation, Route, StoreSource};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-/// The scene to show, and the position in its questions.
+/// The crash scenario to show, and the current question about it.
 #[derive(Clone, PartialEq, Properties)]
 pub struct DesignComparisonProps {
     pub scene: FaultScenario,
@@ -34,7 +35,7 @@ pub struct DesignComparisonProps {
     pub go: Callback<Navigation>,
 }
 
-/// A worker event or a player action. An index selects one of the two brokers.
+/// A worker event or an action of the playback controls. The `usize` is the index of one of the two brokers.
 pub enum Msg {
     Fetched(usize, Result<InputFiles, String>),
     Worker(usize, WorkerEvent),
@@ -53,7 +54,7 @@ pub struct DesignComparison {
 
 /// How long playback stays on a question, which is enough to read both answers.
 const ANSWER_MS: u32 = 5000;
-/// The legend for the bar of orders.
+/// The legend for the bar that shows what recovery does with each of the sample's messages.
 const LEGEND: [(Tone, &str); 4] = [
     (Tone::Verified, "legend.verified"),
     (Tone::Trusted, "legend.trusted"),
@@ -84,8 +85,8 @@ impl Component for DesignComparison {
         let link = ctx.link();
         match msg {
             Msg::Fetched(at, files) => {
-                if let Some(start) = self.recoveries.get_mut(at) {
-                    start.on_files_fetched(
+                if let Some(recovery) = self.recoveries.get_mut(at) {
+                    recovery.on_files_fetched(
                         files,
                         link.callback(move |event| Msg::Worker(at, event)),
                     );
@@ -93,8 +94,8 @@ impl Component for DesignComparison {
                 true
             }
             Msg::Worker(at, event) => {
-                let start = self.recoveries.get_mut(at);
-                start.is_some_and(|start| start.on_worker_event(event))
+                let recovery = self.recoveries.get_mut(at);
+                recovery.is_some_and(|recovery| recovery.on_worker_event(event))
             }
             Msg::Key(event) => {
                 if let Some(step) = is_shortcut_key(&event)
@@ -134,14 +135,20 @@ impl Component for DesignComparison {
             ..
         } = ctx.props();
         let language = *language;
-        let sides = self.recoveries.each_ref().map(|start| match &start.side {
-            Some(Ok(side)) => Some(&**side),
-            _ => None,
-        });
-        let failed = self.recoveries.iter().find_map(|start| match &start.side {
-            Some(Err(error)) => Some(failure::failure_message(error, language)),
-            _ => None,
-        });
+        let sides = self
+            .recoveries
+            .each_ref()
+            .map(|recovery| match &recovery.side {
+                Some(Ok(side)) => Some(&**side),
+                _ => None,
+            });
+        let failed = self
+            .recoveries
+            .iter()
+            .find_map(|recovery| match &recovery.side {
+                Some(Err(error)) => Some(failure::failure_message(error, language)),
+                _ => None,
+            });
         let [Some(left), Some(right)] = sides else {
             return html! {
                 <main class="alone"><section class="card work">
@@ -170,9 +177,9 @@ impl Component for DesignComparison {
                         html! {
                             <tr class={classes!(is_now.then_some("now"), (question > by).then_some("later"))} data-question={question.id()}
                                 aria-current={is_now.then_some("step")}>
-                                <th scope="row">{ scene_text(language, question.id()) }</th>
+                                <th scope="row">{ comparison_text(language, question.id()) }</th>
                                 { for RELEASES.iter().zip([left, right]).map(|(release, side)| {
-                                    let there = store_route(*scene, release);
+                                    let there = sample_route(*scene, release);
                                     html! { <td data-broker={side.outcome.broker.family.clone()}>
                                         if question <= by { { render_answer(side, question, &there, language) } }
                                     </td> }
@@ -247,7 +254,7 @@ fn question_for_key(event: &KeyboardEvent, step: Option<u32>) -> Option<u32> {
     }
 }
 
-fn scene_text(language: Language, word: &str) -> String {
+fn comparison_text(language: Language, word: &str) -> String {
     language.plain(&format!("designs.{word}"), &Facts::new())
 }
 
@@ -258,11 +265,12 @@ fn render_scene_link(scene: FaultScenario, is_here: bool, language: Language) ->
     };
     html! {
         <a class="button" id={format!("scene-{}", scene.id())} href={format!("#{}", to.fragment())} aria-current={is_here.then_some("page")}>
-            { scene_text(language, scene.id()) }</a>
+            { comparison_text(language, scene.id()) }</a>
     }
 }
 
-/// Renders a column header with the broker's name, the number of surviving orders, and a bar of all the orders.
+/// Renders a column header with the broker's name, the number of messages (purchase orders) that survive, and a bar
+/// that shows what happens to each.
 fn render_broker_header(side: &DesignRecovery, by: DesignQuestion, language: Language) -> Html {
     let broker = &side.outcome.broker;
     let (sent, left) = (side.sent(), side.surviving(by));
@@ -301,8 +309,8 @@ fn render_answer(
     }
 }
 
-/// Returns the route that opens one broker's store of a scene on its own.
-fn store_route(scene: FaultScenario, release: &str) -> Route {
+/// Returns the route that opens one broker's sample store for a crash scenario in the normal views.
+fn sample_route(scene: FaultScenario, release: &str) -> Route {
     Route {
         asked: RecoveryOptions {
             release: Some(release.to_owned()),

@@ -23,7 +23,7 @@ pub struct SampleRecovery {
     pub side: Option<Result<Rc<DesignRecovery>, FailureCause>>,
 }
 
-/// An upper bound on the lost messages of any scene.
+/// The number of lost messages to fetch. No crash scenario of the comparison loses more.
 const MAX_LOST: u64 = 1000;
 
 /// Fetches a sample's files, and the English texts that describe stores.
@@ -71,7 +71,7 @@ impl SampleRecovery {
         worker.open_store(&files.into());
         let asked = self.request.clone();
         worker.send(Request::Recover { asked });
-        worker.send_only_query(query::Losses {
+        worker.send_single_query(query::Losses {
             filter: Box::default(),
             from: 0,
             count: MAX_LOST,

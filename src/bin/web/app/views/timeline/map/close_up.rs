@@ -1,8 +1,8 @@
-//! Draws the map's log row at high zoom: labelled records, and then single bytes grouped by field.
+//! Draws the log row of the timeline's diagram at high zoom. It shows labelled records and, at the highest zoom, single bytes by field.
 
 use super::phase_strip::NAME_COLUMN_WIDTH;
 use crate::app::views::StepContext;
-use crate::app::views::timeline::messages::{CloseUpData, TimelineLink, TimelineMsg};
+use crate::app::views::timeline::messages::{CloseUpData, TimelineMsg, TimelineSender};
 use crate::app::views::widgets::legend::fill_for_tone;
 use storescope::broker::RecordKind;
 use storescope::view_model::common::scale::Scale;
@@ -20,7 +20,7 @@ pub fn render_close_up(
     near: &CloseUpData,
     scale: &Scale,
     (y, height): (f64, f64),
-    link: &TimelineLink,
+    link: &TimelineSender,
 ) -> Html {
     html! {
         <g class="close-up">
@@ -35,7 +35,7 @@ fn render_records(
     near: &CloseUpData,
     scale: &Scale,
     (y, height): (f64, f64),
-    link: &TimelineLink,
+    link: &TimelineSender,
 ) -> Html {
     let Some(Ok(records)) = &near.records else {
         return html! {};

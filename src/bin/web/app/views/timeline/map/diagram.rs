@@ -11,23 +11,23 @@ use storescope::view_model::layout::timeline::MapSelection;
 use storescope::view_model::results::consumer_offsets::ResumePoints;
 use yew::prelude::*;
 
-/// Draws over the log's row, given the scale and the top and height of that row.
+/// A function that draws on top of the diagram's log row. It receives the horizontal scale, and the top and height of that row.
 pub type MapOverlay<'o> = &'o dyn Fn(&Scale, (f64, f64)) -> Html;
 
-/// The options for drawing the map.
+/// The options for drawing the map, which is the diagram of the log and its queues.
 pub struct MapOptions<'m> {
     /// The id of the SVG element.
     pub id: &'static str,
     /// The range of log offsets. `None` shows the whole log.
     pub window: Option<(i64, i64)>,
-    /// Without controls, the diagram is compact and shows the most affected queues.
+    /// The settings for an interactive diagram. With `None`, the diagram is compact and shows the most affected queues.
     pub controls: Option<MapControls<'m>>,
-    /// Whether processOffset is drawn before the step that sets it.
+    /// True to draw `processOffset`, the end of the log that recovery keeps, even before the step that determines it.
     pub previews_process_offset: bool,
     pub overlay: MapOverlay<'m>,
 }
 
-/// The user's settings for an interactive map.
+/// The user's settings for an interactive diagram of the log and its queues.
 pub struct MapControls<'m> {
     /// The queues that may get a row, in order.
     pub queues: &'m [(usize, String)],
@@ -38,7 +38,7 @@ pub struct MapControls<'m> {
 }
 
 impl MapOptions<'_> {
-    /// Returns the options for a map of the whole log without controls.
+    /// Returns the options for a compact diagram of the entire log, without controls.
     pub fn compact(id: &'static str) -> Self {
         Self {
             id,
@@ -50,13 +50,13 @@ impl MapOptions<'_> {
     }
 }
 
-/// Renders the map at the selected step, and highlights `place`.
+/// Renders the diagram of the log and its queues at the selected step, and highlights `place`.
 pub fn render_map(
     shown: &StepContext<'_>,
     place: Option<&Location>,
     options: &MapOptions<'_>,
 ) -> Html {
-    let subject = shown.loaded.diagram_subject(shown.language);
+    let subject = shown.loaded.diagram_input(shown.language);
     let controls = options.controls.as_ref();
     let view = StepView {
         before: shown.before,

@@ -1,4 +1,4 @@
-//! Draws the log and its queues at one step of recovery, with the controls around that map.
+//! Draws the map, a diagram of the log and its queues at one step of recovery, and the controls around it.
 
 pub mod close_up;
 pub mod diagram;

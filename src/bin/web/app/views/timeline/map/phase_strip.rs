@@ -1,7 +1,7 @@
-//! The strip above the map shows the phases of startup and the selected step. Clicking or dragging on it selects a step.
+//! The strip above the log diagram shows the phases of startup and the selected step. Clicking or dragging on it selects a step.
 
 use crate::app::views::StepContext;
-use crate::app::views::timeline::messages::{TimelineLink, TimelineMsg};
+use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender};
 use std::rc::Rc;
 use storescope::facts;
 use storescope::language::Language;
@@ -17,8 +17,9 @@ use yew::prelude::*;
 /// The width in pixels of the column of names at the left of every drawing.
 pub const NAME_COLUMN_WIDTH: f64 = storescope::view_model::diagram::steps::NAMES_WIDTH;
 
-/// Returns the closest ancestor of the event's target that matches `css`. `current_target` is useless, because Yew listens on the root.
-pub fn closest_to_target(event: &PointerEvent, css: &str) -> Option<Element> {
+/// Returns the closest ancestor of the event's target that matches the selector `css`. The event's `current_target` cannot be used instead,
+/// because Yew attaches its listeners to the root element.
+pub fn closest_target_ancestor(event: &PointerEvent, css: &str) -> Option<Element> {
     event
         .target()?
         .dyn_into::<Element>()
@@ -29,7 +30,7 @@ pub fn closest_to_target(event: &PointerEvent, css: &str) -> Option<Element> {
 
 /// Returns the step under the pointer.
 pub fn step_at_pointer(shown: &StepContext<'_>, event: &PointerEvent) -> Option<u32> {
-    let element = closest_to_target(event, "#strip")?;
+    let element = closest_target_ancestor(event, "#strip")?;
     let x =
         f64::from(event.client_x()) - element.get_bounding_client_rect().left() - NAME_COLUMN_WIDTH;
     phase_strip::step_at(&layout_phases(shown), x)
@@ -43,7 +44,7 @@ fn layout_phases(shown: &StepContext<'_>) -> Vec<phase_strip::PhaseSection> {
 }
 
 /// Renders the strip as a slider over all the steps.
-pub fn render_phase_strip(shown: &StepContext<'_>, link: &TimelineLink) -> Html {
+pub fn render_phase_strip(shown: &StepContext<'_>, link: &TimelineSender) -> Html {
     let language = shown.language;
     let sections = layout_phases(shown);
     let x = NAME_COLUMN_WIDTH + phase_strip::step_x(&sections, shown.selected);
@@ -52,7 +53,7 @@ pub fn render_phase_strip(shown: &StepContext<'_>, link: &TimelineLink) -> Html 
         &facts! { step = shown.selected, of = shown.step_count() },
     );
     let onpointerdown = link.callback(|event: PointerEvent| {
-        if let Some(element) = closest_to_target(&event, "#strip") {
+        if let Some(element) = closest_target_ancestor(&event, "#strip") {
             // If capturing fails, the drag merely ends when the pointer leaves the strip.
             let _ = element.set_pointer_capture(event.pointer_id());
         }

@@ -1,4 +1,4 @@
-//! The map's data as a table. It is always in the document for screen readers and tests, and visible on request.
+//! The data of the log diagram as a table. It is always in the document for screen readers and tests, and is made visible on request.
 
 use crate::app::views::StepContext;
 use storescope::facts;
@@ -7,7 +7,8 @@ use storescope::recovery::replay::map::LaneKind;
 use storescope::view_model::layout::map_table::{self, FileLine, LaneLine, MarkLine};
 use yew::prelude::*;
 
-/// A map with up to this many rows is rendered completely even while hidden. A larger one is shortened, to keep stepping fast.
+/// While the table is hidden, it is rendered in full only up to this many rows. A longer one is shortened, so that
+/// changing steps stays fast.
 const MAX_HIDDEN_ROWS: usize = 120;
 const SHORTENED_ROWS: usize = 8;
 

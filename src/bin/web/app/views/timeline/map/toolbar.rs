@@ -1,6 +1,6 @@
-//! The toolbar above the map, which controls the zoom and selects the queues.
+//! The toolbar above the log diagram, which controls the zoom and selects the queues.
 
-use crate::app::views::timeline::messages::{TimelineLink, TimelineMsg, ZoomCommand};
+use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender, ZoomCommand};
 use crate::app::views::{StepContext, icons};
 use storescope::facts;
 use storescope::language::numbers;
@@ -9,14 +9,14 @@ use storescope::view_model::layout::lane_filter::{LaneFilter, LaneSort};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-/// Renders the toolbar. `window` is the zoomed range; without one, the map shows `partition`, or else the whole log.
+/// Renders the toolbar. `window` is the zoomed range of the log. If it is `None`, the diagram shows `partition`, or else the entire log.
 pub fn render_map_toolbar(
     shown: &StepContext<'_>,
     (window, partition): (Option<(i64, i64)>, Option<&str>),
     choice: &LaneFilter,
     table: bool,
     groups: bool,
-    link: &TimelineLink,
+    link: &TimelineSender,
 ) -> Html {
     let (language, outcome) = (shown.language, &shown.loaded.outcome);
     let text = |key| language.text(key);
