@@ -46,9 +46,9 @@ use std::collections::BTreeSet;
 
 /// The interface to one kind of broker, such as RocketMQ or Kafka.
 ///
-/// Five methods are required: `family`, `recognises`, `recover`, `check` and `search`. A default method never reports an empty result
-/// that could be mistaken for a finding, such as "nothing is lost". It returns an error for which [`ReadError::is_unsupported`] is true.
-/// The defaults that only offer something extra, such as a preview or a repair, offer nothing.
+/// Five methods are required: `family`, `recognises`, `recover`, `check` and `search`. The default of an analysis method returns an error
+/// for which [`ReadError::is_unsupported`] is true, because an empty result would be read as "nothing is lost". The default of an optional
+/// feature, such as a preview or a repair, returns an empty result.
 pub trait Broker: Sync {
     // Detect: find a store in the input files.
 
@@ -58,7 +58,7 @@ pub trait Broker: Sync {
     /// Returns true if `folder` of the input files is a store of this broker.
     fn recognises(&self, input: &Store, folder: &StorePath) -> bool;
 
-    /// Returns the store's main folder, if all other `folders` are only parts of the same store.
+    /// Returns the main folder if all `folders` are parts of a single store, or `None` if they are separate stores.
     fn whole<'f>(&self, _input: &Store, _folders: &'f [StorePath]) -> Option<&'f StorePath> {
         None
     }
@@ -185,8 +185,8 @@ pub trait Broker: Sync {
 
     /// Passes to `visit` every message that consumers will no longer receive as it was stored.
     ///
-    /// `original` is the unmodified store, and `started` is the startup on it or on an edited copy. Returns the number of locations at which
-    /// a consumer's decoder fails or resumes at the wrong byte, and so skips the rest of what it pulled.
+    /// `original` is the unmodified store, and `started` is the startup on it or on an edited copy. Returns the number of locations at
+    /// which a consumer's decoder fails or resumes at the wrong byte, and so skips the rest of what it pulled.
     fn losses(
         &self,
         _original: &Store,
@@ -244,20 +244,20 @@ pub trait Broker: Sync {
         Ok(None)
     }
 
-    /// Returns `None` if the effects of a startup on applications are not worked out for this broker.
+    /// Returns the object that predicts a startup's effects on applications, or `None` if that is not implemented for this broker.
     fn advisor(&self) -> Option<&dyn advisor::Advisor> {
         None
     }
 
-    /// Returns `None` if this broker's messages cannot be exported or compared.
+    /// Returns the object that exports messages and compares replicas, or `None` if that is not implemented for this broker.
     fn salvager(&self) -> Option<&dyn salvage::Salvager> {
         None
     }
 
     // Repair: propose edits to make before a startup.
 
-    /// Returns the next repair without which the broker does not serve, usually for the file that stopped the startup. Returns `None` if
-    /// no repair is needed, or none is known to help.
+    /// Returns the next repair that the broker needs before it can serve clients, usually for the file that stopped the startup. Returns
+    /// `None` if no repair is needed, or none is known to help.
     fn needed(
         &self,
         _store: &Store,
@@ -423,7 +423,7 @@ pub trait Broker: Sync {
         })
     }
 
-    /// Returns the name of the list of the given kind that `file` belongs to.
+    /// Returns the name of the queue or index (as `kind` selects) that `file` belongs to.
     fn list_of(&self, _store: &Store, _kind: LaneKind, _file: &StorePath) -> Option<String> {
         None
     }

@@ -6,8 +6,8 @@
 //! versions are tried or a large folder is previewed. All run the same program. A busy worker receives no messages, so the page cancels
 //! work by terminating the worker.
 //!
-//! No single message may block the page for long. Large results are therefore sent in chunks ([`OutcomeChunk`]), and a record, which may have a
-//! million headers or a key of several megabytes, is limited to what a screen can show ([`Answer::shortened`]).
+//! No single message may block the page for long. Large results are therefore sent in chunks ([`OutcomeChunk`]), and a record, which may
+//! have a million headers or a key of several megabytes, is limited to what a screen can show ([`Answer::shortened`]).
 
 mod chunking;
 mod limits;

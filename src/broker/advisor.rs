@@ -1,4 +1,4 @@
-//! What a broker must work out so that storescope can advise on its stores.
+//! The broker-specific analysis that storescope needs to recommend an action for a store.
 
 use super::{RecoveryOptions, RecoveryResult};
 use crate::recovery::result::effects::Effects;
@@ -8,7 +8,7 @@ use crate::recovery::{Finding, Progress};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Judges a startup by what applications receive after it. A broker without an advisor gets the advice "unknown".
+/// Predicts what applications will receive after a startup. For a broker without an advisor, the recommended action is "unknown".
 pub trait Advisor {
     /// Returns the log files that need not be searched for losses, because this startup serves them unchanged.
     fn unaffected_files(
@@ -17,7 +17,7 @@ pub trait Advisor {
         started: &RecoveryResult,
     ) -> Result<BTreeSet<StorePath>, ReadError>;
 
-    /// Passes every lost message to `visit`, and returns everything else that applications will notice.
+    /// Passes every lost message to `visit`, and returns the startup's other effects on applications, such as redeliveries.
     fn impact(
         &self,
         trial: &StartupTrial<'_>,
@@ -25,7 +25,8 @@ pub trait Advisor {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<StartupImpact, ReadError>;
 
-    /// Returns every setting that must point into a copy of the store, with its path below the copy.
+    /// Returns every path setting that must be changed to start the broker on a copy of the store, with its path relative to the copy's
+    /// root.
     fn path_settings(&self, store: &Store, request: &RecoveryOptions) -> Vec<(String, StorePath)>;
 }
 
@@ -33,7 +34,7 @@ pub trait Advisor {
 pub struct StartupTrial<'t> {
     /// The input files.
     pub found: &'t Store,
-    /// The input files without those that are not searched for losses.
+    /// The input files that are searched for losses. For a large log, the files that startup does not affect are left out.
     pub examined: &'t Store,
     /// The files that the broker starts on.
     pub edited: &'t Store,
@@ -45,7 +46,7 @@ pub struct StartupTrial<'t> {
     pub time_ms: Option<i64>,
 }
 
-/// What applications and operators notice of a [`StartupTrial`], apart from lost messages.
+/// The effects of a [`StartupTrial`] on applications and operators, apart from lost messages.
 #[derive(Default)]
 pub struct StartupImpact {
     /// The number of locations at which a consumer cannot decode what it receives.
@@ -55,6 +56,7 @@ pub struct StartupImpact {
     pub prerequisite: Option<Prerequisite>,
     /// Settings that keep retention from deleting files soon after startup.
     pub retention: Vec<(String, String)>,
-    /// Another replica probably has what is lost, and will not send it by itself.
+    /// True if another replica probably has the lost messages but will not send them by itself, so that restoring its files is the better
+    /// advice.
     pub prefers_restore: bool,
 }

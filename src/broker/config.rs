@@ -19,7 +19,8 @@ pub struct BrokerConf {
     pub release: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<i64>,
-    /// See [`super::RecoveryOptions::file_settings`]. In a capsule, the other settings were given by the user.
+    /// The keys of `settings` that come from the broker's file; see [`super::RecoveryOptions::file_settings`]. In a capsule (a saved
+    /// analysis), the other settings were given by the user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_settings: Option<BTreeSet<String>>,
 }

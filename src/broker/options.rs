@@ -28,8 +28,8 @@ pub struct RecoveryOptions {
     /// Crash lab actions that follow the edits. The caller applies them with [`crate::what_if::lab::apply_actions`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub actions: Vec<LabAction>,
-    /// The keys of `settings` that come from the broker's settings file, or `None` without such a file. Their values are read as the
-    /// broker reads them, whereas a bad value from the user is an error.
+    /// The keys of `settings` that come from the broker's settings file, or `None` without such a file. An invalid value from the file is
+    /// handled as the broker would handle it, whereas an invalid value from the user is an error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_settings: Option<BTreeSet<String>>,
     /// The user that runs the broker. Without it, the user is inferred from the owners of the files.
@@ -50,7 +50,8 @@ impl RecoveryOptions {
             .is_some_and(|keys| keys.contains(key))
     }
 
-    /// Adds the settings of the broker's file, except those that are already given. A broker reads one file, so the first one wins.
+    /// Returns these options with the settings from the broker's configuration file added, except those that are already set. A broker
+    /// reads only one file, so a second file's settings are ignored.
     pub fn with_config(&self, conf: Option<&BrokerConf>) -> Self {
         let mut asked = self.clone();
         let Some(conf) = conf else {

@@ -74,7 +74,7 @@ pub enum RecordKind {
     Bad,
     /// An incomplete record at the end of a file.
     Torn,
-    /// Filler that the broker wrote on purpose.
+    /// Padding that the broker wrote on purpose, such as at the end of a commit log file.
     Blank,
     /// Zeros to the end of the file.
     Zeros,

@@ -8,7 +8,7 @@ use crate::store::{ReadError, Store};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Gets data back from the files of one kind of broker.
+/// The broker-specific operations for getting data back: exporting messages, finding earlier truncations and reading replicas.
 pub trait Salvager {
     /// Passes each selected intact message to `line` as one JSON object, in log order. `started` is the simulated startup on `store`.
     fn export(
@@ -21,14 +21,14 @@ pub trait Salvager {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError>;
 
-    /// Reports what the files show of truncations by earlier startups.
+    /// Returns findings about the truncations that earlier startups made, as far as the store's files show them.
     fn earlier_truncations(
         &self,
         store: &Store,
         request: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError>;
 
-    /// Reports the truncations that the broker's own log records.
+    /// Returns findings about the truncations that are recorded in the broker's server log.
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding>;
 
     /// Returns this node's copy of each replicated log, by the log's name.
@@ -78,30 +78,30 @@ pub trait LogCopy {
     fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError>;
 }
 
-/// How a copy of a log is bounded and replicated.
+/// The start offset and the replication properties of one node's copy of a log.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct LogInfo {
     /// The offset at which the first file starts.
     pub start: i64,
-    /// Each node compacts by itself, so entries before this offset may differ without any fault.
+    /// The offset up to which the log may be compacted. Each node compacts independently, so healthy copies may differ before this offset.
     pub compacted_to: i64,
     /// The nodes elect their leader, and a follower truncates entries of an epoch that the leader does not share.
     pub is_elected: bool,
     /// A follower fetches only if the leader still has the offset at which the follower's log ends.
     pub needs_overlap: bool,
-    /// The settings make this node the master.
+    /// True if this node is configured as the master.
     pub is_master: bool,
-    /// Another node will send this one whatever follows the end of its log.
+    /// True if this node is a follower, which fetches the entries after the end of its log from another node.
     pub is_follower: bool,
     /// The log holds the broker's own metadata, which a quorum replicates.
     pub is_metadata: bool,
 }
 
-/// What a reader meets next in a log.
+/// The next item in a scan of a log: an intact entry, or damage.
 #[derive(Clone, Debug)]
 pub enum LogItem {
     Entry(LogEntry),
-    /// Bytes that are not a valid entry, or a missing range. Consecutive items are one damaged range.
+    /// Bytes that are not a valid entry, or a missing range. Consecutive `Damage` items count as one damaged range.
     Damage,
 }
 
@@ -114,12 +114,12 @@ pub struct LogEntry {
     pub end: i64,
     /// The number of messages in it, which is zero for a transaction marker.
     pub messages: u64,
-    /// Equal for equal content.
+    /// A hash of the entry's content, by which the copies on different nodes are compared.
     pub hash: u64,
     /// The leader epoch or term in which it was written, or 0 if the log has none.
     pub epoch: i64,
     pub time_ms: i64,
-    /// A repair wrote it in place of destroyed entries.
+    /// True if this is a placeholder that a repair wrote over destroyed entries.
     pub is_filler: bool,
     pub place: Location,
 }

@@ -46,7 +46,8 @@ impl ConsumerOffsets {
         serde_json::to_string(self).unwrap_or_default()
     }
 
-    /// Returns true if the queues are known. They are not if only a consumer offset file was read, without a store.
+    /// Returns true if the offset ranges of the queues are known. They are unknown if only a consumer offset file was read, without a
+    /// store.
     pub fn knows_queues(&self) -> bool {
         self.commit_log.is_some() || !self.topics.is_empty()
     }
@@ -106,7 +107,7 @@ impl ReplicaState {
     /// Returns the epochs that this node sends to its slaves as master. The new `epoch` is the last one, if it can be recorded.
     pub fn as_master(&self, log_end: i64, epoch: i32) -> Epochs {
         let mut epochs = self.epochs.clone();
-        // Unconfirmed messages are dispatched first, which removes the epochs that start at the end of the log.
+        // A new master first dispatches its unconfirmed messages, and in doing so removes the epochs that start at the end of the log.
         if self.confirmed < self.end {
             epochs.truncate_suffix(log_end);
         }
@@ -179,7 +180,7 @@ pub struct NextDelivery {
     /// The queue offset of the first message. It is `None` if the files do not determine it, and `why` then says what it depends on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offset: Option<i64>,
-    /// The explanation. Its text key is `next.<id>`.
+    /// Why the group resumes at that offset. Its text key is `next.<id>`.
     pub why: Explanation,
     /// The messages that the group has or may have consumed, and receives again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -208,9 +209,9 @@ pub struct MessageSpan {
 #[serde(rename_all = "camelCase")]
 pub struct OffsetFile {
     pub path: StorePath,
-    /// Startup loads the offsets from this file.
+    /// True if startup loads the offsets from this file.
     pub taken: bool,
-    /// The explanation. Its text key is `positions-file.<id>`.
+    /// Why startup does or does not load this file. Its text key is `positions-file.<id>`.
     pub why: Explanation,
 }
 

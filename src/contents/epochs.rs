@@ -40,7 +40,8 @@ impl Epochs {
         self.0.retain(|_, start| *start < offset);
     }
 
-    /// Records a new epoch (`appendEntry`). Returns false and records nothing unless its number and start are both higher than the last epoch's.
+    /// Records a new epoch (`appendEntry`). Returns false and records nothing unless its number and start are both higher than the last
+    /// epoch's.
     pub fn begin(&mut self, epoch: i32, start: i64) -> bool {
         let is_next = self
             .last()
@@ -102,7 +103,7 @@ mod tests {
         assert_eq!(other.consistent_point(1500, &new, 2000), None);
     }
 
-    /// This happens when there are two elections with no message between them.
+    /// Two epochs have the same start offset when there are two elections with no message between them.
     #[test]
     fn an_epoch_with_the_same_start_as_the_last_is_not_recorded() {
         let mut epochs: Epochs = [(1, 0), (2, 1000)].into_iter().collect();

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// The ways of losing a message that a diagram distinguishes. Later ones are drawn over earlier ones.
+/// The categories of lost messages that a diagram distinguishes. Later variants are drawn on top of earlier ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum LossClass {
     Undelivered,
@@ -38,7 +38,7 @@ pub(crate) struct LossRange {
     pub messages: u64,
 }
 
-/// The losses of one class.
+/// The offset ranges of the lost messages of one [`LossClass`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LossRanges {
     ranges: Vec<LossRange>,
@@ -93,7 +93,7 @@ pub struct RowLosses {
     pub classes: BTreeMap<LossClass, LossRanges>,
     /// The number of lost user messages.
     pub user: u64,
-    /// The file of the first loss that has one.
+    /// The file that contains the first lost message whose location is known.
     pub file: Option<StorePath>,
 }
 
@@ -115,9 +115,10 @@ impl RowLosses {
 pub struct LossMap {
     /// The key is a topic for queues (`Orders`), and a directory name for partitions (`orders-3`).
     pub rows: BTreeMap<String, RowLosses>,
-    /// The losses of all queues together. Partitions share no axis, so they are not counted here.
+    /// The losses of all queues together, by commit log offset. Kafka partitions have no common offsets, so they are not counted here.
     pub log: RowLosses,
-    /// The log offset and store time of the last lost message. Recovery itself reads no times after it stops.
+    /// The log offset and store time of the last lost message. The time axis needs it, because recovery reads no timestamps after the
+    /// truncation point.
     pub last_time: Option<(i64, i64)>,
 }
 

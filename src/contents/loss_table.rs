@@ -72,13 +72,13 @@ pub struct LostTopic {
     pub queues: BTreeMap<i32, LostOffsets>,
     /// Counts by hour, keyed by the hour's start in Unix milliseconds. Messages whose hour is unknown are not included.
     pub hours: BTreeMap<i64, u64>,
-    /// The time range of the messages whose hour is unknown but whose neighbours in the log have times.
+    /// The time range of the messages whose hour is unknown, estimated from the store times of their neighbours in the log.
     #[serde(default)]
     pub between: Option<(i64, i64)>,
     /// The number of messages for which not even a time range is known.
     #[serde(default)]
     pub timeless: u64,
-    /// The earliest and the latest time at which one of them was stored, as far as times are known.
+    /// The earliest and the latest store time of the topic's lost messages, as far as times are known.
     #[serde(default)]
     pub stored: Option<(i64, i64)>,
 }
@@ -91,8 +91,8 @@ pub struct LostOffsets {
     pub lost: u64,
 }
 
-/// Returns the time range in which a message was stored. For a destroyed message it uses the neighbours in `clock`, a list of log
-/// offsets with their times.
+/// Returns the time range in which a lost message was stored. If its timestamp is unknown, the range is that between its neighbours in
+/// `clock`, a list of log offsets with their store times.
 fn store_time_range(loss: &Loss, clock: &[(i64, i64)]) -> Option<(i64, i64)> {
     if let Some(time) = loss.store_timestamp {
         return Some((time, time));
@@ -198,13 +198,13 @@ impl LossTable {
         Self {
             topics: LostTopics::default(),
             map: LossMap::default(),
-            all: LossBuffer::around(0..0, capacity),
+            all: LossBuffer::around_rows(0..0, capacity),
             filtered: None,
             capacity,
         }
     }
 
-    /// Adds a loss. `clock` is [`crate::recovery::replay::map::StoreMap::clock`].
+    /// Adds a loss. `clock` is [`crate::recovery::replay::map::StoreMap::clock`], which dates messages that have no timestamp.
     pub fn add(&mut self, loss: &Loss, clock: &[(i64, i64)]) {
         self.topics.add(loss, clock);
         self.map.add(loss);
@@ -213,7 +213,7 @@ impl LossTable {
         }
     }
 
-    /// Visits every loss that matches `filter`. It calls `again` unless all of them are buffered.
+    /// Visits every loss that matches `filter`. Unless all losses are buffered, it calls `again` to read them from the log.
     pub fn each(
         &self,
         filter: &LossFilter,
@@ -229,7 +229,7 @@ impl LossTable {
         Ok(())
     }
 
-    /// Returns a range of the rows that match `filter`. It calls `again` unless they are buffered.
+    /// Returns a range of the rows that match `filter`. Unless these rows are buffered, it calls `again` to read them from the log.
     pub fn rows(
         &mut self,
         filter: &LossFilter,
@@ -246,7 +246,7 @@ impl LossTable {
         }
         // Free the old buffer first, so that at most two exist at a time.
         self.filtered = None;
-        let mut buffer = LossBuffer::around(rows.clone(), self.capacity);
+        let mut buffer = LossBuffer::around_rows(rows.clone(), self.capacity);
         self.each(filter, again, &mut |run| buffer.add(&run))?;
         let rows = buffer.rows(rows).unwrap_or_default();
         match is_all {
@@ -443,7 +443,7 @@ mod tests {
         assert_eq!(second[0].slot.offset(), 2);
     }
 
-    /// Only the log offset of such a message is known, so its neighbours have to date it.
+    /// Only the log offset of a missing message is known, so its store time is estimated from its neighbours in the log.
     #[test]
     fn a_missing_message_is_dated_by_its_neighbours() {
         const HOUR: i64 = 3_600_000;

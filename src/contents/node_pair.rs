@@ -38,7 +38,7 @@ pub struct FailoverResult {
     /// What the other node does with its log as this node's slave, if both are in a controller's replica group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub follower: Option<FollowerAction>,
-    /// Only this node's consumer offset file is known, so there is no log that could continue.
+    /// True if only this node's consumer offset file was given, without its store, so that the node has no log to continue with.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_file: bool,
 }
@@ -53,8 +53,8 @@ pub enum FollowerAction {
         offset: i64,
         bytes: i64,
     },
-    /// Like `Cuts`, but only while the master has stored nothing new. After that the slave keeps its own messages up to `kept_to`, although the
-    /// master has different ones, because no epoch distinguishes them.
+    /// Like `Cuts`, but only while the master has stored nothing new. After that the slave keeps its own messages up to `kept_to`, although
+    /// the master has different ones, because no epoch distinguishes them.
     CutsAtOnce {
         offset: i64,
         bytes: i64,
@@ -128,7 +128,8 @@ impl NodePairComparison {
         };
         pair.left.follower = FollowerAction::predict(right, left);
         pair.right.follower = FollowerAction::predict(left, right);
-        // Replicas of a commit log have all of its queues. Partitions are spread over nodes, so one that a node lacks is not lost.
+        // A replica of a commit log should have all of its queues. Kafka spreads partitions over nodes, so a partition that one node lacks
+        // is not lost.
         let is_of_one = |of: &ConsumerOffsets| of.commit_log.is_some() || !of.knows_queues();
         let is_one_log = is_of_one(left) && is_of_one(right);
         let both_know = left.knows_queues() && right.knows_queues();
@@ -169,8 +170,8 @@ impl NodePairComparison {
             // A consumer offset file has no queues of its own, so it is checked against the other node's queues.
             let or_other = |own: Option<i64>, other| own.or(other).unwrap_or(i64::MAX);
             let [of_left, of_right] = &mut groups;
-            of_left.add(&group, ours, theirs, or_other(left_end, right_end));
-            of_right.add(&group, theirs, ours, or_other(right_end, left_end));
+            of_left.add_queue_offsets(&group, ours, theirs, or_other(left_end, right_end));
+            of_right.add_queue_offsets(&group, theirs, ours, or_other(right_end, left_end));
             pair.groups.push(GroupPair {
                 group,
                 topic,
@@ -205,7 +206,8 @@ impl NodePairComparison {
         if ours.max_offset == theirs.max_offset && !is_forked {
             return;
         }
-        // Messages that retention deleted from the other node are old, and are no reason to prefer this one.
+        // Count only the messages that the node with the longer queue still has. Those that its retention has deleted are no reason to
+        // prefer it.
         let only = |of: LogEnds, other: LogEnds| {
             let from = other.max_offset.max(of.min_offset);
             pos_of(of.max_offset.saturating_sub(from))
@@ -231,7 +233,7 @@ impl NodePairComparison {
         self.queues.is_empty() && self.groups.is_empty()
     }
 
-    /// Returns the number of queues to which both nodes were written.
+    /// Returns the number of queues that have diverged, because messages were written to both nodes.
     pub fn forked(&self) -> usize {
         self.queues.iter().filter(|queue| queue.is_forked).count()
     }
@@ -267,7 +269,7 @@ struct GroupLag {
 }
 
 impl GroupLag {
-    fn add(&mut self, group: &str, here: Option<i64>, there: Option<i64>, end: i64) {
+    fn add_queue_offsets(&mut self, group: &str, here: Option<i64>, there: Option<i64>, end: i64) {
         match (here, there) {
             // Offsets after the end of this node's queue cannot be redelivered.
             (Some(here), Some(there)) if here < there.min(end) => {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// What the nodes hold of each log.
+/// The result of comparing several nodes' copies of the same logs by content.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ReplicaComparison {
@@ -28,7 +28,7 @@ pub struct ComparedNode {
 pub struct ComparedLog {
     /// `commitlog`, or a partition such as `orders-2`.
     pub name: String,
-    /// The nodes that have everything that any node has.
+    /// The indexes of the nodes whose copy is complete: it has every entry that any other node has.
     pub best: Vec<usize>,
     /// The node whose copy the others should follow.
     pub leader: usize,
@@ -50,18 +50,18 @@ pub struct ComparedCopy {
     pub end: Option<i64>,
     /// The offset at which the copy ends once the node has started, or `None` if it does not start.
     pub end_after_startup: Option<i64>,
-    /// Messages from this copy's start on that another node has and this one lacks.
+    /// The number of messages, at or after this copy's start offset, that another node has and this one lacks.
     pub missing: u64,
     /// Messages before this copy's start that another node still has.
     pub older: u64,
     /// The number of damaged ranges.
     pub damaged: u64,
-    /// Started as it is, the node ends up with the same log as the leader.
+    /// True if the node, started without repairs, ends up with the same log as the leader.
     pub catches_up: bool,
-    /// The offset from which this copy has messages that the leader has replaced with others, and their number.
+    /// The offset at which this copy diverges from the leader's. `forked` counts this copy's messages from there on that the leader lacks.
     pub forks_at: Option<i64>,
     pub forked: u64,
-    /// The settings make this node the master.
+    /// True if this node is configured as the master.
     pub master: bool,
     pub fix: ReplicaFix,
 }
@@ -76,19 +76,19 @@ pub enum ReplicaFix {
     Fetch,
     /// The node never catches up, so its copy must be replaced with the leader's.
     Replace,
-    /// The leader itself needs a repair, with the other nodes' files if it lacks anything.
+    /// This copy is the leader's and needs a repair itself. Entries that it lacks are copied from the other nodes' files.
     Repair,
 }
 
 impl ComparedLog {
-    /// Returns true if any copy needs something.
+    /// Returns true if any node's copy must catch up, be replaced or be repaired.
     pub fn differs(&self) -> bool {
         self.nodes.iter().any(|copy| copy.fix != ReplicaFix::None)
     }
 }
 
 impl ReplicaComparison {
-    /// Returns the logs whose copies differ. The metadata logs of running nodes always do, so they are left out.
+    /// Returns the logs whose copies differ. Metadata logs are left out, because they always differ between running nodes.
     pub fn differing_logs(&self) -> impl Iterator<Item = &ComparedLog> + Clone {
         self.logs
             .iter()

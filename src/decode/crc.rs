@@ -35,7 +35,7 @@ pub fn flipped_bit(polynomial: u32, difference: u32, len: usize) -> Option<(usiz
 /// Finds the one byte whose change explains `difference`, the XOR of the stored and the computed checksum of `len` bytes. Returns its
 /// position and the bits that changed, or `None` unless exactly one byte fits.
 ///
-/// Other damage is mistaken for this with a chance of `len` in 2²⁴, so callers should limit `len`.
+/// Other damage is mistaken for a single changed byte with a probability of `len` in 2²⁴, so callers should limit `len`.
 pub(crate) fn changed_byte(polynomial: u32, difference: u32, len: usize) -> Option<(usize, u8)> {
     let mut remainder = difference;
     let mut candidates = (0..len).rev().filter_map(|position| {

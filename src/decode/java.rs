@@ -121,7 +121,7 @@ pub fn parse_long(text: &str) -> Option<i64> {
         return None;
     }
     digits.chars().try_fold(0i64, |number, c| {
-        let digit = i64::from(digit(c)?);
+        let digit = i64::from(unicode_digit(c)?);
         let number = number.checked_mul(10)?;
         if negative {
             number.checked_sub(digit)
@@ -131,8 +131,9 @@ pub fn parse_long(text: &str) -> Option<i64> {
     })
 }
 
-/// Returns `Character.digit` of one UTF-16 code unit. In every script the ten digits are consecutive.
-fn digit(c: char) -> Option<u32> {
+/// Returns the decimal value of a digit in any script, like Java's `Character.digit` for one UTF-16 code unit. In every script the ten
+/// digits are consecutive.
+fn unicode_digit(c: char) -> Option<u32> {
     const ZEROS: [u16; 36] = [
         0x0660, 0x06f0, 0x07c0, 0x0966, 0x09e6, 0x0a66, 0x0ae6, 0x0b66, 0x0be6, 0x0c66, 0x0ce6,
         0x0d66, 0x0de6, 0x0e50, 0x0ed0, 0x0f20, 0x1040, 0x1090, 0x17e0, 0x1810, 0x1946, 0x19d0,

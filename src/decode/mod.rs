@@ -1,4 +1,5 @@
-//! Broker-independent decoding: the byte cursor that the format decoders use, checksums, integer conversions, dates and Java's text handling.
+//! Broker-independent decoding: the byte cursor that the format decoders use, checksums, integer conversions, dates and Java's text
+//! handling.
 
 pub mod calendar;
 pub mod crc;
@@ -37,8 +38,8 @@ pub enum CursorError {
 /// Reads consecutive big-endian values from a slice of a file. Its methods are always inlined, because the web app is optimized for
 /// size and a scan reads twenty values from every message.
 ///
-/// The slice begins where the record does and may hold less than the rest of the file. A corrupt length makes the broker read past
-/// the record, up to the end of the *file*, so that end, not the record's, is the limit here.
+/// The slice begins at the start of a record, and may hold less than the rest of the file. A corrupt length makes the broker read past the
+/// record, so the cursor also allows reads up to the end of the *file*.
 #[derive(Clone)]
 pub struct Cursor<'a> {
     bytes: &'a [u8],
@@ -91,12 +92,12 @@ impl<'a> Cursor<'a> {
                 self.rest = rest;
                 Ok(bytes)
             }
-            None => Err(self.error_for(len)),
+            None => Err(self.short_read_error(len)),
         }
     }
 
     #[inline(always)]
-    fn error_for(&self, len: usize) -> CursorError {
+    fn short_read_error(&self, len: usize) -> CursorError {
         std::hint::cold_path();
         let end = self.pos().saturating_add(len);
         if u64_of(end) <= self.left {

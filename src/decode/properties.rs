@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 /// Returns the keys and values of a `.properties` file.
 pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
-    let mut found = BTreeMap::new();
+    let mut entries = BTreeMap::new();
     let text: String = bytes.iter().map(|byte| char::from(*byte)).collect();
     let text = text.replace("\r\n", "\n");
     let mut lines = text.split(['\n', '\r']);
@@ -22,16 +22,16 @@ pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
             line.push_str(next.trim_start_matches(BLANKS));
         }
         let (key, value) = split_key_value(&line);
-        found.insert(unescaped(key), unescaped(value));
+        entries.insert(unescape(key), unescape(value));
     }
-    found
+    entries
 }
 
 /// The placeholder for a `\u` escape without four hexadecimal digits. It cannot be mistaken for a literal character, because the file is
 /// read as ISO-8859-1.
 const MALFORMED: char = '\u{fffd}';
 
-/// Returns true if Java rejects the whole file because of this value.
+/// Returns true if a parsed value had a malformed `\u` escape, which makes Java reject the entire file.
 pub(crate) fn is_malformed(value: &str) -> bool {
     value.contains(MALFORMED)
 }
@@ -58,30 +58,30 @@ fn split_key_value(line: &str) -> (&str, &str) {
     (key, rest.trim_start_matches(BLANKS))
 }
 
-fn unescaped(text: &str) -> String {
-    let mut found = String::new();
+fn unescape(text: &str) -> String {
+    let mut decoded = String::new();
     let mut letters = text.chars();
     while let Some(letter) = letters.next() {
         if letter != '\\' {
-            found.push(letter);
+            decoded.push(letter);
             continue;
         }
         match letters.next() {
-            Some('t') => found.push('\t'),
-            Some('n') => found.push('\n'),
-            Some('r') => found.push('\r'),
-            Some('f') => found.push('\u{c}'),
+            Some('t') => decoded.push('\t'),
+            Some('n') => decoded.push('\n'),
+            Some('r') => decoded.push('\r'),
+            Some('f') => decoded.push('\u{c}'),
             Some('u') => {
                 let digits: String = letters.by_ref().take(4).collect();
                 let code = u32::from_str_radix(&digits, 16).ok();
                 let code = code.filter(|_| digits.len() == 4);
-                found.push(code.map_or(MALFORMED, |code| char::from_u32(code).unwrap_or('?')));
+                decoded.push(code.map_or(MALFORMED, |code| char::from_u32(code).unwrap_or('?')));
             }
-            Some(other) => found.push(other),
+            Some(other) => decoded.push(other),
             None => {}
         }
     }
-    found
+    decoded
 }
 
 #[cfg(test)]

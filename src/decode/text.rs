@@ -1,4 +1,4 @@
-//! Decodes text as people save it: UTF-8 with or without a byte order mark, UTF-16 from PowerShell, or GBK from a Chinese Windows.
+//! Decodes text files that users supply: UTF-8 with or without a byte order mark, UTF-16 from PowerShell, or GBK from a Chinese Windows.
 //!
 //! Files that a broker reads itself are not decoded here, because the broker does not accept these forms.
 

@@ -33,7 +33,7 @@ pub enum OutcomeChunk {
 }
 
 impl OutcomeChunk {
-    /// Sends an outcome in chunks. The head comes first, and the map comes before the steps.
+    /// Sends an outcome in chunks. The outcome without its lists ([`Self::Head`]) comes first, and the store map comes before the steps.
     pub fn split(outcome: &Outcome, send: &mut dyn FnMut(OutcomeChunk)) {
         let mut head = outcome.clone();
         let (trace, files) = (take(&mut head.trace), take(&mut head.files));

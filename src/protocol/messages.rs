@@ -31,18 +31,21 @@ pub enum Request {
     Add { files: Vec<String> },
     /// Runs the recovery. It is sent after the last file.
     Recover { asked: RecoveryOptions },
-    /// Requests a preview while the browser is still listing files. The reply is [`Response::Foreseen`], if the names allow one.
+    /// Requests a preview while the browser is still listing files. The reply is [`Response::Foreseen`], unless the file names are not
+    /// enough for a preview.
     Glance { asked: RecoveryOptions },
     /// Forwards a [`Response::Part`] from the recovering worker. Its JSON is attached unchanged.
     Hear,
-    /// Tells the worker to use the forwarded parts as the outcome of the recovery with these options, so that it can classify records.
+    /// Tells the worker that the forwarded chunks form the recovery result for these options, so that it can mark records as kept or
+    /// truncated.
     Learn {
         asked: RecoveryOptions,
         losses: Option<LossCount>,
     },
     /// Asks a question for a view. The answer has the same `id`.
     Ask { id: u32, question: Question },
-    /// Passes on a [`Response::ZeroTails`] of the worker that recovered.
+    /// Forwards a [`Response::ZeroTails`] from the worker that ran the recovery, so that this worker need not read the files' trailing
+    /// zeros.
     ZeroTails(Box<ZeroTails>),
 }
 
@@ -78,22 +81,23 @@ pub enum Response {
         /// The verdict in English, updated with the count; see [`crate::recovery::result::outcome::StartupEnd::sentence`].
         sentence: String,
     },
-    /// The hazards from retention if the broker is started now. They are sent separately so that the outcome does not depend on the clock.
+    /// The warnings about what retention will delete if the broker is started now. They are sent separately so that the outcome does not
+    /// depend on the clock.
     FirstHour {
         hazards: Vec<Finding>,
     },
-    /// The result is provisional: it assumes that `of` bytes of unused space hold only zeros, and `bytes` of them have been read. The first
-    /// one precedes the [`Self::Recovered`] or [`Self::Counted`] that it applies to.
+    /// The result is provisional: it assumes that `of` bytes of unused space hold only zeros, and `bytes` of them have been verified. This
+    /// response is first sent before the [`Self::Recovered`] or [`Self::Counted`] that it applies to.
     Verifying {
         bytes: u64,
         of: u64,
     },
-    /// The unused space held data. A new outcome follows, and all earlier answers are void.
+    /// The space that was assumed to be zeros contained data. A new outcome follows, and all earlier answers are invalid.
     Revised,
-    /// The provisional result, or its revision, is final.
+    /// All space that was assumed to be zeros has been read, so the latest result is final.
     Verified,
     ZeroTails(Box<ZeroTails>),
-    /// Where the losses are. It comes just before [`Response::Counted`].
+    /// The offset ranges of the lost messages, for the diagram. It is sent just before [`Response::Counted`].
     LossMap(Box<LossMap>),
     /// The progress of a slow question.
     Answering {
@@ -147,7 +151,7 @@ pub struct StoreSummary {
     pub capsule: Option<CapsuleSummary>,
 }
 
-/// What the page shows about an opened capsule.
+/// What the page shows about an opened capsule (a saved analysis).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CapsuleSummary {
     /// The arguments for the text `capsule.of`.

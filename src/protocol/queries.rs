@@ -53,7 +53,8 @@ pub enum Question {
     Check,
     /// Returns where each consumer group resumes.
     Positions,
-    /// Compares `ours` with this worker's input, which is another node's store or its exported consumer offsets.
+    /// Compares this node's consumer offsets (`ours`) with the worker's input, which is another node's store or its exported consumer
+    /// offsets.
     OtherNode {
         ours: Box<ConsumerOffsets>,
         asked: RecoveryOptions,
@@ -62,7 +63,7 @@ pub enum Question {
     OwnLog { pasted: Option<String> },
     /// Summarizes the startup under other options or edits, and reports progress.
     WhatIf(Box<WhatIf>),
-    /// Returns the steps that touched a file, with those that decided its fate first.
+    /// Returns the recovery steps that involve a file, starting with those that decided whether it is kept, truncated or deleted.
     StepsOf { file: StorePath },
     /// Returns the outcome as the command line prints it with `--json`.
     Json,
@@ -70,7 +71,7 @@ pub enum Question {
     Report(ReportOptions),
     /// Returns the broker's state at each message in a run of messages.
     Moments { stretch: SubStepRange },
-    /// Returns the releases that the files allow, and all later ones.
+    /// Returns the broker releases that could have written the files, and all later ones, grouped by recovery behaviour.
     Courses,
     /// Returns every published release of the broker, with how the simulation was tested against it.
     Matrix,
@@ -90,16 +91,16 @@ pub enum Question {
     },
     /// Exports the store with these edits applied, as an archive. The answer is a download URL.
     Archive { steps: Vec<Edit> },
-    /// Exports a capsule, as a .zip file or embedded in the HTML of `page`.
+    /// Exports a capsule (a saved analysis), as a .zip file or embedded in the HTML of `page`.
     Capsule {
         with_names: bool,
         page: Option<String>,
     },
     /// Exports a redacted capsule in base64, for use in a link.
     Link,
-    /// The selected intact messages, as a file of JSON Lines.
+    /// Exports the selected intact messages as a JSON Lines file.
     Messages(Box<ExportSelection>),
-    /// A comparison of all nodes in the input.
+    /// Compares the logs of all nodes in the input.
     Replicas,
     /// Continues the search for messages that match `filter`, for about `budget` bytes.
     Find { filter: Box<Filter>, budget: u64 },
@@ -122,7 +123,7 @@ pub enum Question {
         name: String,
         image: Snapshot,
     },
-    /// Returns the name of the list of the given kind that a file belongs to.
+    /// Returns the name of the queue or index (as `kind` selects) that the file of `place` belongs to.
     ListOf { kind: LaneKind, place: Location },
     /// Returns the entries of a list, or of a slice of one.
     Entries { list: EntryList },
@@ -167,7 +168,8 @@ impl Question {
         }
     }
 
-    /// Returns the snapshot that the question needs. The page routes by it: only the recovering worker has the snapshots after recovery.
+    /// Returns the snapshot of the store that the question needs. The page uses it to choose a worker, because only the worker that ran the
+    /// recovery has the snapshots after recovery.
     pub fn snapshot(&self) -> Snapshot {
         match self {
             Self::Look { place, .. } => place.image,
@@ -177,14 +179,14 @@ impl Question {
             | Self::OtherNode { .. }
             | Self::Replicas
             | Self::WhatIf(_) => Snapshot::Before,
-            // Redaction needs to know which facts are user data, and that is not preserved in JSON.
+            // Only the recovering worker can redact a report, because forwarding the outcome as JSON drops the tags that mark user data.
             Self::Report(_) => Snapshot::AfterReput,
-            // The broker's log lines are not forwarded to other workers.
+            // Only the recovering worker has the broker's log lines, because they are not forwarded to other workers.
             Self::OwnLog { .. } | Self::Json => Snapshot::AfterReput,
-            // Another worker would have to receive all steps first.
+            // The recovering worker answers, because another worker would have to receive all steps first.
             Self::StepsOf { .. } => Snapshot::AfterReput,
             Self::Courses | Self::Matrix | Self::Beside(_) => Snapshot::Before,
-            // The worker that recovered has the startup, the assessment and the cached bytes.
+            // The recovering worker answers, because it has cached the recovery, the repair plans and the file contents.
             Self::Plans
             | Self::PlansNow
             | Self::Positions
@@ -194,7 +196,7 @@ impl Question {
             | Self::Capsule { .. }
             | Self::Messages(_)
             | Self::Link => Snapshot::AfterReput,
-            // These repeat the startup or its loss analysis, for which the recovering worker has the state.
+            // These questions repeat the startup or its loss analysis, and only the recovering worker has the state for that.
             Self::Moments { .. }
             | Self::Losses { .. }
             | Self::LostTopics
@@ -248,7 +250,7 @@ pub enum Answer {
     /// The download URL, and the table that maps the aliases in a redacted capsule to the real names.
     Capsule(Result<(String, Option<String>), String>),
     Link(Result<String, String>),
-    /// The URL of the file, and what it holds.
+    /// The download URL of the exported file, and the counts of the messages in it.
     Messages(Result<(String, ExportSummary), String>),
     Replicas(Result<Box<ReplicaComparison>, Explanation>),
     Find(Result<SearchProgress, ReadError>),

@@ -7,7 +7,7 @@ use crate::facts;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The id of the finding that the broker's user may not write some files of the store.
+/// The id of the finding that the operating system user who runs the broker lacks write permission on some files of the store.
 pub(crate) const MIXED_OWNERS: &str = "owners-mixed";
 /// The id of the finding that the broker starts, but lacks a permission that it needs afterwards.
 pub(crate) const UNSAVED_STATE: &str = "owners-unsaved";
@@ -30,15 +30,15 @@ pub struct Finding {
     pub severity: Severity,
     pub place: Option<Location>,
     pub facts: Facts,
-    /// The sentence in English, for readers of the JSON.
+    /// The text of the finding in English, for users who read the JSON output.
     #[serde(default)]
     pub sentence: String,
-    /// A step of the recovery depends on this finding.
+    /// True if the finding affects a step of the recovery.
     pub decisive: bool,
-    /// The finding concerns something that is not simulated, so the verdict is incomplete.
+    /// True if the finding concerns something that is not simulated, so that the predicted result is incomplete.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub limits: bool,
-    /// Present if the finding is a hazard.
+    /// Present if the finding is a hazard: harm that a startup does without logging it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hazard: Option<Hazard>,
     /// The recovery step that the finding affects or in which the hazard occurs, if it is known.
@@ -57,10 +57,11 @@ pub struct Hazard {
     /// The locations of the first affected messages.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub places: Vec<Location>,
-    /// The broker refuses to start because of something other than its log, such as an invalid setting or an auxiliary file.
+    /// True if the broker refuses to start because of something other than its message log, such as an invalid setting or an auxiliary
+    /// file.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub beside: bool,
-    /// The harm comes after the startup, from the passing of time or from disk usage.
+    /// True if the harm occurs only after startup, because data expires or the disk is too full.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub later: bool,
 }
@@ -93,7 +94,7 @@ impl Finding {
         self.hazard.as_ref().is_some_and(|hazard| hazard.beside)
     }
 
-    /// Returns true for a hazard that comes after the startup; see [`Hazard::later`].
+    /// Returns true if the finding describes harm that occurs only after startup; see [`Hazard::later`].
     pub fn is_later(&self) -> bool {
         self.hazard.as_ref().is_some_and(|hazard| hazard.later)
     }
@@ -109,20 +110,21 @@ impl Finding {
         }
     }
 
-    /// Creates the finding that the broker exits because the value of `key` is not of the form `takes`.
+    /// Creates the finding that the broker exits because the setting `key` has an invalid value. `takes` describes the valid values.
     pub(crate) fn invalid_setting(key: &str, takes: String) -> Self {
         let facts = facts! { key = Fact::word(key.to_owned()), takes = Fact::word(takes) };
         Self::startup_blocker("setting-invalid", None, facts)
     }
 
-    /// Returns the finding that the broker exits because a line of its settings file has a malformed escape, if one has.
+    /// Returns a finding if a value in the settings file has a malformed `\u` escape, which makes the broker exit.
     pub(crate) fn malformed_setting(settings: &BTreeMap<String, String>) -> Option<Self> {
         let (key, _) = settings.iter().find(|(_, value)| is_malformed(value))?;
         let facts = facts! { key = Fact::word(key.clone()) };
         Some(Self::startup_blocker("setting-escape", None, facts))
     }
 
-    /// Creates the finding that the broker exits because `given` requires `needs`. Both are written as in a configuration file.
+    /// Creates the finding that the broker exits because the setting `given` requires the setting `needs`. Both are written as in a
+    /// configuration file.
     pub(crate) fn unmet_setting(given: &'static str, needs: &'static str) -> Self {
         Self::startup_blocker(
             "setting-unmet",
@@ -131,7 +133,7 @@ impl Finding {
         )
     }
 
-    /// Marks the finding as a limit of the analysis.
+    /// Marks the finding as one about something that is not simulated, so that the predicted result counts as incomplete.
     pub fn limiting(mut self) -> Self {
         self.limits = true;
         self

@@ -2,23 +2,23 @@
 
 use super::{Fact, Finding, Outcome};
 
-/// Truncated RocketMQ messages are still in the commit log file, and new messages are overwriting them.
+/// The finding that truncated RocketMQ messages are still in the commit log file, and that new messages are overwriting them.
 pub(crate) const SURVIVORS: &str = "truncated-earlier";
-/// Only stale consume queue entries show that the commit log was truncated.
+/// The finding that the commit log was truncated, for which stale consume queue entries are the only evidence left.
 pub(crate) const OVERWRITTEN: &str = "truncated-overwritten";
-/// The broker's own log records a truncation of the commit log.
+/// The finding that RocketMQ's server log records a truncation of the commit log.
 pub(crate) const LOGGED: &str = "truncated-in-log";
-/// A Kafka group has committed an offset that a later leader epoch has assigned again.
+/// The finding that a Kafka partition was truncated: a group has committed an offset that a later leader epoch has assigned again.
 pub(crate) const PARTITION: &str = "k-truncated-earlier";
-/// Truncated Kafka segments are still on disk, and are about to be deleted.
+/// The finding that truncated Kafka segments are still on disk, and are about to be deleted.
 pub(crate) const DELETED_SEGMENTS: &str = "k-truncated-segments";
-/// The broker's own log records a truncation of a partition.
+/// The finding that Kafka's server log records a truncation of a partition.
 pub(crate) const PARTITION_LOGGED: &str = "k-truncated-in-log";
 
-/// Findings of one kind beyond this number would only repeat the same story.
+/// The maximum number of truncation findings that are listed of each kind. More would add no information.
 pub(crate) const MAX_LISTED: usize = 20;
 
-/// Returns the finding that best describes an earlier truncation. One with data that can still be exported comes first.
+/// Returns the finding that best describes an earlier truncation. It prefers a finding whose truncated data can still be exported.
 pub(crate) fn main_finding<'f>(
     findings: impl Iterator<Item = &'f Finding> + Clone,
 ) -> Option<&'f Finding> {
@@ -34,7 +34,7 @@ pub(crate) fn main_finding<'f>(
         .find_map(|id| findings.clone().find(|finding| finding.id == id))
 }
 
-/// Returns the number of truncated messages that a finding shows to be intact.
+/// Returns the number of truncated messages that are still intact on disk, according to a finding about an earlier truncation.
 pub(crate) fn intact_messages(finding: &Finding) -> u64 {
     let intact = finding.facts.get("intact").and_then(Fact::as_number);
     intact.map_or(0, i64::unsigned_abs)
@@ -52,7 +52,7 @@ impl Outcome {
     }
 }
 
-/// Appends the findings of the kinds that `findings` does not have yet.
+/// Appends the findings in `history` whose id does not occur in `findings` yet.
 pub(crate) fn merge(findings: &mut Vec<Finding>, history: &[Finding]) {
     let is_new = |finding: &&Finding| !findings.iter().any(|known| known.id == finding.id);
     let new: Vec<Finding> = history.iter().filter(is_new).cloned().collect();

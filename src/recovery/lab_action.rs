@@ -1,12 +1,12 @@
 //! The actions of the crash lab: simulated writes and faults on a copy of a store.
 //!
-//! An action names what to do and where. Its effect depends on the store that it is applied to, so one action can be removed from a list
-//! and the others still make sense. [`crate::what_if::lab`] translates each action into byte-level [`super::edit::Edit`]s.
+//! An action describes a fault and its location. The bytes that it changes are computed only when it is applied, so one action can be
+//! removed from a list and the others stay valid. [`crate::what_if::lab`] translates each action into byte-level [`super::edit::Edit`]s.
 
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 
-/// One step in the crash lab.
+/// A simulated write or fault that the user applies to a copy of a store in the crash lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "do", rename_all = "camelCase")]
 pub enum LabAction {
@@ -45,7 +45,8 @@ pub enum LabAction {
         field: String,
         value: String,
     },
-    /// Corrects the checksum of the record that contains the byte `at`, so that the broker reaches its later checks.
+    /// Corrects the checksum of the record that contains the byte `at`, so that the record passes the broker's CRC check and reaches the
+    /// checks after it.
     Checksum { file: StorePath, at: u64 },
     /// Simulates a power failure. Everything from the log record at `at` onwards is unflushed, except what the store records as flushed.
     /// `kept` selects the pages that the operating system had already written back.
@@ -150,7 +151,8 @@ impl LabAction {
     }
 }
 
-/// Marsaglia's xorshift generator. Shared links depend on its exact sequence, which is the same on every machine.
+/// Marsaglia's xorshift random number generator. Its sequence is the same on every machine and must not change, because shared links to lab
+/// scenarios store only the seed.
 pub struct Xorshift(u64);
 
 impl Xorshift {

@@ -48,8 +48,9 @@ impl RetentionForecast {
         crate::decode::num::u64_of(deleted.count())
     }
 
-    /// Adds a finding about deleted files, as a hazard if the deletion is unexpected. That is the case if the broker was down for longer
-    /// than its retention time, so that all files have expired. Otherwise a running broker would have deleted them too.
+    /// Adds a finding about files that retention deletes. If `is_unexpected` is set, the finding becomes a warning about harm after
+    /// startup. A deletion is unexpected if the broker was down for longer than its retention time, so that all files have expired. In
+    /// other cases a running broker would have deleted the files too.
     pub fn add_finding(&mut self, mut finding: Finding, is_unexpected: bool) {
         if is_unexpected {
             finding.severity = Severity::Warning;

@@ -11,8 +11,8 @@ use std::rc::Rc;
 
 /// A cursor over the live keys and values of a column family, in key order.
 pub struct MergedEntries<'f> {
-    recent: &'f Memtable,
-    next_recent: Peekable<Range<'f, Vec<u8>, Option<Vec<u8>>>>,
+    memtable: &'f Memtable,
+    next_in_memtable: Peekable<Range<'f, Vec<u8>, Option<Vec<u8>>>>,
     tables: &'f [Rc<Table>],
     /// The current entry of each table, ordered by key and then from the newest to the oldest.
     heads: BinaryHeap<Reverse<TableHead>>,
@@ -29,13 +29,13 @@ struct TableHead {
 impl<'f> MergedEntries<'f> {
     /// Creates a cursor at the first key that is not less than `key`.
     pub(super) fn seek(
-        recent: &'f Memtable,
+        memtable: &'f Memtable,
         tables: &'f [Rc<Table>],
         key: &[u8],
     ) -> DatabaseResult<Self> {
         let mut entries = Self {
-            recent,
-            next_recent: recent.keys.range(key.to_vec()..).peekable(),
+            memtable,
+            next_in_memtable: memtable.keys.range(key.to_vec()..).peekable(),
             tables,
             heads: BinaryHeap::new(),
             at: Vec::with_capacity(tables.len()),
@@ -65,13 +65,13 @@ impl<'f> MergedEntries<'f> {
     /// Returns the next key and its value, or `None` at the end.
     pub fn next_entry(&mut self) -> DatabaseResult<Option<(Vec<u8>, Vec<u8>)>> {
         loop {
-            let recent_is_next = match (self.next_recent.peek(), self.heads.peek()) {
+            let memtable_is_next = match (self.next_in_memtable.peek(), self.heads.peek()) {
                 (None, None) => return Ok(None),
-                (Some((recent, _)), Some(Reverse(head))) => **recent <= head.key,
-                (recent, _) => recent.is_some(),
+                (Some((memtable, _)), Some(Reverse(head))) => **memtable <= head.key,
+                (memtable, _) => memtable.is_some(),
             };
-            if recent_is_next {
-                let Some((key, value)) = self.next_recent.next() else {
+            if memtable_is_next {
+                let Some((key, value)) = self.next_in_memtable.next() else {
                     return Ok(None);
                 };
                 self.skip_key(key)?;
@@ -98,7 +98,7 @@ impl<'f> MergedEntries<'f> {
         };
         let value = value.and_then(|change| change.value.map(<[u8]>::to_vec));
         let deleted = self.tables.iter().map(|table| table.deleted_at(&key)).max();
-        let is_deleted = deleted.unwrap_or(0) > sequence || self.recent.has_deleted(&key);
+        let is_deleted = deleted.unwrap_or(0) > sequence || self.memtable.has_deleted(&key);
         self.skip_key(&key)?;
         Ok(value.filter(|_| !is_deleted).map(|value| (key, value)))
     }

@@ -41,15 +41,15 @@ pub struct ColumnFamilyFiles {
 #[derive(Default)]
 struct VersionEdit {
     family: u64,
-    made: Option<String>,
+    created_family: Option<String>,
     is_dropped: bool,
     log_number: Option<u64>,
     has_next_file: bool,
     has_last_sequence: bool,
-    gone: Vec<u64>,
-    new: Vec<(u64, u64)>,
+    deleted_tables: Vec<u64>,
+    new_tables: Vec<(u64, u64)>,
     /// The number of edits that remain in this edit's atomic group. The group applies only when it is complete.
-    to_come: Option<u64>,
+    remaining_in_group: Option<u64>,
 }
 
 impl Manifest {
@@ -74,7 +74,7 @@ impl Manifest {
         let mut manifest = Self::default();
         manifest
             .families
-            .insert(0, ColumnFamilyFiles::named("default"));
+            .insert(0, ColumnFamilyFiles::with_name("default"));
         let (mut atomic_group, mut known) = (Vec::new(), [false; 3]);
         loop {
             let next = log
@@ -88,9 +88,9 @@ impl Manifest {
             let Some(edit) = VersionEdit::decode(&record) else {
                 return damaged(&path, DamageKind::Form);
             };
-            let to_come = edit.to_come.unwrap_or(0);
+            let remaining_in_group = edit.remaining_in_group.unwrap_or(0);
             atomic_group.push(edit);
-            if to_come > 0 {
+            if remaining_in_group > 0 {
                 continue;
             }
             for edit in atomic_group.drain(..) {
@@ -118,8 +118,8 @@ impl Manifest {
 
     /// Applies an edit. Returns false if it contradicts the earlier edits.
     fn apply(&mut self, edit: VersionEdit) -> bool {
-        if let Some(name) = edit.made {
-            let family = ColumnFamilyFiles::named(&name);
+        if let Some(name) = edit.created_family {
+            let family = ColumnFamilyFiles::with_name(&name);
             return self.families.insert(edit.family, family).is_none();
         }
         if edit.is_dropped {
@@ -133,16 +133,16 @@ impl Manifest {
         }
         // Remove before adding, because a table that moves to another level is in both lists.
         let all_there = edit
-            .gone
+            .deleted_tables
             .iter()
             .all(|number| family.tables.remove(number).is_some());
-        family.tables.extend(edit.new);
+        family.tables.extend(edit.new_tables);
         all_there
     }
 }
 
 impl ColumnFamilyFiles {
-    fn named(name: &str) -> Self {
+    fn with_name(name: &str) -> Self {
         Self {
             name: name.to_owned(),
             ..Self::default()
@@ -181,23 +181,28 @@ impl VersionEdit {
                 }
                 6 => {
                     fields.varint()?;
-                    edit.gone.push(fields.varint()?);
+                    edit.deleted_tables.push(fields.varint()?);
                 }
-                7 => edit.new.push(read_new_table(&mut fields, &[])?),
+                7 => edit.new_tables.push(read_new_table(&mut fields, &[])?),
                 // The previous log number, the oldest log to keep and the highest column family id are not needed.
                 9 | 10 | 203 => drop(fields.varint()?),
-                100 => edit.new.push(read_new_table(&mut fields, &[0, 0])?),
-                102 => edit.new.push(read_new_table_with_path_id(&mut fields)?),
+                100 => edit.new_tables.push(read_new_table(&mut fields, &[0, 0])?),
+                102 => edit
+                    .new_tables
+                    .push(read_new_table_with_path_id(&mut fields)?),
                 103 => {
-                    edit.new.push(read_new_table(&mut fields, &[0, 0])?);
+                    edit.new_tables.push(read_new_table(&mut fields, &[0, 0])?);
                     while fields.varint()? != 1 {
                         fields.slice()?;
                     }
                 }
                 200 => edit.family = fields.varint()?,
-                201 => edit.made = Some(String::from_utf8_lossy(fields.slice()?).into_owned()),
+                201 => {
+                    edit.created_family =
+                        Some(String::from_utf8_lossy(fields.slice()?).into_owned())
+                }
                 202 => edit.is_dropped = true,
-                300 => edit.to_come = Some(fields.varint()?),
+                300 => edit.remaining_in_group = Some(fields.varint()?),
                 passed if passed & SAFE_TO_IGNORE_MASK != 0 => drop(fields.slice()?),
                 _ => return None,
             }

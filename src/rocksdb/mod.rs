@@ -111,7 +111,7 @@ pub struct Database {
 #[derive(Default)]
 pub struct ColumnFamily {
     /// The changes from the write-ahead logs, which are newer than all tables.
-    recent: Memtable,
+    memtable: Memtable,
     tables: Vec<Rc<Table>>,
 }
 
@@ -120,7 +120,7 @@ impl Database {
     pub fn open(store: &Store, folder: &StorePath, how: OpenOptions<'_>) -> DatabaseResult<Self> {
         let manifest = Manifest::read(store, folder)?;
         let mut families = BTreeMap::new();
-        let mut recent = write_ahead::replay(store, folder, &manifest, how.replay)?;
+        let mut memtables = write_ahead::replay(store, folder, &manifest, how.replay)?;
         for (id, family) in manifest.families {
             if how
                 .families
@@ -132,8 +132,8 @@ impl Database {
             for (number, size) in family.tables {
                 tables.push(Rc::new(Table::open(store, folder, number, size)?));
             }
-            let recent = recent.remove(&id).unwrap_or_default();
-            families.insert(family.name, ColumnFamily { recent, tables });
+            let memtable = memtables.remove(&id).unwrap_or_default();
+            families.insert(family.name, ColumnFamily { memtable, tables });
         }
         for name in how.families.unwrap_or(&["default"]) {
             families.entry((*name).to_owned()).or_default();
@@ -156,10 +156,10 @@ impl Database {
 impl ColumnFamily {
     /// Returns the value of a key, or `None` if it does not exist or is deleted.
     pub fn get(&self, key: &[u8]) -> DatabaseResult<Option<Vec<u8>>> {
-        if let Some(value) = self.recent.keys.get(key) {
+        if let Some(value) = self.memtable.keys.get(key) {
             return Ok(value.clone());
         }
-        if self.recent.has_deleted(key) {
+        if self.memtable.has_deleted(key) {
             return Ok(None);
         }
         let mut newest: Option<(u64, Option<Vec<u8>>)> = None;
@@ -186,7 +186,7 @@ impl ColumnFamily {
 
     /// Returns a cursor over the keys and values, from the first key that is not less than `key`.
     pub fn from(&self, key: &[u8]) -> DatabaseResult<MergedEntries<'_>> {
-        MergedEntries::seek(&self.recent, &self.tables, key)
+        MergedEntries::seek(&self.memtable, &self.tables, key)
     }
 }
 

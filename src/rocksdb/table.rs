@@ -32,7 +32,7 @@ pub struct Table {
 
 struct IndexEntry {
     /// The separator key. It is not less than any key of the block, and not greater than any key of the next block.
-    up_to: Vec<u8>,
+    separator: Vec<u8>,
     place: BlockHandle,
 }
 
@@ -77,7 +77,7 @@ impl Table {
         let mut footer = [0; 53];
         file.read_exact_at(size.saturating_sub(FOOTER), &mut footer)
             .map_err(|error| error.in_file(path.as_str()))?;
-        let Some((checksum, others, index)) = read_footer(&footer) else {
+        let Some((checksum, metaindex, index)) = read_footer(&footer) else {
             return damaged(&path, DamageKind::Form);
         };
         let mut table = Self {
@@ -88,9 +88,9 @@ impl Table {
             deleted: Vec::new(),
             cached: RefCell::default(),
         };
-        let others = table.read_block(others, ValueEncoding::BehindTheirLength)?;
+        let metaindex = table.read_block(metaindex, ValueEncoding::BehindTheirLength)?;
         let named = |name: &[u8]| {
-            let entry = others.iter().find(|entry| entry.key == name)?;
+            let entry = metaindex.iter().find(|entry| entry.key == name)?;
             BlockHandle::decode(&mut SliceReader(entry.value))
         };
         let properties = match named(b"rocksdb.properties") {
@@ -110,19 +110,20 @@ impl Table {
         };
         let key_end = match is_set(b"rocksdb.index.key.is.user.key") {
             true => 0,
-            false => SEQUENCE,
+            false => KEY_TRAILER_BYTES,
         };
         for entry in table.read_block(index, values)?.iter() {
-            let up_to = entry.key.len().checked_sub(key_end);
-            let up_to = up_to.and_then(|end| entry.key.get(..end));
-            let (Some(up_to), Some(handle)) =
-                (up_to, BlockHandle::decode(&mut SliceReader(entry.value)))
-            else {
+            let separator = entry.key.len().checked_sub(key_end);
+            let separator = separator.and_then(|end| entry.key.get(..end));
+            let (Some(separator), Some(handle)) = (
+                separator,
+                BlockHandle::decode(&mut SliceReader(entry.value)),
+            ) else {
                 return damaged(&table.path, DamageKind::Form);
             };
-            let up_to = up_to.to_vec();
+            let separator = separator.to_vec();
             table.index.push(IndexEntry {
-                up_to,
+                separator,
                 place: handle,
             });
         }
@@ -163,7 +164,7 @@ impl Table {
             return damaged(&self.path, DamageKind::Checksum);
         }
         if kind == BZIP2 {
-            // The broker can read this block, so it must not count as damage.
+            // The real broker can decompress bzip2, so report a limit of storescope and not damage.
             return Err(DatabaseError::Unread(ReadError {
                 file: self.path.to_string(),
                 offset: 0,
@@ -198,7 +199,7 @@ impl Table {
 
     /// Returns the position of the first entry whose key is not less than `key`.
     pub fn seek(&self, key: &[u8]) -> DatabaseResult<TablePosition> {
-        let block = self.index.partition_point(|entry| *entry.up_to < *key);
+        let block = self.index.partition_point(|entry| *entry.separator < *key);
         let cached = self.data_block(block)?;
         let is_before =
             |stored: &[u8]| split_internal_key(stored).is_some_and(|(stored, ..)| stored < key);
@@ -274,11 +275,11 @@ pub struct TablePosition {
     cached: Option<Rc<Block>>,
 }
 
-const SEQUENCE: usize = 8;
+const KEY_TRAILER_BYTES: usize = 8;
 
 /// Splits a stored key into the user key, the sequence number and the value type.
 fn split_internal_key(stored: &[u8]) -> Option<(&[u8], u64, u8)> {
-    let (key, last) = stored.split_last_chunk::<SEQUENCE>()?;
+    let (key, last) = stored.split_last_chunk::<KEY_TRAILER_BYTES>()?;
     let [kind, ..] = *last;
     Some((key, u64::from_le_bytes(*last) >> 8, kind))
 }

@@ -58,7 +58,7 @@ impl<'a> SliceReader<'a> {
     }
 }
 
-/// Masks a CRC-32C as RocksDB stores it. The rotation and the constant keep a checksum strong over data that contains checksums.
+/// Masks a CRC-32C as RocksDB does before storing it. RocksDB masks checksums because a CRC is weak over data that itself contains CRCs.
 pub fn masked_crc(crc: u32) -> u32 {
     crc.rotate_right(15).wrapping_add(0xa282_ead8)
 }

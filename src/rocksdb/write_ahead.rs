@@ -51,7 +51,7 @@ pub fn replay(
     let needed = manifest.families.values().map(|family| family.log_number);
     let needed = needed.min().unwrap_or(0);
     // The number of the log in which replay stopped, and the next expected sequence number.
-    let (mut broken, mut expected) = (None, None);
+    let (mut corrupt_log, mut expected) = (None, None);
     for (number, path) in manifest::write_ahead_logs(store, folder) {
         let Some(file) = store.get(&path).filter(|_| number >= needed) else {
             continue;
@@ -69,7 +69,7 @@ pub fn replay(
             };
             let Some(batch) = batch.as_deref().and_then(WriteBatch::decode) else {
                 if replay == WalRecoveryMode::ToTheDamage {
-                    broken = Some(number);
+                    corrupt_log = Some(number);
                     break;
                 }
                 if is_end {
@@ -77,11 +77,12 @@ pub fn replay(
                 }
                 continue;
             };
-            // If the sequence numbers continue without a gap, the database was already recovered from this corruption and then reused.
-            if broken.is_some() && expected == Some(batch.sequence) {
-                broken = None;
+            // If the sequence numbers continue without a gap, RocksDB already recovered from the earlier corruption and kept writing, so
+            // replay continues.
+            if corrupt_log.is_some() && expected == Some(batch.sequence) {
+                corrupt_log = None;
             }
-            if broken.is_some() {
+            if corrupt_log.is_some() {
                 break;
             }
             expected = batch.sequence.checked_add(u64::from(batch.count));
@@ -97,7 +98,8 @@ pub fn replay(
         }
     }
     let is_ahead = |family: &manifest::ColumnFamilyFiles| {
-        !family.tables.is_empty() && broken.is_some_and(|broken| family.log_number > broken)
+        !family.tables.is_empty()
+            && corrupt_log.is_some_and(|corrupt_log| family.log_number > corrupt_log)
     };
     if manifest.families.len() > 1 && manifest.families.values().any(is_ahead) {
         return damaged(&folder.join("CURRENT"), DamageKind::Ahead);
@@ -160,7 +162,7 @@ impl<'a> WriteBatch<'a> {
                 0x01 | 0x05 => BatchOperation::Put(rest.slice()?, rest.slice()?),
                 0x00 | 0x04 | 0x07 | 0x08 => BatchOperation::Delete(rest.slice()?),
                 0x0e | 0x0f => BatchOperation::DeleteRange(rest.slice()?, rest.slice()?),
-                // Log data is an annotation that changes no key.
+                // A `LogData` record is an annotation that changes no key.
                 0x03 => {
                     rest.slice()?;
                     continue;

@@ -1,7 +1,7 @@
 //! Compares the logs of several nodes entry by entry, and works out which node should lead and whether the others can catch up.
 
-use super::merge::{CopyCursor, Merge};
-use super::salvager;
+use super::merge::{CopyCursor, LogMerge};
+use super::salvager_for;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{LogCopies, LogCopy, LogEntry, LogInfo};
 use crate::brokers;
@@ -25,7 +25,7 @@ pub struct Node {
     pub request: RecoveryOptions,
 }
 
-/// Compares the nodes whose folders are all in one input. An error is worded by the text `nodes.ID`.
+/// Compares the nodes whose folders are all in one input. The text key of an error is `nodes.<id>`.
 pub(crate) fn compare_input(
     input: Store,
     request: &RecoveryOptions,
@@ -42,7 +42,7 @@ pub(crate) fn compare_input(
     compare(&nodes.collect::<Vec<_>>(), progress)
 }
 
-/// Compares the nodes of one RocketMQ broker group or one Kafka cluster. An error is worded by the text `nodes.ID`.
+/// Compares the nodes of one RocketMQ broker group or one Kafka cluster. The text key of an error is `nodes.<id>`.
 pub fn compare(
     nodes: &[Node],
     progress: &mut dyn FnMut(Progress),
@@ -83,7 +83,7 @@ pub fn compare(
                 facts! { left = Fact::word(family.clone()), right = Fact::word(broker.family.clone()) },
             ));
         }
-        let salvager = salvager(store, request).map_err(unread)?;
+        let salvager = salvager_for(store, request).map_err(unread)?;
         let ends = end.gets_ready().then(|| salvager.log_ends(&started));
         comparison.has_partitions = broker.has_records();
         comparison.nodes.push(ComparedNode {
@@ -114,17 +114,19 @@ pub fn compare(
             |(index, ((copies, ends), node))| {
                 let kept_end = node.starts.then(|| ends.get(name).copied().unwrap_or(0));
                 Some((
-                    Replica::new(index, copies.get(name)?.info(), kept_end),
+                    ReplicaStats::new(index, copies.get(name)?.info(), kept_end),
                     &**copies.get(name)?,
                 ))
             },
         );
-        let (replicas, copies): (Vec<Replica>, Vec<&dyn LogCopy>) = replicas.unzip();
-        let tally = Tally::read(replicas, &copies, &mut on_entry).map_err(unread)?;
+        let (replicas, copies): (Vec<ReplicaStats>, Vec<&dyn LogCopy>) = replicas.unzip();
+        let tally =
+            CopiesComparison::compare_copies(replicas, &copies, &mut on_entry).map_err(unread)?;
         has_shared_log |= copies.len() > 1;
         tallies.push((name, tally));
     }
-    // Among equal copies, the node with the fewest worse copies of other logs leads, so that one node leads all logs if it can.
+    // If copies of a log are equally good, prefer the node that is outranked in the fewest logs, so that one node leads all logs where
+    // possible.
     let worse_copies = |node| {
         tallies
             .iter()
@@ -142,8 +144,8 @@ pub fn compare(
     }
 }
 
-/// What the comparison has learnt about one copy.
-struct Replica {
+/// The state of one node's copy of a log, accumulated while the copies are compared.
+struct ReplicaStats {
     node: usize,
     info: LogInfo,
     /// The end of the log after startup, or `None` if the node does not start.
@@ -154,26 +156,26 @@ struct Replica {
     older: u64,
     damaged: u64,
     first_damage: Option<i64>,
-    /// What this copy lacks of each other copy, by that copy's node.
-    lacks: BTreeMap<usize, Shortfall>,
+    /// The entries that this copy lacks of each other copy, keyed by the other copy's node index.
+    lacks: BTreeMap<usize, MissingEntries>,
 }
 
 /// The entries of another copy that one copy does not have.
-struct Shortfall {
+struct MissingEntries {
     first: i64,
     fork: Option<Fork>,
 }
 
-/// The place from which both copies have entries of their own.
+/// The offset at which two copies diverge: from there on, they have different entries at the same offsets.
 struct Fork {
     offset: i64,
-    /// The two entries there belong to different leader epochs, so that a follower notices the difference.
+    /// True if the two entries at `offset` belong to different leader epochs, which lets a follower detect the divergence.
     is_between_epochs: bool,
-    /// The messages of the other copy from there on that this one lacks.
+    /// The number of messages from `offset` on that the other copy has and this one lacks.
     messages: u64,
 }
 
-impl Replica {
+impl ReplicaStats {
     fn new(node: usize, info: LogInfo, kept_end: Option<i64>) -> Self {
         Self {
             node,
@@ -193,7 +195,7 @@ impl Replica {
         self.last.as_ref().map_or(self.info.start, |last| last.end)
     }
 
-    /// A node that does not start yet is expected to truncate at its first damage once it does.
+    /// Returns the end of the log after startup. If the node cannot start yet, assume that it truncates at its first damage once it can.
     fn end_once_started(&self) -> i64 {
         self.kept_end.or(self.first_damage).unwrap_or(self.end())
     }
@@ -204,7 +206,7 @@ impl Replica {
 
     /// Records that this copy lacks an entry of the copy on `node`.
     fn record_missing_entry(&mut self, node: usize, entry: &LogEntry, cursor: &CopyCursor<'_>) {
-        let shortfall = self.lacks.entry(node).or_insert(Shortfall {
+        let shortfall = self.lacks.entry(node).or_insert(MissingEntries {
             first: entry.offset,
             fork: None,
         });
@@ -220,7 +222,8 @@ impl Replica {
         }
     }
 
-    /// Returns true if this node, started as it is, ends up with the log of `leader`. A follower only fetches what follows its own end.
+    /// Returns true if this node, started without repairs, ends up with the log of `leader`. A follower fetches only the entries after the
+    /// end of its own log.
     fn catches_up_with(&self, leader: &Self) -> bool {
         let mut end = self.end_once_started();
         if let Some(fork) = leader
@@ -246,14 +249,14 @@ impl Replica {
 }
 
 /// The comparison of all copies of one log.
-struct Tally {
-    replicas: Vec<Replica>,
+struct CopiesComparison {
+    replicas: Vec<ReplicaStats>,
     diverges_at: Option<i64>,
 }
 
-impl Tally {
-    fn read(
-        replicas: Vec<Replica>,
+impl CopiesComparison {
+    fn compare_copies(
+        replicas: Vec<ReplicaStats>,
         copies: &[&dyn LogCopy],
         on_entry: &mut dyn FnMut(&LogEntry),
     ) -> Result<Self, ReadError> {
@@ -267,7 +270,7 @@ impl Tally {
             replicas,
             diverges_at: None,
         };
-        let mut merge = Merge::new(
+        let mut merge = LogMerge::new(
             copies
                 .iter()
                 .map(|copy| copy.items())
@@ -292,8 +295,8 @@ impl Tally {
                         .copies
                         .iter()
                         .take(index)
-                        .any(|earlier| earlier.has(entry));
-                    tally.add(*node, entry, is_counted, &merge);
+                        .any(|earlier| earlier.has_entry(entry));
+                    tally.compare_entry(*node, entry, is_counted, &merge);
                 }
             }
         }
@@ -305,7 +308,8 @@ impl Tally {
             .map(|(_, node)| *node)
             .collect();
         for (replica, cursor) in tally.replicas.iter_mut().zip(merge.copies) {
-            // Compacted entries cannot be compared, but damage among them is a loss if another copy has none.
+            // Entries in the compacted range cannot be compared. If this copy is damaged there, treat it as lacking entries that the
+            // undamaged copies have.
             if let Some(first) = cursor
                 .first_damage
                 .filter(|first| (*first).max(replica.info.start) < compacted_to)
@@ -313,7 +317,7 @@ impl Tally {
                 replica.lacks.extend(
                     undamaged
                         .iter()
-                        .map(|node| (*node, Shortfall { first, fork: None })),
+                        .map(|node| (*node, MissingEntries { first, fork: None })),
                 );
             }
             (replica.damaged, replica.first_damage, replica.last) =
@@ -323,13 +327,19 @@ impl Tally {
     }
 
     /// Checks an entry of the copy on `node` against all copies. `is_counted` is true if an earlier copy has the same entry.
-    fn add(&mut self, node: usize, entry: &LogEntry, is_counted: bool, merge: &Merge<'_>) {
+    fn compare_entry(
+        &mut self,
+        node: usize,
+        entry: &LogEntry,
+        is_counted: bool,
+        merge: &LogMerge<'_>,
+    ) {
         let messages = if is_counted { 0 } else { entry.messages };
         for (replica, cursor) in self
             .replicas
             .iter_mut()
             .zip(&merge.copies)
-            .filter(|(_, cursor)| !cursor.has(entry))
+            .filter(|(_, cursor)| !cursor.has_entry(entry))
         {
             if entry.offset < replica.info.start {
                 replica.older = replica.older.saturating_add(messages);
@@ -343,9 +353,9 @@ impl Tally {
         }
     }
 
-    /// Ranks a copy as a leader. After a fork the newest history wins, because clients have been using it. Otherwise the most complete
-    /// copy does.
-    fn rank(&self, replica: &Replica) -> impl Ord + use<> {
+    /// Returns the sort key for choosing the leader; the highest wins. If the copies have diverged, the one with the newest last entry
+    /// wins, because clients have been using it. Otherwise the most complete copy wins.
+    fn leader_rank(&self, replica: &ReplicaStats) -> impl Ord + use<> {
         let mut shortfalls = self
             .replicas
             .iter()
@@ -376,18 +386,19 @@ impl Tally {
         own.is_some_and(|own| {
             self.replicas
                 .iter()
-                .any(|other| self.rank(other) > self.rank(own))
+                .any(|other| self.leader_rank(other) > self.leader_rank(own))
         })
     }
 
-    /// Returns `None` if no copy holds anything. `worse_copies` counts, for each node, the logs in which it is outranked.
+    /// Chooses the leader and summarizes the comparison, or returns `None` if all copies are empty. `worse_copies` counts, for each node,
+    /// the logs of which another node has a better copy.
     fn to_compared_log(&self, name: &str, worse_copies: &[usize]) -> Option<ComparedLog> {
         self.replicas
             .iter()
             .find(|replica| replica.last.is_some() || replica.damaged > 0)?;
         let leader = self.replicas.iter().max_by_key(|replica| {
             let tie_break = (worse_copies.get(replica.node), replica.node);
-            (self.rank(replica), Reverse(tie_break))
+            (self.leader_rank(replica), Reverse(tie_break))
         })?;
         let copy = |node: usize| match self.replicas.iter().find(|replica| replica.node == node) {
             Some(replica) => compared_copy(replica, leader),
@@ -413,7 +424,7 @@ impl Tally {
     }
 }
 
-fn compared_copy(replica: &Replica, leader: &Replica) -> ComparedCopy {
+fn compared_copy(replica: &ReplicaStats, leader: &ReplicaStats) -> ComparedCopy {
     let fork = leader
         .lacks
         .get(&replica.node)
@@ -425,7 +436,7 @@ fn compared_copy(replica: &Replica, leader: &Replica) -> ComparedCopy {
     } else {
         replica.catches_up_with(leader)
     };
-    let lacks_shared_history = |lacks: &Shortfall| {
+    let lacks_shared_history = |lacks: &MissingEntries| {
         lacks
             .fork
             .as_ref()

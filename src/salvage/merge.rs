@@ -7,13 +7,13 @@ use crate::store::ReadError;
 pub(super) struct CopyCursor<'l> {
     items: LogItems<'l>,
     upcoming: Option<LogEntry>,
-    /// The last entry at or before the merge's offset. It may be a filler.
+    /// The last entry at or before the merge's current offset. It may be a filler that a repair wrote over destroyed entries.
     pub latest: Option<LogEntry>,
     /// The number of damaged ranges up to the next entry.
     pub damaged: u64,
     /// The offset at which the first damaged range starts.
     pub first_damage: Option<i64>,
-    /// Damage lies between `latest` and the next entry or the end of the copy.
+    /// True if there is damage between `latest` and the next entry or the end of the copy.
     pub is_in_damage: bool,
 }
 
@@ -27,7 +27,7 @@ impl CopyCursor<'_> {
                     self.upcoming = Some(entry);
                     break;
                 }
-                // An entry that goes back in the log has a corrupt offset.
+                // Also treat an entry as damage if it starts before the previous one ends, because its offset must be corrupt.
                 _ => self.is_in_damage = true,
             }
         }
@@ -46,7 +46,7 @@ impl CopyCursor<'_> {
     }
 
     /// Returns true if this copy has the same entry.
-    pub fn has(&self, other: &LogEntry) -> bool {
+    pub fn has_entry(&self, other: &LogEntry) -> bool {
         self.entry_at(other.offset)
             .is_some_and(|entry| entry.hash == other.hash)
     }
@@ -59,11 +59,11 @@ impl CopyCursor<'_> {
 }
 
 /// The cursors of all copies, which advance together.
-pub(super) struct Merge<'l> {
+pub(super) struct LogMerge<'l> {
     pub copies: Vec<CopyCursor<'l>>,
 }
 
-impl<'l> Merge<'l> {
+impl<'l> LogMerge<'l> {
     pub fn new(copies: impl IntoIterator<Item = LogItems<'l>>) -> Result<Self, ReadError> {
         let cursor = |items| {
             let mut cursor = CopyCursor {

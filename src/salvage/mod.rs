@@ -24,11 +24,14 @@ pub fn export(
     line: &mut dyn FnMut(&str),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ExportSummary, ReadError> {
-    salvager(store, request)?.export(store, started, request, selection, line, progress)
+    salvager_for(store, request)?.export(store, started, request, selection, line, progress)
 }
 
-/// Returns the salvager for a store, or an error if the store's messages are not at hand.
-fn salvager(store: &Store, request: &RecoveryOptions) -> Result<&'static dyn Salvager, ReadError> {
+/// Returns the broker's [`Salvager`] for a store, or an error if the store's messages cannot be read.
+fn salvager_for(
+    store: &Store,
+    request: &RecoveryOptions,
+) -> Result<&'static dyn Salvager, ReadError> {
     let error = |why: &str| ReadError {
         file: store.name().to_owned(),
         offset: 0,

@@ -2,7 +2,7 @@
 //!
 //! A range is copied only if both logs agree up to it, so a node with a different history is never used as a source.
 
-use super::merge::Merge;
+use super::merge::LogMerge;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{LogCopy, LogGap};
 use crate::brokers;
@@ -10,7 +10,8 @@ use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::plan::{FROM_REPLICA, Repair};
 use crate::store::{ReadError, Store};
 
-/// A plan carries the bytes that it writes. More is better restored as whole files.
+/// The maximum number of bytes to copy from replicas. A plan embeds the bytes that it writes, so larger gaps are better restored as entire
+/// files.
 const MAX_COPIED_BYTES: u64 = 8 << 20;
 
 /// Returns the repair that fills the gaps of `store` from its replicas, or `None` if they have nothing that fits.
@@ -29,7 +30,7 @@ pub(crate) fn copy_from_replicas(
             let Some(source) = sources.get(&name) else {
                 continue;
             };
-            for gap in gaps(&*copy, &**source, &mut budget)? {
+            for gap in fillable_gaps(&*copy, &**source, &mut budget)? {
                 let Some(edits) = copy.fill(&gap, replica)? else {
                     continue;
                 };
@@ -48,7 +49,7 @@ pub(crate) fn copy_from_replicas(
 }
 
 /// Returns the gaps of `target` that `source` can fill, as far as the two agree and `budget` bytes allow.
-fn gaps(
+fn fillable_gaps(
     target: &dyn LogCopy,
     source: &dyn LogCopy,
     budget: &mut u64,
@@ -58,7 +59,7 @@ fn gaps(
         .start
         .max(info.compacted_to)
         .max(source.info().compacted_to);
-    let mut merge = Merge::new([target.items()?, source.items()?])?;
+    let mut merge = LogMerge::new([target.items()?, source.items()?])?;
     let (mut gaps, mut gap, mut gap_bytes) = (Vec::new(), LogGap::default(), 0u64);
     let (mut has_common_entry, mut ends_in_damage) = (false, false);
     let mut keep = |gap: LogGap, bytes: u64, budget: &mut u64| {
@@ -78,9 +79,9 @@ fn gaps(
         let theirs = other
             .entry_at(offset)
             .filter(|_| offset >= first_comparable);
-        if let Some(entry) = theirs.filter(|entry| !own.has(entry)) {
+        if let Some(entry) = theirs.filter(|entry| !own.has_entry(entry)) {
             if own.overlapping(entry).is_some_and(|own| !own.is_filler) {
-                // The logs have diverged, so the open gap may already be part of another history.
+                // The logs have diverged, so discard the current gap: its entries may already belong to the other node's different history.
                 gap.entries.clear();
                 break;
             }
@@ -101,7 +102,7 @@ fn gaps(
             keep(closed, std::mem::take(&mut gap_bytes), budget);
         }
     }
-    // A follower that merely lags fetches the rest by itself.
+    // Fill the gap at the end of the log only if it starts with damage, or if the node will not fetch the missing entries by itself.
     if ends_in_damage || !info.is_follower && !info.is_metadata {
         keep(gap, gap_bytes, budget);
     }

@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 pub(crate) struct Ownership {
     pub uid: u32,
     pub gid: u32,
-    /// The read and write bits only, so that a file and its folder are usually equal. A folder has them only where it can be entered.
+    /// The read and write bits only, so that a file and its folder usually have the same value. For a folder, the bits of the owner, the
+    /// group or others are kept only if their execute bit is set too.
     pub mode: u32,
 }
 
@@ -37,7 +38,7 @@ impl Ownership {
 #[derive(Clone, Default)]
 pub(crate) struct OwnershipMap {
     differing: BTreeMap<StorePath, Ownership>,
-    /// The user who runs storescope may not write to the top folder.
+    /// True if the user who runs storescope has no write permission on the store's top folder.
     pub is_read_only_here: bool,
     /// An archiver may have replaced the owners and modes, so nothing should be inferred from them.
     pub may_be_replaced: bool,

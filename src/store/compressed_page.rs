@@ -6,7 +6,8 @@
 
 use crate::decode::num::{u64_of, usize_of};
 
-/// The row lengths to try, in words. Five is a consume queue entry. Six is three entries of Kafka's offset index, or two of its time index.
+/// The row lengths to try, in 32-bit words. A consume queue entry has five words. Six words hold three entries of Kafka's offset index, or
+/// two of its time index.
 const ROW_LENGTHS: [usize; 2] = [5, 6];
 /// The maximum size of a column's dictionary.
 const MAX_DICTIONARY_LEN: usize = 32;
@@ -29,7 +30,7 @@ struct ColumnEncoding {
     is_delta: bool,
     dictionary_len: u8,
     min: u32,
-    /// For delta coding, the first word minus `min`.
+    /// For delta coding, the value that the first delta is added to: the column's first word minus `min`.
     before: u32,
 }
 
@@ -69,14 +70,14 @@ impl CompressedPage {
             at: 0,
         };
         for (no, column) in self.columns.iter().enumerate() {
-            let different: Vec<u32> = (0..column.dictionary_len)
+            let dictionary: Vec<u32> = (0..column.dictionary_len)
                 .map(|_| bits.read_bits(32))
                 .collect();
             let mut before = column.before;
             let has_bits = column.width > 0 || column.is_rice_coded;
             for word in words.iter_mut().skip(no).step_by(self.columns.len()) {
                 let more = if has_bits { bits.read_value(column) } else { 0 };
-                let value = match different.get(usize_of(u64::from(more))) {
+                let value = match dictionary.get(usize_of(u64::from(more))) {
                     Some(value) => *value,
                     None => before.wrapping_add(column.min).wrapping_add(more),
                 };
@@ -92,26 +93,26 @@ impl CompressedPage {
 
 impl ColumnEncoding {
     fn write(words: &[u32], bits: &mut BitWriter) -> Self {
-        let mut column = Self::plain(words);
-        let following = Self::delta(words);
-        if following.width < column.width {
-            column = following;
+        let mut column = Self::plain_encoding(words);
+        let delta_coded = Self::delta_encoding(words);
+        if delta_coded.width < column.width {
+            column = delta_coded;
         }
         if column.width == 0 {
             return column;
         }
         if column.width > 1
-            && let Some(different) = distinct_words(words)
-            && index_width(different.len()) < column.width
+            && let Some(dictionary) = distinct_words(words)
+            && index_width(dictionary.len()) < column.width
         {
             let column = Self {
-                width: index_width(different.len()),
-                dictionary_len: u8::try_from(different.len()).unwrap_or(0),
+                width: index_width(dictionary.len()),
+                dictionary_len: u8::try_from(dictionary.len()).unwrap_or(0),
                 ..Self::default()
             };
-            different.iter().for_each(|word| bits.write(*word, 32));
+            dictionary.iter().for_each(|word| bits.write(*word, 32));
             for word in words {
-                let at = different.iter().position(|known| known == word);
+                let at = dictionary.iter().position(|known| known == word);
                 bits.write(u32::try_from(at.unwrap_or(0)).unwrap_or(0), column.width);
             }
             return column;
@@ -132,14 +133,17 @@ impl ColumnEncoding {
         for number in more {
             if column.is_rice_coded {
                 let zeros = number.wrapping_shr(u32::from(column.width));
-                bits.write(1u32.wrapping_shl(zeros), low_byte(zeros).saturating_add(1));
+                bits.write(
+                    1u32.wrapping_shl(zeros),
+                    saturating_u8(zeros).saturating_add(1),
+                );
             }
-            bits.write(number & mask(column.width), column.width);
+            bits.write(number & low_bits_mask(column.width), column.width);
         }
         column
     }
 
-    fn plain(words: &[u32]) -> Self {
+    fn plain_encoding(words: &[u32]) -> Self {
         let min = words.iter().copied().min().unwrap_or(0);
         let max = words.iter().copied().max().unwrap_or(0);
         Self {
@@ -149,7 +153,7 @@ impl ColumnEncoding {
         }
     }
 
-    fn delta(words: &[u32]) -> Self {
+    fn delta_encoding(words: &[u32]) -> Self {
         let steps = words.iter().zip(words.iter().skip(1));
         let steps = steps.map(|(before, word)| word.wrapping_sub(*before).cast_signed());
         let (min, max) = steps.fold((i32::MAX, i32::MIN), |(min, max), step| {
@@ -168,16 +172,16 @@ impl ColumnEncoding {
 
 /// Returns the distinct words, if they fit in a dictionary.
 fn distinct_words(words: &[u32]) -> Option<Vec<u32>> {
-    let mut different = Vec::new();
+    let mut dictionary = Vec::new();
     for word in words {
-        if !different.contains(word) {
-            if different.len() == MAX_DICTIONARY_LEN {
+        if !dictionary.contains(word) {
+            if dictionary.len() == MAX_DICTIONARY_LEN {
                 return None;
             }
-            different.push(*word);
+            dictionary.push(*word);
         }
     }
-    Some(different)
+    Some(dictionary)
 }
 
 /// Returns the number of low bits for Rice coding, if that takes less space than `width` bits per number.
@@ -189,24 +193,24 @@ fn rice_width(numbers: &[u32], width: u8) -> Option<u8> {
     let all = all.saturating_add(numbers.iter().map(zeros).sum::<u64>());
     let is_less = all < u64_of(numbers.len()).saturating_mul(u64::from(width));
     let is_short = numbers.iter().map(zeros).max() < Some(u64::from(u32::BITS));
-    (is_less && is_short).then_some(low_byte(below))
+    (is_less && is_short).then_some(saturating_u8(below))
 }
 
-fn low_byte(number: u32) -> u8 {
+fn saturating_u8(number: u32) -> u8 {
     u8::try_from(number).unwrap_or(u8::MAX)
 }
 
 /// Returns the number of bits needed for values up to `max`.
 fn bit_width(max: u32) -> u8 {
-    low_byte(u32::BITS.saturating_sub(max.leading_zeros()))
+    saturating_u8(u32::BITS.saturating_sub(max.leading_zeros()))
 }
 
 /// Returns the number of bits needed for an index into a dictionary of this size.
-fn index_width(different: usize) -> u8 {
-    bit_width(u32::try_from(different.saturating_sub(1)).unwrap_or(u32::MAX))
+fn index_width(dictionary_len: usize) -> u8 {
+    bit_width(u32::try_from(dictionary_len.saturating_sub(1)).unwrap_or(u32::MAX))
 }
 
-fn mask(width: u8) -> u32 {
+fn low_bits_mask(width: u8) -> u32 {
     let above = u32::BITS.saturating_sub(u32::from(width));
     u32::MAX.checked_shr(above).unwrap_or(0)
 }
@@ -256,7 +260,7 @@ impl BitReader<'_> {
     }
 
     fn read_bits(&mut self, width: u8) -> u32 {
-        let bits = self.peek() & mask(width);
+        let bits = self.peek() & low_bits_mask(width);
         self.at = self.at.saturating_add(u64::from(width));
         bits
     }

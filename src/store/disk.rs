@@ -26,12 +26,13 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
     let mut store = Store::new(&name);
     let open = Arc::new(OpenFiles::default());
     let file = |path: &Path, meta: &Metadata| -> io::Result<Rc<dyn ReadAt>> {
-        // A broker maps all of its files, even those that startup does not read, so each must be readable.
+        // Check now that the file is readable, because a broker memory-maps all of its files, even those whose contents startup does not
+        // read.
         check_readable(path)?;
         Ok(Rc::new(DiskFile {
             path: path.to_owned(),
             size: meta.len(),
-            modified: modified(meta),
+            modified: modified_ms(meta),
             id: FileId::new(path, meta)?,
             open: open.clone(),
         }))
@@ -49,7 +50,7 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
     if rustix::fs::access(root, rustix::fs::Access::WRITE_OK).is_err() {
         store.accesses.is_read_only_here = true;
     }
-    walk(root, |path, visited| {
+    walk_tree(root, |path, visited| {
         let inner = to_store_path(root, path);
         #[cfg(unix)]
         if let WalkEntry::Folder(meta) | WalkEntry::File(meta) = &visited {
@@ -61,7 +62,7 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
                 Ok(file) => store.insert(inner, file),
                 Err(error) => record_unlisted(&mut store, inner, path, &error),
             },
-            WalkEntry::Unread(error) => record_unlisted(&mut store, inner, path, &error),
+            WalkEntry::Unreadable(error) => record_unlisted(&mut store, inner, path, &error),
         }
         listed(store.len());
     });
@@ -73,7 +74,7 @@ pub(crate) fn temp_file() -> io::Result<Box<dyn ScratchFile>> {
     Ok(Box::new(tempfile::tempfile()?))
 }
 
-/// Fails if the file is not readable. `access` takes half as long as opening the file.
+/// Fails if the file is not readable. It tries the `access` system call first, which takes half as long as opening the file.
 #[cfg(target_os = "linux")]
 fn check_readable(path: &Path) -> io::Result<()> {
     rustix::fs::access(path, rustix::fs::Access::READ_OK).or_else(|_| File::open(path).map(drop))
@@ -84,7 +85,7 @@ fn check_readable(path: &Path) -> io::Result<()> {
     File::open(path).map(drop)
 }
 
-fn modified(meta: &Metadata) -> Option<i64> {
+fn modified_ms(meta: &Metadata) -> Option<i64> {
     let since = meta.modified().ok()?.duration_since(UNIX_EPOCH).ok()?;
     i64::try_from(since.as_millis()).ok()
 }
@@ -134,7 +135,7 @@ pub fn list_names(root: &Path) -> Store {
     store
 }
 
-/// Returns true if `place` is inside what [`open`] lists for `root`, including through links.
+/// Returns true if the path `place` is, or is inside, a file or folder that [`open`] would list for `root`. It follows symbolic links.
 pub fn contains_path(root: &Path, place: &Path) -> io::Result<bool> {
     let mut sought = HashSet::new();
     for above in place.canonicalize()?.ancestors() {
@@ -143,9 +144,9 @@ pub fn contains_path(root: &Path, place: &Path) -> io::Result<bool> {
     let is_sought =
         |path: &Path, meta: &Metadata| FileId::new(path, meta).is_ok_and(|it| sought.contains(&it));
     let mut reached = is_sought(root, &fs::metadata(root)?);
-    walk(root, |path, visited| match visited {
+    walk_tree(root, |path, visited| match visited {
         WalkEntry::Folder(meta) | WalkEntry::File(meta) => reached |= is_sought(path, &meta),
-        WalkEntry::Unread(_) => {}
+        WalkEntry::Unreadable(_) => {}
     });
     Ok(reached)
 }
@@ -153,7 +154,7 @@ pub fn contains_path(root: &Path, place: &Path) -> io::Result<bool> {
 /// Returns `place` and every folder above it, both along the given path and along the targets of any links in it. Canonicalizing is not
 /// enough, because a link in a store may lead to another disk where nothing identifies the store.
 pub fn folders_above(place: &Path) -> io::Result<Vec<PathBuf>> {
-    // This fails for a cycle of links.
+    // Fail early on a cycle of symbolic links, which `canonicalize` detects.
     place.canonicalize()?;
     let mut above = Vec::new();
     let mut names = VecDeque::from([std::path::absolute(place)?]);
@@ -189,15 +190,16 @@ pub fn folders_above(place: &Path) -> io::Result<Vec<PathBuf>> {
 enum WalkEntry {
     Folder(Metadata),
     File(Metadata),
-    /// A path that could not be read, where the broker might find something.
-    Unread(io::Error),
+    /// A path that could not be read. It may hide files that the broker would load.
+    Unreadable(io::Error),
 }
 
-/// The maximum number of links to one folder that are followed. A store has one or two, and mutually linked folders would never finish.
+/// The maximum number of symbolic links to one folder that are followed. A real store has one or two. Without a limit, the walk would never
+/// finish on folders that link to each other.
 const MAX_LINKS_PER_FOLDER: u32 = 8;
 
 /// Visits every file and folder below `root`, and continues after any that cannot be read.
-fn walk(root: &Path, mut visit: impl FnMut(&Path, WalkEntry)) {
+fn walk_tree(root: &Path, mut visit: impl FnMut(&Path, WalkEntry)) {
     let mut links: HashMap<FileId, u32> = HashMap::new();
     let mut entries = WalkDir::new(root)
         .min_depth(1)
@@ -213,7 +215,7 @@ fn walk(root: &Path, mut visit: impl FnMut(&Path, WalkEntry)) {
                     Ok(meta) if error.loop_ancestor().is_some() => {
                         visit(&path, WalkEntry::Folder(meta))
                     }
-                    _ => visit(&path, WalkEntry::Unread(error.into())),
+                    _ => visit(&path, WalkEntry::Unreadable(error.into())),
                 }
                 continue;
             }
@@ -230,7 +232,7 @@ fn walk(root: &Path, mut visit: impl FnMut(&Path, WalkEntry)) {
                         entries.skip_current_dir();
                         visit(
                             path,
-                            WalkEntry::Unread(io::Error::other(
+                            WalkEntry::Unreadable(io::Error::other(
                                 "too many symbolic links point to it",
                             )),
                         );
@@ -243,11 +245,11 @@ fn walk(root: &Path, mut visit: impl FnMut(&Path, WalkEntry)) {
             // Opening a special file could block or have side effects.
             Ok(_) => visit(
                 path,
-                WalkEntry::Unread(io::Error::other(
+                WalkEntry::Unreadable(io::Error::other(
                     "it is a pipe, a socket or a device, not a regular file",
                 )),
             ),
-            Err(error) => visit(path, WalkEntry::Unread(error.into())),
+            Err(error) => visit(path, WalkEntry::Unreadable(error.into())),
         }
     }
 }
@@ -338,7 +340,7 @@ struct DiskFile {
 }
 
 impl DiskFile {
-    fn file(&self) -> io::Result<Arc<File>> {
+    fn open_handle(&self) -> io::Result<Arc<File>> {
         self.open.get(&self.id, || {
             // Check before opening: the path may have been replaced by a pipe, which would block.
             let now = fs::metadata(&self.path)?;
@@ -354,10 +356,11 @@ impl DiskFile {
 }
 
 /// Returns the number of extra threads that are worth starting to scan `size` bytes.
-fn threads_for(size: u64) -> usize {
-    /// This is less than the size of a consume queue file, so that several of those are scanned in parallel.
+fn scan_threads_for(size: u64) -> usize {
+    /// The smallest range that is scanned with extra threads. It is less than a consume queue file, so that several of those are scanned in
+    /// parallel.
     const MIN_BYTES: u64 = 4 << 20;
-    /// More threads would only wait for the one that consumes their results.
+    /// The thread limit. More threads would only wait for the main scan, which consumes their results.
     const MAX_THREADS: usize = 8;
     /// The count is cached because the query reads several system files.
     static CORES: LazyLock<usize> =
@@ -374,7 +377,7 @@ impl ReadAt for DiskFile {
     }
 
     fn crew(&self, task: ScanTask) -> Option<StripeResults> {
-        let threads = threads_for(task.size());
+        let threads = scan_threads_for(task.size());
         ScanThreadPool::start_scan(self, task, threads)
     }
 
@@ -385,8 +388,12 @@ impl ReadAt for DiskFile {
         if offset >= self.size {
             return None;
         }
-        // All reads are positioned, so moving the file position is harmless. After an error, a later read reports it.
-        match self.file().map(|file| seek(&*file, SeekFrom::Data(offset))) {
+        // Seeking is harmless, because every read passes its own offset. If the seek fails, assume data here, and let a later read report
+        // the error.
+        match self
+            .open_handle()
+            .map(|file| seek(&*file, SeekFrom::Data(offset)))
+        {
             Ok(Ok(data)) => Some(data),
             Ok(Err(Errno::NXIO)) => None,
             _ => Some(offset),
@@ -397,17 +404,17 @@ impl ReadAt for DiskFile {
         self.modified
     }
 
-    /// Queries the lock without taking it.
+    /// Asks the operating system whether another process holds a lock on the file, without taking the lock.
     #[cfg(target_os = "linux")]
     fn is_locked(&self) -> bool {
         use rustix::process::{FlockType, fcntl_getlk};
         let holder = |file: Arc<File>| fcntl_getlk(&*file, &FlockType::WriteLock.into());
-        matches!(self.file().map(holder), Ok(Ok(Some(_))))
+        matches!(self.open_handle().map(holder), Ok(Ok(Some(_))))
     }
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         let read = self
-            .file()
+            .open_handle()
             .and_then(|file| read_exact_at(&file, offset, buf));
         read.map_err(|error| ReadError {
             file: self.path.display().to_string(),

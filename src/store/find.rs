@@ -69,13 +69,13 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64,
         if end <= from {
             return Ok(from);
         }
-        // A log file may end in a gigabyte of zeros, and a browser reports no holes. Parallel scans run forwards, so each one covers as
-        // much as all zeros found so far.
+        // A log file may end in a gigabyte of zeros, and a browser reports no holes. This search goes backwards but a parallel scan runs
+        // forwards, so each round scans a range as long as all zeros found so far.
         let last = |bytes| end.saturating_sub(bytes).max(from)..end;
         let parallel_range = last(MIN_PARALLEL_BYTES.max(zeros));
         let parallel_end =
             (has_workers && zeros > 0).then(|| find_end_in_parallel(file, parallel_range.clone()));
-        // If one parallel scan fails, the next would fail too.
+        // After one failed parallel scan, read sequentially, because the next parallel scan would fail too.
         has_workers &= parallel_end != Some(None);
         let (start, found) = match parallel_end.flatten() {
             Some(found) => (parallel_range.start, found),
@@ -176,8 +176,8 @@ fn trailing_hole_start(file: &dyn ReadAt, from: u64, end: u64) -> u64 {
     high
 }
 
-/// Returns the first match of `find` in `from..end`. Matches are `len` bytes long, and blocks overlap accordingly. Holes are skipped, so a
-/// match must contain a non-zero byte.
+/// Returns the offset of the first match of `find` in `from..end`. A match is `len` bytes long, so consecutive reads overlap by `len - 1`
+/// bytes. Holes are skipped, so a match must contain a non-zero byte.
 pub fn search(
     window: &mut ReadWindow<'_>,
     from: u64,

@@ -1,11 +1,12 @@
-//! Embeds a capsule's zip file in the standalone HTML page, and extracts it again.
+//! Embeds the zip file of a capsule (a saved analysis) in the standalone HTML page, and extracts it again.
 //!
 //! `build/site/standalone.rs` builds the page with an empty slot, and `build/site/alone.js` reads the slot in the browser.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
-/// The tag that opens the slot. The slot ends at the next tag. This text does not occur earlier in the page.
+/// The tag that opens the slot, the element of the page that holds the zip file. The slot ends at the next tag. The page does not contain
+/// this text anywhere before the slot.
 const SLOT_TAG: &str = r#"<script type="text/plain" id="capsule-inside">"#;
 
 /// Returns the page with `zip` in its slot, replacing any previous content. Returns `None` if the page has no slot.

@@ -64,15 +64,15 @@ impl StorePath {
 
     /// Returns the last component of the path.
     pub fn name(&self) -> &str {
-        self.split().1
+        self.split_parent_and_name().1
     }
 
     /// Returns the parent folder. For a single component, that is the empty root path.
     pub fn parent(&self) -> Self {
-        Self(self.split().0.into())
+        Self(self.split_parent_and_name().0.into())
     }
 
-    fn split(&self) -> (&str, &str) {
+    fn split_parent_and_name(&self) -> (&str, &str) {
         let slash = memchr::memrchr(b'/', self.0.as_bytes());
         let around = |at: usize| self.0.get(..at).zip(self.0.get(at.saturating_add(1)..));
         slash.and_then(around).unwrap_or(("", &self.0))
@@ -137,8 +137,9 @@ pub struct Store {
     dirs: BTreeSet<StorePath>,
     /// The paths at which files may be missing from the listing, each with its error.
     unlisted: BTreeMap<StorePath, ReadError>,
-    /// Analysis results that were computed from exactly these files while more of their bytes were available, as in a capsule.
-    told: Option<Rc<dyn Any>>,
+    /// Precomputed analysis results for exactly these files. A capsule (a saved analysis) needs them, because it omits most bytes of the
+    /// files.
+    attachment: Option<Rc<dyn Any>>,
     disk: Option<DiskUsage>,
     /// The owners and modes of the files. They are known only for a folder on disk or a tar archive, as it was opened.
     pub(crate) accesses: access::OwnershipMap,
@@ -205,7 +206,7 @@ impl Store {
     pub fn insert(&mut self, path: StorePath, file: Rc<dyn ReadAt>) {
         self.insert_dir(path.parent());
         self.files.insert(path, file);
-        self.told = None;
+        self.attachment = None;
     }
 
     /// Adds many files at once. It is fastest if they are in path order.
@@ -213,29 +214,29 @@ impl Store {
         let mut files: BTreeMap<_, _> = files.collect();
         let mut last = "";
         for path in files.keys() {
-            let (dir, _) = path.split();
+            let (dir, _) = path.split_parent_and_name();
             if std::mem::replace(&mut last, dir) != dir {
                 self.insert_dir(path.parent());
             }
         }
         self.files.append(&mut files);
-        self.told = None;
+        self.attachment = None;
     }
 
     /// Removes a file, but keeps its folder.
     pub fn remove(&mut self, path: &StorePath) {
         self.files.remove(path);
-        self.told = None;
+        self.attachment = None;
     }
 
     /// Attaches precomputed results to the store and its clones. Adding or removing a file discards them.
     pub fn attach(&mut self, results: Rc<dyn Any>) {
-        self.told = Some(results);
+        self.attachment = Some(results);
     }
 
     /// Returns the attached results, if they have the type `T`.
     pub fn attachment<T: 'static>(&self) -> Option<&T> {
-        self.told.as_ref()?.downcast_ref()
+        self.attachment.as_ref()?.downcast_ref()
     }
 
     /// Adds a folder and its parents. Empty folders matter, because the broker treats an empty queue folder as a queue.
@@ -251,7 +252,8 @@ impl Store {
         self.unlisted.entry(path).or_insert(why);
     }
 
-    /// Fails if the listing is incomplete. A verdict depends on which files exist, so an incomplete store gets none.
+    /// Fails if some files or folders could not be listed. The result of a recovery depends on which files exist, so it cannot be predicted
+    /// for such a store.
     pub fn is_listed(&self) -> Result<(), ReadError> {
         match self.unlisted.first_key_value() {
             Some((_, why)) => Err(why.clone()),
@@ -264,7 +266,7 @@ impl Store {
         self.unlisted.iter()
     }
 
-    /// Ignores an incomplete listing at `path`, because nothing depends on it.
+    /// Discards the listing error at `path`. Use it for a path that recovery does not depend on.
     pub fn forget_unlisted(&mut self, path: &StorePath) {
         self.unlisted.remove(path);
     }
@@ -362,7 +364,7 @@ impl Store {
     pub fn rooted_at(&self, dir: &StorePath) -> Store {
         if dir.as_str().is_empty() {
             return Store {
-                told: None,
+                attachment: None,
                 ..self.clone()
             };
         }

@@ -26,12 +26,13 @@ struct OverlayFile {
     size_before: Option<u64>,
     /// The content below the written pages: the input file, or its replacement from [`Overlay::replace_base`].
     base: Option<Rc<dyn ReadAt>>,
-    /// The length of the part of `base` that is still visible. A file that was truncated and extended again has zeros after it.
+    /// The length of the part of `base` that is still visible. If the file was truncated and extended again, the bytes after this offset
+    /// are zeros.
     base_end: u64,
     is_base_written: bool,
     size: u64,
     deleted: bool,
-    /// See [`Overlay::add_scratch_file`].
+    /// True for a scratch file, which is not part of the store; see [`Overlay::add_scratch_file`].
     is_scratch: bool,
     pages: Vec<Option<Rc<Page>>>,
     /// The offset at which the last write ended.
@@ -45,7 +46,8 @@ struct Page {
     packed: Option<Box<CompressedPage>>,
 }
 
-/// Small enough for a queue's last page, large enough that an index file's scattered slots need few reads.
+/// The size of a copy-on-write page. It is small enough that a queue's partly filled last page wastes little memory, and large enough that
+/// writing an index file's scattered hash slots needs few reads.
 const PAGE: usize = 16 << 10;
 const PAGE_U64: u64 = 16 << 10;
 
@@ -296,20 +298,20 @@ pub struct Overlay {
 impl Overlay {
     /// Creates an overlay with no changes.
     pub fn over(store: &Store) -> Self {
-        let as_it_is = |(path, file): (&StorePath, &Rc<dyn ReadAt>)| {
+        let unchanged_file = |(path, file): (&StorePath, &Rc<dyn ReadAt>)| {
             OverlayFile::new(path.clone(), Some(file.clone()), file.size())
         };
         let paths = store.files().map(|(path, _)| path.clone());
         Self {
             name: store.name().to_owned(),
-            files: store.files().map(as_it_is).collect(),
+            files: store.files().map(unchanged_file).collect(),
             present: paths.zip((0..).map(FileNo)).collect(),
             dirs: store.dirs().cloned().collect(),
             disk: store.disk(),
         }
     }
 
-    fn add(&mut self, file: OverlayFile) -> FileNo {
+    fn add_file(&mut self, file: OverlayFile) -> FileNo {
         let no = FileNo(self.files.len());
         self.present.insert(file.path.clone(), no);
         self.files.push(file);
@@ -396,7 +398,8 @@ impl Overlay {
         let Some(file) = self.files.get_mut(file.0) else {
             return Ok(before);
         };
-        // Scattered writes, such as those to an index, must not trigger compression, which would take longer than the write.
+        // Moving `written_to` keeps scattered writes, such as those to an index, from triggering compression, which would take longer than
+        // the write.
         file.written_to = offset.saturating_add(u64_of(N));
         let skip = usize_of(offset % PAGE_U64);
         let page = file.page_mut(usize_of(offset / PAGE_U64))?;
@@ -416,7 +419,7 @@ impl Overlay {
 
     /// Creates a file filled with zeros. It gets a new handle even if a deleted file had the same path.
     pub fn create(&mut self, path: StorePath, size: u64) -> FileNo {
-        self.add(OverlayFile::new(path, None, size))
+        self.add_file(OverlayFile::new(path, None, size))
     }
 
     /// Adds a scratch file that can be read and written, but is not part of the store: [`Overlay::to_store`] omits it.

@@ -1,4 +1,4 @@
-//! A file of which only some byte ranges are available, as in a capsule.
+//! A file of which only some byte ranges are available, as in a capsule (a saved analysis that keeps only parts of the store).
 
 use super::{ReadAt, ReadError};
 use crate::decode::num::u64_of;

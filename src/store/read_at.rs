@@ -46,7 +46,7 @@ pub trait ReadAt {
     /// Announces that the file will be scanned many more times, so that a cache may spend more memory on it.
     fn expect_repeated_scans(&self) {}
 
-    /// Announces that memory matters more than repeated reads, so that a cache keeps little of this file's store.
+    /// Announces that saving memory matters more than fast repeated reads. A cache then keeps little data for all files of the same store.
     fn conserve_memory(&self) {}
 
     /// Fills `buf` with the bytes at `offset`.
@@ -64,11 +64,13 @@ pub struct ReadError {
     pub why: String,
 }
 
-/// Marks the `why` of an unsupported operation. The fields of [`ReadError`] are public API, so it cannot have one for the kind.
+/// The text in `why` that identifies an unsupported operation. [`ReadError`] has only public fields, so adding a field for the kind of
+/// error would break the API.
 const UNSUPPORTED: &str = " is not supported for ";
 
 impl ReadError {
-    /// Returns the error for an operation that a broker does not implement, so that its result is unknown and not empty.
+    /// Returns the error for an operation that is not implemented for a broker. An empty result would wrongly suggest that nothing was
+    /// found.
     pub(crate) fn unsupported(broker: &str, operation: &str) -> Self {
         Self {
             file: ".".to_owned(),

@@ -127,13 +127,13 @@ impl<'f> ReadWindow<'f> {
         );
         let block = self.block.checked_sub(over).unwrap_or(self.block);
         let len = block.min(at_hand).max(want).min(left);
-        self.load(offset, len)?;
+        self.load_range(offset, len)?;
         self.block = self.block.saturating_mul(4).min(self.largest);
         Ok(())
     }
 
     /// Moves the buffer, and keeps the bytes that the old and new ranges share so that they are not read twice.
-    fn load(&mut self, offset: u64, len: usize) -> Result<(), ReadError> {
+    fn load_range(&mut self, offset: u64, len: usize) -> Result<(), ReadError> {
         let buffer_end = self.start.saturating_add(u64_of(self.bytes.len()));
         let mut kept = 0;
         if offset >= self.start && offset < buffer_end {

@@ -5,7 +5,7 @@
 
 use super::SimulationError;
 use super::plans::PlanSearch;
-use super::trial::{Simulator, without_files};
+use super::trial::{PlanSimulator, without_files};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::evidence::Evidence;
@@ -18,12 +18,13 @@ use crate::store::{ReadError, Store, StorePath};
 use crate::view_model::advice;
 use std::collections::BTreeSet;
 
-/// How much an assessment covers.
+/// Options that select how thoroughly a store is assessed.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AssessmentScope {
     /// Search all of a large log for losses, and not only the files that startup affects.
     pub whole_log: bool,
-    /// Count the losses of the unrepaired store in all of a large log. Repairs are still judged by the files that startup affects.
+    /// Count the losses of the unrepaired store in all files of a large log. Repair plans are still evaluated only on the files that
+    /// startup affects.
     pub all_losses: bool,
     /// Also look for plans that only shorten the startup. They never change the advice.
     pub faster_plans: bool,
@@ -75,7 +76,7 @@ pub(crate) fn visit_losses(
         visit,
         progress,
     )?;
-    // A skipped file looks like one that retention has deleted.
+    // Files that were left out of the search look as if retention had deleted them, so the retention count would be wrong.
     Ok(count.map(|count| LossCount {
         cleaned: if skipped.is_empty() { count.cleaned } else { 0 },
         ..count
@@ -117,7 +118,7 @@ pub fn assess(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<Plan>, SimulationError> {
-    // A capsule without all bytes knows only the plans that it was made with, if any.
+    // A capsule (a saved analysis) without all bytes of the store cannot be assessed again, so return the plans that were saved in it.
     if let Some(evidence) = Evidence::stored_for(store, request) {
         evidence.losses.iter().flatten().cloned().for_each(visit);
         return Ok(evidence.plans.clone().unwrap_or_default());
@@ -132,9 +133,9 @@ pub fn assess(
     let others = is_thorough.then(|| super::other_release_groups(store, request, used));
     let others = others.into_iter().flatten();
     let search = PlanSearch {
-        simulator: Simulator {
+        simulator: PlanSimulator {
             original: store,
-            // A repair must not change which version is assumed.
+            // Pin the broker version, because a repair could change the version that is inferred from the files.
             options: RecoveryOptions {
                 release: Some(used.release_option(&used.release)),
                 ..request.clone()
@@ -152,7 +153,7 @@ pub fn assess(
         faster_plans: scope.faster_plans,
         all_losses: scope.all_losses,
     };
-    search.run(started, visit)
+    search.find_best_plans(started, visit)
 }
 
 /// Returns the plans worth offering, best first, after reading the entire log. They always include starting the store unchanged.

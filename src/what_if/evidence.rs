@@ -18,10 +18,11 @@ use std::collections::BTreeMap;
 
 /// The number of losses that are kept individually. Further ones are merged into runs per queue.
 const MAX_INDIVIDUAL_LOSSES: usize = 10_000;
-/// After those, this many destroyed messages still keep their positions, so that a report shows where the damage is.
+/// The number of further destroyed messages that are kept individually beyond [`MAX_INDIVIDUAL_LOSSES`], so that a report shows where the
+/// damage is.
 const MAX_EXTRA_DESTROYED: usize = 1000;
 
-/// Like [`collect_evidence_in_scope`], without a clock and without reading all of a large log.
+/// Like [`collect_evidence_in_scope`] with the default scope, which does not use the current time and does not read all of a large log.
 pub fn collect_evidence(
     store: &Store,
     found: &[Finding],
@@ -48,14 +49,14 @@ pub fn collect_evidence_in_scope(
     evidence_from_assessment(store, found, request, started, &assessment, progress)
 }
 
-/// The result of [`assess`] with the losses that it found, in a form that can be kept.
+/// The result of [`assess`] with the losses that it found, in a bounded size that is suitable for caching.
 pub(crate) struct Assessment {
     pub plans: Result<Vec<Plan>, SimulationError>,
     /// The losses of the unrepaired store. After the first [`MAX_INDIVIDUAL_LOSSES`], consecutive ones are merged.
     pub losses: Vec<Loss>,
     lost_topics: Vec<LostTopic>,
     whole_log: bool,
-    /// The startup time for retention.
+    /// The startup time for which retention was simulated, in Unix milliseconds.
     time_ms: Option<i64>,
 }
 
@@ -96,9 +97,10 @@ pub(crate) fn evidence_from_assessment(
     let is_small = assessment.whole_log || started.outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
     record_assessment(&mut started.outcome, assessment.plans.as_deref());
     let plans = assessment.plans.clone().ok();
-    // The advice also depends on `found`, so readers derive it from the plans and all findings.
+    // Do not store the advice, because it also depends on the findings in `found`. Users of the evidence derive it from the plans and all
+    // findings.
     started.outcome.advice = None;
-    // A finding says what could not be read. Everything that depends on it is left out.
+    // If the assessment failed to read a file, a finding already reports that. The results that need the file are left out.
     let is_read = plans.is_some();
     let has_verdict = started.outcome.end.kind != EndKind::Unreadable;
     let plans = plans.filter(|_| has_verdict);
@@ -120,7 +122,7 @@ pub(crate) fn evidence_from_assessment(
     let mut first_hour = first_hour.unwrap_or_default().findings;
     first_hour.retain(|finding| finding.hazard.is_some());
     Ok(Evidence {
-        // What was changed before is in the files.
+        // Edits and lab actions are already applied to the files, so the stored options must not repeat them.
         asked: RecoveryOptions {
             store: None,
             edits: Vec::new(),
@@ -160,11 +162,11 @@ pub(crate) fn recount_against_original(
 /// Collects losses: the first ones individually, and the rest as runs of consecutive offsets per queue.
 #[derive(Default)]
 struct LossRunCollector {
-    /// User messages are summed up before they are joined into runs, which have no times.
+    /// The totals of lost user messages per topic. They are counted before losses are merged into runs, because a run has no timestamps.
     topics: LostTopics,
     clock: Vec<(i64, i64)>,
     first: Vec<Loss>,
-    /// The latest loss keeps its position and time, which show where the losses end.
+    /// The most recent loss. It is not merged into a run, so that its position and time show where the losses end.
     last: Option<Loss>,
     /// The runs, by topic and queue.
     others: BTreeMap<(String, i32), Vec<Loss>>,

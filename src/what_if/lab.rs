@@ -1,7 +1,7 @@
 //! The crash lab, which applies simulated writes and faults to a copy of a store, in order.
 //!
-//! Each action is evaluated on the result of the previous one. For example, an action that fixes a checksum covers the damage before it,
-//! and if that damage is removed from the list, it yields the checksum of the intact record.
+//! Each action is evaluated on the result of the previous one. For example, an action that fixes a checksum computes it over the bytes that
+//! earlier actions damaged. If those actions are removed from the list, it yields the checksum of the intact record.
 
 use super::SimulationError;
 use crate::broker::{Broker, RecoveryOptions};
@@ -80,7 +80,7 @@ fn action_to_edits(
     };
     let Some(file) = store.get(path) else {
         return Ok(match action {
-            LabAction::Create { .. } => vec![empty_file(path)],
+            LabAction::Create { .. } => vec![empty_file_edit(path)],
             LabAction::Delete { .. } => vec![Edit::delete(path.clone())],
             _ => Vec::new(),
         });
@@ -98,7 +98,7 @@ fn action_to_edits(
         }]
     };
     Ok(match action {
-        LabAction::Cut { at, .. } if *at < size => vec![truncate(path, *at)],
+        LabAction::Cut { at, .. } if *at < size => vec![truncate_edit(path, *at)],
         LabAction::Flip { at, bit, .. } if *at < size => {
             let mut byte = [0];
             file.read_exact_at(*at, &mut byte)?;
@@ -116,7 +116,7 @@ fn action_to_edits(
             at, length, seed, ..
         } if *at < size => write(*at, garbage(*seed, usize_of((*length).min(size)))),
         LabAction::Delete { .. } => vec![Edit::delete(path.clone())],
-        LabAction::Create { .. } => vec![empty_file(path)],
+        LabAction::Create { .. } => vec![empty_file_edit(path)],
         LabAction::Swap { with, .. } if store.get(with).is_some() && with != path => {
             let temporary = path.parent().join(SWAP_TEMP_NAME);
             let rename = |path: &StorePath, to: &StorePath| Edit::Rename {
@@ -181,14 +181,14 @@ fn action_to_edits(
 /// The temporary name for swapping two files. No broker uses it.
 const SWAP_TEMP_NAME: &str = ".swapped";
 
-fn truncate(path: &StorePath, length: u64) -> Edit {
+fn truncate_edit(path: &StorePath, length: u64) -> Edit {
     Edit::Truncate {
         path: path.clone(),
         length,
     }
 }
 
-fn empty_file(path: &StorePath) -> Edit {
+fn empty_file_edit(path: &StorePath) -> Edit {
     Edit::Create {
         path: path.clone(),
         bytes: HexBytes::default(),
@@ -197,7 +197,7 @@ fn empty_file(path: &StorePath) -> Edit {
 
 /// Returns edits that zero a file from `at` to its end, without holding the zeros in memory.
 fn zero_to_end(path: &StorePath, at: u64, size: u64) -> Vec<Edit> {
-    vec![truncate(path, at), truncate(path, size)]
+    vec![truncate_edit(path, at), truncate_edit(path, size)]
 }
 
 /// The encoded new value of a field.
@@ -247,7 +247,7 @@ fn replace_line(
     }])
 }
 
-/// The number of unflushed pages whose fate is drawn individually. All later pages are lost.
+/// The number of unflushed pages for which survival is decided individually. All later pages are lost.
 const MAX_PAGES: usize = 4096;
 
 /// Returns the edits that discard the unflushed pages of a file, except those for which `is_kept` returns true.
@@ -274,9 +274,9 @@ fn discard_unflushed_pages(
     }
     edits.retain(|edit| matches!(edit, Edit::Write { offset, .. } if *offset < end));
     if end < file.to {
-        edits.push(truncate(path, end));
+        edits.push(truncate_edit(path, end));
         if !file.grows {
-            edits.push(truncate(path, size));
+            edits.push(truncate_edit(path, size));
         }
     }
     edits

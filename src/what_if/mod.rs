@@ -113,7 +113,8 @@ impl WhatIf {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Comparison, SimulationError> {
         let mut other = self.recover(store, progress)?;
-        // The baseline has loss counts, so this side needs them too. A read error is recorded as a finding.
+        // Count the losses of this scenario too, so that they can be compared with the baseline's. For a small log, a read error becomes a
+        // finding.
         match other.outcome.ledger.total.bytes {
             ..=LARGE_LOG_BYTES => drop(brokers::count_losses(
                 store,
@@ -161,7 +162,7 @@ fn with_settings(request: &RecoveryOptions, edits: &[Edit]) -> RecoveryOptions {
     request
 }
 
-/// Returns the other groups of versions that the files allow, or none if the options name a version.
+/// Returns the other groups of broker versions that could have written the files, or none if the options name a version.
 fn other_release_groups(
     store: &Store,
     request: &RecoveryOptions,
@@ -176,7 +177,7 @@ fn other_release_groups(
     groups
 }
 
-/// Simulates the startup under every other version that the files allow.
+/// Simulates the startup under every other broker version that could have written the files.
 ///
 /// The result is empty if the options name a version, if the store has no verdict, or if it has a large log or thousands of files.
 pub fn try_other_releases(
@@ -196,7 +197,8 @@ pub fn try_other_releases(
         return Ok(candidates);
     }
     for group in other_release_groups(store, request, &outcome.broker) {
-        // Versions with the same recovery can still differ in what they check before it, so after a refusal each one is tried.
+        // Versions with identical recovery can differ in the checks that they make before it. So if one refuses to start for such a reason,
+        // the rest of its group is tried separately.
         let mut rest = group.as_slice();
         while let Some((release, later)) = rest.split_first() {
             let under = WhatIf::with_release(request, outcome.broker.release_option(release));

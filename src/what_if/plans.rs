@@ -4,8 +4,8 @@
 //! recovered by the same code as the store itself. The search ends at the first plan that cannot be improved, or after 32 combinations.
 
 use super::SimulationError;
-use super::ranking::{dominates, is_ideal, rank};
-use super::trial::{SimulatedPlan, Simulator, without_files};
+use super::ranking::{dominates, is_ideal, rank_plans};
+use super::trial::{PlanSimulator, SimulatedPlan, without_files};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::recovery::edit::Edit;
@@ -17,9 +17,10 @@ use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 use std::mem::take;
 
-/// Files that stop a startup are repaired one after the other, up to this many.
+/// The maximum number of required repairs in one plan. Files that stop a startup are found and repaired one at a time.
 const MAX_REQUIRED_REPAIRS: usize = 64;
-/// Six repairs can be combined in 63 ways, but two or three are enough wherever any of them helps.
+/// The maximum number of repair combinations to simulate. Small ones are tried first, and two or three repairs suffice wherever any repair
+/// helps, so not all 63 combinations of six are needed.
 const MAX_COMBINATIONS: usize = 32;
 
 /// Returns the single repairs that a user can combine by hand.
@@ -33,7 +34,7 @@ pub fn available_repairs(
         store,
         started,
         request,
-        &mut |loss| keep_damaged(&mut damaged, &loss),
+        &mut |loss| collect_if_damaged(&mut damaged, &loss),
         &mut |_| {},
     )?;
     Ok(brokers::broker_for(store, request).remedies(store, request, &damaged)?)
@@ -92,7 +93,7 @@ pub fn script_target<'s>(
     Ok(target)
 }
 
-fn keep_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
+fn collect_if_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
     if loss.fate.is_loss() && !loss.readable {
         damaged.push(loss.clone());
     }
@@ -115,66 +116,74 @@ fn is_in_files(loss: &Loss, store: &Store, files: &BTreeSet<StorePath>) -> bool 
 
 /// The search for the best plans for one store.
 pub(super) struct PlanSearch<'s> {
-    pub simulator: Simulator<'s>,
-    /// One version from each other group of versions that the files allow.
+    pub simulator: PlanSimulator<'s>,
+    /// One broker version from each other group of versions that could have written the files.
     pub other_versions: Vec<String>,
     /// Whether a startup that loses nothing is also tested against a second crash. That costs another recovery.
     pub is_thorough: bool,
     pub faster_plans: bool,
-    /// See [`super::assessment::AssessmentScope::all_losses`].
+    /// Whether to count the unrepaired store's losses in all files of a large log; see [`super::assessment::AssessmentScope::all_losses`].
     pub all_losses: bool,
 }
 
 impl PlanSearch<'_> {
     /// Returns the plans, best first. `visit` receives the losses of `started`, the startup on the unrepaired store.
-    pub fn run(
+    pub fn find_best_plans(
         mut self,
         started: &RecoveryResult,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<Vec<Plan>, SimulationError> {
-        let (found, request) = (self.simulator.original, self.simulator.options.clone());
+        let (original, request) = (self.simulator.original, self.simulator.options.clone());
         let mut damaged = Vec::new();
         let postponed = self.all_losses.then(|| take(&mut self.simulator.skipped));
         let mut postponed = postponed.unwrap_or_default();
-        let mut base = self
-            .simulator
-            .evaluate(found, started, &request, &[], &mut |loss| {
-                keep_damaged(&mut damaged, &loss);
-                // A repair would seem to save every loss in a file that is skipped.
-                if loss.fate.is_loss() && is_in_files(&loss, found, &postponed) {
-                    postponed.clear();
-                }
-                visit(loss);
-            })?;
+        let mut base =
+            self.simulator
+                .evaluate_startup(original, started, &request, &[], &mut |loss| {
+                    collect_if_damaged(&mut damaged, &loss);
+                    // If a loss is in a file that the repair trials would skip, skip no files. Otherwise every repair would seem to save
+                    // that message.
+                    if loss.fate.is_loss() && is_in_files(&loss, original, &postponed) {
+                        postponed.clear();
+                    }
+                    visit(loss);
+                })?;
         self.simulator.skipped.append(&mut postponed);
         if self.is_thorough || base.plan.expect.lost() != Some(0) {
-            base.plan.expect.lost_by_crash = self.simulator.next_crash(&base.plan, started)?.lost;
+            base.plan.expect.lost_by_crash = self
+                .simulator
+                .simulate_second_crash(&base.plan, started)?
+                .lost;
         }
         self.try_other_versions(&mut base.plan, 0)?;
         let mut unrepaired = base.plan.clone();
         if let Some(salvager) = self.simulator.broker.salvager() {
-            unrepaired.history = salvager.earlier_truncations(found, &request)?;
+            unrepaired.history = salvager.earlier_truncations(original, &request)?;
         }
         let mut repairs = Vec::new();
         let (mut unavoidable, prefers_restore) =
             self.search_repairs(base, &mut damaged, &mut repairs)?;
-        if let Some(copy) = salvage::copy_from_replicas(found, &request)? {
+        if let Some(copy) = salvage::copy_from_replicas(original, &request)? {
             let mut remaining = Vec::new();
-            let copied =
-                self.attempt(&[copy], 0, &mut |loss| keep_damaged(&mut remaining, &loss))?;
+            let copied = self.simulate_plan(&[copy], 0, &mut |loss| {
+                collect_if_damaged(&mut remaining, &loss)
+            })?;
             unavoidable =
                 unavoidable.min(self.search_repairs(copied, &mut remaining, &mut repairs)?.0);
         }
         for plan in repairs.iter_mut().chain([&mut unrepaired]) {
             plan.expect.destroyed = unavoidable.min(plan.expect.permanently_lost().unwrap_or(0));
         }
-        let mut plans = rank(unrepaired, repairs);
+        let mut plans = rank_plans(unrepaired, repairs);
         if let Some(best) = plans.first().filter(|_| self.faster_plans)
             && let Some(faster) = self.find_faster_plan(best)?
         {
             plans.insert(1, faster);
         }
-        let files = self.simulator.broker.to_put_back(found, &request, &damaged);
+        let files = self
+            .simulator
+            .broker
+            .to_put_back(original, &request, &damaged);
         offer_restore(&mut plans, files, prefers_restore);
         Ok(plans)
     }
@@ -182,7 +191,7 @@ impl PlanSearch<'_> {
     /// Extends `base` with the repairs without which the broker cannot serve, and then tries optional repairs. Each plan with repairs is
     /// added to `tried`. `damaged` is updated to the losses that remain after the last required repair.
     ///
-    /// Returns the number of rows that no repair can save, and whether a replica probably has them.
+    /// Returns the number of lost messages that no repair can save, and whether a replica probably has them.
     fn search_repairs(
         &mut self,
         mut base: SimulatedPlan,
@@ -190,7 +199,7 @@ impl PlanSearch<'_> {
         tried: &mut Vec<Plan>,
     ) -> Result<(u64, bool), SimulationError> {
         let mut needed = base.plan.remedies.clone();
-        // A repair that comes up a second time has not helped.
+        // Stop if the broker asks for the same repair a second time, because that repair has not helped.
         while let Some(remedy) = base
             .needs
             .take()
@@ -198,11 +207,12 @@ impl PlanSearch<'_> {
         {
             needed.push(remedy);
             damaged.clear();
-            base = self.attempt(&needed, 0, &mut |loss| keep_damaged(damaged, &loss))?;
+            base =
+                self.simulate_plan(&needed, 0, &mut |loss| collect_if_damaged(damaged, &loss))?;
         }
         let mut unavoidable = 0;
         if !is_ideal(&base.plan, 0) {
-            // A thorough search runs only on logs of at most 2 GiB, which limits the memory that this allows.
+            // Let the cache keep more scan results. Its memory stays bounded, because a thorough search runs only on logs of at most 2 GiB.
             let files = self.simulator.original.files().filter(|_| self.is_thorough);
             files.for_each(|(_, file)| file.expect_repeated_scans());
             unavoidable = self.try_combinations(&base.plan, damaged, tried)?;
@@ -213,14 +223,14 @@ impl PlanSearch<'_> {
         Ok((unavoidable, base.prefers_restore))
     }
 
-    /// Tries optional repairs on top of `base`. Returns the number of rows that no repair can save.
+    /// Tries combinations of optional repairs on top of `base`. Returns the number of lost messages that no repair can save.
     fn try_combinations(
         &mut self,
         base: &Plan,
         damaged: &[Loss],
         tried: &mut Vec<Plan>,
     ) -> Result<u64, SimulationError> {
-        let (edited, request) = self.simulator.apply(&base.remedies)?;
+        let (edited, request) = self.simulator.apply_repairs(&base.remedies)?;
         let examined = without_files(&edited, &self.simulator.skipped);
         let remedies = self
             .simulator
@@ -239,7 +249,7 @@ impl PlanSearch<'_> {
         }
         for some in subsets(&remedies).take(MAX_COMBINATIONS) {
             let all: Vec<Repair> = base.remedies.iter().chain(some).cloned().collect();
-            let plan = self.attempt(&all, unavoidable, &mut drop)?.plan;
+            let plan = self.simulate_plan(&all, unavoidable, &mut drop)?.plan;
             let is_done = is_ideal(&plan, unavoidable);
             tried.push(plan);
             if is_done {
@@ -249,16 +259,17 @@ impl PlanSearch<'_> {
         Ok(unavoidable)
     }
 
-    /// Simulates a plan and a second crash after it. One that loses only the `unavoidable` rows is also tried under other versions.
-    fn attempt(
+    /// Simulates a startup after these repairs, and a second crash after that. If the plan loses only the `unavoidable` number of messages,
+    /// it is also tried under the other possible versions.
+    fn simulate_plan(
         &mut self,
         remedies: &[Repair],
         unavoidable: u64,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<SimulatedPlan, SimulationError> {
-        let (mut attempt, started) = self.simulator.attempt(remedies, visit)?;
+        let (mut attempt, started) = self.simulator.simulate_repairs(remedies, visit)?;
         let plan = &mut attempt.plan;
-        plan.expect.lost_by_crash = self.simulator.next_crash(plan, &started)?.lost;
+        plan.expect.lost_by_crash = self.simulator.simulate_second_crash(plan, &started)?.lost;
         self.try_other_versions(plan, unavoidable)?;
         Ok(attempt)
     }
@@ -272,7 +283,7 @@ impl PlanSearch<'_> {
         if self.other_versions.is_empty() || !is_ideal(plan, unavoidable) {
             return Ok(());
         }
-        let (edited, mut request) = self.simulator.apply(&plan.remedies)?;
+        let (edited, mut request) = self.simulator.apply_repairs(&plan.remedies)?;
         for version in &self.other_versions {
             request.release = Some(version.clone());
             let started = self.simulator.recover(&edited, &request)?;
@@ -288,26 +299,31 @@ impl PlanSearch<'_> {
 
     /// Returns the plan whose startup reads the least, if it reads less than `best` and is no worse in any other respect.
     fn find_faster_plan(&mut self, best: &Plan) -> Result<Option<Plan>, SimulationError> {
-        let (edited, request) = self.simulator.apply(&best.remedies)?;
+        let (edited, request) = self.simulator.apply_repairs(&best.remedies)?;
         let unavoidable = best.expect.permanently_lost().unwrap_or(0);
         let mut fastest: Option<Plan> = None;
         for shortcut in self.simulator.broker.shortcuts(&edited, &request)? {
-            if best.steps().any(|step| conflicts(step, &shortcut)) {
+            if best.steps().any(|step| edits_same_file(step, &shortcut)) {
                 continue;
             }
             let remedies = [best.remedies.as_slice(), &[shortcut]].concat();
             let (SimulatedPlan { mut plan, .. }, started) =
-                self.simulator.attempt(&remedies, &mut drop)?;
+                self.simulator.simulate_repairs(&remedies, &mut drop)?;
             if plan.expect.bytes_read >= fastest.as_ref().unwrap_or(best).expect.bytes_read {
                 continue;
             }
-            let crash = self.simulator.next_crash(&plan, &started)?;
+            let crash = self.simulator.simulate_second_crash(&plan, &started)?;
             plan.expect.lost_by_crash = crash.lost;
             plan.expect.destroyed = best.expect.destroyed;
             self.try_other_versions(&mut plan, unavoidable)?;
             if is_ideal(&plan, unavoidable) && dominates(&plan, best) {
                 let started = self.simulator.recover(&edited, &request)?;
-                if crash.truncated <= self.simulator.next_crash(best, &started)?.truncated {
+                if crash.truncated
+                    <= self
+                        .simulator
+                        .simulate_second_crash(best, &started)?
+                        .truncated
+                {
                     fastest = Some(plan);
                 }
             }
@@ -318,7 +334,8 @@ impl PlanSearch<'_> {
 
 /// Adds the plan to get `files` from a replica or a backup, unless the best local plan loses nothing.
 ///
-/// It comes first if it is the advice. Otherwise it follows the best local plan, as the branch for those who have such a copy.
+/// The restore plan comes first if it is the recommended one. Otherwise it comes second, as an alternative for operators who have such a
+/// copy.
 fn offer_restore(plans: &mut Vec<Plan>, mut files: BTreeSet<StorePath>, prefers_restore: bool) {
     let Some(best) = plans.first() else {
         return;
@@ -346,8 +363,8 @@ fn offer_restore(plans: &mut Vec<Plan>, mut files: BTreeSet<StorePath>, prefers_
     plans.insert(usize::from(!is_advised), restore);
 }
 
-/// Returns true if a shortcut edits the file that `step` edits.
-fn conflicts(step: &Edit, shortcut: &Repair) -> bool {
+/// Returns true if `shortcut`, a repair that only speeds up the startup, edits the same file as `step`.
+fn edits_same_file(step: &Edit, shortcut: &Repair) -> bool {
     step.path().is_some() && shortcut.edits.iter().any(|edit| edit.path() == step.path())
 }
 

@@ -1,8 +1,9 @@
-//! Orders plans by the harm that they do to applications, and drops those that are unsafe or dominated.
+//! Orders plans by the harm that they do to applications. It drops unsafe plans, and those that another plan matches or beats in every
+//! respect.
 
 use crate::recovery::result::plan::Plan;
 
-/// The harm that a plan does, the most serious kind first. Less is better in every position.
+/// Returns the sort key of a plan: its amounts of harm, the most serious kind first. Less is better in every position.
 ///
 /// Redelivery is not ranked. Both brokers deliver at least once, and a plan that saves more messages also redelivers more.
 fn ranking_key(plan: &Plan) -> [u64; 13] {
@@ -27,7 +28,7 @@ fn ranking_key(plan: &Plan) -> [u64; 13] {
     ]
 }
 
-/// Returns true if no plan can be better: it loses only the `unavoidable` rows, and has no side effect that a repair could remove.
+/// Returns true if no plan can be better: this one loses at most `unavoidable` messages, and has no side effect that a repair could remove.
 pub(super) fn is_ideal(plan: &Plan, unavoidable: u64) -> bool {
     let expect = &plan.expect;
     let effects = expect.effects.unwrap_or_default();
@@ -65,14 +66,15 @@ pub(super) fn dominates(plan: &Plan, other: &Plan) -> bool {
         .all(|(own, others)| own <= others)
 }
 
-/// Returns the plans worth offering, best first. `unrepaired` is always among them, and no plan follows it.
-pub(super) fn rank(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> {
+/// Returns the plans worth offering, best first. `unrepaired` is always included, as the last one.
+pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> {
     repairs.retain(|plan| {
         let helps = ranking_key(plan) < ranking_key(&unrepaired)
             || plan.copies_from_replica() && dominates(plan, &unrepaired);
         plan.expect.starts && helps && !is_unsafe(plan, &unrepaired)
     });
-    // At equal harm a copy from a replica wins, because the node then does not depend on another one being up.
+    // If two plans do equal harm, prefer the one that copies from a replica, because the node then does not need another node to be
+    // running.
     repairs.sort_by_key(|plan| {
         (
             ranking_key(plan),
@@ -153,7 +155,7 @@ mod tests {
         ];
         let unrepaired = plan("", 100, none);
         assert_eq!(
-            rank(unrepaired.clone(), repairs),
+            rank_plans(unrepaired.clone(), repairs),
             [early, gentle, unrepaired]
         );
     }

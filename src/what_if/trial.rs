@@ -14,7 +14,7 @@ use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
 /// Runs startups on repaired copies of one store, and counts their losses against the unrepaired store.
-pub(super) struct Simulator<'s> {
+pub(super) struct PlanSimulator<'s> {
     pub original: &'s Store,
     pub options: RecoveryOptions,
     pub broker: &'static dyn Broker,
@@ -39,15 +39,19 @@ pub(super) struct SimulatedPlan {
 /// What a crash directly after a startup would cost.
 #[derive(Default)]
 pub(super) struct SecondCrashCost {
-    /// Bytes that the second recovery truncates. Zeros count, because new messages would be stored after them.
+    /// The number of bytes that the second recovery truncates. Truncated zeros count too, because new messages would be stored after them
+    /// and be lost.
     pub truncated: u64,
-    /// Messages that it loses in addition.
+    /// The number of messages that the second recovery loses in addition to those that the first one lost.
     pub lost: u64,
 }
 
-impl Simulator<'_> {
+impl PlanSimulator<'_> {
     /// Returns the store with the repairs applied, and the options with their settings.
-    pub fn apply(&self, remedies: &[Repair]) -> Result<(Store, RecoveryOptions), ReadError> {
+    pub fn apply_repairs(
+        &self,
+        remedies: &[Repair],
+    ) -> Result<(Store, RecoveryOptions), ReadError> {
         let steps = remedies.iter().flat_map(|remedy| &remedy.edits);
         let steps: Vec<Edit> = steps.cloned().collect();
         Ok((
@@ -74,19 +78,19 @@ impl Simulator<'_> {
     }
 
     /// Starts the broker on a copy with these repairs.
-    pub fn attempt(
+    pub fn simulate_repairs(
         &mut self,
         remedies: &[Repair],
         visit: &mut dyn FnMut(Loss),
     ) -> Result<(SimulatedPlan, RecoveryResult), SimulationError> {
-        let (edited, request) = self.apply(remedies)?;
+        let (edited, request) = self.apply_repairs(remedies)?;
         let started = self.recover(&edited, &request)?;
-        let attempt = self.evaluate(&edited, &started, &request, remedies, visit)?;
+        let attempt = self.evaluate_startup(&edited, &started, &request, remedies, visit)?;
         Ok((attempt, started))
     }
 
-    /// Works out the result of a startup that has run on `edited`.
-    pub fn evaluate(
+    /// Builds the plan, with its losses and side effects, from a startup that was simulated on the repaired store `edited`.
+    pub fn evaluate_startup(
         &mut self,
         edited: &Store,
         started: &RecoveryResult,
@@ -102,7 +106,8 @@ impl Simulator<'_> {
         if outcome.end.is_loaded() {
             let mut count = LossCount::of_startup(outcome);
             let visit = &mut |loss: Loss| {
-                // A skipped file looks like one that retention has deleted.
+                // Files that were left out of the search look as if retention had deleted them, so ignore retention deletions if any file
+                // was skipped.
                 if loss.fate.is_loss() || self.skipped.is_empty() {
                     count.add(&loss);
                     if remedies.is_empty() {
@@ -146,15 +151,15 @@ impl Simulator<'_> {
                 bytes_read: outcome.ledger.read_bytes(),
                 delivered_twice: losses.and(advisor).map(|_| impact.effects.redelivered),
                 effects: advisor.map(|_| impact.effects),
-                unexamined_bytes: log_bytes(outcome, self.original)
-                    .saturating_sub(log_bytes(outcome, &examined)),
+                unexamined_bytes: total_log_bytes(outcome, self.original)
+                    .saturating_sub(total_log_bytes(outcome, &examined)),
                 ..ExpectedResult::default()
             },
             lacks: never_ready
                 .or(beside)
                 .or(needs.as_ref().map(|remedy| remedy.id.clone())),
             elsewhere: Vec::new(),
-            log: warnings(outcome),
+            log: first_warnings(outcome),
             notes: impact.notes,
             prerequisite: impact.prerequisite,
             first_losses,
@@ -169,7 +174,7 @@ impl Simulator<'_> {
         })
     }
 
-    /// Returns the input files without the skipped ones that this startup also leaves alone.
+    /// Returns the input files to search for losses. A file is left out only if it is in `skipped` and this startup does not affect it.
     fn files_to_examine(&self, started: &RecoveryResult) -> Result<Store, ReadError> {
         match self.broker.advisor().filter(|_| !self.skipped.is_empty()) {
             Some(advisor) => {
@@ -183,7 +188,7 @@ impl Simulator<'_> {
         }
     }
 
-    /// Counts the rows that a startup loses and that no replica sends again. Returns `None` if the broker does not start.
+    /// Counts the messages that a startup loses and that no replica sends again. Returns `None` if the broker does not start.
     pub fn permanently_lost(
         &self,
         started: &RecoveryResult,
@@ -203,8 +208,8 @@ impl Simulator<'_> {
         .permanently_lost())
     }
 
-    /// Crashes the broker after `started`, the startup of `plan`, and recovers again.
-    pub fn next_crash(
+    /// Simulates a crash directly after `started`, the startup under `plan`, and returns what the second recovery truncates and loses.
+    pub fn simulate_second_crash(
         &mut self,
         plan: &Plan,
         started: &RecoveryResult,
@@ -240,7 +245,7 @@ pub(super) fn without_files<'p>(
 }
 
 /// Sums the sizes of the log files that are present in `store`.
-fn log_bytes(outcome: &Outcome, store: &Store) -> u64 {
+fn total_log_bytes(outcome: &Outcome, store: &Store) -> u64 {
     let logs = outcome
         .files
         .iter()
@@ -250,7 +255,7 @@ fn log_bytes(outcome: &Outcome, store: &Store) -> u64 {
 }
 
 /// Returns the first warnings and errors in the broker's log, one of each kind.
-fn warnings(outcome: &Outcome) -> Vec<LogLine> {
+fn first_warnings(outcome: &Outcome) -> Vec<LogLine> {
     const MAX_WARNINGS: usize = 8;
     let lines = outcome.trace.steps.iter().flat_map(|step| &step.log);
     let mut warnings: Vec<LogLine> = Vec::new();

@@ -50,7 +50,8 @@ pub trait Host: 'static {
     fn now(&self) -> i64;
     /// Returns the memory that this program uses, in bytes.
     fn memory(&self) -> f64;
-    /// Returns true if the host calls [`RequestHandler::verify_slice`] between requests. Only such a host gets provisional results.
+    /// Returns true if the host calls [`RequestHandler::verify_slice`] between requests. Only then may the handler send a provisional
+    /// result, which assumes that the unused space of the files is zeros.
     fn has_idle_time(&self) -> bool {
         false
     }
@@ -60,9 +61,9 @@ pub trait Host: 'static {
 pub struct RequestHandler<H: Host> {
     host: Rc<H>,
     open: Option<StoreSession>,
-    /// The parts of another worker's outcome that have arrived, until [`Request::Learn`] completes them.
+    /// The chunks of another worker's recovery result that have arrived so far. [`Request::Learn`] signals that they are complete.
     received_outcome: Option<Outcome>,
-    /// The known zero ranges, from another worker or from the store that was open before an edit.
+    /// The offsets at which each file's trailing zeros start, as found by another worker or for the store that was open before an edit.
     zero_tails: Option<Box<ZeroTails>>,
 }
 
@@ -98,7 +99,7 @@ impl<H: Host> RequestHandler<H> {
                 self.open = None;
                 self.zero_tails = None;
             }
-            // The host keeps the files.
+            // The host itself stores the added files, so there is nothing to do here.
             Request::Add { .. } => {}
             Request::Recover { asked } => {
                 let has_idle_time = self.host.has_idle_time();
@@ -144,12 +145,12 @@ impl<H: Host> RequestHandler<H> {
         if let (Some(open), Some(tails)) = (&self.open, &self.zero_tails)
             && brokers::finds_same_files(&open.options, &tails.asked)
         {
-            open.cache.adopt(&tails.starts);
+            open.cache.adopt_zero_tails(&tails.starts);
         }
     }
 
     fn answer_question(&mut self, id: u32, question: Question) -> Result<(), String> {
-        // An exported file cannot be revised later, so it must not be based on a provisional result.
+        // An exported file cannot be corrected later, so first verify that the unused space of the files really is zeros.
         if matches!(
             question,
             Question::Json
@@ -199,11 +200,11 @@ impl<H: Host> RequestHandler<H> {
                     salvage::compare_input(self.host.dropped()?, &request, &mut report_progress);
                 (Answer::Replicas(comparison.map(Box::new)), None)
             }
-            of_the_store => {
+            store_question => {
                 let now = self.host.now();
                 let mut file = None;
                 let open = self.current_store()?;
-                let answer = open.answer(of_the_store, now, &mut file, &mut report_progress)?;
+                let answer = open.answer(store_question, now, &mut file, &mut report_progress)?;
                 (answer.shortened(), file)
             }
         };
@@ -247,10 +248,10 @@ impl<H: Host> RequestHandler<H> {
             let edited =
                 edit::apply(&opened.store, &request.edits).map_err(|error| error.to_string())?;
             let left = lab::apply_actions(&edited, request, &request.actions)
-                .map_err(|untried| untried.to_string())?;
+                .map_err(|error| error.to_string())?;
             let store = left.store;
             let mut findings = opened.findings;
-            // A report is read without the page, so the findings must say that the store was edited.
+            // A report is read without the web page, so its findings must say that the store was edited.
             let files = plans::changed_files(&request.edits).len();
             let changed = [("changed-copy", files), ("lab-copy", request.actions.len())];
             let changed = changed.into_iter().filter(|(_, n)| *n > 0);
@@ -302,7 +303,7 @@ impl<H: Host> RequestHandler<H> {
                 recovered: None,
                 is_counted: false,
                 lost: Ok(LossTable::default()),
-                lists: BrowseState::default(),
+                browse_state: BrowseState::default(),
             });
             self.adopt_zero_tails();
         }
@@ -341,7 +342,7 @@ impl<H: Host> RequestHandler<H> {
                 StageName::Shutdown => {}
             }
         }
-        open.lists = BrowseState::new(outcome, &request);
+        open.browse_state = BrowseState::new(outcome, &request);
         open.assessments.clear();
         let is_small = outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
         open.outcome = Some(outcome.clone());

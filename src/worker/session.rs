@@ -56,18 +56,18 @@ pub struct StoreSession {
     /// Whether the losses have been counted in the entire log.
     pub is_counted: bool,
     pub lost: Result<LossTable, ReadError>,
-    pub lists: BrowseState,
+    pub browse_state: BrowseState,
     pub cache: Cache,
-    /// Present while the result is provisional.
+    /// The progress of reading the space that was assumed to be zeros. It is present only while the result is provisional.
     pub verification: Option<Verification>,
-    /// The cached assessments of the startup, each with the scope that it was made for.
+    /// The cached assessments (repair plans and losses) of the store, each with the scope that it was computed for.
     pub assessments: Vec<(AssessmentScope, Rc<Assessment>)>,
 }
 
-/// Retention depends on the clock, so an older assessment is made again.
+/// How long a cached assessment stays valid. It expires because the files that retention deletes depend on the current time.
 const ASSESSMENT_LIFETIME_MS: u64 = 10 * 60 * 1000;
 
-/// The number of sub-steps to record for a run of messages. More than one per pixel would be of no use.
+/// The number of per-message positions to record for playing back one step. More than one per pixel of the timeline would be of no use.
 const MAX_SUB_STEPS: u32 = 1000;
 /// The number of topics in the summary above the table of lost messages.
 const MAX_LOST_TOPICS: usize = 50;
@@ -76,9 +76,10 @@ impl StoreSession {
     /// Adopts the outcome of a recovery that another worker ran.
     pub fn adopt_outcome(&mut self, outcome: Outcome, request: &RecoveryOptions) {
         let with_conf = request.with_config(self.conf.as_ref());
-        // With the same options this is a fuller copy of the same outcome, so the cached search and startup stay valid.
+        // If the options are unchanged, `outcome` is only a more detailed copy of the current one, so the cached search and recovery stay
+        // valid.
         if self.outcome.is_none() || self.options != with_conf {
-            self.lists = BrowseState::new(&outcome, request);
+            self.browse_state = BrowseState::new(&outcome, request);
             self.options = with_conf;
             self.recovered = None;
             self.assessments.clear();
@@ -127,7 +128,7 @@ impl StoreSession {
         (losses, sentence)
     }
 
-    /// Returns the assessment of the open store. All questions with the same scope share one.
+    /// Returns the repair plans and losses of the open store. The result is cached, and shared by all questions with the same scope.
     fn assessment(
         &mut self,
         scope: AssessmentScope,
@@ -158,7 +159,7 @@ impl StoreSession {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Vec<Plan>, String> {
         let plans = self.assessment(scope, progress)?.plans.clone();
-        plans.map_err(|untried| untried.to_string())
+        plans.map_err(|error| error.to_string())
     }
 
     /// Returns the data for a report or a capsule. `request` may add a startup time to the options of the open store.
@@ -184,7 +185,7 @@ impl StoreSession {
             &assessment,
             progress,
         );
-        let mut evidence = evidence.map_err(|untried| untried.to_string())?;
+        let mut evidence = evidence.map_err(|error| error.to_string())?;
         if !request.is_unmodified() {
             let started = self.cached_recovery(progress)?;
             recount_against_original(&mut evidence, &self.baseline, &started, request, progress)
@@ -377,7 +378,7 @@ impl StoreSession {
                 let started = self.cached_recovery(progress)?;
                 let remedies =
                     what_if::plans::available_repairs(&self.store, &started, &self.options);
-                Answer::Remedies(remedies.map_err(|untried| untried.to_string()))
+                Answer::Remedies(remedies.map_err(|error| error.to_string()))
             }
             Question::Script {
                 plan,
@@ -419,7 +420,7 @@ impl StoreSession {
             }
             Question::Messages(selection) => {
                 let mut lines = F::default();
-                let summary = self.export(&selection, &mut lines, progress);
+                let summary = self.export_messages(&selection, &mut lines, progress);
                 *file = summary.is_ok().then_some(lines);
                 Answer::Messages(summary.map(|summary| (String::new(), summary)))
             }
@@ -428,21 +429,21 @@ impl StoreSession {
                 let packed = self.export_capsule(false, None, now, &mut zip, progress);
                 Answer::Link(packed.map(|_| BASE64_URL_SAFE_NO_PAD.encode(zip)))
             }
-            of_a_list => {
-                // A snapshot that the startup never reached has no files.
+            browse_question => {
+                // If the startup failed before it reached the requested stage, browse an empty store.
                 let none = Store::default();
-                let store = match of_a_list.snapshot() {
+                let store = match browse_question.snapshot() {
                     Snapshot::Before => &self.store,
                     Snapshot::AfterLoad => self.after_load.as_ref().unwrap_or(&none),
                     Snapshot::AfterReput => self.after_reput.as_ref().unwrap_or(&none),
                     Snapshot::Missing => &none,
                 };
-                self.lists.answer(store, of_a_list)?
+                self.browse_state.answer(store, browse_question)?
             }
         })
     }
 
-    /// Runs a query on the table of losses, and gives it a way to read the log again.
+    /// Runs a query on the table of losses. The query gets a callback that reads the log again, for rows that the table has not buffered.
     fn query_losses<T>(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -481,7 +482,7 @@ impl StoreSession {
     }
 
     /// Writes the selected messages as JSON Lines. They are read from the files as they were before any edit.
-    fn export(
+    fn export_messages(
         &mut self,
         selection: &ExportSelection,
         lines: &mut impl Write,

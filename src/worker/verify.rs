@@ -6,7 +6,8 @@ use crate::protocol::{Response, ZeroTails};
 
 /// The smallest store that gets a provisional result. A smaller one is read completely without a noticeable delay.
 pub(super) const MIN_STORE_BYTES: u64 = 128 << 20;
-/// A question waits for at most one slice. Shorter slices would spend too much time on starting streams.
+/// How much is verified between two requests. A question waits for at most one slice. Shorter slices would spend too much time on opening
+/// the browser's read streams.
 const SLICE_BYTES: u64 = 128 << 20;
 
 /// The progress of a verification.
@@ -32,7 +33,7 @@ impl<H: Host> RequestHandler<H> {
             return Ok(());
         };
         let bytes = open.cache.unverified_bytes().min(SLICE_BYTES);
-        verification.found_data |= !open.cache.verify(bytes);
+        verification.found_data |= !open.cache.verify_zero_tails(bytes);
         verification.bytes = verification.bytes.saturating_add(bytes);
         if open.cache.unverified_bytes() > 0 {
             open.verification = Some(verification);
@@ -58,7 +59,7 @@ impl<H: Host> RequestHandler<H> {
         Ok(())
     }
 
-    /// Marks the result as provisional, if it depends on space that has not been read.
+    /// Tells the page that the result is provisional, and how far verification has got, if any space is still only assumed to be zeros.
     pub(super) fn report_verification(&mut self) {
         let Some(open) = &mut self.open else { return };
         let unverified = open.cache.unverified_bytes();
@@ -69,7 +70,7 @@ impl<H: Host> RequestHandler<H> {
         }
     }
 
-    /// Lets the page's other workers skip the unused space too.
+    /// Sends the offsets at which each file's trailing zeros start, so that the page's other workers need not read that space.
     pub(super) fn share_zero_tails(&self) {
         let Some(open) = self.open.as_ref().filter(|_| self.host.has_idle_time()) else {
             return;

@@ -10,7 +10,7 @@ use std::ops::Range;
 
 /// Counts every loss that is added, and buffers as many as fit around a requested range of rows.
 pub struct LossBuffer {
-    /// The rows that are buffered even if they exceed the capacity. Half of the capacity is for the rows before them.
+    /// The rows that are buffered even if they exceed the capacity. Up to half of the capacity is used for the rows before them.
     requested: Range<u64>,
     capacity: usize,
     /// The completed blocks, compressed with LZ4.
@@ -26,12 +26,12 @@ struct RowBlock {
     bytes: Vec<u8>,
 }
 
-/// The uncompressed size of a block. It holds a few hundred rows, which decode well within one frame.
+/// The uncompressed size of a block. It holds a few hundred rows, which decode in much less than one frame of the page's rendering.
 const BLOCK_BYTES: usize = 48 << 10;
 
 impl LossBuffer {
     /// Creates an empty buffer for the `requested` rows, with a capacity of `capacity` bytes.
-    pub fn around(requested: Range<u64>, capacity: usize) -> Self {
+    pub fn around_rows(requested: Range<u64>, capacity: usize) -> Self {
         Self {
             requested,
             capacity,
@@ -115,7 +115,8 @@ fn decode_block(mut next: u64, bytes: Vec<u8>) -> impl Iterator<Item = (u64, Los
     })
 }
 
-/// The positional encoding of a [`Loss`], without the field names and optional members of its JSON.
+/// A compact encoding of a [`Loss`], in which fields are identified by position. Unlike the JSON, it has no field names and omits no
+/// fields.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Loss")]
 struct CompactLoss {
@@ -137,7 +138,7 @@ struct CompactLoss {
     uniq_key: Option<String>,
     physical_offset: Option<i64>,
     size: Option<u64>,
-    /// A location omits only its last field, so its own encoding works positionally.
+    /// `Location` needs no compact form: only its last field can be omitted, which does not shift the positions of the others.
     place: Option<Location>,
 }
 

@@ -97,7 +97,7 @@ pub struct EntryRun {
     /// The file offset of the first entry. Each further entry starts `step` bytes later.
     pub start: u64,
     pub step: u64,
-    /// The number of the first entry in the list.
+    /// The entry number of the run's first entry, such as its queue offset.
     pub first: i64,
     pub count: u64,
 }
@@ -111,7 +111,7 @@ pub struct EntryRow {
     pub fields: FieldTree,
     /// The message that the entry points to.
     pub target: Option<TargetMessage>,
-    /// Explains an entry that points to nothing, such as filler or one that was never written.
+    /// Explains why the entry points to no message, for example because it is padding or was never written.
     pub note: Option<Explanation>,
     pub wrong: Option<Explanation>,
 }

@@ -1,4 +1,4 @@
-//! What recovery does to the log, in the form that the rows need.
+//! The effect of recovery on the log, reduced to what the browsing tables need to mark each row as kept or truncated.
 
 use crate::recovery::Outcome;
 use crate::recovery::replay::map::LaneKind;

@@ -31,35 +31,35 @@ struct Ieee;
 impl Polynomial for Ieee {
     const REVERSED: u32 = 0xedb8_8320;
     const DISTANCES: [usize; 7] = [37, 49, 60, 62, 75, 80, 109];
-    const TABLES: &'static [[u32; 256]; 16] = &tables(Self::REVERSED);
+    const TABLES: &'static [[u32; 256]; 16] = &build_tables(Self::REVERSED);
 }
 
 struct Castagnoli;
 impl Polynomial for Castagnoli {
     const REVERSED: u32 = 0x82f6_3b78;
     const DISTANCES: [usize; 7] = [47, 51, 55, 85, 90, 100, 104];
-    const TABLES: &'static [[u32; 256]; 16] = &tables(Self::REVERSED);
+    const TABLES: &'static [[u32; 256]; 16] = &build_tables(Self::REVERSED);
 }
 
 /// Computes CRC-32, as used by zip, gzip and `java.util.zip.CRC32`.
 pub fn crc32(bytes: &[u8]) -> u32 {
-    fold::<Ieee>(bytes)
+    crc_by_folding::<Ieee>(bytes)
 }
 
 /// Computes CRC-32C, as used by iSCSI, ext4 and `java.util.zip.CRC32C`.
 pub fn crc32c(bytes: &[u8]) -> u32 {
-    fold::<Castagnoli>(bytes)
+    crc_by_folding::<Castagnoli>(bytes)
 }
 
 /// The maximum folding distance, in words.
-const REACH: usize = 7;
+const MAX_DISTANCE_WORDS: usize = 7;
 
-fn fold<P: Polynomial>(bytes: &[u8]) -> u32 {
+fn crc_by_folding<P: Polynomial>(bytes: &[u8]) -> u32 {
     let (words, rest) = bytes.as_chunks::<16>();
-    let Some(([first, front @ ..], last)) = words.split_last_chunk::<REACH>() else {
-        return !by_table::<P>(!0, bytes);
+    let Some(([first, front @ ..], last)) = words.split_last_chunk::<MAX_DISTANCE_WORDS>() else {
+        return !crc_by_table::<P>(!0, bytes);
     };
-    let mut folded = FoldedWords([Word::ZERO; REACH]);
+    let mut folded = FoldedWords([Word::ZERO; MAX_DISTANCE_WORDS]);
     // The CRC register starts with all ones.
     folded.push(Word::from_bytes(first) ^ Word::from_bytes(&0xffff_ffff_u128.to_le_bytes()));
     for word in front {
@@ -70,11 +70,11 @@ fn fold<P: Polynomial>(bytes: &[u8]) -> u32 {
         *word = (Word::from_bytes(word) ^ folded.contribution_to_next::<P>()).bytes();
         folded.push(Word::ZERO);
     }
-    !by_table::<P>(by_table::<P>(0, left.as_flattened()), rest)
+    !crc_by_table::<P>(crc_by_table::<P>(0, left.as_flattened()), rest)
 }
 
 /// The most recently folded words, the newest first.
-struct FoldedWords([Word; REACH]);
+struct FoldedWords([Word; MAX_DISTANCE_WORDS]);
 
 impl FoldedWords {
     #[inline(always)]
@@ -83,7 +83,7 @@ impl FoldedWords {
         self.0 = [word, a, b, c, d, e, f];
     }
 
-    /// Returns the value that the folded words contribute to the next word.
+    /// Returns the value that must be XORed into the next word of the message, to account for the words that were already folded.
     #[inline(always)]
     fn contribution_to_next<P: Polynomial>(&self) -> Word {
         let [a, b, c, d, e, f, g] = P::DISTANCES;
@@ -101,20 +101,20 @@ impl FoldedWords {
     }
 }
 
-fn by_table<P: Polynomial>(start: u32, bytes: &[u8]) -> u32 {
+fn crc_by_table<P: Polynomial>(start: u32, bytes: &[u8]) -> u32 {
     let (long, rest) = bytes.as_chunks::<16>();
     let (short, rest) = rest.as_chunks::<4>();
-    let remainder = long.iter().fold(start, round::<P, 16>);
-    let remainder = short.iter().fold(remainder, round::<P, 4>);
+    let remainder = long.iter().fold(start, table_round::<P, 16>);
+    let remainder = short.iter().fold(remainder, table_round::<P, 4>);
     rest.iter().fold(remainder, |remainder, byte| {
         let [low, ..] = remainder.to_le_bytes();
         (remainder >> 8) ^ P::TABLES[0][usize::from(low ^ byte)]
     })
 }
 
-/// Advances the remainder by `N` bytes. Each byte is looked up in the table for its distance from the end of the round.
+/// Advances the CRC remainder by `N` bytes. Each byte is looked up in the table that matches its distance from the end of the `N` bytes.
 #[inline(always)]
-fn round<P: Polynomial, const N: usize>(remainder: u32, bytes: &[u8; N]) -> u32 {
+fn table_round<P: Polynomial, const N: usize>(remainder: u32, bytes: &[u8; N]) -> u32 {
     let of = |at: usize, byte: u8| P::TABLES[N - 1 - at][usize::from(byte)];
     // Only the first four bytes depend on the previous round, so the other lookups can run in parallel with it.
     let others = (4..N).fold(0, |sum, at| sum ^ of(at, bytes[at]));
@@ -122,7 +122,7 @@ fn round<P: Polynomial, const N: usize>(remainder: u32, bytes: &[u8; N]) -> u32 
     others ^ of(0, a) ^ of(1, b) ^ of(2, c) ^ of(3, d)
 }
 
-const fn tables(reversed: u32) -> [[u32; 256]; 16] {
+const fn build_tables(reversed: u32) -> [[u32; 256]; 16] {
     let mut tables = [[0; 256]; 16];
     let mut byte = 0;
     while byte < 256 {
@@ -181,8 +181,8 @@ mod tests {
         let message = message();
         for len in (0..1500).chain([4096, 65_536, 70_000]) {
             let bytes = &message[..len];
-            let by_table = !by_table::<Castagnoli>(!0, bytes);
-            assert_eq!(crc32c(bytes), by_table, "{len} bytes");
+            let expected = !crc_by_table::<Castagnoli>(!0, bytes);
+            assert_eq!(crc32c(bytes), expected, "{len} bytes");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Facts: the named values of a step, a finding or a row, which fill the slots of its text.
+//! Facts: the named arguments of a step, a finding or a table row, which fill the placeholders in its message template.
 //!
 //! The type of a fact says whether it is user data. Redaction is therefore decided where a fact is created, and never by its name.
 //!
@@ -12,7 +12,7 @@
 //! Text that is known at compile time is safe. Any other text counts as user data unless it is explicitly marked as safe, so a mistake
 //! redacts too much rather than too little. A non-static `&str` does not convert to a fact; pass a `String`.
 //!
-//! The slot in the text decides how a value is formatted (as bytes, a time or hex); see [`crate::language::sentence`].
+//! The placeholder in the template decides how a value is formatted (as bytes, a time or hex); see [`crate::language::sentence`].
 
 use super::reserved_names;
 use crate::store::StorePath;
@@ -20,10 +20,10 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::borrow::Cow;
 use std::fmt;
 
-/// A small ordered map of facts by name.
+/// The arguments of a message template, as a small ordered map by name.
 pub type Facts = litemap::LiteMap<Cow<'static, str>, Fact>;
 
-/// One value for a text, tagged for redaction.
+/// One argument of a message template. The variant says whether it is user data, which a redacted report hides.
 #[derive(Clone, Debug)]
 pub enum Fact {
     Int(i64),
@@ -40,7 +40,7 @@ pub enum NameKind {
     /// A file or folder of the store.
     Path,
     Topic,
-    /// `TopicA/0`
+    /// A queue label, such as `TopicA/0`.
     Queue,
     /// A consumer group.
     Group,
@@ -141,7 +141,7 @@ impl fmt::Display for Fact {
     }
 }
 
-/// Compares only the values, so that a fact equals its copy that has lost its tag in JSON.
+/// Compares only the values and not the redaction tags, so that a fact equals itself after a round trip through JSON, which drops the tag.
 impl PartialEq for Fact {
     fn eq(&self, other: &Self) -> bool {
         self.value() == other.value()
@@ -150,7 +150,7 @@ impl PartialEq for Fact {
 
 impl Eq for Fact {}
 
-/// Human-readable formats get a plain number or string. Binary formats keep the tag.
+/// Human-readable formats such as JSON get a plain number or string. Binary formats also keep the redaction tag.
 impl Serialize for Fact {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         if !to.is_human_readable() {
@@ -163,7 +163,7 @@ impl Serialize for Fact {
     }
 }
 
-/// JSON has no tags, so every fact that is read from it counts as user data.
+/// JSON does not store the redaction tag, so every fact that is read from JSON is treated as user data.
 impl<'de> Deserialize<'de> for Fact {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         if !from.is_human_readable() {
@@ -196,7 +196,7 @@ impl de::Visitor<'_> for UntaggedVisitor {
     }
 }
 
-/// The tagged encoding of a fact, which capsules use.
+/// The binary encoding of a fact, which keeps its redaction tag. Capsules (saved analyses) use it.
 #[derive(Serialize, Deserialize)]
 enum TaggedFact<'f> {
     Int(i64),

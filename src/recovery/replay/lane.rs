@@ -1,4 +1,4 @@
-//! The lanes of the store map: one for the log, one for each queue and one for each index file.
+//! The lanes (rows) of the store map, the diagram of a store: one for the log, one for each queue and one for each index file.
 
 use serde::{Deserialize, Serialize};
 

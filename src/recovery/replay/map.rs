@@ -1,4 +1,5 @@
-//! The store map: files and lanes along the log's offset axis, at any step of a recovery.
+//! The store map: the model of a diagram that shows the log, the queues and the index files along the log's offsets, at any step of a
+//! recovery.
 //!
 //! Views get the state at a step only from [`StoreMap::at`], which replays the trace. A diagram therefore shows exactly what the steps did.
 
@@ -31,7 +32,7 @@ pub struct StoreMap {
     pub files: Vec<MapFile>,
     /// Samples of log offset and store time in offset order, for the time axis.
     pub clock: Vec<(i64, i64)>,
-    /// The ranges after the new end of the log that contain data. The ledger counts them as truncated.
+    /// The ranges after the recovered end of the log that still contain data. They are reported as truncated bytes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dirty: Vec<(i64, i64)>,
 }
@@ -60,7 +61,7 @@ pub struct FileState {
     pub created: bool,
 }
 
-/// A range of log offsets that a lane's entries cover, and what recovery did to those entries.
+/// A range of log offsets that the entries of a queue or an index file point to, and what recovery did to those entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LaneRange {
     pub from: i64,
@@ -69,7 +70,7 @@ pub struct LaneRange {
     pub how: LaneMove,
 }
 
-/// The state of a lane at some step.
+/// The state of a lane (the log, a queue or an index file) after some step of the recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LaneState {
     pub lane: Lane,
@@ -80,7 +81,7 @@ pub struct LaneState {
     pub stretches: Vec<LaneRange>,
 }
 
-/// The numbers of rebuilt and truncated entries in all lanes of one kind.
+/// The numbers of rebuilt and truncated entries, summed over all queues or over all index files.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct EntrySums {
     pub rebuilt: i64,
@@ -140,7 +141,7 @@ impl StoreMap {
 }
 
 impl LaneState {
-    fn unread(lane: &Lane) -> Self {
+    fn not_yet_read(lane: &Lane) -> Self {
         Self {
             lane: lane.clone(),
             end: LaneEnd::EMPTY,
@@ -163,7 +164,7 @@ impl MapState {
             created: false,
         }));
         let lanes = map.lanes.iter().skip(self.lanes.len());
-        self.lanes.extend(lanes.map(LaneState::unread));
+        self.lanes.extend(lanes.map(LaneState::not_yet_read));
     }
 
     /// Returns the kind of the lane that a file belongs to.
@@ -228,7 +229,7 @@ impl MapState {
             }
             Change::NewLane { lane } => self.lanes.push_back_mut(LaneState {
                 known: true,
-                ..LaneState::unread(lane)
+                ..LaneState::not_yet_read(lane)
             }),
             Change::Lane {
                 lane,
@@ -252,9 +253,9 @@ impl MapState {
 impl LaneState {
     fn move_end(&mut self, from: LaneEnd, to: LaneEnd, how: LaneMove, sums: &mut EntrySums) {
         let entries = to.entries.saturating_sub(from.entries);
-        // The first rebuild starts at its first message, and a later one continues from the current end.
-        let goes_on = how == LaneMove::Rebuilt && self.rebuilt > 0;
-        let from = if goes_on { self.end } else { from };
+        // The range of a lane's first rebuild starts at the first rebuilt message. A later rebuild continues from the lane's current end.
+        let continues_rebuild = how == LaneMove::Rebuilt && self.rebuilt > 0;
+        let from = if continues_rebuild { self.end } else { from };
         match how {
             LaneMove::Read => {}
             LaneMove::Rebuilt => {
@@ -279,7 +280,7 @@ impl LaneState {
         } else {
             (to.log_offset, from.log_offset)
         };
-        if goes_on
+        if continues_rebuild
             && let Some(last) = self.stretches.last_mut()
             && (last.how, last.to) == (how, low)
         {

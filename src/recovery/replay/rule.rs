@@ -15,7 +15,7 @@ pub struct Rule {
     pub source: &'static str,
     pub phase: Phase,
     pub kind: StepKind,
-    /// The first release line with this rule. `until` is the last one, or `None` if the newest release still has it.
+    /// The first release line (such as `4.9`) with this rule. `until` is the last one, or `None` if the newest release still has the rule.
     pub since: &'static str,
     pub until: Option<&'static str>,
     /// Present if the broker's developers consider this behaviour a bug.
@@ -45,7 +45,8 @@ impl Rule {
     }
 }
 
-/// A rule as an outcome cites it: its source method and releases. With it, the JSON can be read without the decision table.
+/// The details of a rule that are copied into a recovery result, such as its source method and releases, so that the JSON output is
+/// self-contained.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RuleCitation {
     pub source: Cow<'static, str>,

@@ -2,7 +2,7 @@
 
 use rpds::{RedBlackTreeMap, Vector};
 
-/// A verified or filler range of log offsets.
+/// A range of log offsets that the broker has scanned. It holds either valid messages or end-of-file padding (`filler`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogRange {
     pub from: i64,
@@ -25,7 +25,7 @@ impl LogRange {
 pub struct ScannedRanges {
     /// Non-overlapping ranges, keyed by their end offset.
     ranges: RedBlackTreeMap<i64, LogRange>,
-    /// The contiguous scans, in the order in which they happened.
+    /// The start and end offset of each uninterrupted scan, in the order in which the scans happened.
     scans: Vector<(i64, i64)>,
     /// The number of bytes that passed every check.
     pub verified: i64,

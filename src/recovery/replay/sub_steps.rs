@@ -19,7 +19,7 @@ pub struct SubStepRange {
     pub to: i64,
 }
 
-/// A step that covers a run of messages.
+/// The log range and the number of messages of a recovery step that covers many consecutive messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RunOfMessages {
     pub stretch: SubStepRange,
@@ -49,9 +49,10 @@ impl RunOfMessages {
 pub struct SubStep {
     /// The log offset at which the message ends.
     pub log_offset: i64,
-    /// The number of messages of the run up to here.
+    /// The number of messages from the start of the run up to and including this sub-step.
     pub messages: u64,
-    /// The number of steps recorded so far. Some rules that fire during a run are steps of their own.
+    /// The number of full recovery steps up to this sub-step. It can grow within a run, because some rules are recorded as steps of their
+    /// own.
     pub steps: u32,
     /// The changes since the previous sub-step or since the last step, whichever is later.
     pub changes: Vec<Change>,
@@ -78,7 +79,8 @@ impl SubSteps {
         let steps = self.moments.get(moment).map_or(0, |moment| moment.steps);
         let mut now = after_step(steps);
         for moment in self.moments.iter().take(moment.saturating_add(1)) {
-            // A step inside the run already includes the earlier changes, except the verified ranges, which only the run's last step has.
+            // The state after a full step already includes the changes of earlier sub-steps, except their verified ranges, which only the
+            // last step of the run records. So only those ranges are applied for earlier sub-steps.
             let is_in_step = moment.steps < steps;
             let is_read = |change: &&Change| matches!(change, Change::Verified { .. });
             for change in moment
@@ -146,8 +148,8 @@ impl SubStepRecorder {
         is_wanted
     }
 
-    /// Records that a lane now ends at `now`, and returns its end at the previous sub-step if it has moved. `before` is its end at the
-    /// last step.
+    /// Records that a lane (a queue or an index file) now ends at `now`. Returns its end at the previous sub-step, or `None` if it has not
+    /// moved. `before` is its end after the last full step.
     pub fn moved(&mut self, lane: usize, before: LaneEnd, now: LaneEnd) -> Option<LaneEnd> {
         let previous = self.lanes.insert(lane, now).unwrap_or(before);
         (previous != now).then_some(previous)

@@ -80,7 +80,7 @@ impl Location {
 pub struct Mark(pub Cow<'static, str>);
 
 impl Mark {
-    /// Creates a mark with the broker's name for it.
+    /// Creates a mark from the broker's name for an offset or a timestamp, such as `processOffset`.
     pub const fn new(name: &'static str) -> Self {
         Self(Cow::Borrowed(name))
     }
@@ -91,8 +91,8 @@ impl Mark {
     }
 }
 
-/// The end of a lane: its number of entries, and the log offset at which its last message ends. For an index file, it is the offset at
-/// which that message starts. The offset is -1 for an empty lane.
+/// The end of a lane (a queue or an index file): its number of entries, and the log offset at which its last message ends. For an index
+/// file, it is the offset at which that message starts. The offset is -1 for an empty lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LaneEnd {
@@ -107,11 +107,11 @@ impl LaneEnd {
     };
 }
 
-/// Why a lane's end moved.
+/// The reason why the end of a lane (a queue or an index file) moved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum LaneMove {
-    /// The entries were read from the file and trusted.
+    /// The broker read the entries from the file and accepted them.
     Read,
     /// Entries were truncated.
     Cut,
@@ -150,7 +150,7 @@ pub enum Change {
         to: i64,
         messages: u64,
     },
-    /// The broker treats this range of the log as filler.
+    /// The broker treats this range of the log as padding that holds no messages.
     Filler {
         from: i64,
         to: i64,
@@ -229,7 +229,7 @@ pub struct Step {
     pub place: Option<Location>,
     #[serde(default, skip_serializing_if = "Facts::is_empty")]
     pub facts: Facts,
-    /// The number of occurrences that are folded into this step.
+    /// How many times the rule fired for this step. It is more than 1 only if the rule fired too often to record a step for each time.
     #[serde(default = "default_count", skip_serializing_if = "is_one")]
     pub count: u64,
     /// The rules that fired within a run of messages, with their counts.
@@ -284,8 +284,8 @@ impl Trace {
     }
 }
 
-/// The number of steps that are recorded per rule. Later ones are counted in the rule's last step, and their log lines are discarded.
-/// It is large enough for one step per queue file.
+/// The maximum number of steps that are recorded per rule. Further firings are counted in the rule's last step, and their log lines are
+/// discarded. The limit is large enough for one step per queue file.
 const STEPS_PER_RULE: u32 = 20_000;
 
 /// Collects steps while a recovery runs.
@@ -308,7 +308,7 @@ impl TraceRecorder {
         self.step_with_log(rule, place, facts, changes, Vec::new(), Vec::new());
     }
 
-    /// Like [`Self::step`], with the tally of a run of messages and the broker's log lines.
+    /// Like [`Self::step`], but also records how often each rule fired within a run of messages (`tally`), and the broker's log lines.
     pub fn step_with_log(
         &mut self,
         rule: &'static Rule,

@@ -1,4 +1,4 @@
-//! The one thing to do with a store. Every command, the page and the report take it from [`AdvisedAction::of`].
+//! The single recommended action for a store. Every command, the web page and the report get it from [`AdvisedAction::of`].
 
 use serde::{Deserialize, Serialize};
 
@@ -6,9 +6,10 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum AdvisedAction {
-    /// Start the broker as it is. Nothing is lost, nothing here can save it, or other replicas send it again.
+    /// Start the broker without repairs, because nothing will be lost, no repair can save the lost messages, or other replicas will send
+    /// them again.
     Start,
-    /// Carry out the first plan on a copy before starting.
+    /// Apply the best repair plan to a copy of the store before starting.
     Repair,
     /// Get files from a replica or a backup before starting.
     Restore,
@@ -18,11 +19,11 @@ pub enum AdvisedAction {
     Unknown,
 }
 
-/// The `advice` member of the JSON.
+/// The recommended action and its explanation, as the `advice` member of the JSON output.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Advice {
     pub action: AdvisedAction,
-    /// In English, for readers of the JSON.
+    /// The advice as an English sentence, for users who read the JSON output.
     pub sentence: String,
 }
 

@@ -5,18 +5,18 @@ use super::outcome::{EndKind, Outcome};
 use super::plan::Plan;
 use crate::recovery::edit::Edit;
 
-/// Why an action is advised. It selects the wording.
+/// The reason for the recommended action. It determines which text explains the advice.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum AdviceReason<'p> {
     /// The files could not be read, or are not a store.
     NoResult,
     /// A part of the store is missing or is not simulated.
     Limited,
-    /// The plans or their side effects are not known, as in an older capsule.
+    /// The repair plans or their side effects were not computed, as in a capsule (a saved analysis) from an older version.
     NotAssessed,
     /// The broker does not become ready, and no plan changes that.
     DoesNotStart,
-    /// This plan is the best one. It may be to start the store as it is.
+    /// This plan is the best one. It may have no repairs, which means starting the store unchanged.
     Follow(&'p Plan),
 }
 

@@ -19,7 +19,7 @@ pub struct CheckReport {
     /// The number of messages that a startup will lose, if they were counted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub losses: Option<LossCount>,
-    /// What to do. `None` until the store has been assessed.
+    /// The recommended action. It is `None` until the repair plans for the store have been evaluated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advice: Option<Advice>,
     /// The findings, the most severe first.
@@ -64,7 +64,8 @@ impl CheckReport {
         }
     }
 
-    /// Returns the result for a store that could not be listed completely. It has no findings, because a missing file might explain them.
+    /// Returns the result for a store that could not be listed completely. It has no findings, because an unlisted file could cause false
+    /// ones.
     pub fn incomplete(broker: &BrokerUsed, unread: ReadError) -> Self {
         Self::new(broker, CheckTotals::default(), Vec::new(), Some(unread))
     }

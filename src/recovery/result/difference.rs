@@ -90,7 +90,8 @@ impl OutcomeDifference {
     }
 }
 
-/// The value of a mark that a release does not maintain. A mark that only one side maintains is not a difference.
+/// The value of a mark (a named offset or timestamp) that a release does not maintain. If only one side maintains a mark, it does not count
+/// as a difference.
 pub const UNUSED_MARK: i64 = -1;
 
 /// Returns the differences between two verdicts. The list is empty if they are the same.
@@ -185,7 +186,7 @@ fn hazard_costs(outcome: &Outcome) -> BTreeMap<&String, HazardCost> {
     costs
 }
 
-/// Returns the parts of the ledger with their JSON names.
+/// Returns each category of log bytes (kept, truncated, unread and so on) with its name in the JSON output.
 fn ledger_parts(ledger: &Ledger) -> [(&'static str, Amount); 7] {
     [
         ("kept", ledger.kept),

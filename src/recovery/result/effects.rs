@@ -22,7 +22,7 @@ pub struct Effects {
     pub offsets_shifted: u64,
     /// Messages in the broker's internal queues that get another offset. Other records and files refer to them by offset.
     pub internal_offsets_shifted: u64,
-    /// Filler messages that consumers can receive in place of destroyed ones.
+    /// Filler messages, which a repair wrote over destroyed ones, that consumers can receive.
     pub fillers: u64,
     /// Log files that retention deletes unless its settings are changed.
     pub deleted_by_retention: u64,
@@ -49,6 +49,6 @@ pub(crate) enum Replication {
     Follower,
     /// Other replicas exist, but they copy from this node and send nothing back.
     Source,
-    /// Neither the files nor the settings say.
+    /// Neither the files nor the settings show whether the log has other replicas.
     Unknown,
 }

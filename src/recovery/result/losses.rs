@@ -1,4 +1,4 @@
-//! Lost messages: those that consumers will not receive as they were stored. Every reported loss count is a count of these rows.
+//! Lost messages: those that consumers will not receive as they were stored. Every reported loss count is a sum over [`Loss`] rows.
 //!
 //! Each broker finds them by comparing the input files with the result of its recovery.
 
@@ -19,13 +19,14 @@ pub struct Loss {
     pub evidence: LossEvidence,
     /// The message is intact in the input files, so it can be saved.
     pub readable: bool,
-    /// The row is the broker's own bookkeeping. `kind` says the same, but existing consumers of the JSON read this member.
+    /// True if the lost record is the broker's own bookkeeping. This duplicates `kind`, and is kept for programs that read it from the
+    /// JSON.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub internal: bool,
-    /// `None` only in rows from a capsule that was made before rows had a kind.
+    /// What the lost record means to applications. It is `None` only in capsules (saved analyses) from versions without this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<LossKind>,
-    /// Whether every group with a committed offset on this queue has passed the message. `None` if no group is known.
+    /// Whether every group with a committed offset on this queue has already consumed the message. `None` if no group is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub consumed: Option<bool>,
     /// This node loses the message, and fetches it again from another replica after startup.
@@ -97,7 +98,8 @@ impl Loss {
             .map_or(!self.internal, |kind| kind == LossKind::User)
     }
 
-    /// Sets `consumed` from the lowest committed offset on the queue. A run of rows that this offset divides becomes two.
+    /// Sets `consumed` from the lowest committed offset on the queue, and passes the row to `visit`. If that offset is inside the run of
+    /// messages, the run is split into a consumed and an unconsumed row.
     pub(crate) fn split_at_committed(self, committed: Option<i64>, visit: &mut dyn FnMut(Self)) {
         let Some(committed) = committed else {
             return visit(self);
@@ -121,7 +123,8 @@ impl Loss {
         }
     }
 
-    /// Keeps this row in `firsts` if it is the first of its fate. A row with a known position, then a user message, is preferred.
+    /// Updates `firsts`, which holds one example loss per [`LossFate`]. This loss replaces an earlier example only if it is more useful: a
+    /// known position counts most, and then being a user message.
     pub(crate) fn keep_if_first(&self, firsts: &mut Vec<Self>) {
         let rank = |loss: &Self| {
             let is_located = loss.place.is_some() || loss.physical_offset.is_some();
@@ -216,7 +219,7 @@ impl Slot {
 pub enum LossKind {
     /// An application sent it and expects delivery. Pending delayed messages and undecided transactions are included.
     User,
-    /// The broker's own bookkeeping, or the broker's extra copy of a user message that survives or is counted in another row.
+    /// The broker's own bookkeeping, or an internal copy of a user message whose original survives or is already counted as lost.
     Internal,
     /// Its transaction was aborted, so no application expects it.
     Aborted,
@@ -279,7 +282,7 @@ impl LossFate {
     }
 }
 
-/// What shows that a lost message existed, from the most certain to the least.
+/// The evidence that a lost message existed, ordered from the most certain to the least.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum LossEvidence {
@@ -338,7 +341,7 @@ pub struct LossCount {
     /// The part of `refetched` that is not a user message.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub refetched_other: u64,
-    /// Truncated bytes that hold no intact message. They are a loss even where no row can name what they were.
+    /// The number of truncated bytes that hold no intact message. They count as a loss even if no lost message can be identified in them.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub torn_bytes: u64,
 }

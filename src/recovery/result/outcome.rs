@@ -46,16 +46,17 @@ pub struct Outcome {
     /// The rules that the steps cite.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub rules: BTreeMap<RuleId, RuleCitation>,
-    /// If this startup skips validation: the alternative sets of files whose removal would make the broker validate, the smallest first.
+    /// If this startup skips validating the log: sets of files, the smallest first. Deleting any one set would make the broker validate the
+    /// log.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub spared: Vec<Vec<StorePath>>,
     /// If the version was inferred from the files: the other possible versions, and how their results differ.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub candidates: Vec<AlternativeReleases>,
-    /// With `--state`: the broker's state after each stage, under the names of the real brokers' dumps.
+    /// The broker's in-memory state after each stage, if `--state` was given. The keys match those in the state dumps of the real brokers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<StateTree>,
-    /// What to do. `None` until the store has been assessed.
+    /// The recommended action. It is `None` until the repair plans for the store have been evaluated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advice: Option<Advice>,
     /// The loss counts, or `None` if they were not counted or the broker does not start. This is the last member because the page
@@ -114,7 +115,7 @@ impl Outcome {
         Arc::make_mut(&mut self.files)
     }
 
-    /// Returns true if the store has so many files that further startups are simulated only on request.
+    /// Returns true if the store has so many files that further simulations, such as under other versions, are too slow to run by default.
     pub fn has_many_files(&self) -> bool {
         self.files.len() > MANY_FILES
     }
@@ -138,7 +139,7 @@ impl Outcome {
     }
 }
 
-/// A group of other releases that the files also allow, with their result.
+/// Other broker releases that could have written the files and that recover identically, with the result under those releases.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct AlternativeReleases {
@@ -146,7 +147,7 @@ pub struct AlternativeReleases {
     pub releases: Vec<String>,
     /// How the startup ends under these releases.
     pub end: StartupEnd,
-    /// How their verdict differs, with this outcome on the left. It is empty if the verdict is the same.
+    /// How the result under these releases (the right side) differs from the main result (the left side). It is empty if they are the same.
     pub differs: Vec<VerdictPart>,
 }
 
@@ -299,18 +300,18 @@ pub enum EndKind {
 #[serde(rename_all = "camelCase")]
 pub struct StartupEnd {
     pub kind: EndKind,
-    /// The rule that decided it, or `None` for a successful startup.
+    /// The rule that made the startup fail or hang, or `None` for a successful startup.
     pub rule: Option<RuleId>,
     #[serde(default, skip_serializing_if = "Facts::is_empty")]
     pub facts: Facts,
-    /// The headline in English, for readers of the JSON.
+    /// A one-sentence summary in English, for users who read the JSON output.
     #[serde(default)]
     pub sentence: String,
     /// `load()` returned true, and the broker hangs later in its startup.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub after_load: bool,
-    /// The broker refuses to start because of something other than its log, and `rule` is the id of that finding. The rest of the outcome
-    /// describes the startup after that has been fixed.
+    /// True if the broker refuses to start because of something other than its message log, such as an invalid setting. `rule` is then the
+    /// id of that finding, and the rest of the outcome describes the startup after the problem has been fixed.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub beside: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -331,7 +332,7 @@ impl StartupEnd {
         }
     }
 
-    /// Returns an end without a verdict. The text `end.<id>` gives the reason.
+    /// Returns the end of a startup whose result cannot be predicted. The text with the key `end.<id>` gives the reason.
     pub fn without_verdict(id: &'static str) -> Self {
         Self {
             kind: EndKind::Unreadable,
@@ -340,7 +341,8 @@ impl StartupEnd {
         }
     }
 
-    /// Returns a refusal that is caused by a finding outside the log; see [`StartupEnd::beside`].
+    /// Returns a refusal to start that is caused by something other than the message log, such as an invalid setting; see
+    /// [`StartupEnd::beside`].
     pub fn refused_by(finding: &Finding) -> Self {
         Self {
             kind: EndKind::Refused,
@@ -378,7 +380,7 @@ pub struct Ledger {
     pub kept: Amount,
     pub cut_readable: Amount,
     pub cut_unreadable: Amount,
-    /// Filler that the broker wrote on purpose.
+    /// Padding that the broker wrote on purpose, such as at the end of a commit log file.
     pub blank: Amount,
     /// Preallocated space that was never written.
     pub unwritten: Amount,
@@ -493,13 +495,13 @@ pub enum VerdictPart {
         left_rule: Option<RuleId>,
         right_rule: Option<RuleId>,
     },
-    /// The final value of a mark.
+    /// The value of a named offset or timestamp after recovery, such as `processOffset`.
     Mark {
         mark: Mark,
         left: Option<i64>,
         right: Option<i64>,
     },
-    /// A part of the ledger, under its JSON name.
+    /// One category of log bytes, such as those kept or truncated. `part` is its name in the JSON output.
     Ledger {
         part: String,
         left: Amount,
@@ -510,7 +512,7 @@ pub enum VerdictPart {
         left: u64,
         right: u64,
     },
-    /// A hazard, identified by its finding. A side without the hazard is `None`.
+    /// A hazard (harm that startup does silently), identified by the id of its finding. A side without the hazard is `None`.
     Hazard {
         hazard: String,
         left: Option<HazardCost>,
@@ -526,7 +528,7 @@ pub struct HazardCost {
 }
 
 impl LossCount {
-    /// Returns the count for a startup before any row is added.
+    /// Returns the initial loss count for a startup: it has the truncated bytes that hold no intact message, and no lost messages yet.
     pub(crate) fn of_startup(outcome: &Outcome) -> Self {
         Self {
             torn_bytes: outcome.ledger.cut_unreadable.bytes,

@@ -18,7 +18,8 @@ pub enum AbsenceCause {
 }
 
 impl AbsenceCause {
-    /// Returns the finding that the verdict depends on older files in `folder`. It is only a note if the store may well be complete.
+    /// Returns the finding that the predicted result depends on older files that are absent from `folder`. It is a warning if the store is
+    /// certainly a partial copy, and only informational otherwise.
     pub fn limit(self, folder: &StorePath) -> Finding {
         let (id, severity) = match self {
             Self::NotCleanedUp => (COPY, Severity::Warning),
@@ -29,7 +30,7 @@ impl AbsenceCause {
     }
 }
 
-/// Returns the outcome's finding from [`AbsenceCause::limit`], if it has one.
+/// Returns the outcome's finding that older log files are absent (see [`AbsenceCause::limit`]), if it has one.
 pub fn partial_log_finding(outcome: &Outcome) -> Option<&Finding> {
     outcome
         .limits()

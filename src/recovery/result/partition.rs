@@ -75,7 +75,7 @@ pub struct PartitionFate {
     pub indexes_rebuilt: u64,
     pub segments: BeforeAfter,
     pub log_start: BeforeAfter,
-    /// The value in the checkpoint file, and that value limited to the recovered log.
+    /// The high watermark. Before recovery it is the value in the checkpoint file, and afterwards that value clamped to the recovered log.
     pub high_watermark: BeforeAfter,
     pub recovery_point: BeforeAfter,
     /// The log end offset. Before recovery, it is the offset after the last valid batch in the input files.

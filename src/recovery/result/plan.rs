@@ -40,7 +40,8 @@ pub struct Plan {
     /// What is still wrong after the broker has loaded the store: the id of a repair that is still needed, or [`NEVER_READY`]. The text
     /// `lacks.<id>` describes the consequence.
     pub lacks: Option<String>,
-    /// The other possible versions under which the plan loses more, each with its loss count, or `None` if the broker does not start.
+    /// The other possible broker versions under which the plan loses more messages. Each has its loss count, or `None` if that version does
+    /// not start.
     pub elsewhere: Vec<(String, Option<u64>)>,
     /// The first warnings and errors that the broker will log.
     pub log: Vec<LogLine>,
@@ -52,27 +53,29 @@ pub struct Plan {
     /// Settings that keep retention from deleting files soon after startup.
     #[serde(default)]
     pub retention: Vec<(String, String)>,
-    /// Every setting that must point into the copy, with its path below the copy.
+    /// Every path setting that must be changed to point into the repaired copy, with its path relative to the copy's root.
     #[serde(default)]
     pub paths: Vec<(String, StorePath)>,
-    /// The first lost row of each fate, which locates the cause. Only the plan without repairs has them.
+    /// One example of each way in which messages are lost, to show where the cause is. Only the plan without repairs has these rows.
     #[serde(default)]
     pub first_losses: Vec<Loss>,
-    /// What the files show of truncations by earlier startups. Only the plan without repairs has these findings.
+    /// The findings about truncations that earlier startups made. Only the plan without repairs has them.
     #[serde(default)]
     pub history: Vec<Finding>,
 }
 
-/// Something that the operator should do and that no edit of a copy can do.
+/// A manual action that the operator should take, because editing a copy of the store cannot replace it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Prerequisite {
-    /// [`AdvisedAction::Start`] if it does not have to delay the startup.
+    /// The recommended action that follows from the prerequisite. It is [`AdvisedAction::Start`] if the broker may be started before the
+    /// action is taken.
     pub action: AdvisedAction,
     pub finding: Finding,
 }
 
 impl Prerequisite {
-    /// Returns the first row of `table` for which one of `findings` is a warning or an error.
+    /// Returns the most urgent prerequisite. `table` maps finding ids to actions in order of priority, and the first id that occurs in
+    /// `findings` as a warning or an error wins.
     pub(crate) fn first<'f>(
         table: &[(&str, AdvisedAction)],
         findings: impl Iterator<Item = &'f Finding> + Clone,
@@ -143,7 +146,8 @@ pub struct ExpectedResult {
     pub lost_by_crash: u64,
     /// The number of lost messages that are too damaged for any plan to save.
     pub destroyed: u64,
-    /// `None` if they were not worked out: the plan needs a backup, or it comes from an older capsule.
+    /// The side effects on applications. `None` if they were not computed, because the plan needs a backup or comes from an older capsule
+    /// (a saved analysis).
     #[serde(default)]
     pub effects: Option<Effects>,
     /// Bytes of older log files that were not searched for damage, because startup leaves them as they are.
@@ -152,7 +156,7 @@ pub struct ExpectedResult {
 }
 
 impl ExpectedResult {
-    /// Returns the number of user messages that applications will not receive, once other replicas have sent what they can.
+    /// Returns the number of user messages that applications will not receive, excluding those that another replica sends again.
     pub fn user_lost(&self) -> Option<u64> {
         let hidden = self.effects.map_or(0, |effects| effects.committed_hidden);
         let lost = |losses: LossCount| losses.user().saturating_sub(losses.user_refetched());
@@ -160,7 +164,7 @@ impl ExpectedResult {
             .map(|losses| lost(losses).saturating_add(hidden))
     }
 
-    /// Returns the number of lost rows of any kind that no other replica sends again.
+    /// Returns the number of lost messages, including internal and aborted ones, that no other replica sends again.
     pub(crate) fn permanently_lost(&self) -> Option<u64> {
         self.losses
             .map(|losses| losses.lost().saturating_sub(losses.refetched))

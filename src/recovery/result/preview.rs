@@ -13,11 +13,12 @@ use std::collections::HashSet;
 /// What is known about a startup before the log is scanned.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Preview {
-    /// The first and the last decision so far. The first says how the broker stopped.
+    /// The first and the last step so far in which the broker makes a choice or refuses to start. The first one says whether the shutdown
+    /// was clean.
     pub steps: Vec<Step>,
     /// The maximum number of log bytes that recovery reads, or `None` if that is not known yet.
     pub reads: Option<u64>,
-    /// The broker already refuses to start, and the last step says why.
+    /// True if the broker refuses to start before it scans the log. The last step then says why.
     pub is_refused: bool,
 }
 

@@ -49,7 +49,7 @@ pub struct ServerLogCheck {
 const MAX_LINES_PER_KIND: u64 = 300;
 
 impl ServerLogCheck {
-    fn add(&mut self, line: &str, says: LineMatch) {
+    fn record_line(&mut self, line: &str, says: LineMatch) {
         let count = match says {
             LineMatch::Same { .. } => &mut self.same,
             LineMatch::Other { .. } | LineMatch::Alone => &mut self.others,
@@ -67,8 +67,8 @@ impl ServerLogCheck {
 struct ExpectedLine<'o> {
     step: u32,
     line: &'o LogLine,
-    is_met: bool,
-    /// The number of further lines in the series of `line` that have not been matched yet.
+    is_matched: bool,
+    /// How many more repeats of `line` may still be matched. The simulation counts repeated lines without keeping their text.
     more: u64,
 }
 
@@ -84,15 +84,15 @@ pub fn compare_server_log(
     let mut first = None;
     for (step, line) in expected {
         first.get_or_insert(line);
-        let alike = by_key
+        let same_template = by_key
             .entry(template::template_key(&line.text))
             .or_default();
-        let is_met = false;
+        let is_matched = false;
         let more = line.more;
-        alike.push(ExpectedLine {
+        same_template.push(ExpectedLine {
             step,
             line,
-            is_met,
+            is_matched,
             more,
         });
     }
@@ -107,32 +107,32 @@ pub fn compare_server_log(
     };
     let begin = lines.iter().rposition(begins);
     let mut result = ServerLogCheck::default();
-    // An unexpected line counts only if a matched one follows, because the broker also prints such lines after its startup.
+    // Report an unexpected line only if a matched line follows it. Otherwise it may have been logged after the startup had finished.
     let mut unexpected = Vec::new();
     for (no, (line, parsed)) in lines.iter().enumerate() {
         let says = parsed.message.as_str();
         let is_of_start = begin.is_some_and(|begin| no >= begin) || begin.is_none();
-        let alike = by_key
+        let same_template = by_key
             .get_mut(&template::template_key(says))
             .filter(|_| is_of_start);
-        match alike.and_then(|alike| match_expected(alike, says)) {
+        match same_template.and_then(|same_template| match_expected(same_template, says)) {
             Some(LineMatch::Alone) => unexpected.push((line, parsed)),
             Some(says) => {
                 unexpected
                     .drain(..)
-                    .for_each(|(line, _)| result.add(line, LineMatch::Alone));
-                result.add(line, says);
+                    .for_each(|(line, _)| result.record_line(line, LineMatch::Alone));
+                result.record_line(line, says);
             }
             None => {
                 if let Some(says) = match_history(patterns, parsed) {
-                    result.add(line, says);
+                    result.record_line(line, says);
                 }
             }
         }
     }
     for (line, parsed) in unexpected {
         if let Some(says) = match_history(patterns, parsed) {
-            result.add(line, says);
+            result.record_line(line, says);
         }
     }
     result.lines.sort_by_key(|result| match result.says {
@@ -144,43 +144,43 @@ pub fn compare_server_log(
 }
 
 /// Matches a line against the expected lines that start with the same words.
-fn match_expected(alike: &mut [ExpectedLine<'_>], says: &str) -> Option<LineMatch> {
+fn match_expected(same_template: &mut [ExpectedLine<'_>], says: &str) -> Option<LineMatch> {
     let find = |may| {
-        let mut alike = alike.iter();
-        alike.position(|expected| {
-            let is_free = !expected.is_met || expected.line.more > 0;
+        let mut same_template = same_template.iter();
+        same_template.position(|expected| {
+            let is_free = !expected.is_matched || expected.line.more > 0;
             is_free && template::line_matches(&expected.line.text, says, may)
         })
     };
     let same = find(Tolerance::Exact);
     if let Some(expected) = same
         .or_else(|| find(Tolerance::Values))
-        .and_then(|at| alike.get_mut(at))
+        .and_then(|at| same_template.get_mut(at))
     {
-        expected.is_met = true;
+        expected.is_matched = true;
         let step = expected.step;
-        // Only the first lines of a series are kept, so different numbers are not a mismatch.
+        // The simulation keeps only the first few repeats of a line, so for a repeated line different numbers are not a mismatch.
         if same.is_some() || expected.line.more > 0 {
             return Some(LineMatch::Same { step });
         }
         let expected = expected.line.text.clone();
         return Some(LineMatch::Other { step, expected });
     }
-    // Only the first lines of a series are kept, so its later ones name other files.
+    // The simulation keeps only the first few repeats of a line. Accept further repeats, which name other files, up to the counted number.
     let is_of_series = |expected: &&mut ExpectedLine<'_>| {
-        expected.is_met
+        expected.is_matched
             && expected.more > 0
             && template::line_matches(&expected.line.text, says, Tolerance::Subject)
     };
-    if let Some(expected) = alike.iter_mut().find(is_of_series) {
+    if let Some(expected) = same_template.iter_mut().find(is_of_series) {
         expected.more = expected.more.saturating_sub(1);
         return Some(LineMatch::Same {
             step: expected.step,
         });
     }
-    let mut alike = alike.iter();
-    let is_known =
-        alike.any(|expected| template::line_matches(&expected.line.text, says, Tolerance::Subject));
+    let mut same_template = same_template.iter();
+    let is_known = same_template
+        .any(|expected| template::line_matches(&expected.line.text, says, Tolerance::Subject));
     is_known.then_some(LineMatch::Alone)
 }
 
@@ -188,7 +188,7 @@ fn match_expected(alike: &mut [ExpectedLine<'_>], says: &str) -> Option<LineMatc
 fn match_history(patterns: &[HistoryPattern], line: &ParsedLine) -> Option<LineMatch> {
     patterns.iter().find_map(|pattern| {
         let mut facts = template::extract_values(pattern.wording, &line.message)?;
-        // A periodic task also logs a count of zero, which is not an event.
+        // The broker's periodic tasks also log when they affected nothing. A count of zero is therefore not an event.
         if facts.get("count").and_then(Fact::as_number) == Some(0) {
             return None;
         }

@@ -25,13 +25,13 @@ pub(super) struct ParsedLine {
 pub(super) fn parse(line: &str) -> ParsedLine {
     let line = without_colours(line);
     let line = line.trim_start_matches('\u{feff}').trim();
-    from_json(line).unwrap_or_else(|| {
+    parse_json_line(line).unwrap_or_else(|| {
         let (header, message) = match split_at_level(line) {
-            Some((header, rest)) => (header, without_class(without_thread(rest))),
+            Some((header, rest)) => (header, strip_class_suffix(strip_thread_prefix(rest))),
             None => line.split_once(" - ").unwrap_or(("", line)),
         };
         ParsedLine {
-            time: time_in(header).to_owned(),
+            time: extract_time(header).to_owned(),
             message: message.trim().replace('\\', "/"),
         }
     })
@@ -44,20 +44,20 @@ fn without_colours(line: &str) -> String {
     first.into_iter().chain(rest).collect()
 }
 
-fn from_json(line: &str) -> Option<ParsedLine> {
+fn parse_json_line(line: &str) -> Option<ParsedLine> {
     let start = line.find("{\"").filter(|_| line.ends_with('}'))?;
     let (prefix, json) = line.split_at_checked(start)?;
-    // After a level, the JSON is part of an ordinary message.
+    // If a log level precedes the JSON, this is a plain-text line whose message contains JSON.
     if split_at_level(prefix).is_some() {
         return None;
     }
     let object: Value = serde_json::from_str(json).ok()?;
     let member = |names: &[&str]| names.iter().find_map(|name| object.get(name)?.as_str());
-    // A collector's member holds a complete line, and a layout's member only the message. Both can be parsed.
+    // The member holds a complete log line if a log collector wrote the JSON, and only the message if the logger did. `parse` handles both.
     let mut parsed = parse(member(&["message", "msg", "log", "MESSAGE"])?);
     if parsed.time.is_empty() {
         let time = member(&["@timestamp", "timestamp", "time"]);
-        time_in(time.unwrap_or(prefix)).clone_into(&mut parsed.time);
+        extract_time(time.unwrap_or(prefix)).clone_into(&mut parsed.time);
     }
     Some(parsed)
 }
@@ -75,8 +75,9 @@ fn split_at_level(line: &str) -> Option<(&str, &str)> {
     None
 }
 
-/// Removes a thread and a class before a dash. A dash after more words than those is part of the message.
-fn without_thread(rest: &str) -> &str {
+/// Removes a leading `thread - ` or `[thread] class - `. If more than two words precede the dash, the dash is part of the message and
+/// stays.
+fn strip_thread_prefix(rest: &str) -> &str {
     let is_header = |header: &str| {
         let after_thread = header.rsplit_once(']').map_or(header, |(_, after)| after);
         after_thread.split_whitespace().count() <= 2
@@ -91,7 +92,7 @@ fn without_thread(rest: &str) -> &str {
 }
 
 /// Removes `(class)` or `(class) [thread]` from the end.
-fn without_class(message: &str) -> &str {
+fn strip_class_suffix(message: &str) -> &str {
     let thread = message
         .rsplit_once(") [")
         .filter(|_| message.ends_with(']'));
@@ -105,8 +106,8 @@ fn without_class(message: &str) -> &str {
     }
 }
 
-/// Returns the last date and time in a header. An earlier one is the collector's.
-fn time_in(header: &str) -> &str {
+/// Returns the last date and time in a line's header. If there are several, the earlier ones were added by a log collector.
+fn extract_time(header: &str) -> &str {
     let is_date = |bytes: &[u8]| {
         let fits =
             |(byte, form): (&u8, &u8)| byte == form || *form == b'0' && byte.is_ascii_digit();

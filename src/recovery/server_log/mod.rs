@@ -136,7 +136,8 @@ pub fn fill_template(text: &str, values: &Facts) -> (String, Vec<NameInText>) {
     (filled, names)
 }
 
-/// Returns the values in each line of a log that has one of the wordings, with the line's time as `time`.
+/// Yields the placeholder values of each line in `log` that matches one of the templates in `wordings`, with the line's time under the key
+/// `time`.
 ///
 /// Only the lines that contain `marker` are parsed, because a log can have millions.
 pub(crate) fn matching_lines(

@@ -5,11 +5,11 @@ use crate::recovery::replay::fact::{Fact, Facts};
 /// What may differ between an expected line and an actual one.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Tolerance {
-    /// Only the store's directory, and numbers that depend on the machine.
+    /// Only the store's directory and machine-dependent numbers may differ.
     Exact,
-    /// Also standalone numbers, such as offsets, lengths and counts.
+    /// Standalone numbers, such as offsets, lengths and counts, may differ too.
     Values,
-    /// Also numbers inside names, so the line may concern another file or queue.
+    /// Numbers inside names may differ too, so the line may concern another file or queue.
     Subject,
 }
 

@@ -1,6 +1,6 @@
 //! Chooses the broker version to simulate, from the options or from the files, and maps it to a set of rules.
 //!
-//! Each broker defines its own rule sets, and the signs in the files that reveal a version.
+//! Each broker defines its own rule sets, and the features of the files that reveal a version.
 
 use crate::facts;
 use crate::recovery::replay::rule::{Rule, VersionNumber, first_version_of, is_between};
@@ -49,7 +49,7 @@ pub struct RuleSetVersions {
     pub name: &'static str,
     /// The first version with these rules, according to the broker's source.
     pub begins: &'static str,
-    /// Other versions of the real broker that behaved identically, on the same cases and on freshly generated ones.
+    /// The other versions that were tested as real brokers and behaved identically, on the same test cases and on newly generated ones.
     pub also: &'static [&'static str],
 }
 
@@ -97,7 +97,7 @@ impl<'c> ActiveRules<'c> {
 pub struct Release<K> {
     /// The version, such as `4.9.3`.
     pub asked: String,
-    /// How it was chosen: `asked` by the user, `narrowed` from the files, or `assumed`.
+    /// How the version was chosen: `asked` by the user, `narrowed` (inferred) from the files, or `assumed` if the files give no hint.
     pub found: &'static str,
     pub known: K,
 }
@@ -162,7 +162,8 @@ impl<K: ReleaseRuleSet> Release<K> {
         })
     }
 
-    /// Returns true if the version is `release` or later. It compares the broker's actual version, not the version whose rules are simulated.
+    /// Returns true if the version is `release` or later. It compares the broker's actual version, not the version whose rules are
+    /// simulated.
     pub fn is_since(&self, release: &str) -> bool {
         parse_version(&self.asked, K::MOST_PARTS) >= parse_version(release, K::MOST_PARTS)
     }
@@ -208,14 +209,15 @@ pub struct DetectedVersion<K> {
     pub release: Release<K>,
     /// The possible releases, oldest first.
     pub candidates: Vec<K>,
-    /// The earliest possible release line. If it is older than the oldest candidate, it uses an older rule set.
+    /// The earliest release line that could have written the files. It may be older than the oldest candidate, and then uses an older rule
+    /// set.
     since: Option<&'static str>,
-    /// One finding for each sign that excluded a release.
+    /// One finding for each feature of the files that excluded a release.
     pub findings: Vec<Finding>,
 }
 
 impl<K: ReleaseRuleSet> DetectedVersion<K> {
-    /// Determines the releases that are consistent with the signs.
+    /// Determines the releases that are consistent with the version hints found in the files.
     pub fn from_hints(mut signs: Vec<VersionHint>) -> Self {
         // Lower bounds come first, because a feature that is present is better evidence than one that is absent.
         signs.sort_by_key(|sign| matches!(sign.bound, VersionBound::Until(_)));
@@ -227,7 +229,8 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
                 VersionBound::Until(line) => is_between(known.number(), "0", Some(line)),
             };
             let left: Vec<K> = candidates.iter().copied().filter(fits).collect();
-            // Skip a sign that adds nothing or contradicts a more reliable one. Files from before an upgrade can cause that.
+            // Skip a hint that excludes no release, or that contradicts a more reliable hint. Files written before an upgrade can
+            // contradict newer ones.
             if left.is_empty() || left.len() == candidates.len() {
                 continue;
             }
@@ -277,9 +280,9 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
 /// Release names, oldest first, grouped by identical recovery behaviour.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReleaseGroups {
-    /// The releases that the files allow.
+    /// The releases that could have written the files.
     pub allowed: Vec<Vec<&'static str>>,
-    /// The allowed releases and all later ones, because the operator may upgrade before starting.
+    /// The releases that could have written the files and all later ones, because the operator may upgrade before starting.
     pub onward: Vec<Vec<&'static str>>,
 }
 

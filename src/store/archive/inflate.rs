@@ -1,8 +1,8 @@
 //! Random access to deflated data: a .gz file, or an entry of a .zip file.
 //!
-//! Deflate can only be decoded forwards. The output is therefore divided into spans, and a read decodes from the nearest earlier span for
-//! which a decoder state was saved. [`SeekIndex`] limits the saved states for the entire archive, so they are further apart in a larger one.
-//! Stores contain many spans of zeros, and each of those is decoded only once.
+//! Deflate can only be decoded forwards. The output is therefore divided into spans of 2 MiB, and a read decodes from the nearest earlier
+//! span for which a decoder state was saved. [`SeekIndex`] limits the number of saved states per archive, so the states are further apart
+//! in a larger archive. Stores contain many spans of zeros, and each of those is decoded only once.
 
 use super::sequential::BufferedReader;
 use super::{ArchiveDamage, past_end_error, read_by_blocks};
@@ -39,39 +39,39 @@ type SpanKey = (u64, usize);
 
 /// The saved decoder states and cached spans that all deflated files of one archive share.
 pub(super) struct SeekIndex {
-    packed: BufferedReader,
-    files: Cell<u64>,
-    /// The saved decoder states, one at the start of every `every`-th span.
-    starts: RefCell<BTreeMap<SpanKey, Rc<Decoder>>>,
-    every: Cell<usize>,
-    running: RefCell<Vec<(SpanKey, Decoder)>>,
-    kept: RefCell<Vec<(SpanKey, DecodedSpan)>>,
+    compressed: BufferedReader,
+    file_count: Cell<u64>,
+    /// The saved decoder states, one for each span whose number is a multiple of `save_interval`.
+    saved_decoders: RefCell<BTreeMap<SpanKey, Rc<Decoder>>>,
+    save_interval: Cell<usize>,
+    parked_decoders: RefCell<Vec<(SpanKey, Decoder)>>,
+    cached_spans: RefCell<Vec<(SpanKey, DecodedSpan)>>,
 }
 
 impl SeekIndex {
     /// Creates an empty index for an archive.
     pub fn new(archive: Rc<dyn ReadAt>) -> Rc<Self> {
         Rc::new(Self {
-            packed: BufferedReader::new(archive),
-            files: Cell::new(0),
-            starts: RefCell::default(),
-            every: Cell::new(1),
-            running: RefCell::default(),
-            kept: RefCell::default(),
+            compressed: BufferedReader::new(archive),
+            file_count: Cell::new(0),
+            saved_decoders: RefCell::default(),
+            save_interval: Cell::new(1),
+            parked_decoders: RefCell::default(),
+            cached_spans: RefCell::default(),
         })
     }
 
-    /// Returns the nearest decoder at or before a span, with the number of the span that it is at.
+    /// Returns the nearest saved or parked decoder at or before a span, with the number of the span that the decoder will decode next.
     fn nearest_decoder(&self, (file, number): SpanKey) -> Option<(usize, Decoder)> {
-        let starts = self.starts.borrow();
-        let start = starts.range((file, 0)..=(file, number)).next_back();
-        let mut running = self.running.borrow_mut();
+        let saved_decoders = self.saved_decoders.borrow();
+        let start = saved_decoders.range((file, 0)..=(file, number)).next_back();
+        let mut parked_decoders = self.parked_decoders.borrow_mut();
         let is_nearer = |((of, at), _): &(SpanKey, Decoder)| {
             *of == file && *at <= number && start.is_none_or(|((_, start), _)| start <= at)
         };
-        match running.iter().position(is_nearer) {
+        match parked_decoders.iter().position(is_nearer) {
             Some(at) => {
-                let ((_, at), decoder) = running.remove(at);
+                let ((_, at), decoder) = parked_decoders.remove(at);
                 Some((at, decoder))
             }
             None => start.map(|((_, at), decoder)| (*at, Decoder::clone(decoder))),
@@ -80,39 +80,45 @@ impl SeekIndex {
 
     /// Saves the decoder state at the start of a span. If that exceeds the limit, every second state is discarded.
     fn save_decoder(&self, key: SpanKey, decoder: &Decoder) {
-        let mut starts = self.starts.borrow_mut();
-        let is_one = |every: usize, number: usize| number > 0 && number.is_multiple_of(every);
-        if !is_one(self.every.get(), key.1) || starts.contains_key(&key) {
+        let mut saved_decoders = self.saved_decoders.borrow_mut();
+        let is_saved_span = |save_interval: usize, number: usize| {
+            number > 0 && number.is_multiple_of(save_interval)
+        };
+        if !is_saved_span(self.save_interval.get(), key.1) || saved_decoders.contains_key(&key) {
             return;
         }
-        starts.insert(key, Rc::new(decoder.clone()));
-        while starts.len() > MAX_SAVED_DECODERS {
-            let every = self.every.get().saturating_mul(2);
-            self.every.set(every);
-            starts.retain(|(_, number), _| is_one(every, *number));
+        saved_decoders.insert(key, Rc::new(decoder.clone()));
+        while saved_decoders.len() > MAX_SAVED_DECODERS {
+            let save_interval = self.save_interval.get().saturating_mul(2);
+            self.save_interval.set(save_interval);
+            saved_decoders.retain(|(_, number), _| is_saved_span(save_interval, *number));
         }
     }
 
     /// Keeps a decoder at the end of a read, so that the next read can resume from it.
     fn park_decoder(&self, key: SpanKey, decoder: Decoder) {
         push_bounded(
-            &mut self.running.borrow_mut(),
+            &mut self.parked_decoders.borrow_mut(),
             MAX_PARKED_DECODERS,
             (key, decoder),
         );
     }
 
     fn cached_span(&self, key: SpanKey) -> Option<DecodedSpan> {
-        let mut kept = self.kept.borrow_mut();
-        let at = kept.iter().rposition(|(of, _)| *of == key)?;
-        let found = kept.remove(at);
+        let mut cached_spans = self.cached_spans.borrow_mut();
+        let at = cached_spans.iter().rposition(|(of, _)| *of == key)?;
+        let found = cached_spans.remove(at);
         let span = found.1.clone();
-        kept.push(found);
+        cached_spans.push(found);
         Some(span)
     }
 
     fn cache_span(&self, key: SpanKey, span: DecodedSpan) {
-        push_bounded(&mut self.kept.borrow_mut(), MAX_CACHED_SPANS, (key, span));
+        push_bounded(
+            &mut self.cached_spans.borrow_mut(),
+            MAX_CACHED_SPANS,
+            (key, span),
+        );
     }
 }
 
@@ -141,11 +147,11 @@ const ZEROS: DecodedSpan = DecodedSpan {
 
 /// A deflated file that is decoded on demand.
 pub(super) struct DeflatedFile {
-    packed: Range<u64>,
-    wrap: DeflateContainer,
+    compressed: Range<u64>,
+    container: DeflateContainer,
     size: u64,
     number: u64,
-    points: Rc<SeekIndex>,
+    seek_index: Rc<SeekIndex>,
     /// Marks the complete spans that contain only zeros.
     zeros: RefCell<Vec<bool>>,
 }
@@ -155,30 +161,30 @@ pub(super) fn gunzip(
     source: Rc<dyn ReadAt>,
     progress: &mut dyn FnMut(u64, u64),
 ) -> Result<(DeflatedFile, Option<ArchiveDamage>), ReadError> {
-    let packed = 0..source.size();
-    let points = SeekIndex::new(source);
-    let mut file = DeflatedFile::new(packed, DeflateContainer::Gzip, u64::MAX, points);
+    let compressed = 0..source.size();
+    let seek_index = SeekIndex::new(source);
+    let mut file = DeflatedFile::new(compressed, DeflateContainer::Gzip, u64::MAX, seek_index);
     let (size, damage) = file.decode_to_end(progress)?;
     file.size = size;
     Ok((file, damage))
 }
 
 impl DeflatedFile {
-    /// Creates a file of `size` bytes from the compressed range `packed` of the archive.
+    /// Creates a file of `size` bytes from the byte range `compressed` of the archive.
     pub fn new(
-        packed: Range<u64>,
-        wrap: DeflateContainer,
+        compressed: Range<u64>,
+        container: DeflateContainer,
         size: u64,
-        points: Rc<SeekIndex>,
+        seek_index: Rc<SeekIndex>,
     ) -> Self {
-        let number = points.files.get();
-        points.files.set(number.saturating_add(1));
+        let number = seek_index.file_count.get();
+        seek_index.file_count.set(number.saturating_add(1));
         Self {
-            packed,
-            wrap,
+            compressed,
+            container,
             size,
             number,
-            points,
+            seek_index,
             zeros: RefCell::default(),
         }
     }
@@ -192,7 +198,10 @@ impl DeflatedFile {
         for number in 0.. {
             let span = self.span(number)?;
             size = size.saturating_add(u64_of(span.len));
-            progress(self.points.packed.buffer_offset(), self.packed.end);
+            progress(
+                self.seek_index.compressed.buffer_offset(),
+                self.compressed.end,
+            );
             if span.len < SPAN_BYTES || span.damage.is_some() {
                 return Ok((size, span.damage));
             }
@@ -206,18 +215,22 @@ impl DeflatedFile {
             return Ok(ZEROS);
         }
         let key = |number: usize| (self.number, number);
-        if let Some(span) = self.points.cached_span(key(number)) {
+        if let Some(span) = self.seek_index.cached_span(key(number)) {
             return Ok(span);
         }
-        let nearest = self.points.nearest_decoder(key(number));
-        let (mut at, mut decoder) =
-            nearest.unwrap_or_else(|| (0, Decoder::at(self.packed.start, self.wrap)));
+        let nearest = self.seek_index.nearest_decoder(key(number));
+        let (mut at, mut decoder) = nearest.unwrap_or_else(|| {
+            (
+                0,
+                Decoder::starting_at(self.compressed.start, self.container),
+            )
+        });
         loop {
-            self.points.save_decoder(key(at), &decoder);
+            self.seek_index.save_decoder(key(at), &decoder);
             let span = self.decode_span(at, &mut decoder)?;
             let is_zeros = span.bytes.is_none() && span.len == SPAN_BYTES;
             if !is_zeros {
-                self.points.cache_span(key(at), span.clone());
+                self.seek_index.cache_span(key(at), span.clone());
             }
             let mut zeros = self.zeros.borrow_mut();
             if at == zeros.len() {
@@ -230,29 +243,34 @@ impl DeflatedFile {
                     len: 0,
                     damage: span.damage,
                 };
-                self.points.cache_span(key(number), span.clone());
+                self.seek_index.cache_span(key(number), span.clone());
                 return Ok(span);
             }
             at = at.saturating_add(1);
             if at > number {
                 if !is_last {
-                    self.points.park_decoder(key(at), decoder);
+                    self.seek_index.park_decoder(key(at), decoder);
                 }
                 return Ok(span);
             }
         }
     }
 
-    /// Decodes the span that `decoder` is at.
+    /// Decodes span `number`. `decoder` must be positioned at the start of that span.
     fn decode_span(&self, number: usize, decoder: &mut Decoder) -> Result<DecodedSpan, ReadError> {
         let start = u64_of(number).saturating_mul(u64_of(SPAN_BYTES));
         let left = usize_of(self.size.saturating_sub(start));
-        // One spare byte makes the decoder continue to the end of the data, and so to the checksum.
+        // The buffer has one spare byte, which makes the decoder continue to the end of the data and verify the checksum there.
         let mut bytes = vec![0; SPAN_BYTES.min(left.saturating_add(1))];
         let mut filled = 0usize;
         let mut damage = None;
         while let Some(into) = bytes.get_mut(filled..).filter(|into| !into.is_empty()) {
-            match decoder.read(&self.points.packed, self.packed.end, self.wrap, into) {
+            match decoder.read(
+                &self.seek_index.compressed,
+                self.compressed.end,
+                self.container,
+                into,
+            ) {
                 Ok(0) => break,
                 Ok(read) => filled = filled.saturating_add(read),
                 Err(DecodeFailure::Unreadable(error)) => return Err(error),
@@ -296,7 +314,7 @@ impl ReadAt for DeflatedFile {
             let span = self.span(number)?;
             let end = skip.saturating_add(into.len());
             // Damage in a .gz file was reported when it was opened, so the bytes before the damage can be read.
-            let is_reported = matches!(self.wrap, DeflateContainer::Gzip);
+            let is_reported = matches!(self.container, DeflateContainer::Gzip);
             match (&span.damage, &span.bytes) {
                 (Some(damage), _) if !is_reported || end > span.len => {
                     Err(damage.to_read_error(offset, len))
@@ -345,14 +363,14 @@ enum DecoderStage {
 }
 
 impl Decoder {
-    fn at(at: u64, wrap: DeflateContainer) -> Self {
+    fn starting_at(at: u64, container: DeflateContainer) -> Self {
         Self {
             inflate: InflateState::new(DataFormat::Raw),
             at,
             out: 0,
             crc: crc32fast::Hasher::new(),
             member_bytes: 0,
-            stage: match wrap {
+            stage: match container {
                 DeflateContainer::Raw { .. } => DecoderStage::Data,
                 DeflateContainer::Gzip => DecoderStage::Header,
             },
@@ -371,7 +389,7 @@ impl Decoder {
         &mut self,
         source: &BufferedReader,
         end: u64,
-        wrap: DeflateContainer,
+        container: DeflateContainer,
         into: &mut [u8],
     ) -> Result<usize, DecodeFailure> {
         loop {
@@ -383,7 +401,7 @@ impl Decoder {
                         return Ok(read);
                     }
                 }
-                DecoderStage::Trailer => self.check_trailer(source, end, wrap)?,
+                DecoderStage::Trailer => self.check_trailer(source, end, container)?,
                 DecoderStage::End => return Ok(0),
             }
         }
@@ -447,10 +465,10 @@ impl Decoder {
         &mut self,
         source: &BufferedReader,
         end: u64,
-        wrap: DeflateContainer,
+        container: DeflateContainer,
     ) -> Result<(), DecodeFailure> {
         let computed = self.crc.clone().finalize();
-        let (stored, len) = match wrap {
+        let (stored, len) = match container {
             DeflateContainer::Raw { crc } => (crc, self.member_bytes),
             DeflateContainer::Gzip => {
                 let bytes = self.input(source, end, 8)?;
@@ -468,7 +486,7 @@ impl Decoder {
         if stored != computed || len != self.member_bytes {
             return Err(self.damaged("the unpacked data does not match its checksum"));
         }
-        if matches!(wrap, DeflateContainer::Gzip)
+        if matches!(container, DeflateContainer::Gzip)
             && self.input(source, end, 2)?.starts_with(&[0x1f, 0x8b])
         {
             self.crc = crc32fast::Hasher::new();
@@ -483,14 +501,16 @@ impl Decoder {
     fn skip_header(&mut self, source: &BufferedReader, end: u64) -> Result<(), DecodeFailure> {
         const MAX_HEADER_BYTES: usize = 128 << 10;
         let bytes = self.input(source, end, MAX_HEADER_BYTES)?;
-        let cut = || self.damaged("the gzip header is invalid");
+        let invalid_header = || self.damaged("the gzip header is invalid");
         let flags = match bytes.get(..10) {
             Some([0x1f, 0x8b, 8, flags, ..]) => *flags,
-            _ => return Err(cut()),
+            _ => return Err(invalid_header()),
         };
         let mut at = 10usize;
         if flags & 4 != 0 {
-            let len = bytes.get(at..at.saturating_add(2)).ok_or_else(cut)?;
+            let len = bytes
+                .get(at..at.saturating_add(2))
+                .ok_or_else(invalid_header)?;
             let len = len.iter().rev().fold(0usize, |len, byte| {
                 len.saturating_mul(256).saturating_add(usize::from(*byte))
             });
@@ -498,8 +518,11 @@ impl Decoder {
         }
         for named in [8, 16] {
             if flags & named != 0 {
-                let rest = bytes.get(at..).ok_or_else(cut)?;
-                let len = rest.iter().position(|byte| *byte == 0).ok_or_else(cut)?;
+                let rest = bytes.get(at..).ok_or_else(invalid_header)?;
+                let len = rest
+                    .iter()
+                    .position(|byte| *byte == 0)
+                    .ok_or_else(invalid_header)?;
                 at = at.saturating_add(len).saturating_add(1);
             }
         }
@@ -507,7 +530,7 @@ impl Decoder {
             at = at.saturating_add(2);
         }
         if at > bytes.len() {
-            return Err(cut());
+            return Err(invalid_header());
         }
         self.at = self.at.saturating_add(u64_of(at));
         self.stage = DecoderStage::Data;
@@ -519,15 +542,16 @@ impl Decoder {
 mod tests {
     use super::*;
 
-    /// A terabyte has half a million spans.
+    /// The limit is needed because a terabyte of data has half a million spans, and each saved state takes 43 KiB.
     #[test]
     fn saved_decoder_states_are_thinned_out_at_the_limit() {
-        let points = SeekIndex::new(Rc::new(Vec::new()));
-        let decoder = Decoder::at(0, DeflateContainer::Gzip);
-        (0..3 * MAX_SAVED_DECODERS).for_each(|number| points.save_decoder((7, number), &decoder));
-        assert_eq!(points.every.get(), 4);
-        assert!(points.starts.borrow().len() <= MAX_SAVED_DECODERS);
-        assert_eq!(points.nearest_decoder((7, 1001)).unwrap().0, 1000);
-        assert!(points.nearest_decoder((8, 1001)).is_none());
+        let seek_index = SeekIndex::new(Rc::new(Vec::new()));
+        let decoder = Decoder::starting_at(0, DeflateContainer::Gzip);
+        (0..3 * MAX_SAVED_DECODERS)
+            .for_each(|number| seek_index.save_decoder((7, number), &decoder));
+        assert_eq!(seek_index.save_interval.get(), 4);
+        assert!(seek_index.saved_decoders.borrow().len() <= MAX_SAVED_DECODERS);
+        assert_eq!(seek_index.nearest_decoder((7, 1001)).unwrap().0, 1000);
+        assert!(seek_index.nearest_decoder((8, 1001)).is_none());
     }
 }

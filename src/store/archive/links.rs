@@ -1,9 +1,9 @@
 //! Resolves the symbolic links of an archive against its own entries. No link ever leads to a file of the host.
 
-use super::{ArchiveError, Listing};
+use super::{ArchiveError, ArchiveListing};
 use crate::store::StorePath;
 
-/// The maximum length of a chain of links. Linux allows 40, but no store needs even this many.
+/// The maximum length of a chain of symbolic links. Linux allows 40, but real stores need far fewer.
 const MAX_ROUNDS: usize = 8;
 
 /// A symbolic link in an archive.
@@ -30,7 +30,7 @@ impl Symlink {
     }
 }
 
-impl Listing {
+impl ArchiveListing {
     /// Replaces each symbolic link with the entries that it points to, and reports the links that cannot be resolved.
     pub(super) fn resolve_links(&mut self) -> Result<(), ArchiveError> {
         let mut pending = std::mem::take(&mut self.links);
@@ -58,7 +58,7 @@ impl Listing {
         Ok(())
     }
 
-    /// Gives a file or a folder a second path. Returns false if there is no such entry.
+    /// Makes the file or folder `from` also available under the path `to`. Returns false if `from` is not in the archive.
     fn copy_entry(&mut self, from: &StorePath, to: &StorePath) -> Result<bool, ArchiveError> {
         if let Some(file) = self.store.get(from).cloned() {
             self.insert(to.clone(), file);
@@ -69,7 +69,7 @@ impl Listing {
             return Ok(false);
         }
         self.insert_dir(to.clone());
-        // A link to a folder above itself adds nothing new.
+        // A link to one of its own ancestors is not expanded, because the ancestor's contents are already listed.
         if to.below(from).is_none() {
             let inside = self.store.rooted_at(from);
             for dir in inside.dirs() {
@@ -83,7 +83,7 @@ impl Listing {
                 self.insert(path, file.clone());
             }
         }
-        // Finding the entries of a folder takes a pass over all of them, which counts against the limit too.
+        // Listing the folder's contents took a pass over all entries. Charge for that pass too, so that the limit also bounds the time.
         self.charge_memory(self.store.len())?;
         Ok(true)
     }

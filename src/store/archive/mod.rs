@@ -41,7 +41,8 @@ pub struct Limits {
 }
 
 impl Default for Limits {
-    /// The names of a hundred thousand queues take 100 MiB of memory. Ten thousand preallocated queue files expand to 56 GiB.
+    /// The defaults allow for large stores: the names of a hundred thousand queues take 100 MiB of memory, and ten thousand preallocated
+    /// queue files decompress to 56 GiB.
     fn default() -> Self {
         Self {
             held: 512 << 20,
@@ -277,14 +278,14 @@ fn open_with(
             .map_or(ArchiveError::NoArchive, ArchiveError::Damaged));
     };
     let stem = ArchiveFormat::by_name(name).map_or(name, |(_, stem)| stem);
-    let mut listing = Listing::new(stem, limits);
+    let mut listing = ArchiveListing::new(stem, limits);
     let unpacked = limits
         .unpacked
         .saturating_add(file.size().saturating_mul(200));
     let storage = PageStorage::new(Limits { unpacked, ..limits }, temp_file);
     let damage = match kind {
-        ArchiveFormat::Zip => zip::list(file, &storage, &mut listing)?,
-        ArchiveFormat::Tar => tar::list(file, &mut listing)?,
+        ArchiveFormat::Zip => zip::list_entries(file, &storage, &mut listing)?,
+        ArchiveFormat::Tar => tar::list_entries(file, &mut listing)?,
         ArchiveFormat::TarGz => {
             let (plain, damage) = inflate::gunzip(file, progress)?;
             list_decompressed(name, Rc::new(plain), damage, &mut listing)?
@@ -309,7 +310,7 @@ fn list_decompressed(
     name: &str,
     plain: Rc<dyn ReadAt>,
     damage: Option<ArchiveDamage>,
-    listing: &mut Listing,
+    listing: &mut ArchiveListing,
 ) -> Result<Option<ArchiveDamage>, ArchiveError> {
     let mut head = vec![0; usize_of(plain.size()).min(512)];
     plain.read_exact_at(0, &mut head)?;
@@ -321,12 +322,12 @@ fn list_decompressed(
         listing.insert(StorePath::new(own), plain);
         return Ok(damage);
     }
-    let in_tar = tar::list(plain, listing)?;
+    let in_tar = tar::list_entries(plain, listing)?;
     Ok(damage.or(in_tar))
 }
 
 /// Collects the files of an archive under sanitized names.
-struct Listing {
+struct ArchiveListing {
     store: Store,
     limits: Limits,
     memory_bytes: u64,
@@ -335,7 +336,7 @@ struct Listing {
     links: Vec<Symlink>,
 }
 
-impl Listing {
+impl ArchiveListing {
     fn new(name: &str, limits: Limits) -> Self {
         Self {
             store: Store::new(name),
@@ -348,7 +349,7 @@ impl Listing {
 
     /// Charges one entry and `bytes` further bytes against the memory limit.
     fn charge_memory(&mut self, bytes: usize) -> Result<(), ArchiveError> {
-        // An entry's path is stored in several lists, and the outcome has a row for it.
+        // The estimated memory per entry: its path is stored in several lists, and the recovery result has a row for each file.
         const ENTRY_BYTES: u64 = 2048;
         let more = u64_of(bytes).saturating_add(ENTRY_BYTES);
         self.memory_bytes = self.memory_bytes.saturating_add(more);
@@ -427,7 +428,7 @@ impl Listing {
         self.store.note_unlisted(path, why);
     }
 
-    /// Adds a file that exists but cannot be read, so that a recovery that needs it gives no verdict.
+    /// Adds a file that exists but whose reads all fail. A recovery that needs the file then reports an error instead of a wrong result.
     fn insert_unreadable(&mut self, path: StorePath, size: u64, why: SkipReason) {
         self.record_skipped(why, path.as_str());
         let why = match why {
@@ -458,7 +459,7 @@ impl Listing {
     }
 
     fn finish(mut self, damage: Option<ArchiveDamage>) -> OpenedArchive {
-        // Archivers often replace all owners and modes, so only a mix of owners says something about the store.
+        // Archivers often overwrite all owners and modes. Only several different owners show that they are the original ones.
         self.store.accesses.may_be_replaced = !self.store.accesses.has_several_owners();
         OpenedArchive {
             store: self.store,

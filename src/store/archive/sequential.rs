@@ -10,7 +10,7 @@ use std::rc::Rc;
 pub(super) struct BufferedReader {
     file: Rc<dyn ReadAt>,
     at: u64,
-    kept: RefCell<(u64, Vec<u8>)>,
+    buffer: RefCell<(u64, Vec<u8>)>,
     /// The last read error. It is kept here because the archive crates do not pass it through.
     pub failed: Rc<RefCell<Option<ReadError>>>,
 }
@@ -23,29 +23,29 @@ impl BufferedReader {
         Self {
             file,
             at: 0,
-            kept: RefCell::new((0, Vec::new())),
+            buffer: RefCell::new((0, Vec::new())),
             failed: Rc::default(),
         }
     }
 
     /// Returns the offset of the buffered block, as a measure of progress.
     pub fn buffer_offset(&self) -> u64 {
-        self.kept.borrow().0
+        self.buffer.borrow().0
     }
 
     /// Returns the bytes at `offset`: at least `want` of them, unless the file ends first.
     pub fn bytes_from(&self, offset: u64, want: usize) -> Result<Ref<'_, [u8]>, ReadError> {
         let left = usize_of(self.file.size().saturating_sub(offset));
         let stop = offset.saturating_add(u64_of(want.min(left)));
-        let is_kept = {
-            let (start, bytes) = &*self.kept.borrow();
+        let is_buffered = {
+            let (start, bytes) = &*self.buffer.borrow();
             offset >= *start && stop <= start.saturating_add(u64_of(bytes.len()))
         };
-        if !is_kept {
+        if !is_buffered {
             let read = super::read_up_to(&*self.file, offset, BLOCK.max(want))?;
-            *self.kept.borrow_mut() = (offset, read);
+            *self.buffer.borrow_mut() = (offset, read);
         }
-        Ok(Ref::map(self.kept.borrow(), |(start, bytes)| {
+        Ok(Ref::map(self.buffer.borrow(), |(start, bytes)| {
             let skip = usize_of(offset.saturating_sub(*start));
             bytes.get(skip..).unwrap_or(&[])
         }))

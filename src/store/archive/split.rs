@@ -8,7 +8,7 @@ use std::rc::Rc;
 /// The suffixes of a first part.
 const FIRST_SUFFIXES: [&str; 7] = ["aaa", "aa", "0000", "000", "001", "00", "01"];
 
-/// Replaces the parts of each split archive with one file. A missing part shows as damage when the archive is read.
+/// Replaces the parts of each split archive with one file. A missing part is reported as damage when the archive is read.
 pub(crate) fn join_parts(store: &mut Store) {
     let firsts: Vec<_> = store
         .files()

@@ -129,7 +129,7 @@ pub(super) struct Spool {
     /// The bytes after the last full page.
     rest: Vec<u8>,
     /// The page that was read last, with its number.
-    open: RefCell<Option<(usize, Vec<u8>)>>,
+    last_page: RefCell<Option<(usize, Vec<u8>)>>,
 }
 
 impl Spool {
@@ -139,11 +139,12 @@ impl Spool {
             storage,
             pages: Vec::new(),
             rest: Vec::new(),
-            open: RefCell::default(),
+            last_page: RefCell::default(),
         }
     }
 
-    /// Appends a stream up to its end, and calls `on_page` after each page. The inner error is the stream's; what came before it is kept.
+    /// Appends a stream up to its end, and calls `on_page` after each page. The inner `Result` holds a read error of the stream; the bytes
+    /// read before that error are kept.
     pub fn append<R: Read>(
         &mut self,
         stream: &mut R,
@@ -188,17 +189,17 @@ impl ReadAt for Spool {
             return Err(short());
         }
         read_by_blocks(offset, buf, u64_of(PAGE), |number, skip, into| {
-            let mut open = self.open.borrow_mut();
-            let bytes = match (self.pages.get(number), &mut *open) {
+            let mut last_page = self.last_page.borrow_mut();
+            let bytes = match (self.pages.get(number), &mut *last_page) {
                 (Some(Page::Zeros), _) => {
                     into.fill(0);
                     return Ok(());
                 }
                 (None, _) => &self.rest,
-                (Some(_), Some((open, bytes))) if *open == number => &*bytes,
-                (Some(page), open) => {
+                (Some(_), Some((last_page, bytes))) if *last_page == number => &*bytes,
+                (Some(page), last_page) => {
                     let bytes = self.storage.load_page(page);
-                    &open
+                    &last_page
                         .insert((number, bytes.map_err(|error| temp_file_error(&error))?))
                         .1
                 }

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 /// A byte range of another file.
 pub(super) struct FileSlice {
-    pub of: Rc<dyn ReadAt>,
+    pub source: Rc<dyn ReadAt>,
     pub start: u64,
     pub size: u64,
 }
@@ -34,17 +34,17 @@ impl ReadAt for FileSlice {
     }
 
     fn block(&self) -> usize {
-        self.of.block()
+        self.source.block()
     }
 
     fn crew(&self, task: ScanTask) -> Option<StripeResults> {
         let in_whole = |at| self.start.saturating_add(at);
         let part = in_whole(task.part.start)..in_whole(task.part.end);
-        self.of.crew(ScanTask { part, ..task })
+        self.source.crew(ScanTask { part, ..task })
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {
-        let next = self.of.data_from(self.start.saturating_add(offset))?;
+        let next = self.source.data_from(self.start.saturating_add(offset))?;
         let next = next.saturating_sub(self.start);
         (next < self.size).then_some(next)
     }
@@ -54,7 +54,7 @@ impl ReadAt for FileSlice {
         if end > self.size {
             return Err(past_end_error(offset, buf.len(), self.size));
         }
-        self.of
+        self.source
             .read_exact_at(self.start.saturating_add(offset), buf)
     }
 }
@@ -129,13 +129,13 @@ impl ReadAt for UnreadableFile {
 
 /// A sparse file, whose holes are not stored in the archive.
 pub(super) struct SparseFile {
-    pub of: Rc<dyn ReadAt>,
+    pub source: Rc<dyn ReadAt>,
     /// The stored extents, in order and without overlap.
-    pub pieces: Vec<SparseExtent>,
+    pub extents: Vec<SparseExtent>,
     pub size: u64,
 }
 
-/// A stored extent of a sparse file. It starts at `at` in the file and at `from` in the archive.
+/// A stored extent of a sparse file: `len` bytes, at offset `at` in the file and at offset `from` in the archive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SparseExtent {
     pub at: u64,
@@ -146,8 +146,8 @@ pub(super) struct SparseExtent {
 impl SparseFile {
     /// Returns the index of the first extent that ends after `offset`.
     fn extent_index_at(&self, offset: u64) -> usize {
-        self.pieces
-            .partition_point(|piece| piece.at.saturating_add(piece.len) <= offset)
+        self.extents
+            .partition_point(|extent| extent.at.saturating_add(extent.len) <= offset)
     }
 }
 
@@ -157,11 +157,11 @@ impl ReadAt for SparseFile {
     }
 
     fn block(&self) -> usize {
-        self.of.block()
+        self.source.block()
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {
-        let next = self.pieces.get(self.extent_index_at(offset))?;
+        let next = self.extents.get(self.extent_index_at(offset))?;
         Some(next.at.max(offset))
     }
 
@@ -171,17 +171,17 @@ impl ReadAt for SparseFile {
             return Err(past_end_error(offset, buf.len(), self.size));
         }
         buf.fill(0);
-        for piece in self.pieces.iter().skip(self.extent_index_at(offset)) {
-            if piece.at >= end {
+        for extent in self.extents.iter().skip(self.extent_index_at(offset)) {
+            if extent.at >= end {
                 break;
             }
-            let start = piece.at.max(offset);
-            let stop = piece.at.saturating_add(piece.len).min(end);
+            let start = extent.at.max(offset);
+            let stop = extent.at.saturating_add(extent.len).min(end);
             let range =
                 usize_of(start.saturating_sub(offset))..usize_of(stop.saturating_sub(offset));
             if let Some(into) = buf.get_mut(range) {
-                let from = piece.from.saturating_add(start.saturating_sub(piece.at));
-                self.of.read_exact_at(from, into)?;
+                let from = extent.from.saturating_add(start.saturating_sub(extent.at));
+                self.source.read_exact_at(from, into)?;
             }
         }
         Ok(())

@@ -94,7 +94,8 @@ pub(super) fn decompress_xz(
     ))
 }
 
-/// Locates a decoder's fault in its input. A failed read of the input is not damage.
+/// Converts a decoder error into damage at the current input offset. If reading the input itself failed, it returns that read error
+/// instead.
 fn locate_damage(
     input: &mut BufferedReader,
     size: u64,
@@ -143,7 +144,7 @@ impl Deflate64File {
         self.storage.check_limit(self.size)?;
         let mut input = BufferedReader::new(self.packed.clone());
         let decoder = deflate64::Deflate64Decoder::with_buffer(BufReader::new(&mut input));
-        // One byte more shows that the entry is longer than it claims.
+        // Allow one byte more than the declared size, to detect an entry that is longer than it claims.
         let mut stream = decoder.take(self.size.saturating_add(1));
         let (mut spool, mut crc) = (Spool::new(self.storage.clone()), crc32fast::Hasher::new());
         let read = spool.append(&mut stream, &mut |_, bytes| crc.update(bytes))?;

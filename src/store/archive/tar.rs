@@ -5,7 +5,7 @@
 
 use super::sequential::BufferedReader;
 use super::stored::{FileSlice, SparseExtent, SparseFile, with_modified_time};
-use super::{ArchiveDamage, ArchiveError, Listing, MAX_NAME_BYTES, SkipReason, read_up_to};
+use super::{ArchiveDamage, ArchiveError, ArchiveListing, MAX_NAME_BYTES, SkipReason, read_up_to};
 use crate::decode::num::{u64_of, usize_of};
 use crate::decode::text;
 use crate::store::find::is_zeros;
@@ -35,9 +35,9 @@ pub(super) fn is_header(head: &[u8]) -> bool {
 }
 
 /// Adds the entries of a tar archive to `listing`, and returns the damage that ended it early, if any.
-pub(super) fn list(
+pub(super) fn list_entries(
     file: Rc<dyn ReadAt>,
-    listing: &mut Listing,
+    listing: &mut ArchiveListing,
 ) -> Result<Option<ArchiveDamage>, ArchiveError> {
     let headers = BufferedReader::new(file.clone());
     let mut extended = ExtendedHeader::default();
@@ -64,7 +64,7 @@ pub(super) fn list(
         if !is_header(block) {
             return damage(at, "a header does not match its checksum");
         }
-        let entry = match TarEntry::at(at, Header::from_byte_slice(block), &extended) {
+        let entry = match TarEntry::parse(at, Header::from_byte_slice(block), &extended) {
             Ok(entry) => entry,
             Err(why) => return damage(at, &why),
         };
@@ -92,7 +92,7 @@ pub(super) fn list(
     }
 }
 
-/// `tar -V` writes a header with a label, and leaves its size empty.
+/// Returns true for the volume label that `tar -V` writes. The size field of such a header is empty.
 fn is_label(kind: EntryType) -> bool {
     kind.as_byte() == b'V'
 }
@@ -121,7 +121,7 @@ struct TarEntry {
 }
 
 impl TarEntry {
-    fn at(at: u64, header: &Header, extended: &ExtendedHeader) -> Result<Self, String> {
+    fn parse(at: u64, header: &Header, extended: &ExtendedHeader) -> Result<Self, String> {
         let text = text::decode_path;
         let len = match extended.len {
             Some(len) => len,
@@ -171,7 +171,7 @@ struct PaxSparse {
 
 impl ExtendedHeader {
     fn read(&mut self, file: &Rc<dyn ReadAt>, entry: &TarEntry) -> Result<(), ReadError> {
-        // Extended attributes can make a PAX header long. A GNU name is read only far enough to tell that it is too long.
+        // Extended attributes can make a PAX header long. A GNU long name is read only up to one byte past the limit, enough to reject it.
         const MAX_PAX_BYTES: usize = 1 << 20;
         let limit = match entry.kind {
             EntryType::XHeader => MAX_PAX_BYTES,
@@ -248,7 +248,7 @@ fn add_entry(
     file: &Rc<dyn ReadAt>,
     entry: TarEntry,
     extended: ExtendedHeader,
-    listing: &mut Listing,
+    listing: &mut ArchiveListing,
 ) -> Result<u64, EntryError> {
     let mut end = entry.end();
     let mut body: Option<Rc<dyn ReadAt>> = None;
@@ -278,7 +278,7 @@ fn add_entry(
         }
     } else if is_file {
         body = Some(Rc::new(FileSlice {
-            of: file.clone(),
+            source: file.clone(),
             start: entry.start,
             size: entry.len,
         }));
@@ -295,7 +295,7 @@ fn add_entry(
         entry.kind.is_symlink(),
     ) {
         let accesses = &mut listing.store.accesses;
-        // The top folder often has no entry of its own.
+        // An archive often has no entry for its top folder, so the top folder takes the ownership of the first entry.
         if accesses.get(&path).is_none() {
             accesses.insert(&StorePath::new(""), (uid, gid), mode, entry.kind.is_dir());
         }
@@ -331,7 +331,7 @@ fn add_entry(
 fn read_gnu_sparse(
     file: &Rc<dyn ReadAt>,
     entry: &TarEntry,
-    listing: &mut Listing,
+    listing: &mut ArchiveListing,
 ) -> Result<(SparseFile, u64), EntryError> {
     const NO_MAP: EntryError = EntryError::Damaged("a sparse file has no valid map");
     let gnu = entry.header.as_gnu().ok_or(NO_MAP)?;
@@ -370,7 +370,7 @@ fn read_pax_sparse(
     file: &Rc<dyn ReadAt>,
     entry: &TarEntry,
     real_size: u64,
-    listing: &mut Listing,
+    listing: &mut ArchiveListing,
 ) -> Result<SparseFile, EntryError> {
     const MAX_MAP_BYTES: usize = 4 << 20;
     const BROKEN: EntryError = EntryError::Damaged("the map of a sparse file is invalid");
@@ -402,13 +402,13 @@ fn build_sparse_file(
     map: &[(u64, u64)],
     size: u64,
 ) -> Result<SparseFile, EntryError> {
-    let mut pieces = Vec::new();
+    let mut extents = Vec::new();
     let (mut from, mut end) = (data.start, 0u64);
     for &(at, len) in map {
         let stop = at.checked_add(len).filter(|_| at >= end);
         end = stop.ok_or(EntryError::Damaged("the extents of a sparse file overlap"))?;
         if len > 0 {
-            pieces.push(SparseExtent { at, from, len });
+            extents.push(SparseExtent { at, from, len });
         }
         from = from.saturating_add(len);
     }
@@ -418,8 +418,8 @@ fn build_sparse_file(
         ));
     }
     Ok(SparseFile {
-        of: file.clone(),
-        pieces,
+        source: file.clone(),
+        extents,
         size: size.max(end),
     })
 }

@@ -6,7 +6,7 @@ use super::spool::PageStorage;
 use super::stored::{FileSlice, with_modified_time};
 use super::streams::Deflate64File;
 use super::{
-    ArchiveDamage, ArchiveError, Listing, MAX_NAME_BYTES, SkipReason, is_inside, read_up_to,
+    ArchiveDamage, ArchiveError, ArchiveListing, MAX_NAME_BYTES, SkipReason, is_inside, read_up_to,
 };
 use crate::decode::text;
 use crate::store::{ReadAt, ReadError};
@@ -40,7 +40,7 @@ impl DirectoryEntry {
     }
 }
 
-/// Recognises the first and the last volume that `zip -s` writes.
+/// Returns damage if `file` is the first or the last volume of a split zip file (`zip -s`), which cannot be read on its own.
 pub(super) fn detect_split_volume(file: &dyn ReadAt) -> Result<Option<ArchiveDamage>, ReadError> {
     const END_RECORD_BYTES: u64 = 22;
     let is_first = read_up_to(file, 0, 4)? == b"PK\x07\x08";
@@ -53,7 +53,8 @@ pub(super) fn detect_split_volume(file: &dyn ReadAt) -> Result<Option<ArchiveDam
     }))
 }
 
-/// Without an extended timestamp, a zip file has only local time of an unknown zone. It is taken as UTC.
+/// Converts an entry's time to Unix seconds. Without an extended timestamp, a zip file has only a local time in an unknown zone, which is
+/// treated as UTC.
 fn unix_seconds(time: &ZipDateTimeKind) -> Option<i64> {
     let (year, month, day) = (time.year(), time.month(), time.day());
     let time = UtcDateTime::from_components(
@@ -69,10 +70,10 @@ fn unix_seconds(time: &ZipDateTimeKind) -> Option<i64> {
 }
 
 /// Adds the entries of a zip file to `listing`, and returns the damage that ended it early, if any.
-pub(super) fn list(
+pub(super) fn list_entries(
     file: Rc<dyn ReadAt>,
     storage: &Rc<PageStorage>,
-    listing: &mut Listing,
+    listing: &mut ArchiveListing,
 ) -> Result<Option<ArchiveDamage>, ArchiveError> {
     let reader = BufferedReader::new(file.clone());
     let failed = reader.failed.clone();
@@ -84,7 +85,7 @@ pub(super) fn list(
     let archive = ZipLocator::new()
         .locate_in_reader(reader, &mut buffer, file.size())
         .map_err(|(_, error)| damaged(file.size(), error.to_string()))?;
-    let points = SeekIndex::new(file.clone());
+    let seek_index = SeekIndex::new(file.clone());
     let mut packed = 0u64;
     let mut unchecked = MAX_VERIFIED_BYTES;
     let mut entries = archive.entries(&mut buffer);
@@ -122,7 +123,7 @@ pub(super) fn list(
         if record.is_dir || path.as_str().is_empty() {
             listing.insert_dir(path);
         } else if record.is_link {
-            let target = open_entry(&archive, &file, &record, &points, storage, false).ok();
+            let target = open_entry(&archive, &file, &record, &seek_index, storage, false).ok();
             match target.and_then(|target| read_up_to(&*target, 0, MAX_NAME_BYTES).ok()) {
                 Some(target) => listing.insert_symlink(path, &text::decode_path(&target))?,
                 None => listing.record_dangling_link(path),
@@ -132,7 +133,14 @@ pub(super) fn list(
         } else {
             let left = unchecked.checked_sub(record.size());
             unchecked = left.unwrap_or(unchecked);
-            match open_entry(&archive, &file, &record, &points, storage, left.is_some()) {
+            match open_entry(
+                &archive,
+                &file,
+                &record,
+                &seek_index,
+                storage,
+                left.is_some(),
+            ) {
                 Ok(body) => listing.insert(path, with_modified_time(body, record.modified_s)),
                 Err(EntryError::CorruptData(damage)) => {
                     listing.insert_damaged(path, record.size(), &damage)
@@ -163,7 +171,7 @@ fn open_entry(
     archive: &ZipArchive<BufferedReader>,
     file: &Rc<dyn ReadAt>,
     record: &DirectoryEntry,
-    points: &Rc<SeekIndex>,
+    seek_index: &Rc<SeekIndex>,
     storage: &Rc<PageStorage>,
     is_checked: bool,
 ) -> Result<Rc<dyn ReadAt>, EntryError> {
@@ -177,8 +185,12 @@ fn open_entry(
     }
     match record.method {
         CompressionMethod::STORE if end.saturating_sub(start) == size => {
-            let of = file.clone();
-            let part = FileSlice { of, start, size };
+            let source = file.clone();
+            let part = FileSlice {
+                source,
+                start,
+                size,
+            };
             // A read error is reported later, when the entry is read.
             if is_checked && part.crc().is_ok_and(|crc| crc != record.crc) {
                 return Err(EntryError::CorruptData(ArchiveDamage {
@@ -189,8 +201,8 @@ fn open_entry(
             Ok(Rc::new(part))
         }
         CompressionMethod::DEFLATE if size / MAX_DEFLATE_RATIO <= end.saturating_sub(start) => {
-            let wrap = DeflateContainer::Raw { crc: record.crc };
-            let inflated = DeflatedFile::new(start..end, wrap, size, points.clone());
+            let container = DeflateContainer::Raw { crc: record.crc };
+            let inflated = DeflatedFile::new(start..end, container, size, seek_index.clone());
             if is_checked && let Ok((_, Some(damage))) = inflated.decode_to_end(&mut |_, _| {}) {
                 return Err(EntryError::CorruptData(damage));
             }
@@ -198,7 +210,7 @@ fn open_entry(
         }
         CompressionMethod::DEFLATE64 => {
             let packed = FileSlice {
-                of: file.clone(),
+                source: file.clone(),
                 start,
                 size: end.saturating_sub(start),
             };

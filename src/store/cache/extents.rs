@@ -1,6 +1,6 @@
-//! The ranges of one file that have been read: runs of zeros, which cost no memory, and data while the budget lasts.
+//! The cached ranges of one file: runs of zeros, which take almost no memory, and data for as long as the memory budget allows.
 
-use super::Budget;
+use super::MemoryBudget;
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::PAGE;
 use crate::store::find::is_zeros;
@@ -70,8 +70,15 @@ impl Extents {
         gaps
     }
 
-    /// Records the bytes of a gap. Data is kept only if `keep_data` is set.
-    pub fn insert(&mut self, mut offset: u64, mut bytes: &[u8], keep_data: bool, budget: &Budget) {
+    /// Caches bytes that were just read for an uncached range. Runs of zeros are always recorded, and other data only if `keep_data` is
+    /// set. Both are subject to `budget`.
+    pub fn insert(
+        &mut self,
+        mut offset: u64,
+        mut bytes: &[u8],
+        keep_data: bool,
+        budget: &MemoryBudget,
+    ) {
         while let Some(first) = bytes.chunks(PAGE).next() {
             let zeros = is_zeros(first);
             let pages = bytes
@@ -88,8 +95,8 @@ impl Extents {
         }
     }
 
-    fn insert_zeros(&mut self, offset: u64, len: u64, budget: &Budget) {
-        /// A long run is worth its entry even when the budget is used up.
+    fn insert_zeros(&mut self, offset: u64, len: u64, budget: &MemoryBudget) {
+        /// A run of zeros of at least this length is recorded even when the memory budget is used up, because it saves so much reading.
         const LONG_RUN_BYTES: u64 = 128 << 10;
         if let Some((start, Extent::Zeros(before))) = self.0.range_mut(..offset).next_back()
             && start.saturating_add(*before) == offset

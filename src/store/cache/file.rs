@@ -1,6 +1,6 @@
 //! The caching wrapper around one file.
 
-use super::SharedState;
+use super::SharedCacheState;
 use super::extents::{Extents, slice_for_range};
 use super::scans::ScanRecordings;
 use super::tail::{self, ZeroTail};
@@ -11,29 +11,30 @@ use crate::store::{ReadAt, ReadError};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-/// The smallest unused space that is assumed to be zeros. Anything smaller is simply read.
+/// The minimum size of unused space at the end of a file that is assumed to be zeros without reading it. Less space is simply read.
 const MIN_TAIL_BYTES: u64 = 2 << 20;
-/// A smaller file that starts with zeros is probably a table with scattered slots, such as a timer wheel. Probes would miss its data.
+/// A file below this size that starts with zeros is probably a table with scattered slots, such as a timer wheel. Sampling would miss its
+/// data, so its end is never assumed to be zeros.
 const MAX_TABLE_BYTES: u64 = 64 << 20;
-/// With less memory left, it is not worth probing whether a file's data fits.
+/// If less than this is left of the memory budget, the cache does not sample a large file to find out whether its data would fit.
 const MIN_FREE_BYTES: u64 = 8 << 20;
 
 /// A file whose reads, scans and searches for the end of data go through the cache.
 pub(super) struct CachedFile {
     pub inner: Rc<dyn ReadAt>,
     pub tail: ZeroTail,
-    shared: Rc<SharedState>,
+    shared: Rc<SharedCacheState>,
     extents: RefCell<Extents>,
     scans: ScanRecordings,
-    /// Whether its data fits in memory. The first scan decides.
+    /// Whether the file's data fits in the cache's memory budget. It is `None` until the first scan of the file.
     fits: Cell<Option<bool>>,
-    /// Whether this file has already added its share to the budget for scans.
+    /// Whether [`ReadAt::expect_repeated_scans`] has already raised the memory budget for scan results on behalf of this file.
     has_raised_budget: Cell<bool>,
 }
 
 impl CachedFile {
     /// Wraps a file, with the memory budget in `shared`.
-    pub fn new(inner: Rc<dyn ReadAt>, shared: Rc<SharedState>) -> Self {
+    pub fn new(inner: Rc<dyn ReadAt>, shared: Rc<SharedCacheState>) -> Self {
         Self {
             inner,
             tail: ZeroTail::default(),
@@ -74,9 +75,9 @@ impl CachedFile {
                 return start;
             }
         }
-        // After a read error nothing counts as zeros, so the caller reads the range and meets the error itself.
+        // After a read error, no part of the file is treated as zeros. The caller then reads the range itself and gets the same error.
         let start = end_of_data(&*self.inner, 0).unwrap_or(size);
-        self.tail.set(start);
+        self.tail.set_verified(start);
         start
     }
 }
@@ -87,7 +88,8 @@ impl ReadAt for CachedFile {
     }
 
     fn block(&self) -> usize {
-        /// Larger reads would make a browser stream far ahead, into the unused space.
+        /// The maximum read size for a file that is cached in memory. Larger reads would make a browser read far ahead, into the unused
+        /// space.
         const IN_MEMORY: usize = 256 << 10;
         match self.fits.get() {
             Some(true) => self.inner.block().min(IN_MEMORY),
@@ -110,7 +112,8 @@ impl ReadAt for CachedFile {
         self.inner.at_hand(offset)
     }
 
-    /// The budget grows with the file, so that the cost of trying repairs stays proportional to the size of the log.
+    /// Raises the memory budget for scan results by a quarter of the file's size. The many recoveries of a repair search can then replay
+    /// the scans, so that their cost stays proportional to the size of the log.
     fn expect_repeated_scans(&self) {
         if !self.has_raised_budget.replace(true) {
             self.shared
@@ -145,7 +148,7 @@ impl ReadAt for CachedFile {
         let (Some(first), Some(last)) = (gaps.first(), gaps.last()) else {
             return Ok(());
         };
-        // One read covers all gaps, because a browser's cost is per call.
+        // Read all uncached ranges in one call, because in a browser each call has a high fixed cost.
         let missing = slice_for_range(buf, offset, &(first.start..last.end));
         self.inner.read_exact_at(first.start, missing)?;
         let keep_data = self.fits.get() != Some(false);

@@ -1,7 +1,7 @@
 //! Keeps what is known about the files of one opened store, so that later passes do not read them again.
 //!
-//! An assessment runs about ten recoveries, and each one scans the log and asks where the data of each file ends. The cache sits below
-//! every overlay, so all versions and plans share it, and an edit hides only the pages that it writes.
+//! Assessing a store runs about ten recoveries, and each one scans the log and searches for the end of the data in each file. The cache
+//! sits below every overlay, so all simulated versions and repair plans share it, and an edit hides only the pages that it writes.
 //!
 //! | module | what it keeps |
 //! |---|---|
@@ -25,10 +25,11 @@ const MIN_FILE_BYTES: u64 = 64 << 10;
 const DATA_CAPACITY_BYTES: u64 = 64 << 20;
 const SCAN_CAPACITY_BYTES: u64 = 48 << 20;
 
-/// Memory that the files of one store share. Nothing is evicted: the passes are cyclic, so eviction would drop each byte before its next use.
-struct Budget(Cell<u64>);
+/// The remaining cache memory, in bytes, that the files of one store share. Nothing is evicted: every recovery reads the files in the same
+/// order, so eviction would drop each byte before its next use.
+struct MemoryBudget(Cell<u64>);
 
-impl Budget {
+impl MemoryBudget {
     /// Takes `bytes` from the budget. Returns false, and takes nothing, if less is left.
     fn take(&self, bytes: u64) -> bool {
         let left = self.0.get().checked_sub(bytes);
@@ -36,26 +37,26 @@ impl Budget {
     }
 }
 
-struct SharedState {
-    data: Budget,
-    scans: Budget,
-    /// See [`Cache::assume_unused_space`].
+struct SharedCacheState {
+    data: MemoryBudget,
+    scans: MemoryBudget,
+    /// Whether the unused space of a file may be assumed to be zeros without reading it; see [`Cache::assume_unused_space`].
     may_assume: Cell<bool>,
 }
 
 /// The read cache of one opened store.
 pub(crate) struct Cache {
-    shared: Rc<SharedState>,
-    /// In path order.
+    shared: Rc<SharedCacheState>,
+    /// The cached files, in path order.
     files: Vec<(StorePath, Rc<CachedFile>)>,
 }
 
 impl Default for Cache {
     fn default() -> Self {
         Self {
-            shared: Rc::new(SharedState {
-                data: Budget(DATA_CAPACITY_BYTES.into()),
-                scans: Budget(SCAN_CAPACITY_BYTES.into()),
+            shared: Rc::new(SharedCacheState {
+                data: MemoryBudget(DATA_CAPACITY_BYTES.into()),
+                scans: MemoryBudget(SCAN_CAPACITY_BYTES.into()),
                 may_assume: false.into(),
             }),
             files: Vec::new(),
@@ -77,8 +78,8 @@ impl Cache {
         cache
     }
 
-    /// While this is on, the unused space of a file is located with a few probes and assumed to be zeros. Every result is then provisional
-    /// until [`Self::verify`] has read that space.
+    /// While this is on, the unused space at the end of a file is located with a few sample reads and assumed to be zeros. Every recovery
+    /// result is then provisional until [`Self::verify_zero_tails`] has read that space.
     pub fn assume_unused_space(&self, on: bool) {
         self.shared.may_assume.set(on);
     }
@@ -89,8 +90,9 @@ impl Cache {
         files.map(|(_, file)| file.tail.unverified_bytes()).sum()
     }
 
-    /// Reads up to `limit` of the unverified bytes. Returns false if an assumption was wrong, which invalidates the results so far.
-    pub fn verify(&self, mut limit: u64) -> bool {
+    /// Reads up to `limit` of the bytes that are assumed to be zeros. Returns false if it finds data there, which invalidates the
+    /// provisional results.
+    pub fn verify_zero_tails(&self, mut limit: u64) -> bool {
         let mut holds = true;
         for (_, file) in &self.files {
             let bytes = file.tail.unverified_bytes().min(limit);
@@ -102,7 +104,8 @@ impl Cache {
         holds
     }
 
-    /// Returns where the unused space starts in each file for which that is known, or assumed if `with_assumed` is set.
+    /// Returns the offset at which the trailing zeros start, for each file where that is verified. With `with_assumed`, it also includes
+    /// the offsets that are only assumed.
     pub fn zero_tails(&self, with_assumed: bool) -> Vec<(StorePath, u64)> {
         let start = |file: &CachedFile| match with_assumed {
             true => file.tail.start(),
@@ -114,12 +117,13 @@ impl Cache {
             .collect()
     }
 
-    /// Takes over the [`Self::zero_tails`] of another cache for the same files.
-    pub fn adopt(&self, tails: &[(StorePath, u64)]) {
+    /// Takes over the offsets of trailing zeros that another cache found for the same files ([`Self::zero_tails`]), and treats them as
+    /// verified.
+    pub fn adopt_zero_tails(&self, tails: &[(StorePath, u64)]) {
         for (path, start) in tails {
             let found = self.files.binary_search_by(|(other, _)| other.cmp(path));
             if let Some((_, file)) = found.ok().and_then(|at| self.files.get(at)) {
-                file.tail.set(*start);
+                file.tail.set_verified(*start);
             }
         }
     }
@@ -180,7 +184,7 @@ mod tests {
             assert!(host.1.get() < 2 << 20, "{} bytes were read", host.1.get());
             assert_eq!(cache.zero_tails(false), []);
             while cache.unverified_bytes() > 0 {
-                assert!(cache.verify(5 << 20));
+                assert!(cache.verify_zero_tails(5 << 20));
             }
             assert_eq!(end_of_data(&*file, 0), Ok(data as u64));
             assert!(host.1.get() < 34 << 20, "{} bytes were read", host.1.get());
@@ -194,8 +198,8 @@ mod tests {
         let (cache, file, _) = cached(bytes);
         cache.assume_unused_space(true);
         assert_eq!(end_of_data(&*file, 0), Ok(5001));
-        assert!(cache.verify(1 << 20));
-        assert!(!cache.verify(u64::MAX));
+        assert!(cache.verify_zero_tails(1 << 20));
+        assert!(!cache.verify_zero_tails(u64::MAX));
         assert_eq!(cache.unverified_bytes(), 0);
         assert_eq!(end_of_data(&*file, 0), Ok(20_000_001));
     }

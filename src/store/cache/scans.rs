@@ -1,6 +1,6 @@
 //! Records the results of parallel scans of a file, and replays them to later scans of the same kind.
 
-use super::SharedState;
+use super::SharedCacheState;
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::ReadAt;
 use crate::store::stripes::{ScanTask, StripeResults, StripeScanState, VerifiedRun};
@@ -12,7 +12,7 @@ use std::rc::Rc;
 /// The approximate memory of one run of records, without its scan output.
 const RUN_OVERHEAD_BYTES: u64 = 64;
 
-/// The first results of a scan: as many as were consumed and fit in the budget.
+/// The recorded results of a parallel scan, from its start: as many as the caller consumed and the memory budget allows.
 type ScanRecording = Rc<RefCell<Vec<VerifiedRun>>>;
 
 /// The recorded scans of one file, by scanner and range.
@@ -25,11 +25,12 @@ impl ScanRecordings {
         &self,
         file: &Rc<dyn ReadAt>,
         task: ScanTask,
-        shared: &Rc<SharedState>,
+        shared: &Rc<SharedCacheState>,
     ) -> StripeResults {
         let key = (task.look.in_words(), task.part.clone());
         let recording = self.0.borrow_mut().entry(key).or_default().clone();
-        // A new scan starts at once, because callers start scans early so that they run in the background.
+        // A scan without a recording starts immediately and not on first use, because callers start scans early to run them in the
+        // background.
         let is_new = recording.borrow().is_empty();
         Box::new(ScanReplay {
             live: is_new.then(|| start_scan(file, &task, 0)),
@@ -46,13 +47,13 @@ impl ScanRecordings {
 struct ScanReplay {
     file: Rc<dyn ReadAt>,
     task: ScanTask,
-    shared: Rc<SharedState>,
+    shared: Rc<SharedCacheState>,
     recording: ScanRecording,
     /// The index of the next result.
     next: usize,
-    /// The highest offset of any result so far, relative to the task.
+    /// The highest end offset of any result so far, relative to the start of the scanned range.
     reached: u64,
-    /// The scan that continues after the recording.
+    /// The real scan of the file, which takes over when the recorded results run out.
     live: Option<StripeResults>,
 }
 
@@ -66,7 +67,7 @@ impl Iterator for ScanReplay {
                 .recording
                 .borrow()
                 .get(self.next)
-                .and_then(decompressed),
+                .and_then(decompress_run),
         };
         let run = recorded.or_else(|| self.read_next())?;
         self.next = self.next.saturating_add(1);
@@ -96,7 +97,7 @@ impl ScanReplay {
 }
 
 /// Restores a recorded run. Its scan output is kept compressed, because topics and properties repeat from record to record.
-fn decompressed(recorded: &VerifiedRun) -> Option<VerifiedRun> {
+fn decompress_run(recorded: &VerifiedRun) -> Option<VerifiedRun> {
     let notes = lz4_flex::decompress_size_prepended(&recorded.notes).ok()?;
     Some(VerifiedRun { notes, ..*recorded })
 }
@@ -130,7 +131,7 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
             let from = walk.wants()?;
             let len = block.min(usize_of(task.size().saturating_sub(from)));
             block = block.saturating_mul(2).min(file.block().max(block));
-            // The scan meets a read error again, and reports it.
+            // A read error only ends this scan. The main scan then reads the same range itself, and reports the error.
             let offset = task.part.start.saturating_add(from);
             file.read_exact_at(offset, walk.input_buffer(len)).ok()?;
             if let Some(run) = walk.advance() {

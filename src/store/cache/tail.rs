@@ -1,7 +1,8 @@
 //! The unused space at the end of a preallocated file.
 //!
-//! A host that reports no holes, such as a browser, must read up to a gigabyte of zeros to prove where the data of a file ends. A few probes
-//! almost always find the same place, so a first result can rely on them while the proof follows in slices.
+//! A host that reports no holes, such as a browser, must read up to a gigabyte of zeros to prove where the data of a file ends. A few
+//! sample reads (probes) almost always find the same offset. A first result relies on the probes, and the zeros are verified afterwards,
+//! one slice at a time.
 
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
@@ -52,7 +53,7 @@ impl ZeroTail {
     }
 
     /// Records that all bytes from `start` are known to be zeros.
-    pub fn set(&self, start: u64) {
+    pub fn set_verified(&self, start: u64) {
         self.0.set(TailState::Verified(start));
     }
 
@@ -95,7 +96,8 @@ pub(super) fn has_data_at(file: &dyn ReadAt, offset: u64) -> bool {
 
 /// Estimates where the data of an append-only file ends, given that it reaches `known_end`.
 ///
-/// The probes continue to the end of the file at growing distances, so a zeroed range inside the data rarely misleads them.
+/// The probes (sample reads) continue to the end of the file at growing distances, so a zeroed range inside the data is rarely mistaken for
+/// the end.
 pub(super) fn estimate_data_end(file: &dyn ReadAt, known_end: u64) -> u64 {
     let last = file.size().saturating_sub(PROBE_BYTES);
     if has_data_at(file, last) {

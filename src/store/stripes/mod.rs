@@ -2,8 +2,8 @@
 //! file order.
 //!
 //! A stripe can start anywhere, so a worker must guess where its first record is, and a message body may look like a record. The main scan
-//! therefore accepts a [`VerifiedRun`] only if it starts exactly at the scan's current position. It reads everything else itself, including
-//! every invalid record. The result is the same with any number of workers, or with none.
+//! (the caller's own sequential scan) therefore accepts a [`VerifiedRun`] only if it starts exactly at its current position. The main scan
+//! reads everything else itself, including every invalid record. The result is the same with any number of workers, or with none.
 //!
 //! | module | responsibility |
 //! |---|---|
@@ -23,9 +23,11 @@ use std::iter::Peekable;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// Validates the records in one stripe, on a worker. Its output is plain bytes, so that it can be passed between web workers unchanged.
+/// Validates the records in one stripe (a range of a file) on a worker. Its output is plain bytes, so that it can be passed between web
+/// workers unchanged.
 pub trait StripeScanner: Send + Sync {
-    /// Guesses where the first record starts in `bytes`, which are at file offset `at`. It may examine up to [`HEADER_BYTES`] bytes of a record.
+    /// Guesses where the first record starts in `bytes`, which are at file offset `at`. It may examine up to [`HEADER_BYTES`] bytes of a
+    /// record.
     fn first_in(&self, bytes: &[u8], at: u64) -> Option<usize>;
 
     /// Scans the valid records at the start of `sight`, and appends a summary of them to `notes`.
@@ -37,7 +39,8 @@ pub trait StripeScanner: Send + Sync {
 
 /// The number of bytes of a record that [`StripeScanner::first_in`] may examine.
 pub const HEADER_BYTES: usize = 64;
-/// The longest record that a worker scans. Longer ones are left to the main scan, because a wrong guess may claim any length.
+/// The longest record that a worker scans. Longer ones are left to the main scan, because a wrongly guessed record start may have any value
+/// in its length field.
 pub const MAX_RECORD_BYTES: usize = 8 << 20;
 
 /// The buffered bytes that a scanner receives. They begin at the start of a record.
@@ -100,14 +103,14 @@ impl ScanTask {
 /// The results of a parallel scan: the runs of each stripe in order, then an empty run at the stripe's end. Dropping it stops the workers.
 pub type StripeResults = Box<dyn Iterator<Item = VerifiedRun>>;
 
-/// What a parallel scan provides at the main scan's current position.
+/// The parallel scan's answer for an offset: a run of verified records that starts there, or the offset before which it has no results.
 #[derive(Debug, PartialEq, Eq)]
 pub enum ScanOffer {
     Stretch(VerifiedRun),
     NothingBefore(u64),
 }
 
-/// The main scan's view of a parallel scan.
+/// A running parallel scan, from which the caller's sequential scan takes the runs of records that workers have already verified.
 pub struct ParallelScan(Peekable<StripeResults>);
 
 impl ParallelScan {

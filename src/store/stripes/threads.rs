@@ -12,12 +12,12 @@ use std::sync::{Arc, Mutex, Weak};
 /// A pool of threads that scan the stripes of one file.
 pub struct ScanThreadPool {
     /// The worker state of the calling thread, which also scans stripes while it waits.
-    own: ScanWorker,
+    own_worker: ScanWorker,
     jobs: Arc<Mutex<Receiver<StripeJob>>>,
-    deal: Sender<StripeJob>,
-    /// The pending results of the stripes up to `dealt_to`, in file order.
-    dealt: VecDeque<Receiver<Vec<VerifiedRun>>>,
-    dealt_to: u64,
+    job_sender: Sender<StripeJob>,
+    /// The receivers for the results of the queued stripes, in file order. The last queued stripe ends at `queued_to`.
+    pending_results: VecDeque<Receiver<Vec<VerifiedRun>>>,
+    queued_to: u64,
 }
 
 type StripeJob = (Range<u64>, SyncSender<Vec<VerifiedRun>>);
@@ -43,46 +43,51 @@ impl ScanThreadPool {
             task: task.clone(),
             walk: StripeScanState::new(task.clone()),
         };
-        let (deal, jobs) = channel();
+        let (job_sender, jobs) = channel();
         let mut pool = Self {
-            own: worker(),
+            own_worker: worker(),
             jobs: Arc::new(Mutex::new(jobs)),
-            deal,
-            dealt: VecDeque::new(),
-            dealt_to: 0,
+            job_sender,
+            pending_results: VecDeque::new(),
+            queued_to: 0,
         };
         for _ in 0..threads {
             (0..STRIPES_PER_THREAD).for_each(|_| pool.queue_stripe());
             let (worker, jobs) = (worker(), Arc::downgrade(&pool.jobs));
             // If a thread cannot be spawned, the others do its work.
-            let _ = std::thread::Builder::new().spawn(move || worker.serve(&jobs));
+            let _ = std::thread::Builder::new().spawn(move || worker.run_jobs(&jobs));
         }
         let stripes = std::iter::from_fn(move || pool.next_stripe());
         Some(Box::new(stripes.flatten()))
     }
 
     fn queue_stripe(&mut self) {
-        let len = u64_of(self.own.file.block()).saturating_mul(READS_PER_STRIPE);
-        let start = self.dealt_to;
-        self.dealt_to = start.saturating_add(len).min(self.own.task.size());
-        let (sender, found) = sync_channel(1);
-        if start < self.dealt_to && self.deal.send((start..self.dealt_to, sender)).is_ok() {
-            self.dealt.push_back(found);
+        let len = u64_of(self.own_worker.file.block()).saturating_mul(READS_PER_STRIPE);
+        let start = self.queued_to;
+        self.queued_to = start.saturating_add(len).min(self.own_worker.task.size());
+        let (sender, receiver) = sync_channel(1);
+        if start < self.queued_to
+            && self
+                .job_sender
+                .send((start..self.queued_to, sender))
+                .is_ok()
+        {
+            self.pending_results.push_back(receiver);
         }
     }
 
     /// Returns the results of the next stripe. The calling thread scans stripes instead of waiting, so one thread per core is enough.
     fn next_stripe(&mut self) -> Option<Vec<VerifiedRun>> {
         self.queue_stripe();
-        let found = self.dealt.pop_front()?;
+        let receiver = self.pending_results.pop_front()?;
         loop {
-            if let Ok(found) = found.try_recv() {
-                return Some(found);
+            if let Ok(runs) = receiver.try_recv() {
+                return Some(runs);
             }
             let jobs = self.jobs.try_lock().ok();
             match jobs.and_then(|jobs| jobs.try_recv().ok()) {
-                Some(job) => self.own.scan_stripe(job),
-                None => return found.recv().ok(),
+                Some(job) => self.own_worker.scan_stripe(job),
+                None => return receiver.recv().ok(),
             }
         }
     }
@@ -97,7 +102,7 @@ struct ScanWorker {
 
 impl ScanWorker {
     /// Scans stripes until the pool is dropped.
-    fn serve(mut self, jobs: &Weak<Mutex<Receiver<StripeJob>>>) {
+    fn run_jobs(mut self, jobs: &Weak<Mutex<Receiver<StripeJob>>>) {
         let next = || jobs.upgrade()?.lock().ok()?.recv().ok();
         while let Some(job) = next() {
             self.scan_stripe(job);
@@ -105,7 +110,7 @@ impl ScanWorker {
     }
 
     fn scan_stripe(&mut self, (stripe, sender): StripeJob) {
-        let mut found = Vec::new();
+        let mut runs = Vec::new();
         self.walk.begin(stripe.clone());
         while let Some(from) = self.walk.wants() {
             let len = match from.checked_sub(stripe.end) {
@@ -114,17 +119,18 @@ impl ScanWorker {
             };
             let left = self.task.size().saturating_sub(from);
             let buffer = self.walk.input_buffer(usize_of(len.min(left)));
-            // The main scan meets a read error again, and reports it.
+            // A read error only ends this stripe. The main scan then reads the same range itself, and reports the error.
             let from = self.task.part.start.saturating_add(from);
             if self.file.read_exact_at(from, buffer).is_err() {
                 break;
             }
-            // Clone the output in one go. Writing it piecemeal to fresh memory would stall on cache lines that another core read last.
-            found.extend(self.walk.advance().cloned());
+            // Copy the output in one go. Letting the scanner write it bit by bit to fresh memory would stall on cache lines that another
+            // core read last.
+            runs.extend(self.walk.advance().cloned());
         }
-        found.push(self.walk.end());
+        runs.push(self.walk.end());
         // The receiver is gone if the main scan has ended.
-        let _ = sender.send(found);
+        let _ = sender.send(runs);
     }
 }
 

@@ -1,4 +1,5 @@
-//! Scans one stripe without doing any I/O. A thread feeds it blocks, and a web worker feeds it whatever its stream delivers.
+//! Scans one stripe without doing any I/O. The caller supplies the bytes: fixed-size blocks on a thread, or stream chunks of any size in a
+//! web worker.
 
 use super::{HEADER_BYTES, MAX_RECORD_BYTES, ScanBuffer, ScanTask, VerifiedRun};
 use crate::decode::num::{u64_of, usize_of};
@@ -61,15 +62,16 @@ impl StripeScanState {
         (self.at < end.min(self.stripe.end) && from < self.task.size()).then_some(from)
     }
 
-    /// Returns the buffer for the next `len` bytes, which the caller fills before [`Self::advance`]. The buffer is page-aligned, because some
-    /// CPUs copy several times more slowly to an address just after a page boundary.
+    /// Returns the buffer for the next `len` bytes, which the caller fills before [`Self::advance`]. The buffer is page-aligned, because
+    /// some CPUs copy several times more slowly to an address just after a page boundary.
     pub fn input_buffer(&mut self, len: usize) -> &mut [u8] {
         let kept = self.pending.len();
         let capacity = kept.saturating_add(PAGE).saturating_add(len);
         if self.buffer.len() < capacity {
             self.buffer.resize(capacity, 0);
         }
-        // A long record is moved to the front once, and then grows in place.
+        // Move the unconsumed bytes to the front only if they are not there yet, so that a long record is copied once and then grows in
+        // place.
         if kept == 0 || self.pending.start >= PAGE {
             let to = self.buffer.as_ptr().wrapping_add(kept).align_offset(PAGE);
             self.buffer.copy_within(self.pending.clone(), to);
