@@ -8,7 +8,7 @@ use crate::recovery::edit::Edit;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// The name of a lesson file. It is in the store's folder or in a folder above it.
+/// The name of a lesson file. The file is in the store's folder or in a folder above it.
 pub const FILE: &str = "lesson.toml";
 
 /// The contents of a lesson file.
@@ -39,7 +39,7 @@ pub struct Lesson {
     pub tries: Vec<Experiment>,
 }
 
-/// One possible answer: the value that makes it correct, and its label.
+/// One choice of the multiple-choice question. The choice is correct if the computed answer equals `is`, and `says` is its label.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AnswerChoice {

@@ -48,7 +48,7 @@ pub const NAMES_FILE_SUFFIX: &str = ".names.json";
 /// The version of the capsule format. Raise it for any change that older programs cannot read.
 const SCHEMA: &str = "storescope-capsule/2";
 
-/// The reason in a read error for bytes that the capsule leaves out.
+/// The reason that a read error gives when the requested bytes were left out of the capsule.
 const NOT_INCLUDED: &str = "not in the capsule";
 const REDACTED: &str = "not in the capsule, which was made without names";
 
@@ -65,14 +65,14 @@ pub fn describe_read_error(error: &ReadError, language: Language) -> String {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Manifest {
-    /// The notice of a capsule that was made from an edited store.
+    /// A notice that the store was edited before the analysis. `None` if the store was analysed unchanged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edited: Option<String>,
     pub schema: String,
     /// The version of the stored evidence.
     #[serde(default = "first_version")]
     pub evidence_version: usize,
-    /// The version of storescope that made it.
+    /// The version of storescope that made the capsule.
     pub tool: String,
     /// The creation time in Unix milliseconds.
     pub made: i64,
@@ -110,13 +110,13 @@ impl Manifest {
         }
     }
 
-    /// Returns the facts for the text `capsule.of`.
+    /// Returns the broker, creation time and tool version, which fill the slots of the text `capsule.of`.
     pub fn facts(&self) -> Facts {
         facts! { broker = Fact::word(self.broker.clone()), made = self.made, tool = Fact::word(self.tool.clone()) }
     }
 }
 
-/// A file of the store, with the byte ranges of it that the capsule includes.
+/// A file of the store, and which of its byte ranges the capsule includes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ManifestFile {
     pub path: StorePath,
@@ -135,10 +135,10 @@ impl ManifestFile {
     }
 }
 
-/// The most bytes that are read of one member. A capsule is untrusted input, and no real one is this large.
+/// The size limit for one file in the .zip. A capsule is untrusted input, and no real capsule has a file this large.
 const MAX_MEMBER_BYTES: u64 = 256 << 20;
 
-/// Reads a member of a capsule into memory, up to the size limit.
+/// Reads one file of the capsule's .zip into memory, up to the size limit.
 fn read_member(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<Vec<u8>, ReadError> {
     let mut bytes = vec![0; usize_of(file.size().min(MAX_MEMBER_BYTES))];
     let read = file.read_exact_at(0, &mut bytes);

@@ -1,7 +1,7 @@
-//! The names file of a redacted capsule, and how it is matched to its own capsule.
+//! Finds the names file that belongs to a redacted capsule. That file holds the real name of each alias.
 //!
-//! The file is one JSON object from alias to name. Its member [`FINGERPRINT_KEY`] holds the fingerprint of its capsule. The first released version
-//! wrote no such member, so its files are matched by their aliases.
+//! The file is one JSON object from alias to name. Its key [`FINGERPRINT_KEY`] holds the fingerprint of its capsule. Files from the first
+//! release of storescope have no fingerprint, so they are matched by comparing their aliases with those in the capsule.
 
 use super::{Manifest, read_member};
 use crate::decode::hex;
@@ -13,7 +13,7 @@ use crate::store::{Store, StorePath};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 
-/// The member of a names file that holds its capsule's fingerprint. It cannot collide with an alias, because none starts with `$`.
+/// The JSON key under which a names file stores its capsule's fingerprint. No alias starts with `$`, so the key cannot collide.
 pub(super) const FINGERPRINT_KEY: &str = "$capsule";
 
 /// Returns a hash that identifies a capsule by its contents. The contents are redacted, so the hash reveals no name.
@@ -29,7 +29,8 @@ fn is_names_file(path: &StorePath) -> bool {
     path.name().contains(".names") && path.name().ends_with(".json")
 }
 
-/// Returns the capsule's own alias table if it is among the input files. Otherwise returns a warning for each names file among them.
+/// Returns the alias table from the names file that belongs to this capsule. If the input has no matching names file, returns a warning for
+/// each names file that was rejected.
 pub(super) fn find_alias_table(
     input_files: &Store,
     about: &Manifest,
@@ -77,7 +78,7 @@ pub(super) fn find_alias_table(
 
 /// Returns true if a table has exactly the topics and groups that the capsule has, and a name for each of its other aliases.
 fn matches_capsule_aliases(table: &AliasTable, about: &Manifest, evidence: &Evidence) -> bool {
-    // Redacting the capsule again collects the aliases in it.
+    // Redact a copy of the capsule again, only to collect the aliases that occur in it.
     let mut collector = Aliases::default();
     evidence.clone().rename(&mut collector);
     about.clone().apply_aliases(&mut collector);

@@ -19,7 +19,7 @@ pub struct Capsule {
 }
 
 impl Capsule {
-    /// Returns the options with which the capsule was made. They apply unless the user gives others.
+    /// Returns the recovery options with which the capsule was made. They apply unless the user overrides them.
     pub fn conf(&self) -> BrokerConf {
         let request = &self.evidence.asked;
         BrokerConf {

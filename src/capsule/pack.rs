@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::ops::Range;
 
-/// The most bytes of a store that a capsule includes. A smaller store is included completely, so every analysis can run on it.
+/// The maximum number of store bytes in a capsule. A smaller store is included completely, so every analysis can run on it.
 const MAX_INCLUDED_BYTES: u64 = 4 << 20;
 /// The bytes to include on each side of the location of a step or finding, and at each end of a file.
 const CONTEXT_BYTES: u64 = 4 << 10;
@@ -27,7 +27,7 @@ pub struct PackedCapsule {
     about: Manifest,
     evidence: Evidence,
     bytes: Vec<u8>,
-    /// The real name of each alias. It is not part of the capsule, and only the store's owner should have it.
+    /// The real name of each alias. This table is not written into the capsule, and only the store's owner should have it.
     pub table: AliasTable,
 }
 
@@ -102,7 +102,7 @@ pub fn pack(
 }
 
 impl PackedCapsule {
-    /// Returns the names file, marked as this capsule's own.
+    /// Returns the contents of the names file: the alias table as JSON, with the fingerprint that ties it to this capsule.
     pub fn table_as_json(&self) -> String {
         let evidence = stored::encode(&self.evidence).unwrap_or_default();
         let mut table = self.table.clone();
@@ -125,7 +125,7 @@ impl PackedCapsule {
         write_zip(&files, to).map_err(|error| error.to_string())
     }
 
-    /// Writes the single-file `page` with the capsule embedded, so that the page shows the capsule when it is opened.
+    /// Writes the single-file HTML build of storescope (`page`) with the capsule embedded, so that opening the file shows the capsule.
     pub fn write_page(&self, page: &str, mut to: impl Write) -> Result<(), String> {
         let mut zip = Vec::new();
         self.write(&mut zip)?;

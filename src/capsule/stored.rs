@@ -1,4 +1,4 @@
-//! The stored form of the evidence, and the migrations that bring older forms up to date.
+//! Serializes the evidence (the analysis results) for a capsule, and migrates evidence from older capsules to the current version.
 //!
 //! The evidence is MessagePack with named fields. `tests/page/evidence-schema.txt` lists every field of the current version with
 //! its type, and a test fails if one of them is no longer written. A new field needs only `#[serde(default)]`. Any other change needs a
@@ -39,7 +39,7 @@ pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, Strin
     rmp_serde::from_slice(&migrated).map_err(|error| damaged(&error))
 }
 
-/// Real evidence is far shallower. The limit keeps a hostile capsule from exhausting the stack.
+/// The nesting limit for decoding MessagePack, so that a hostile capsule cannot exhaust the stack. Real evidence is far less nested.
 const MAX_DEPTH: usize = 128;
 
 fn map_field<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
@@ -47,7 +47,8 @@ fn map_field<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
     fields.find_map(|(key, value)| (key.as_str() == Some(name)).then_some(value))
 }
 
-/// Version 1 could hold repairs that forge a clean shutdown of Kafka, after which retention deletes live data.
+/// Removes the repair plans that fake a clean shutdown of Kafka, which version 1 could contain.
+/// They are unsafe, because retention then deletes live data.
 fn drop_withdrawn_plans(evidence: &mut Value) {
     let is_withdrawn = |remedy: &Value| {
         let id = map_field(remedy, "id").and_then(Value::as_str);

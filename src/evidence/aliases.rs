@@ -1,11 +1,12 @@
 //! Replaces user data in an outcome with aliases: topics, groups, folders, and any message text that a step quotes.
 //!
-//! The type of each fact says whether it may stay ([`crate::recovery::replay::fact`]), and [`crate::recovery::replay::reserved_names`] decides that for the
-//! components of a path. A name gets the same alias everywhere, so that a reader can trace a queue through a report. Equal checksums get
-//! the same alias too, such as `number-1`. The [`AliasTable`] reverses all of it.
+//! Each fact (a value that fills a slot in a text) has a type that says whether it is user data: see [`crate::recovery::replay::fact`]. For
+//! the components of a path, [`crate::recovery::replay::reserved_names`] decides that. A name gets the same alias everywhere, so that a
+//! reader can trace a queue through a report. Equal checksums get the same alias too, such as `number-1`. The [`AliasTable`] reverses the
+//! redaction.
 //!
-//! The patterns in this file list every field, even those without user data. A new field therefore does not compile until its author has
-//! decided how to redact it.
+//! The destructuring patterns in this file list every field, even those without user data. A new field therefore does not compile until its
+//! author has decided how to redact it.
 
 use crate::decode::hex;
 use crate::recovery::edit::HexBytes;
@@ -20,7 +21,7 @@ use crate::store::{ReadError, StorePath};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-/// Replaces the operating system's error message, which is not restored.
+/// The placeholder for the operating system's error message in a redacted result. The original message cannot be restored.
 const WITHHELD: &str = "…";
 
 /// The prefix of a number's alias.
@@ -34,9 +35,9 @@ pub type AliasTable = BTreeMap<String, String>;
 pub struct Aliases {
     /// The replacement for each name.
     names: HashMap<String, String>,
-    /// The alias of each number from which a text could be guessed, such as a checksum.
+    /// The alias of each number that could reveal user data. A checksum, for example, lets a short text be found by brute force.
     numbers: HashMap<i64, String>,
-    /// The bytes that plans write, in hex. Their aliases (`bytes-1`) are numbered in the order of the writes.
+    /// The bytes that repair plans write, in hex, by alias. The aliases (`bytes-1`) are numbered in the order of the writes.
     written: AliasTable,
     topics: u32,
     groups: u32,
@@ -105,13 +106,13 @@ impl Aliases {
             advice,
         } = outcome;
         *state = None;
-        // The advice names files and topics. It is rendered again from the plans.
+        // The advice text contains file and topic names, so it is removed here and rendered again later from the repair plans.
         *advice = None;
         let aliases = self;
         for partition in partitions.iter() {
             aliases.register_partition(&partition.name);
         }
-        // The queues come next, so that topics are numbered in the order in which they are listed.
+        // Assign aliases to the queues before the files and steps, so that topics are numbered in the order in which they are listed.
         for lane in lanes {
             aliases.replace_in_lane(lane);
         }
@@ -172,7 +173,7 @@ impl Aliases {
 
     /// Registers the alias of a partition folder, which is built from its topic's alias: `Pay-0` becomes `topic-1-0`.
     fn register_partition(&mut self, name: &str) {
-        /// No topic has more partitions than this allows. A longer number may be user data, such as a phone number.
+        /// The allowed number of digits in a partition number. A longer number may be user data, such as a phone number.
         const DIGITS: std::ops::RangeInclusive<usize> = 1..=5;
         let folder = name.rsplit('/').next().unwrap_or(name);
         if let Some((topic, number)) = folder.rsplit_once('-')
@@ -236,7 +237,8 @@ impl Aliases {
         }
     }
 
-    /// Replaces the partition in the name of a mark such as `Pay-0 logEndOffset`. A mark without one, such as `processOffset`, is unchanged.
+    /// Replaces the partition in the name of an offset such as `Pay-0 logEndOffset`.
+    /// A name without a partition, such as `processOffset`, is unchanged.
     fn replace_in_mark(&mut self, mark: &mut Mark) {
         let (of, word) = mark.0.rsplit_once(' ').unwrap_or(("", &mark.0));
         let is_word = word.bytes().all(|byte| byte.is_ascii_alphabetic());
@@ -251,9 +253,9 @@ impl Aliases {
         mark.0 = format!("{of} {word}").into();
     }
 
-    /// Replaces each component of a path that the broker did not choose.
+    /// Replaces each component of a path with its alias, except for the fixed names that the broker defines, such as `commitlog`.
     pub fn replace_in_path(&mut self, path: &mut StorePath) {
-        // Joining keeps the exact spelling. A damaged topic name may begin with a slash.
+        // Use `join` because it keeps the text exactly as it is. That matters for a damaged topic name, which may begin with a slash.
         *path = StorePath::new("").join(&self.path_alias(path.as_str()));
     }
 
@@ -386,7 +388,7 @@ impl Aliases {
         WITHHELD.clone_into(&mut unread.why);
     }
 
-    /// Replaces every fact that holds user data.
+    /// Replaces each of these text arguments with an alias if it holds user data.
     pub fn replace_in_facts(&mut self, facts: &mut Facts) {
         for (_, fact) in facts.iter_mut() {
             self.replace_in_fact(fact);

@@ -1,6 +1,7 @@
 //! The lengths and checksums of a store's files, with which a reader of a report can verify that they have the same files.
 //!
-//! Only unredacted reports contain the checksums. If one word of a short file is unknown, its checksum reveals the word to a brute-force search.
+//! Only unredacted reports contain the checksums, because the checksum of a short file would let a redacted name in
+//! that file be found by brute force.
 
 use crate::decode::hex;
 use crate::decode::num::{u64_of, usize_of};

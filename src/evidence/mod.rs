@@ -31,14 +31,15 @@ pub struct Evidence {
     pub findings: Vec<Finding>,
     /// The result of recovery, including the other candidate releases and the count of losses.
     pub outcome: Outcome,
-    /// The lost messages. `None` if the log is so large that they are only listed on request.
+    /// The lost messages. `None` if the log is so large that they are only listed when the user requests it.
     pub losses: Option<Vec<Loss>>,
     pub plans: Option<Vec<Plan>>,
     pub checked: Option<CheckReport>,
     pub positions: Option<ConsumerOffsets>,
     /// The checksums of the store's files. They are kept so that a capsule made from a capsule still has them.
     pub inputs: Option<Vec<InputFile>>,
-    /// The lost user messages by topic, worst first. Unlike `losses`, it has the times of all of them. `None` in older capsules.
+    /// The lost user messages by topic, the most affected topic first. Unlike `losses`, this covers the store times of all lost messages.
+    /// `None` in older capsules.
     #[serde(default)]
     pub lost_topics: Option<Vec<LostTopic>>,
     /// Warnings about what retention deletes in the first hour after startup.
@@ -69,7 +70,8 @@ impl Evidence {
         evidence.matches_request(request).then_some(evidence)
     }
 
-    /// Returns true if this evidence answers a request. The startup time is ignored, because the clock has moved on since it was computed.
+    /// Returns true if this evidence was computed with the options in `request`. The startup time is not compared, because the current time
+    /// always differs from the one that was used.
     fn matches_request(&self, request: &RecoveryOptions) -> bool {
         let broker = &self.outcome.broker;
         let is_release = |release: &String| *release == broker.release_option(&broker.release);

@@ -24,7 +24,7 @@ impl Evidence {
 
     /// Replaces all names with aliases, or all aliases with names, depending on how `aliases` was created.
     ///
-    /// The pattern lists every field, so that a new field does not compile until its author has decided how to redact it.
+    /// `self` is destructured without `..`, so that a new field does not compile until its author has decided how to redact it.
     pub fn rename(&mut self, aliases: &mut Aliases) {
         let Self {
             asked: _,

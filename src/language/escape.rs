@@ -20,7 +20,8 @@ pub fn escape_control_keeping_lines(json: &str) -> Cow<'_, str> {
 
 fn escape_control_except(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
     let is_bad = |c: char| is_control_or_bidi(c) && !stays(c);
-    // This runs on millions of lines, most of them plain ASCII. A fold without an early exit can be vectorised.
+    // This check runs on millions of lines, most of them plain ASCII.
+    // It uses `fold`, because a loop without an early exit can be vectorised.
     let is_plain = text
         .bytes()
         .fold(true, |is, byte| is & matches!(byte, b' '..=b'~'));

@@ -21,7 +21,8 @@ fn fetched_cell(language: Language) -> &'static OnceLock<Texts> {
 
 /// Returns the tables of on-demand texts that are available for a language.
 pub(super) fn available_tables(language: Language) -> impl Iterator<Item = Texts> {
-    // This condition is a constant, so the linker removes the texts from a WebAssembly module that never enables them.
+    // Native programs always use the compiled-in texts. `cfg!` is a constant, so the linker can remove those texts from a WebAssembly
+    // module that never enables them.
     if cfg!(not(target_arch = "wasm32")) {
         enable_compiled_in();
     }
@@ -44,7 +45,8 @@ pub fn is_loaded(language: Language) -> bool {
     fetched_cell(language).get().is_some()
 }
 
-/// Adds the texts in a JSON object from key to template. They are never freed, and only the first call for a language takes effect.
+/// Loads texts from a JSON object that maps keys to templates.
+/// The texts are never freed, and only the first call for a language takes effect.
 pub fn load_json(language: Language, json: &str) -> Result<(), String> {
     let texts: BTreeMap<String, String> =
         serde_json::from_str(json).map_err(|error| error.to_string())?;

@@ -1,12 +1,12 @@
 //! Every text that users see, in English and Chinese, by key.
 //!
-//! A text is a template with `**bold**`, `` `mono` `` and slots such as `{lost:bytes}`, which facts fill (see [`sentence`]). A test checks
-//! that both languages have the same keys and the same slots. The brokers' own terms (processOffset, abort, checkpoint, commitlog) keep
-//! their spelling in every language.
+//! A text is a template with `**bold**`, `` `mono` `` and slots such as `{lost:bytes}`. Named values, called facts, fill the slots (see
+//! [`sentence`]). A test checks that both languages have the same keys and the same slots. The brokers' own terms (processOffset, abort,
+//! checkpoint, commitlog) keep their spelling in every language.
 //!
 //! The texts are in `texts/`, with one TOML file per subject that holds both languages.
 //!
-//! Callers choose the key. That of a step comes from its rule, and that of a finding from its ID.
+//! Callers choose the key. The key for a recovery step is built from the ID of its rule, and the key for a finding from the finding's ID.
 
 pub mod escape;
 pub mod fetched;
@@ -85,7 +85,7 @@ impl Language {
         self.find(key).unwrap_or(key)
     }
 
-    /// Formats a time in Unix milliseconds. Brokers write 0 or −1 for "no time", and these are shown as such.
+    /// Formats a time in Unix milliseconds. Brokers write 0 or −1 for "no time", so these values are shown as "none" instead of a date.
     pub fn time(self, ms: i64) -> String {
         match ms {
             0 | -1 => self.text("time.none").to_owned(),
@@ -93,7 +93,7 @@ impl Language {
         }
     }
 
-    /// Returns the text for a key with its slots filled. An unknown key is shown as it is.
+    /// Returns the text for a key with its slots filled. If there is no such text, returns the key itself.
     pub fn sentence(self, key: &str, facts: &Facts) -> Sentence {
         match self.find(key) {
             Some(template) => sentence::fill(template, facts, self),

@@ -22,7 +22,7 @@ pub fn grouped(number: i64) -> String {
     text
 }
 
-/// Formats a size exactly below 10 KiB, and to three digits above that: `1 188 B`, `28.0 MiB`, `128 MiB`.
+/// Formats a size in bytes. It is exact below 10 KiB, and has three significant digits above that: `1 188 B`, `28.0 MiB`, `128 MiB`.
 pub fn bytes(number: i64) -> String {
     const UNITS: [&str; 6] = ["KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
     if number.unsigned_abs() < 10_240 {
@@ -44,7 +44,7 @@ pub fn bytes(number: i64) -> String {
     if rest == 0 {
         return format!("{sign}{integer_part}\u{a0}{name}");
     }
-    // A unit is at most 2^60, so the product stays within u128 and the quotient within three digits.
+    // `unit` is at most 2^60, so `rest * scale` below fits in a u128, and `part` stays within three digits.
     let decimals = if integer_part < 10 {
         2
     } else {
@@ -62,7 +62,7 @@ pub fn bytes(number: i64) -> String {
     }
 }
 
-/// Formats the bits of a Java `int` as 8 hex digits, such as `5e0c11d7`. A number that needs a `long` gets 16.
+/// Formats the bits of a Java `int` as 8 hex digits, such as `5e0c11d7`. A number that does not fit in 32 bits gets 16 digits.
 pub fn hex(number: i64) -> String {
     let fits = i32::try_from(number).is_ok() || u32::try_from(number).is_ok();
     if fits {

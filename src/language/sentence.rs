@@ -1,4 +1,4 @@
-//! Fills a template with facts. The result is a [`Sentence`], a list of plain, bold and monospace spans.
+//! Fills the slots of a text template with named values (facts). The result is a [`Sentence`], a list of plain, bold and monospace spans.
 //!
 //! | in a template | shows |
 //! |---|---|
@@ -52,7 +52,7 @@ impl Sentence {
         self.0.is_empty()
     }
 
-    /// Appends another sentence after a space. No space is added after Chinese full-width punctuation, which includes its own.
+    /// Appends another sentence after a space. No space is added after Chinese full-width punctuation, which already includes spacing.
     pub fn then(mut self, other: Self) -> Self {
         let wide = self
             .0

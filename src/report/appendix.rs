@@ -1,4 +1,4 @@
-//! The evidence for maintainers: losses, plans, findings, the decisive steps with the broker's source, files and settings.
+//! The report's appendix for maintainers: losses, repair plans, findings, the decisive steps with source references, files and settings.
 
 use super::document::{
     Block, Document, MAX_ROWS, count_cell, join_sentences, monospace, optional_count_cell,
@@ -20,7 +20,7 @@ use crate::view_model::{Tone, text};
 use std::collections::BTreeMap;
 
 const MAX_INPUT_ROWS: usize = 1000;
-/// A rule can apply to thousands of queues. Its first steps show the pattern.
+/// The maximum number of steps listed for one recovery rule. A rule can apply to thousands of queues, and a few examples are enough.
 const STEPS_PER_RULE: usize = 3;
 
 /// Adds the appendix to the document.
@@ -76,7 +76,7 @@ fn write_findings(report: &Report<'_>, document: &mut Document) {
     document.section("report.findings", FINDING_COLUMNS, rows, MAX_ROWS);
 }
 
-/// Lists every error of the check, and the first warnings. A finding of the recovery is not repeated.
+/// Lists every error and the first warnings from the store's integrity check, except for findings that the recovery already reported.
 fn write_check_results(report: &Report<'_>, document: &mut Document) {
     document.heading("report.check");
     let Some(checked) = &report.evidence.checked else {
@@ -113,7 +113,7 @@ fn write_decisive_steps(report: &Report<'_>, document: &mut Document) {
             && (step.number == deciding || steps::tone(outcome, step) != Tone::Plain)
     };
     let decisive = outcome.trace.steps.iter().filter(is_decisive);
-    // Rebuilding is routine, so one example of it is enough.
+    // Rebuilding queue or index entries is routine, so one example step is enough.
     let limit_for = |step: &Step| {
         if step.kind == StepKind::Rebuild {
             1
@@ -180,7 +180,8 @@ fn write_byte_totals(report: &Report<'_>, document: &mut Document) {
     );
 }
 
-/// Lists the marks, such as processOffset, before and after recovery. Kafka has several per partition, so only those that change are listed.
+/// Lists the broker's named offsets and timestamps, such as processOffset, before and after recovery. Kafka has several per partition, so
+/// for Kafka only those that change are listed.
 fn write_marks(report: &Report<'_>, document: &mut Document) {
     let outcome = report.outcome;
     let shown = |mark: &Mark, value: Option<i64>| match value {
@@ -207,7 +208,7 @@ fn write_marks(report: &Report<'_>, document: &mut Document) {
     );
 }
 
-/// Lists the files that stop the startup or that it changes. Log files come first, because the others are derived from them.
+/// Lists the files that prevent startup or that recovery changes. Log files come before the files that are derived from them.
 fn write_changed_files(report: &Report<'_>, document: &mut Document) {
     let files = report.outcome.files.iter();
     let mut files: Vec<&FileFate> = files

@@ -71,7 +71,7 @@ fn topic_row(topic: &LostTopic, language: Language) -> [Sentence; 5] {
     ]
 }
 
-/// Lists what has happened to consumers, then each group that receives messages again or skips some.
+/// Lists the incidents that affect consumers, then each group that receives messages again or skips some.
 fn write_consumers(report: &Report<'_>, document: &mut Document) {
     let (Some(all), language) = (&report.evidence.positions, report.language) else {
         return;

@@ -1,4 +1,4 @@
-//! A report as a list of blocks, which [`super::html`] and [`super::markdown`] only lay out.
+//! The content of a report as a list of format-independent blocks, which [`super::html`] and [`super::markdown`] render.
 
 use crate::decode::num::long_of;
 use crate::facts;
@@ -6,7 +6,7 @@ use crate::language::{Language, Sentence, TextSpan, TextStyle, numbers};
 use crate::recovery::Facts;
 use crate::view_model::Tone;
 
-/// The most rows that a table shows. The JSON report has every row.
+/// The maximum number of rows that a table shows. The JSON report has every row.
 pub(super) const MAX_ROWS: usize = 50;
 
 /// One part of a report, independent of the output format.
@@ -18,7 +18,7 @@ pub(super) enum Block {
     Headline(Tone, Sentence),
     Heading(&'static str),
     Paragraph(Sentence),
-    /// The author's own text. Only its line breaks are markup.
+    /// Free text written by the report's author. It is escaped, and only its line breaks affect the layout.
     Prose(String),
     List(Vec<Sentence>),
     Table(Vec<Column>, Vec<Vec<Sentence>>),
@@ -72,7 +72,8 @@ impl Document {
         }
     }
 
-    /// Adds a table with at most `max_rows` rows, and says how many were left out. A key that starts with `#` heads a column of numbers.
+    /// Adds a table with at most `max_rows` rows, and says how many were left out. `keys` are the text keys of the column headings, and a
+    /// leading `#` marks a column of numbers.
     pub fn table<const N: usize>(
         &mut self,
         keys: [&'static str; N],

@@ -1,4 +1,4 @@
-//! The summary for everyone who reads about the incident: what happened, the cause, the impact and the action.
+//! The first page of a report, written for any reader: what happened, the cause, the impact and the action to take.
 
 use super::Report;
 use super::document::{Block, Document, count_cell, optional_count_cell};
@@ -12,7 +12,7 @@ use crate::view_model::common::broker_terms::broker_key;
 use crate::view_model::results::{consumer_offsets, plans};
 use crate::view_model::summary::{Summary, edited_notice, summary};
 
-/// The rules that show whether the broker crashed or shut down cleanly, each with its text key.
+/// The IDs of the recovery rules that show whether the broker crashed or shut down cleanly, each with the key of the text to print.
 const SHUTDOWN_RULES: [(&str, &str); 4] = [
     ("load.abort-present", "report.crashed"),
     ("load.abort-absent", "report.shut-down"),

@@ -24,7 +24,7 @@ impl ExportFormat {
         }
     }
 
-    /// Formats a notice as a line that goes above the header.
+    /// Formats the notice that the store was edited, as a line that goes above the header.
     pub fn notice(self, notice: &str) -> String {
         match self {
             Self::Json => serde_json::json!({ "edited": notice }).to_string(),
@@ -41,19 +41,20 @@ impl ExportFormat {
     }
 }
 
-/// Returns a CSV row in which a spreadsheet does not take a key for a number or a date, and so does not round or reformat it.
+/// Returns a CSV row for a spreadsheet. Cells such as message keys are quoted so that the spreadsheet does not read them as numbers or
+/// dates, which it would round or reformat.
 pub fn spreadsheet_row(loss: &Loss) -> String {
     csv_row(loss, spreadsheet_cell)
 }
 
-/// A spreadsheet keeps 15 digits of a number.
+/// The number of digits that a spreadsheet keeps. It rounds longer numbers.
 const EXACT_DIGITS: usize = 15;
 
 fn spreadsheet_cell(text: &str) -> Cow<'_, str> {
     // None of these characters can end the quoted string, so the formula `="…"` can only be a constant.
     let is_harmless = |c: char| c.is_ascii_alphanumeric() || " .:/+-_%".contains(c);
     let starts_like_a_number = text.starts_with(|c: char| c.is_ascii_digit() || ".+-".contains(c));
-    // A string in a formula may have 255 characters.
+    // Spreadsheets limit a string inside a formula to 255 characters.
     match starts_like_a_number && text.len() <= 255 && text.chars().all(is_harmless) {
         true => format!("\"=\"\"{text}\"\"\"").into(),
         false => csv_cell(text),

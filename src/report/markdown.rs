@@ -67,7 +67,7 @@ fn render_table(columns: &[Column], rows: &[Vec<Sentence>]) -> String {
     )
 }
 
-/// Escapes what Markdown, or the HTML in it, would take as markup.
+/// Escapes the characters that Markdown or its embedded HTML would treat as markup.
 fn render_text(text: &str) -> String {
     let word = |word: &str| {
         let bare = word.trim_end_matches([',', '.']);
@@ -96,7 +96,8 @@ fn escaped(text: &str) -> String {
     out
 }
 
-/// Returns true if a code host would turn the text into a link, a formula or a mention. Escaping does not prevent that, but a code span does.
+/// Returns true if a site such as GitHub would turn the text into a link, a formula or a mention.
+/// Escaping does not prevent that, but a code span does.
 fn would_be_autolinked(text: &str) -> bool {
     let is_commit = |word: &str| {
         (7..=40).contains(&word.len())
@@ -113,7 +114,7 @@ fn would_be_autolinked(text: &str) -> bool {
             .any(is_commit)
 }
 
-/// Wraps a text in a code span. A span has no escapes, so characters that would end it or its table cell are replaced.
+/// Wraps a text in a code span. Escapes do not work there, so characters that would end the span or its table cell are replaced.
 fn code_span(text: &str) -> String {
     let shown = |c: char| match c {
         '`' => '\u{fffd}',

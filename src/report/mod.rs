@@ -83,7 +83,7 @@ pub struct ReportOptions {
     pub picture: Option<String>,
 }
 
-/// Renders a report. A part of the evidence that was not computed gets no section.
+/// Renders a report. Sections for analyses that were not run are left out.
 pub fn report(mut evidence: Evidence, options: &ReportOptions) -> String {
     evidence.outcome.state = None;
     let open_findings = std::mem::take(&mut evidence.findings);
@@ -171,9 +171,9 @@ struct Report<'r> {
     evidence: &'r Evidence,
     outcome: &'r Outcome,
     options: &'r ReportOptions,
-    /// The map of the store after the last step.
+    /// The state of the store's files and queues after the last recovery step.
     last: MapState,
-    /// The lost user messages by topic, worst first.
+    /// The lost user messages by topic, the most affected topic first.
     lost_topics: Vec<LostTopic>,
 }
 

@@ -8,10 +8,10 @@ use crate::view_model::diagram::svg::Element;
 use crate::view_model::diagram::{self, Diagram, DiagramInput, OpenFolds};
 use crate::view_model::layout::timeline::TimelineLayout;
 
-/// This width prints well on A4 and Letter.
+/// The width of the diagram in pixels, chosen to print well on A4 and Letter paper.
 const WIDTH: f64 = 1000.0;
 
-/// Returns a complete SVG file, which code hosts show inside Markdown.
+/// Returns the diagram as a complete SVG file, which sites such as GitHub can show inside a Markdown report.
 pub(super) fn standalone_svg(report: &Report<'_>) -> String {
     let style = format!("<style>{STYLE}</style>");
     render_svg(
@@ -66,7 +66,7 @@ fn render_svg(diagram: &Diagram, namespace: &str, style: &str) -> String {
 
 fn write_element(element: &Element, out: &mut String) {
     out.extend(["<", element.tag]);
-    // A report has no controls, so their state is left out.
+    // A report has no interactive controls, so their `aria-*` attributes are left out.
     for (name, value) in element
         .attributes
         .iter()

@@ -1,9 +1,9 @@
 //! Renders a repair plan as a shell script. The script copies the store, verifies that the copy has the files that were analysed, and
 //! applies the edits to the copy. It does not start the broker.
 //!
-//! It uses only POSIX `sh` and tools, plus `sha256sum`, `stat` and `truncate`, so that it runs under dash, bash and busybox. Every name is
-//! quoted and its control characters are escaped: the shell gets the exact bytes, and a terminal shows harmless text. The copy resolves
-//! symbolic links, so that no edit can reach the original.
+//! The script uses only POSIX `sh` and tools, plus `sha256sum`, `stat` and `truncate`, so that it runs under dash, bash and busybox. Every
+//! name is quoted and its control characters are escaped: the shell gets the exact bytes, and a terminal shows harmless text. Copying
+//! follows symbolic links, so that no edit can reach the original through a link.
 
 use crate::evidence::inputs::InputFile;
 use crate::facts;
@@ -30,7 +30,7 @@ pub struct Script {
 }
 
 impl Script {
-    /// Puts a notice directly after the first line, which names the shell.
+    /// Inserts a notice as a comment directly after the `#!/bin/sh` line.
     pub fn with_notice(mut self, notice: Option<Sentence>) -> Self {
         if let Some(notice) = notice {
             self.text = self.text.replacen('\n', &format!("\n# {notice}\n"), 1);
@@ -87,7 +87,7 @@ pub fn script(
     text.push_str("\ntrap - EXIT\nready\n");
     write_instructions(&mut text, plan, language);
     let is_named = |input: &InputFile| !reserved_names::is_broker_defined(input.path.as_str());
-    // A filler record that bridges damage contains a topic name.
+    // Written bytes count as user data, because the filler record that a repair writes over damage contains a topic name.
     let writes = |step: &Edit| matches!(step, Edit::Write { .. });
     Script {
         text,
@@ -95,14 +95,15 @@ pub fn script(
     }
 }
 
-/// Returns true for the files that `no_more_than` does not count. Opening a store takes the broker's settings and a lesson out of it.
+/// Returns true for configuration and lesson files. The script's file count check (`no_more_than`) skips them, because storescope does not
+/// treat them as part of the store.
 fn is_configuration(name: &str) -> bool {
     [".conf", ".properties", ".toml"]
         .iter()
         .any(|ending| name.ends_with(ending))
 }
 
-/// Prints how to start the broker on the copy. Each setting has a line of its own, to be pasted into the broker's configuration.
+/// Adds commands that print how to start the broker on the copy. Each setting has its own line, to be pasted into the configuration.
 fn write_instructions(text: &mut String, plan: &Plan, language: Language) {
     let say = |text: &mut String, sentence: Sentence| {
         let _ = writeln!(
@@ -272,12 +273,12 @@ fn write_step(text: &mut String, step: &Edit) {
             Ok(())
         }
         Edit::Rename { path: from, to } => writeln!(text, "mv {} {}", path(from), path(to)),
-        // The user does these. The instructions at the end of the script say so.
+        // The user must change settings and restore files manually. The script only prints instructions for them.
         Edit::Set { .. } | Edit::Restore { .. } => Ok(()),
     };
 }
 
-/// Adds commands that write `bytes` at `offset`, in chunks, so that no line is longer than one screen.
+/// Adds commands that write `bytes` at `offset`. The bytes are split into chunks to keep the script's lines short.
 fn write_bytes(text: &mut String, path: &StorePath, offset: u64, bytes: &[u8]) {
     const BYTES_PER_LINE: usize = 512;
     let mut at = offset;

@@ -1,4 +1,4 @@
-//! The advice as one paragraph, for the JSON and for `check`. It is assembled from the [`summary()`].
+//! Condenses the [`summary()`] into one paragraph of advice, for the JSON output and the `check` command.
 
 use super::summary::summary;
 use crate::language::{Language, Sentence};
@@ -6,7 +6,7 @@ use crate::recovery::Outcome;
 use crate::recovery::result::advice::{Advice, AdvisedAction};
 use crate::recovery::result::plan::Plan;
 
-/// Returns the `advice` member of the JSON. `plans` are ordered best first, and are `None` if the assessment failed.
+/// Returns the `advice` member of the JSON output. `plans` are the repair plans, best first, or `None` if they could not be assessed.
 pub fn advice(outcome: &Outcome, plans: Option<&[Plan]>) -> Advice {
     Advice {
         action: AdvisedAction::of(outcome, plans),

@@ -1,4 +1,4 @@
-//! A hand-made outcome for the unit tests of the view model. It has three log files of 1000, 2000 and 1000 bytes, a corrupt message at
+//! A synthetic outcome for the unit tests of the view model. It has three log files of 1000, 2000 and 1000 bytes, a corrupt message at
 //! offset 3000, one queue that is ahead of the log, one that lags, and an index file that recovery deletes.
 
 use crate::facts;
@@ -20,7 +20,7 @@ static BROKER_INFO: BrokerInfo = BrokerInfo {
 
 /// The offset at which the log is truncated.
 pub const TRUNCATION_OFFSET: i64 = 3000;
-/// The lane of the queue that is ahead of the log.
+/// The index in the store map of the queue `Order/1`, which is ahead of the log.
 pub const ORDER_1: usize = 2;
 /// The step that stops the scan.
 pub const STEP_STOP: u32 = 10;

@@ -1,4 +1,5 @@
-//! Turns results into the boxes, rows and sentences that the page, the command line and reports show. It runs and is tested without a browser.
+//! Turns results into the boxes, rows and sentences that the page, the command line and reports show.
+//! This module needs no browser, even for its tests.
 //!
 //! This module depends neither on a specific broker, whose rules arrive as data, nor on the DOM. Boxes are plain numbers, and colours are
 //! values such as [`Tone::Lost`]. A view only renders what is computed here.

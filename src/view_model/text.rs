@@ -145,7 +145,7 @@ pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     lines
 }
 
-/// Renders what the summary leaves out: other versions, the amounts, the partitions, every finding and every step.
+/// Renders the details that the summary leaves out: other versions, the byte totals, the partitions, every finding and every step.
 pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     let verdict = verdict(outcome, &last_map(outcome), language);
     let mut lines = Vec::new();

@@ -18,7 +18,7 @@ use crate::view_model::common::broker_terms::broker_key;
 pub struct FileDetail<'o> {
     pub fate: &'o FileFate,
     pub tone: Tone,
-    /// The key of the text that says what deleting such a file costs in any store: `file.delete.<…>`.
+    /// The key (`file.delete.<…>`) of the text that explains, in general, what is lost if a file of this kind is deleted.
     pub delete: Option<String>,
     /// The sets of files whose deletion can be simulated: this file, and all files with the same role.
     pub without: Vec<Vec<StorePath>>,
@@ -54,7 +54,8 @@ pub fn input_paths(outcome: &Outcome) -> Vec<&StorePath> {
     there.map(|file| &file.path).collect()
 }
 
-/// Returns as many files around the selected one as a menu can show. A browser needs a second to lay out 30,000 entries.
+/// Returns the files around the selected one that the file menu lists.
+/// The list is limited, because a browser needs a second to lay out 30,000 entries.
 pub fn menu_window<'f, 'p>(
     files: &'f [&'p StorePath],
     chosen: Option<&StorePath>,
@@ -103,7 +104,7 @@ pub fn steps_affecting(outcome: &Outcome, path: &StorePath) -> Vec<Step> {
     matching.into_iter().take(MAX_ITEMS).cloned().collect()
 }
 
-/// Returns a file's index in the map. Input files come first, followed by created files in the order of their steps.
+/// Returns a file's index in the store map. Input files come first, followed by created files in the order of their steps.
 fn file_number(outcome: &Outcome, path: &StorePath) -> Option<usize> {
     let there = outcome.map.files.iter().position(|file| file.path == *path);
     there.or_else(|| {
@@ -128,7 +129,7 @@ pub fn detail<'o>(outcome: &'o Outcome, path: &StorePath) -> Option<FileDetail<'
     })
 }
 
-/// Returns the key of the text about deleting a file. A text for the file's name takes precedence over one for its role.
+/// Returns the key of the text about deleting a file. A text for the file's name takes precedence over one for its role (kind of file).
 fn deletion_text_key(outcome: &Outcome, fate: &FileFate) -> Option<String> {
     let case = match fate.fate {
         _ if fate.before.is_none() => "made",
@@ -144,7 +145,8 @@ fn deletion_text_key(outcome: &Outcome, fate: &FileFate) -> Option<String> {
     keys.into_iter().find(is_there)
 }
 
-/// Returns the sets of files whose deletion can be simulated. A file that recovery does not read has none, because its other uses are unknown.
+/// Returns the sets of files whose deletion can be simulated. There are none for a file that recovery does not read, because the effect of
+/// deleting that file is unknown.
 fn deletable_sets(outcome: &Outcome, fate: &FileFate) -> Vec<Vec<StorePath>> {
     if fate.before.is_none() || matches!(fate.fate, Fate::Ignored | Fate::NotFollowed) {
         return Vec::new();
@@ -161,8 +163,8 @@ fn deletable_sets(outcome: &Outcome, fate: &FileFate) -> Vec<Vec<StorePath>> {
     sets
 }
 
-/// Returns the kind of lane that a file belongs to, which decides the view that shows it. A created file takes the kind of an input file
-/// with the same role.
+/// Returns whether a file belongs to the log, a queue or an index, which decides the view that shows it. A file that recovery creates takes
+/// the kind of an input file with the same role.
 pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
     let on_map = |path: &StorePath| {
         let file = outcome.map.files.iter().find(|file| file.path == *path)?;
@@ -185,12 +187,13 @@ pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
     })
 }
 
-/// Returns the kind of lane for files that are not on the map, which are Kafka's index files.
+/// Returns [`LaneKind::Index`] for the roles of Kafka's index files.
+/// The store map does not list these files, so their kind is taken from the role.
 pub fn lane_of_role(role: &str) -> Option<LaneKind> {
     matches!(role, "index" | "timeIndex" | "txnIndex").then_some(LaneKind::Index)
 }
 
-/// Returns by how many bytes recovery changes a file's length. Returns `None` if it does not, or if the file is created or deleted.
+/// Returns by how many bytes recovery changes a file's length, or `None` if the length stays or the file is created or deleted.
 pub fn length_change(fate: &FileFate) -> Option<i64> {
     let (before, after) = (fate.before?, fate.after?);
     (before != after).then(|| long_of(after).saturating_sub(long_of(before)))

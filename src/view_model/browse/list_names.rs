@@ -4,7 +4,7 @@ use super::file_rows;
 use crate::recovery::Outcome;
 use crate::recovery::replay::map::{LaneKind, MapState};
 
-/// A queue or an index file, with the counts of its entries if the map has them.
+/// A queue or an index file, with its numbers of entries if they are known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BrowsableList<'o> {
     pub name: &'o str,
@@ -13,7 +13,8 @@ pub struct BrowsableList<'o> {
     pub rebuilt: i64,
 }
 
-/// Returns the map's lanes of one kind. If the map has none, returns the files of that kind instead.
+/// Returns the queues or the index files, depending on `kind`. They come from the store map or, if it has none of that kind (as for Kafka's
+/// indexes), from the list of files.
 pub fn browsable_lists<'o>(
     outcome: &'o Outcome,
     last: &'o MapState,

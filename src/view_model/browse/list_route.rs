@@ -20,7 +20,7 @@ pub struct ListRoute {
     pub time: String,
 }
 
-/// The ID of each snapshot in URLs. Its label is the text `image.<id>`.
+/// The ID in URLs of each snapshot of the store. A snapshot's label is the text with the key `image.<id>`.
 pub const SNAPSHOT_IDS: [(&str, Snapshot); 3] = [
     ("before", Snapshot::Before),
     ("load", Snapshot::AfterLoad),

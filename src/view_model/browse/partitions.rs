@@ -100,7 +100,7 @@ pub fn deciding_step(outcome: &Outcome, partition: &PartitionFate) -> Option<u32
     Some(found.map_or(last, |step| step.number))
 }
 
-/// Returns the range of the map's axis that a partition's segments occupy.
+/// Returns the range that a partition's segments occupy on the byte axis of the store map, which lays all partitions end to end.
 pub fn map_range(outcome: &Outcome, partition: &PartitionFate) -> Option<(i64, i64)> {
     let own = |file: &&MapFile| file.path.parent().as_str() == partition.name;
     let files = outcome.map.files.iter().filter(own);
@@ -121,7 +121,7 @@ pub struct PartitionDrawing {
 pub struct OffsetMarker {
     pub name: &'static str,
     pub moved: BeforeAfter,
-    /// The position after recovery, or the one before it if recovery does not reach the partition.
+    /// The x coordinate of the offset after recovery, or of the offset before recovery if recovery does not reach the partition.
     pub x: Option<f64>,
 }
 

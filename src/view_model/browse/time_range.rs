@@ -1,4 +1,4 @@
-//! Parses the dates and times in a filter. A time stands for the range that it is a prefix of: `2026-03-02` is that entire day.
+//! Parses the dates and times in a filter. A partial time stands for a range: `2026-03-02` means that entire day.
 
 use crate::decode::calendar::{DAY_MS, days_to_month};
 use jiff::civil::Time;

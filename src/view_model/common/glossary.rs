@@ -1,5 +1,5 @@
-//! Finds technical terms in sentences, so that the page can explain them in place. Each term is a text `term.<broker>.<id>` of the form
-//! `spelling|other spelling: definition`.
+//! Finds technical terms in sentences, so that the page can explain them in place. Each term is defined by a localized text with the key
+//! `term.<broker>.<id>` and the form `spelling|other spelling: definition`.
 
 use crate::language::{Language, Sentence, TextStyle, sentence};
 use crate::recovery::Facts;
@@ -62,7 +62,7 @@ impl Glossary {
         fragments
     }
 
-    /// Returns the key of the first term in a text. It is for labels that consist of one term.
+    /// Returns the text key of the first glossary term in `text`. This is meant for labels that consist of one term.
     pub fn in_label(&self, text: &str) -> Option<&'static str> {
         self.find_first_term(text, &[]).map(|(_, _, _, key)| key)
     }

@@ -1,8 +1,9 @@
-//! Converts between log offsets and pixels. Offsets are subtracted as integers first, because a float cannot distinguish large adjacent ones.
+//! Converts between log offsets and pixels. Offsets are subtracted as integers before they become floats, because a float cannot
+//! distinguish large offsets that are close together.
 
-/// The largest number of breaks in a scale.
+/// The maximum number of axis breaks in a scale. A break is a long range of offsets that is compressed to a fixed width.
 pub(crate) const MAX_BREAKS: usize = 4;
-/// The width of a break in pixels, which is enough for its label.
+/// The width of an axis break in pixels, which is enough for its label.
 const BREAK_WIDTH: f64 = 76.0;
 
 /// A scale that is linear except in its breaks. A break is a long range that is compressed to a fixed width. `to` is greater than `from`.
@@ -31,7 +32,7 @@ impl Segment {
 }
 
 impl Scale {
-    /// Creates a linear scale that maps `from..to` onto `width` pixels. It has at least one offset and one pixel.
+    /// Creates a linear scale that maps `from..to` onto `width` pixels. An empty range or width is extended to one offset or one pixel.
     pub fn new(from: i64, to: i64, width: f64) -> Self {
         Self {
             from,
@@ -41,7 +42,7 @@ impl Scale {
         }
     }
 
-    /// Compresses the ranges in `breaks`. They must be sorted, lie inside the scale, and not cover all of it.
+    /// Compresses each range in `breaks` to a fixed width. The ranges must be sorted, be inside the scale, and not cover all of it.
     pub(crate) fn with_breaks(mut self, breaks: &[(i64, i64)]) -> Self {
         for (slot, range) in self.breaks.iter_mut().zip(breaks) {
             *slot = Some(*range);
@@ -123,7 +124,8 @@ impl Scale {
 /// The shortest zoom window, in bytes. Single bytes are wide enough to read at this zoom.
 const MIN_WINDOW: i64 = 16;
 
-/// Scales a window's length by `factor`, and keeps the offset `around` at the same position. Returns `None` if the entire axis then fits.
+/// Zooms the visible range (`window`) by `factor`, and keeps the offset `around` at the same position on the screen.
+/// Returns `None` if the entire axis then fits.
 pub fn zoom_window(
     axis: (i64, i64),
     window: (i64, i64),
@@ -198,7 +200,8 @@ pub struct AxisTick {
     pub offset: i64,
 }
 
-/// Returns the ticks that fit without touching: the starts of files, or round offsets where there are few files. Breaks get none.
+/// Returns as many axis ticks as fit without overlapping. They are at the start offsets of files, or at round offsets if few files are
+/// visible. Axis breaks get no ticks.
 pub fn ticks(scale: &Scale, starts: &[i64]) -> Vec<AxisTick> {
     let linear = scale.segments().filter(|segment| !segment.is_break);
     spaced_ticks(

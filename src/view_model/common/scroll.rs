@@ -18,8 +18,8 @@ pub struct VisibleRows {
 }
 
 impl VisibleRows {
-    /// Extends the range by the rows that `frames` more frames will need at the current speed. `previous_first` was the first row one frame ago.
-    /// A jump predicts nothing, so it adds no rows.
+    /// Extends the range by the rows that the next `frames` frames will need at the current scroll speed. `previous_first` is the first row
+    /// of the previous frame. A jump says nothing about the scroll speed, so it adds no rows.
     fn with_prefetch(self, previous_first: u64, frames: u64) -> Self {
         let by = self.first.abs_diff(previous_first);
         let ahead = if by <= self.count.saturating_mul(3) {
@@ -48,10 +48,10 @@ impl VisibleRows {
 const MAX_TABLE_HEIGHT: f64 = 8_000_000.0;
 /// The number of extra rows that are rendered on each side of the viewport, so that a small scroll shows no gap.
 const OVERSCAN_ROWS: u64 = 2;
-/// The most rows that a viewport can show. A viewport that reports more has grown with its contents, and would render all rows.
+/// The maximum number of rows in a viewport. Without this limit, a viewport that grows with its contents would render every row.
 const MAX_VISIBLE_ROWS: u64 = 200;
 
-/// Returns the rows to render at a scroll position. `height` is that of the viewport.
+/// Returns the rows to render at a scroll position. `height` is the height of the viewport in pixels.
 #[expect(
     clippy::as_conversions,
     reason = "pixels are floats; a row number above 2^53 would need a table of petabytes"
@@ -110,8 +110,8 @@ pub fn scroll_top_for(row: u64, rows: u64, row_height: f64, height: f64) -> f64 
     ((row as f64 - on_screen / 3.0).max(0.0) / last).min(1.0) * (MAX_TABLE_HEIGHT - height)
 }
 
-/// Scales a mouse wheel movement for a table that exceeds the maximum height, in which the normal distance would skip rows. Returns `None`
-/// for any other table.
+/// Reduces a mouse wheel movement in a table that exceeds the maximum height. There one pixel stands for several rows, so the full movement
+/// would skip rows. Returns `None` for any other table.
 pub fn scaled_wheel_delta(rows: u64, row_height: f64, pixels: f64) -> Option<f64> {
     let tall = to_float(long_of(rows)) * row_height;
     (tall > MAX_TABLE_HEIGHT).then(|| {
@@ -137,7 +137,7 @@ pub struct RowCache<R> {
     is_waiting: bool,
     /// The first row of the previously rendered range.
     stood: u64,
-    /// The net number of rows that jumps have skipped.
+    /// The signed sum of all scroll jumps, in rows. `key` subtracts it, so that the rows after a jump reuse the existing DOM elements.
     leapt: u64,
 }
 
@@ -155,8 +155,8 @@ impl<R> Default for RowCache<R> {
 }
 
 impl<R> RowCache<R> {
-    /// Returns the first row and the count to request so that `slice` can be rendered. Only one request is pending at a time. A request that
-    /// returned too few rows is not repeated, because it would get the same reply forever.
+    /// Returns the first row and the count to request so that `slice` can be rendered. Only one request is pending at a time. A request
+    /// that returned too few rows is not repeated, because it would get the same reply forever.
     pub fn next_request(&mut self, slice: VisibleRows) -> Option<(u64, u64)> {
         let previous_first = std::mem::replace(&mut self.stood, slice.first);
         if slice.first.abs_diff(previous_first) > slice.count / 2 {

@@ -54,9 +54,9 @@ pub fn row_index_of(rows: &[StepRow], step: u32) -> Option<usize> {
     rows.get(at)?.contains_step(step).then_some(at)
 }
 
-/// The most rows that are rendered at once.
+/// The maximum number of step rows that are rendered at once.
 const MAX_RENDERED_ROWS: usize = 160;
-/// The rows to render on each side of the selection in a longer list. A jump must render them all within one frame.
+/// The number of rows to render on each side of the selected step in a long list. It is small, so that a jump takes only one frame.
 const NEARBY_ROWS: usize = 8;
 
 /// Returns the range of rows to render. The current `window` is kept as long as the selected row `at` is well inside it.
@@ -83,9 +83,10 @@ pub fn extend_window(window: &Range<usize>, by: isize, rows: usize) -> Range<usi
     }
 }
 
-/// The fewest steps that form a group.
+/// The minimum number of consecutive steps that the list collapses into a group.
 const MIN_GROUP_STEPS: usize = 3;
-/// The most rules that may alternate within a group. The recovery of consume queues, for example, repeats three steps for each queue.
+/// The maximum number of different rules in a collapsed group.
+/// The recovery of consume queues, for example, repeats three steps for each queue.
 const MAX_GROUP_RULES: usize = 4;
 
 /// Consecutive repetitive steps that the list collapses into one row.
@@ -97,7 +98,8 @@ pub struct StepGroup {
     pub is_one_rule: bool,
 }
 
-/// Finds the groups of a trace, in order and without overlap. The step `deciding`, which decides the verdict, is never part of a group.
+/// Finds the runs of repetitive steps to collapse, in order and without overlap.
+/// The step `deciding`, which decides the verdict, is never part of a group.
 pub fn find_groups(trace: &Trace, deciding: u32) -> Vec<StepGroup> {
     let mut output = Vec::new();
     let mut rest = trace.steps.as_slice();
@@ -138,7 +140,7 @@ fn group_length(steps: &[Step], deciding: u32) -> usize {
             break;
         }
         len = len.saturating_add(1);
-        // Rules only count as alternating if there are three steps for each of them.
+        // A group with several rules must have at least three steps per rule. Fewer steps are easier to read one by one.
         let least = if rules.len() == 1 {
             MIN_GROUP_STEPS
         } else {
@@ -203,7 +205,8 @@ pub fn step(trace: &Trace, number: u32) -> Option<&Step> {
     trace.steps.get(at)
 }
 
-/// Returns the colour of a step. The scan of a healthy log also ends with a rejection, so that only counts as damage if data is truncated.
+/// Returns the colour of a step. Even the scan of a healthy log ends with a rejected record, so a rejection during the scan is only
+/// coloured as damage if data is truncated.
 pub fn tone(outcome: &Outcome, step: &Step) -> Tone {
     let ledger = &outcome.ledger;
     let cut = ledger.cut_readable.bytes > 0 || ledger.cut_unreadable.bytes > 0;
@@ -238,7 +241,7 @@ pub fn sentence(step: &Step, language: Language) -> Sentence {
     sentence.then(language.sentence("steps.times", &times))
 }
 
-/// Names the upstream issue about a rule, if the simulated release still has that bug.
+/// Returns a sentence that names the broker's bug report for a recovery rule, if the simulated release still has that bug.
 pub fn describe_known_bug(outcome: &Outcome, rule: &str, language: Language) -> Option<Sentence> {
     let fault = outcome.rules.get(rule)?.fault_of(&outcome.broker.release)?;
     let facts =
@@ -246,8 +249,8 @@ pub fn describe_known_bug(outcome: &Outcome, rule: &str, language: Language) -> 
     Some(language.sentence("rule.fault", &facts))
 }
 
-/// Describes a rule that applied many times within one step. The trace keeps only its count, so there are no facts to fill a text.
-/// The result is the text `tally.<id>`, or the rule's own text if that has no slots, or else the rule's ID.
+/// Describes a rule that applied many times within one step. The trace keeps only the count, so there are no values for a text's slots. The
+/// result is the text `tally.<id>`, or the rule's own text if that has no slots, or else the rule's ID.
 pub fn tally_sentence(rule: &str, language: Language) -> Sentence {
     let keys = [format!("tally.{rule}"), format!("rule.{rule}")];
     let slotless = keys
@@ -282,7 +285,8 @@ pub fn group_sentence(trace: &Trace, step_group: &StepGroup, language: Language)
     language.sentence(phase_key("run.phase", head.phase), &facts)
 }
 
-/// Returns the text key that labels a collapsed group of a phase's steps if `group` is `run.phase`, and otherwise the key of the phase's name.
+/// Returns the text key for a phase of startup. If `group` is `run.phase`, the text labels a collapsed group of the phase's steps.
+/// Otherwise the text is the name of the phase.
 pub fn phase_key(group: &str, phase: Phase) -> &'static str {
     match (group, phase) {
         ("run.phase", Phase::Load) => "run.phase.load",

@@ -1,10 +1,11 @@
 //! Compares the designs of RocketMQ and Kafka. Both brokers store the same sequence of purchase orders and suffer the same fault. The
 //! page shows what each recovery does and which orders survive.
 //!
-//! Each [`DesignQuestion`] is one row of the comparison. A text with the key `designs.<question>.<rule>` makes that rule an answer to the
-//! question. So an answer appears only if recovery applied the rule, takes its numbers from that step and the [`DesignRecovery`], and links to the step.
+//! Each [`DesignQuestion`] is one row of the comparison. A recovery rule answers a question if a text with the key
+//! `designs.<question>.<rule>` exists. An answer therefore appears only if recovery applied that rule. It takes its numbers from the rule's
+//! step and from the [`DesignRecovery`], and links to the step.
 //!
-//! `build/site/lessons.rs` packs the stores. The `Designs` program in each broker's test harness wrote them.
+//! The `Designs` program in each broker's test harness wrote the stores, and `build/site/lessons.rs` packs them for the page.
 
 use crate::facts;
 use crate::language::{Language, Sentence};
@@ -20,10 +21,10 @@ pub const RELEASES: [&str; 2] = ["rocketmq-4.9.3", "kafka-3.9.2"];
 /// The fault that both brokers suffer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FaultScenario {
-    /// The power failed while the last order was written.
+    /// The power failed while the last purchase order was being written.
     #[default]
     Torn,
-    /// A bit of an old order flipped after a clean shutdown.
+    /// One bit of an old purchase order flipped after a clean shutdown.
     Flipped,
 }
 
@@ -104,16 +105,17 @@ pub struct DesignAnswer {
     pub step: u32,
 }
 
-/// The recovery of one broker. An order's number, counting from 0, is its offset in the store's only queue or partition.
+/// One broker's column in the comparison. Each message is a purchase order, and an order's number, counting from 0, is its offset in the
+/// store's only queue or partition.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DesignRecovery {
     pub outcome: Outcome,
-    /// The first order that recovery read.
+    /// The number of the first purchase order that recovery read.
     read_from: i64,
-    /// The number that the next order will get.
+    /// The number (offset) that the next purchase order will get after recovery.
     next: i64,
     lost: BTreeMap<i64, LossFate>,
-    /// The number of lost orders that are still intact on disk.
+    /// The number of lost purchase orders that are still intact on disk.
     whole: usize,
 }
 
@@ -141,13 +143,13 @@ impl DesignRecovery {
         }
     }
 
-    /// Returns the number of orders that were sent.
+    /// Returns the number of purchase orders that were sent to the broker.
     pub fn sent(&self) -> i64 {
         let last = self.lost.keys().next_back();
         last.map_or(self.next, |last| self.next.max(last.saturating_add(1)))
     }
 
-    /// Returns the number of orders that are not known to be lost once the question `by` is answered.
+    /// Returns how many purchase orders are not yet shown as lost when the page has answered the questions up to `by`.
     pub fn surviving(&self, by: DesignQuestion) -> i64 {
         let lost = self
             .lost
@@ -157,7 +159,7 @@ impl DesignRecovery {
         self.sent().saturating_sub(lost)
     }
 
-    /// Returns the colours of all orders once the question `by` is answered, run-length encoded.
+    /// Returns the colours of all purchase orders, run-length encoded, when the page has answered the questions up to `by`.
     pub fn row(&self, by: DesignQuestion) -> Vec<(Tone, u32)> {
         let mut row: Vec<(Tone, u32)> = Vec::new();
         for order in 0..self.sent() {
@@ -203,7 +205,7 @@ impl DesignRecovery {
         })
     }
 
-    /// Returns the facts of all steps up to `step`, together with the totals of the recovery.
+    /// Returns the values for the slots of an answer's text: those of all steps up to `step`, and the totals of the recovery.
     fn facts(&self, step: &Step) -> Facts {
         let with = |fates: fn(LossFate) -> bool| {
             let fates = self.lost.values().filter(|fate| fates(**fate));
@@ -236,7 +238,7 @@ impl DesignRecovery {
     }
 }
 
-/// Returns the question that reveals a loss. A loss other than truncation only shows when consumers read.
+/// Returns the question at which the page first shows a loss. A loss other than truncation only becomes visible when consumers read.
 fn revealing_question(fate: LossFate) -> DesignQuestion {
     match fate {
         LossFate::Cut => DesignQuestion::Cut,

@@ -36,8 +36,8 @@ pub struct ReleaseOption {
     pub what: String,
 }
 
-/// Returns the releases to offer if the user gave none and the result depends on it. The assumed release is the newest that fits the
-/// files, so only it and older ones are offered.
+/// Returns the releases that the user can choose from, if the user gave no release and the result depends on it. The assumed release is the
+/// newest that fits the files, so no newer one is offered.
 pub fn release_options(
     outcome: &Outcome,
     release_groups: &[Vec<String>],
@@ -73,7 +73,7 @@ pub fn release_options(
     if differs { choices } else { Vec::new() }
 }
 
-/// Returns false for a difference that only concerns how much of a healthy log is read, which does not justify a prompt.
+/// Returns true if a difference justifies asking the user for the release. A difference in how much of a healthy log is read does not.
 fn justifies_prompt(differs: &VerdictPart) -> bool {
     const READ_TOTALS: [&str; 4] = ["blank", "kept", "unread", "unwritten"];
     !matches!(differs, VerdictPart::Ledger { part, .. } if READ_TOTALS.contains(&part.as_str()))
@@ -85,7 +85,7 @@ pub fn uses_rules_of(outcome: &Outcome, releases: &[String]) -> bool {
     releases.contains(broker.rules_of.as_ref().unwrap_or(&broker.release))
 }
 
-/// Returns one chip for each different verdict. If all releases agree, returns one chip that says so.
+/// Returns one label (chip) for each verdict that other releases would reach. If all releases agree, returns one chip that says so.
 pub fn chips<'o>(
     outcome: &Outcome,
     release_groups: &'o [Vec<String>],

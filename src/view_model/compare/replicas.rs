@@ -20,7 +20,7 @@ pub struct ReplicaAdvice {
     pub leader: Option<usize>,
 }
 
-/// A step names this many logs, and counts the rest.
+/// The maximum number of logs that one step of the advice lists by name. The rest are only counted.
 const MAX_NAMED_LOGS: usize = 5;
 
 struct Writer<'c> {
@@ -146,7 +146,7 @@ impl Writer<'_> {
         )
     }
 
-    /// Fills a text, in its variant for partitions if the nodes are Kafka's.
+    /// Fills a text. For Kafka nodes it uses the variant `<key>.partitions`, if that exists.
     fn broker_sentence(&self, key: &str, facts: &Facts) -> Sentence {
         let variant = format!("{key}.partitions");
         let has_variant = self.comparison.has_partitions && self.language.find(&variant).is_some();
@@ -193,7 +193,7 @@ impl Writer<'_> {
         steps
     }
 
-    /// Advises to export the messages that a node loses when it follows the leader.
+    /// Returns one step for each node that would lose messages by following the leader. The step says to export those messages.
     fn exports(&self, log: &ComparedLog) -> Vec<Sentence> {
         let forks = log
             .nodes
@@ -221,7 +221,7 @@ impl Writer<'_> {
         forks.filter_map(export).collect()
     }
 
-    /// Returns one sentence for each pair of a node and a leader, with the logs in which that node's copy meets the condition.
+    /// Finds the copies of logs that meet `condition`, groups them by node and leader, and returns one sentence for each group.
     fn for_each_group(
         &self,
         key: &str,

@@ -213,7 +213,7 @@ pub(crate) fn importance_rank(differs: &VerdictPart) -> u8 {
     }
 }
 
-/// Describes one difference, as the value on the right instead of the value on the left.
+/// Describes one difference, in the form "the right side's value instead of the left side's value".
 fn describe_difference(differs: &VerdictPart, language: Language) -> String {
     let row = compared_value(differs, language);
     let key = match differs {
@@ -252,7 +252,7 @@ pub fn divergent_steps<'o>(
             StepAlignment::Left { left } => (ours(left), None),
             StepAlignment::Right { right } => (None, theirs(right)),
         };
-        // Skip steps whose texts are equal. A hidden difference shows in the steps that follow from it.
+        // Skip a pair of steps whose texts are equal. If their difference matters, it shows in later steps.
         let words = |step: &Option<Step>| {
             step.as_ref()
                 .map(|step| steps::sentence(step, Language::English))
@@ -270,18 +270,18 @@ pub fn divergent_steps<'o>(
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Comparison {
-    /// The second outcome without its long lists, and with only the findings that its headline uses.
+    /// The second outcome without its steps, files and partitions, and with only the findings that its headline uses.
     pub outcome: Outcome,
     pub amounts: Amounts,
     /// The differences between the verdicts. The first recovery is the left side.
     pub differs: Vec<VerdictPart>,
-    /// The first divergent steps, without their changes to the map.
+    /// The first steps at which the recoveries diverge. Their `changes` are cleared, because the comparison does not show them.
     pub parted: Vec<DivergentStep>,
-    /// The number of all divergent steps.
+    /// The total number of divergent steps, including those that `parted` leaves out.
     pub all_parted: i64,
 }
 
-/// The most divergent steps that are listed.
+/// The maximum number of divergent steps that are listed.
 const MAX_DIVERGENT_STEPS: usize = 400;
 
 impl Comparison {

@@ -1,4 +1,5 @@
-//! Chooses the ranges of the commit log that collapse into breaks, so that the part that recovery works on fills the width.
+//! Chooses the ranges of the commit log that the diagram compresses into axis breaks, so that the part that recovery
+//! works on fills the width.
 
 use crate::contents::loss_map::LossMap;
 use crate::recovery::Outcome;
@@ -8,11 +9,12 @@ use crate::view_model::common::scale::MAX_BREAKS;
 use crate::view_model::layout::timeline::{self, TimelineLayout};
 use std::cmp::Reverse;
 
-/// A shorter gap only collapses if it is [`SMALL_GAP_FACTOR`] times as long as the data, so that small stores keep a linear axis.
+/// A gap shorter than this only becomes an axis break if it is [`SMALL_GAP_FACTOR`] times as long as the data that recovery works on. Small
+/// stores therefore keep a linear axis.
 const LARGE_GAP_BYTES: i64 = 1 << 20;
 const SMALL_GAP_FACTOR: i64 = 10;
 
-/// The ranges of the commit log that are drawn as breaks.
+/// The ranges of the commit log that are compressed into axis breaks.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct CollapsedAxis {
     pub breaks: Vec<(i64, i64)>,

@@ -155,7 +155,8 @@ pub(super) fn index_row(timeline: &Timeline, track: &Track) -> Option<Element> {
     Some(group("index", [name]).with_children(bars))
 }
 
-/// Chooses what to magnify: the first run of losses if it is narrow, or else the damage in it.
+/// Chooses the range for the magnified view: the first run of adjacent losses if it is too narrow to read, or else the first range of
+/// destroyed data if that is too narrow.
 fn choose_close_up(
     subject: &DiagramInput<'_>,
     log: &Track,

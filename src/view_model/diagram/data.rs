@@ -1,4 +1,4 @@
-//! What the diagrams need to know about a recovery. It takes a pass over all queues or partitions, so it is computed once.
+//! The data that all diagrams of a recovery share. It needs a pass over all queues or partitions, so it is computed only once.
 
 use super::axis::CollapsedAxis;
 use crate::contents::loss_map::LossMap;
@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 pub struct DiagramData {
     pub(super) losses: LossMap,
     pub(super) axis: CollapsedAxis,
-    /// The topics of RocketMQ or the partitions of Kafka that get a row first, the most affected at the top.
+    /// The RocketMQ topics or Kafka partitions that are not collapsed into the row for internal ones, the most affected first.
     pub(super) user: Vec<TopicOrPartition>,
     pub(super) internal: Vec<TopicOrPartition>,
 }
@@ -25,7 +25,7 @@ pub struct DiagramData {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct TopicOrPartition {
     pub name: String,
-    /// The numbers of a topic's queues in the map.
+    /// The indices of a topic's queues in the store map's list of lanes (rows).
     pub lanes: Vec<usize>,
     /// The index of a partition in the outcome. It is `None` if only the lost records show that the partition existed.
     pub partition: Option<usize>,
@@ -34,7 +34,8 @@ pub(super) struct TopicOrPartition {
 }
 
 impl DiagramData {
-    /// Groups and ranks the rows. `last` is the map after the last step. `losses` may be empty until they have been counted.
+    /// Groups and ranks the rows. `last` is the state of the store after the last recovery step.
+    /// `losses` may be empty until they have been counted.
     pub fn new(
         outcome: &Outcome,
         layout: &TimelineLayout,
@@ -84,7 +85,7 @@ impl DiagramData {
             let size = fate.map(|fate| (Reverse(fate.verdict), fate.bytes));
             Reverse((member.lost, is_affected(member), changed, entries, size))
         });
-        // Damage in one of Kafka's own partitions is as serious as any other, so such a partition is not folded away.
+        // Damage in one of Kafka's internal partitions is as serious as any other, so a damaged one is listed with the user partitions.
         let is_folded = |member: &TopicOrPartition| {
             is_internal(&member.name) && !(has_partitions && is_affected(member))
         };
@@ -100,7 +101,7 @@ impl DiagramData {
         }
     }
 
-    /// Returns the scale for a window of the log or, without a window, the scale with breaks for the entire log.
+    /// Returns a linear scale for the zoomed range `window`. Without a window, returns a scale for the entire log, with axis breaks.
     pub fn scale(&self, layout: &TimelineLayout, window: Option<(i64, i64)>, width: f64) -> Scale {
         match window {
             Some((from, to)) => Scale::new(from, to, width),
@@ -108,7 +109,8 @@ impl DiagramData {
         }
     }
 
-    /// Returns the range that fills the width if the axis has breaks. Zooming in starts from it.
+    /// Returns the range of offsets that recovery works on, if the axis has breaks that compress the rest.
+    /// Zooming in starts from this range.
     pub fn active_range(&self) -> Option<(i64, i64)> {
         self.axis.active.filter(|_| !self.axis.breaks.is_empty())
     }

@@ -1,4 +1,4 @@
-//! The axes, breaks and marks around the commit log.
+//! Draws what surrounds the commit log in a diagram: the axes, the axis breaks, and the lines for processOffset and the checkpoint.
 
 use super::DiagramInput;
 use super::log_row::Track;
@@ -12,7 +12,7 @@ use crate::view_model::layout::timeline::{ClockTick, Timeline};
 
 const OFFSETS_BASELINE: f64 = 11.0;
 const CLOCK_BASELINE: f64 = 25.0;
-/// The band of the commit log. The label of processOffset is directly above it.
+/// The vertical position and height of the commit log's row. The label of processOffset is directly above the row.
 pub(super) const LOG_BAND: Band = Band {
     y: 50.0,
     height: 32.0,
@@ -58,7 +58,7 @@ pub(super) fn time_axis(
     Some(group("axis clock", [text("count", 0.0, CLOCK_BASELINE, name)]).with_children(ticks))
 }
 
-/// Draws each break as a label on the log, with slanted cuts where it meets the rest of the axis.
+/// Draws each axis break (a compressed range) as a labelled box on the log, with slanted edges where it meets the rest of the axis.
 pub(super) fn draw_breaks(subject: &DiagramInput<'_>, track: &Track) -> Vec<Element> {
     let segments = track.scale.segments().filter(|segment| segment.is_break);
     segments
@@ -113,7 +113,8 @@ fn draw_break(subject: &DiagramInput<'_>, track: &Track, segment: &Segment) -> E
         ])
 }
 
-/// Draws processOffset with its value, down to `bottom`. Before the step that sets it, the line is dotted and names that step.
+/// Draws a vertical line at processOffset down to `bottom`, labelled with its value. If recovery has not set processOffset yet, the line is
+/// dotted and its label names the step that will.
 pub(super) fn process_offset_line(
     subject: &DiagramInput<'_>,
     timeline: &Timeline,

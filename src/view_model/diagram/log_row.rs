@@ -1,4 +1,4 @@
-//! Rows of painted ranges, such as the commit log with its losses, and the close-up of a range that is too narrow to see.
+//! Draws rows of coloured ranges, such as the commit log with its losses, and the close-up of a range that is too narrow to see.
 
 use super::DiagramInput;
 use super::paint::Paint;
@@ -9,12 +9,12 @@ use crate::contents::loss_map::{LossClass, LossRange, RowLosses};
 use crate::language::numbers;
 use crate::view_model::common::scale::Scale;
 
-/// A loss is drawn at least this wide.
+/// The minimum width in pixels of a lost range, so that even a small loss is visible.
 pub(super) const MIN_LOSS_WIDTH: f64 = 5.0;
-/// A narrower loss gets a close-up.
+/// A lost range that is narrower than this many pixels also gets a magnified view.
 pub(super) const READABLE_WIDTH: f64 = 100.0;
 
-/// A half-open range of offsets with one paint.
+/// A half-open range of offsets that is drawn with one fill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct PaintedRange {
     pub from: i64,
@@ -29,7 +29,7 @@ impl PaintedRange {
     }
 }
 
-/// Replaces whatever `spans` has in the range of `top`.
+/// Inserts `top` into `spans`, and trims or removes the ranges that it overlaps.
 pub(super) fn paint_over(spans: &mut Vec<PaintedRange>, top: PaintedRange) {
     let before = spans.iter().map(|span| PaintedRange {
         to: span.to.min(top.from),
@@ -43,9 +43,9 @@ pub(super) fn paint_over(spans: &mut Vec<PaintedRange>, top: PaintedRange) {
     *spans = all.filter(|span| span.from < span.to).collect();
 }
 
-/// Returns the ranges of a row's losses on the commit log, in drawing order.
+/// Returns the commit log ranges of the lost messages in one diagram row, in drawing order.
 ///
-/// A message that is only known from a gap in its queue has no offset. It is drawn where the log has losses of the same class.
+/// A message that is only known from a gap in its queue has no log offset. It is drawn where the log has losses of the same class.
 pub(super) fn loss_ranges(
     subject: &DiagramInput<'_>,
     losses: &RowLosses,
@@ -108,7 +108,7 @@ pub(super) fn log_losses(subject: &DiagramInput<'_>) -> impl Iterator<Item = Pai
     })
 }
 
-/// Returns the commit log after recovery, for the range of `scale`.
+/// Returns the coloured ranges of the commit log after recovery, for the offsets that `scale` covers.
 pub(super) fn log_spans(subject: &DiagramInput<'_>, scale: &Scale) -> Vec<PaintedRange> {
     let pieces = subject
         .ground
@@ -157,7 +157,7 @@ pub(super) fn row_name(name: &str, column_width: f64, band: Band) -> Element {
     )
 }
 
-/// Where a row of spans is drawn.
+/// The position and the scale of one row of a diagram.
 #[derive(Clone, Copy)]
 pub(super) struct Track {
     /// The x coordinate of the scale's origin.
@@ -200,7 +200,7 @@ impl Track {
         span.paint.bar(self.extent(span), self.band)
     }
 
-    /// Draws spans with the losses on top. Each gets `label` as its tooltip, and as its text where that fits.
+    /// Draws ranges as bars, with the losses on top. Each bar gets `label` as its tooltip, and also as visible text if that fits.
     pub fn labelled_bars(
         &self,
         spans: &[PaintedRange],
@@ -256,7 +256,7 @@ impl CloseUp {
         )
     }
 
-    /// Draws `spans` from `top` down, across the same width as `row`.
+    /// Draws the close-up of `spans`, with its upper edge at the y coordinate `top` and the same width as `row`.
     pub fn draw(
         &self,
         row: &Track,

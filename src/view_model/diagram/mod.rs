@@ -43,7 +43,7 @@ pub struct Diagram {
 }
 
 impl Diagram {
-    /// Returns the paints that need a legend: the diagram uses them, and no label in it names them.
+    /// Returns the fills that need a legend entry: those that the diagram uses but does not already explain with a label.
     pub fn paints(&self) -> Vec<Paint> {
         let has = |attribute: &str, paint: &Paint| {
             let mut all = self.elements.iter().flat_map(Element::descendants);
@@ -59,13 +59,13 @@ impl Diagram {
 pub struct DiagramInput<'s> {
     pub outcome: &'s Outcome,
     pub ground: &'s TimelineLayout,
-    /// The map after the last step.
+    /// The state of the store's files and queues after the last recovery step.
     pub last: &'s MapState,
     pub data: &'s DiagramData,
     pub language: Language,
 }
 
-/// A group of rows that a diagram folds into one row.
+/// A group of rows that a diagram collapses into one expandable row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fold {
     /// The user topics or partitions that do not fit.
@@ -73,7 +73,7 @@ pub enum Fold {
     Internal,
 }
 
-/// The folds that the user has opened.
+/// The collapsed groups of rows that the user has expanded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct OpenFolds {
     more: bool,
@@ -81,7 +81,7 @@ pub struct OpenFolds {
 }
 
 impl OpenFolds {
-    /// Returns true if the rows of a fold are shown.
+    /// Returns true if a collapsible group is expanded.
     pub fn is_open(self, fold: Fold) -> bool {
         match fold {
             Fold::More => self.more,
@@ -89,7 +89,7 @@ impl OpenFolds {
         }
     }
 
-    /// Returns the state with one fold opened or closed.
+    /// Returns this state with one group toggled between expanded and collapsed.
     pub fn toggled(self, fold: Fold) -> Self {
         Self {
             more: self.more ^ (fold == Fold::More),
@@ -123,7 +123,7 @@ pub struct DiagramTable {
     pub rows: Vec<Vec<String>>,
 }
 
-/// Returns the table that belongs to [`draw_result`].
+/// Returns the numbers of the diagram from [`draw_result`] as a table.
 pub fn result_table(subject: &DiagramInput<'_>) -> DiagramTable {
     match subject.outcome.broker.has_records() {
         true => partitions::table(subject),

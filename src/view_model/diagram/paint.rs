@@ -33,7 +33,7 @@ impl Paint {
         Self::Unused,
     ];
 
-    /// Returns the paint for a range of the log.
+    /// Returns the fill for a range of the log.
     pub fn from_tone(tone: Tone) -> Self {
         match tone {
             Tone::Verified => Self::Verified,
@@ -45,7 +45,7 @@ impl Paint {
         }
     }
 
-    /// Returns the paint for a queue or an index. Their entries are plain, so that the hatching always means unread log data.
+    /// Returns the fill for queue or index entries. Existing entries get no hatching, so that the hatching only ever means unread log data.
     pub(super) fn from_entry_tone(tone: Tone) -> Self {
         match tone {
             Tone::Trusted => Self::Entries,
@@ -90,12 +90,12 @@ impl Paint {
         format!("url(#fill-{})", self.id())
     }
 
-    /// Returns true if the paint marks lost messages.
+    /// Returns true if this fill marks lost messages.
     pub(super) fn is_loss(self) -> bool {
         matches!(self, Self::Loss(_))
     }
 
-    /// Draws a rectangle with this paint. `extent` is its x coordinate and width.
+    /// Draws a rectangle with this fill. `extent` is its x coordinate and width.
     pub(super) fn bar(self, extent: (f64, f64), band: Band) -> Element {
         let class = if self.is_loss() { "bar loss" } else { "bar" };
         let bar = rect(class, extent, band).with("fill", self.fill());

@@ -17,7 +17,7 @@ use crate::view_model::common::scale::Scale;
 
 const RESULT_ROWS: usize = 9;
 const STEP_ROWS: usize = 5;
-/// The rows are further apart than those of topics, because they have marks above and below.
+/// The vertical distance between partition rows. It is greater than for topic rows, to leave space for the markers above and below.
 const PITCH: f64 = 23.0;
 const COUNTS_WIDTH: f64 = 60.0;
 const HEADING: Band = Band {
@@ -72,7 +72,8 @@ impl<'p> Partition<'p> {
         steps.is_some_and(|(first, last)| (first..=last).contains(&step))
     }
 
-    /// Returns the torn bytes at the end of the log if no record is known to be in them. They take the place of one offset.
+    /// Returns a range for the torn bytes at the end of the log, if no record is known to be in them. The axis counts record offsets, so
+    /// the range is one offset long.
     fn torn_tail(&self) -> Option<PaintedRange> {
         let (fate, end) = (self.fate?, self.end()?);
         let is_torn = fate.cut_unreadable.bytes > 0
@@ -85,7 +86,7 @@ impl<'p> Partition<'p> {
         })
     }
 
-    /// Returns the partition after recovery, in order of offset.
+    /// Returns the coloured ranges of the partition after recovery, in order of offset.
     fn spans(&self) -> Vec<PaintedRange> {
         let mut spans = Vec::new();
         let mut add = |from: i64, to: i64, paint: Paint| {
@@ -174,7 +175,7 @@ impl<'p> Partition<'p> {
         let (base, path) = bases
             .filter(|(base, _)| *base <= offset)
             .max_by_key(|(base, _)| *base)?;
-        // Offsets that no file knows about may belong to a missing segment, and not to the one before them.
+        // A lost offset without any bytes on disk may belong to a missing segment, so the preceding segment is not named for it.
         let has_bytes = self.losses.is_some_and(|losses| losses.file.is_some())
             || self.fate.is_some_and(|fate| fate.cut_bytes() > 0);
         (base == offset || has_bytes).then(|| path.name().to_owned())
@@ -321,7 +322,7 @@ pub fn draw(
     }
 }
 
-/// Draws the headings of the columns, and between them the key to the two marks.
+/// Draws the column headings, and between them the legend for the markers of the recovery point and the high watermark.
 fn column_headings(subject: &DiagramInput<'_>, area: &Track, counts_end: Option<f64>) -> Element {
     let (language, y) = (subject.language, HEADING.baseline());
     let name = row_name(
@@ -420,7 +421,7 @@ fn partition_row(
     elements
 }
 
-/// Draws the partitions of a fold as one bar, in which each outcome has the share of its partitions.
+/// Draws a collapsed group of partitions as one stacked bar. Each colour's width is proportional to its number of partitions.
 fn folded_row(
     subject: &DiagramInput<'_>,
     row: &DiagramRow<'_>,

@@ -1,4 +1,4 @@
-//! The rows of topics and partitions: which of them are shown, which are folded, and what a row of topics looks like.
+//! The diagram rows of topics and partitions: which are shown, which are collapsed into groups, and how a topic's row is drawn.
 
 use super::data::{DiagramData, TopicOrPartition};
 use super::log_row::{PaintedRange, Track, loss_ranges};
@@ -16,25 +16,25 @@ use crate::view_model::layout::timeline;
 
 pub(super) const ROW_PITCH: f64 = 18.0;
 pub(super) const BAR_HEIGHT: f64 = 10.0;
-/// Labels are indented below the heading of their rows.
+/// The indentation in pixels of a row's label, relative to the heading above the rows.
 pub(super) const INDENT: f64 = 8.0;
-/// An open fold shows at most this many rows. The table has the rest.
+/// An expanded group shows at most this many rows. The table that accompanies the diagram lists all of them.
 const MAX_UNFOLDED: usize = 400;
 
-/// One topic or partition, or the sum of those in a fold.
+/// One row of a diagram. It shows one topic or partition, or the sum of a collapsed group of them (a fold).
 pub(super) struct DiagramRow<'d> {
     pub members: &'d [TopicOrPartition],
     pub fold: Option<Fold>,
 }
 
 impl<'d> DiagramRow<'d> {
-    /// Returns the rows of a diagram in which `capacity` user rows fit. The other topics or partitions are folded.
+    /// Returns the rows of a diagram that has space for `capacity` user topics or partitions. The others are collapsed into groups.
     pub fn visible_rows(data: &'d DiagramData, folds: OpenFolds, capacity: usize) -> Vec<Self> {
         let single = |member| Self {
             members: std::slice::from_ref(member),
             fold: None,
         };
-        // A fold of one row would save nothing.
+        // If the rows do not all fit, the collapsed group takes the last place, so it always holds at least two rows.
         let shown = if data.user.len() > capacity {
             capacity.saturating_sub(1)
         } else {
@@ -56,12 +56,12 @@ impl<'d> DiagramRow<'d> {
         rows
     }
 
-    /// Returns the row's topic or partition, or `None` for a fold.
+    /// Returns the row's topic or partition, or `None` if the row is a collapsed group.
     pub fn single(&self) -> Option<&'d TopicOrPartition> {
         self.members.first().filter(|_| self.fold.is_none())
     }
 
-    /// Returns the name of the topic or partition, or the label of the fold.
+    /// Returns the name of the topic or partition, or the label of the collapsed group.
     pub fn name(&self, subject: &DiagramInput<'_>) -> String {
         let key = match (self.single(), self.fold) {
             (Some(member), _) => return member.name.clone(),
@@ -74,7 +74,8 @@ impl<'d> DiagramRow<'d> {
             .plain(&key, &facts! { n = self.members.len() })
     }
 
-    /// Draws the label in a column that is `capacity` pixels wide. With `can_open`, the label of a single row is a button too.
+    /// Draws the row's label in a column that is `capacity` pixels wide. The label of a group is always a button, and that of a topic or
+    /// partition is one if `can_open` is true.
     pub fn label(
         &self,
         subject: &DiagramInput<'_>,
@@ -124,7 +125,7 @@ impl<'d> DiagramRow<'d> {
         })
     }
 
-    /// Draws the queues of the row's topics as they are in `now`, and their losses if `with_losses` is true.
+    /// Draws the queue entries of the row's topics in the state `now`, and also the lost messages if `with_losses` is true.
     pub fn topic_bars(
         &self,
         subject: &DiagramInput<'_>,
@@ -209,7 +210,7 @@ impl<'d> DiagramRow<'d> {
             let own = own.map(|lane_range| (lane_range.from, lane_range.to, lane_range.entries));
             let (from, to, entries) =
                 own.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1), a.2.saturating_add(b.2)))?;
-            // The last kept entry of a queue may be long before processOffset, but nothing before it is truncated.
+            // Draw a truncation from processOffset on. A queue's last kept entry may be far earlier, but nothing in between is truncated.
             let from = if how == LaneMove::Cut {
                 from.max(end).min(to)
             } else {

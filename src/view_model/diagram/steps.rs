@@ -18,27 +18,27 @@ use crate::view_model::results::consumer_offsets::ResumePoints;
 
 /// The width of the column of names. The controls above the diagram line up with it.
 pub const NAMES_WIDTH: f64 = 150.0;
-/// The top and the height of the log's row, for what a view draws over it.
+/// The y coordinate and the height of the log's row, so that a view can draw an overlay on it.
 pub const LOG_ROW: (f64, f64) = (LOG_BAND.y, LOG_BAND.height);
 
-/// A store with more queues is shown by topic, until the user filters, sorts or pins.
+/// A store with more queues than this gets one row per topic instead of one per queue, until the user filters, sorts or pins queues.
 const MAX_UNGROUPED_QUEUES: usize = 24;
 const TOPIC_ROWS: usize = 6;
 const QUEUE_ROWS: usize = 8;
 const COMPACT_ROWS: usize = 4;
 const UNFOLDED_ROWS: usize = 400;
 const QUEUE_PITCH: f64 = 15.0;
-/// From this width on, a file's box also says that the file is deleted.
+/// The minimum width in pixels at which the label of a deleted file also says "deleted".
 const DELETED_LABEL_WIDTH: f64 = 150.0;
 
 /// The step to draw, and what the user has chosen to see.
 pub struct StepView<'v> {
-    /// The map before the step. What differs from it is marked.
+    /// The state of the store before the step. The diagram highlights the differences between this and `now`.
     pub before: &'v MapState,
     pub now: &'v MapState,
     pub step: u32,
     pub chosen: MapSelection,
-    /// The range of log offsets. `None` shows the entire log with breaks.
+    /// The visible range of log offsets. `None` shows the entire log, with axis breaks.
     pub window: Option<(i64, i64)>,
     /// The queues that may get a row, in order.
     pub queues: &'v [(usize, String)],
@@ -47,11 +47,11 @@ pub struct StepView<'v> {
     pub folds: OpenFolds,
     /// The offsets at which consumer groups resume.
     pub readers: Option<&'v ResumePoints>,
-    /// Whether processOffset is drawn before the step that sets it. A lesson that asks for it must not show it.
+    /// Whether processOffset is drawn before the step that sets it. This is false in a lesson that asks the user to predict that offset.
     pub previews_process_offset: bool,
 }
 
-/// Returns the scale that [`draw`] uses, to which [`NAMES_WIDTH`] must be added.
+/// Returns the scale that [`draw`] uses. Add [`NAMES_WIDTH`] to its x coordinates to get positions in the diagram.
 pub fn scale(subject: &DiagramInput<'_>, window: Option<(i64, i64)>, width: f64) -> Scale {
     subject
         .data
@@ -146,8 +146,8 @@ pub fn draw(subject: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diag
     }
 }
 
-/// Returns axis ticks for Kafka, in bytes from the first visible segment. The map lays all partitions end to end, so its own offsets would
-/// mean nothing to the user.
+/// Returns axis ticks for Kafka, in bytes from the first visible segment. The store map lays all partitions end to end, so its own offsets
+/// would mean nothing to the user.
 fn ticks_in_segments(subject: &DiagramInput<'_>, shown: &Scale) -> Vec<AxisTick> {
     let segments = subject.ground.log.between(shown.from, shown.to);
     let origin = segments.first().map_or(0, |segment| segment.from);
@@ -195,7 +195,7 @@ fn draw_log_files(
         .with_children(boxes)
 }
 
-/// Underlines what the step has read, and frames the selected bytes.
+/// Underlines the part of the log that the step has read, and draws a frame around the selected bytes.
 fn step_marks(timeline: &Timeline) -> Vec<Element> {
     let read = timeline.changed.iter().map(|spot| {
         path(

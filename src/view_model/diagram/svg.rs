@@ -10,7 +10,7 @@ pub struct Element {
     /// Unescaped text, which comes before the children.
     pub text: String,
     pub children: Vec<Element>,
-    /// An interactive renderer makes the element a button for this command.
+    /// The command to run when the user activates the element. The page renders an element that has a command as a button.
     pub command: Option<Command>,
 }
 
@@ -79,7 +79,7 @@ impl Element {
     }
 }
 
-/// A horizontal band of a diagram.
+/// The vertical position and height of a row in a diagram.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Band {
     pub y: f64,

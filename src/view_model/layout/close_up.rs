@@ -1,4 +1,4 @@
-//! Lays out the zoomed-in map: individual records on the log's axis and, at the highest zoom, individual bytes with their fields.
+//! Lays out the zoomed-in store map: individual records on the log's axis and, at the highest zoom, individual bytes with their fields.
 
 use super::magnifier::{self, RecordBox, ScanState};
 use crate::broker::LogRecordSpan;
@@ -6,7 +6,7 @@ use crate::contents::InspectedBytes;
 use crate::decode::num::{long_of, u64_of};
 use crate::view_model::common::scale::Scale;
 
-/// The longest windows, in bytes, in which records and single bytes are drawn.
+/// The longest visible ranges of the log, in bytes, at which individual records and individual bytes are drawn.
 pub const MAX_RECORD_WINDOW: i64 = 256 << 10;
 pub const MAX_BYTE_WINDOW: i64 = 256;
 

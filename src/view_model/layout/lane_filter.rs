@@ -1,4 +1,4 @@
-//! The filter, sort order and pins for the queue rows of the map. They are written as one line, so that they fit in a URL:
+//! The filter, sort order and pins for the queue rows of the store map. They are written as one line, so that they fit in a URL:
 //! `Order sort:name pin:TopicA/0`. Plain words filter by name. A pinned queue is always shown, at the top.
 
 use crate::recovery::replay::map::MapState;
@@ -91,8 +91,8 @@ impl LaneFilter {
             .all(|word| name.contains(&word.to_lowercase()))
     }
 
-    /// Filters and sorts `queues`, which must be in the order [`LaneSort::Most`]. The sort uses `last`, the map after the last step, so that
-    /// rows do not move while the user steps through recovery.
+    /// Filters and sorts `queues`, which must be in the order [`LaneSort::Most`]. The sort uses `last`, the state after the last recovery
+    /// step, so that rows do not move while the user steps through recovery.
     pub fn apply(&self, queues: &[(usize, String)], last: &MapState) -> Vec<(usize, String)> {
         let mut chosen: Vec<(usize, String)> = queues
             .iter()

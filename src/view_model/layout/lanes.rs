@@ -6,7 +6,7 @@ use crate::recovery::replay::trace::LaneMove;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::{Bar, Tone};
 
-/// A highlighted range on the map, in pixels.
+/// A highlighted range on the store map, in pixels.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Highlight {
     pub x: f64,
@@ -16,7 +16,7 @@ pub struct Highlight {
 /// The row of one queue.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LaneRow {
-    /// The queue's index in the map's list of lanes.
+    /// The queue's index in the store map's list of lanes.
     pub lane: usize,
     pub name: String,
     pub bars: Vec<Bar>,
@@ -31,8 +31,8 @@ pub struct LaneRow {
     pub spot: Option<Highlight>,
 }
 
-/// Returns the queues' lane numbers with truncated queues first, then rebuilt, then lagging, and empty ones last. Ties are sorted by name.
-/// The order comes from the final map, so that rows do not move while the user steps through recovery.
+/// Returns the queues' indices in the store map: truncated queues first, then rebuilt, then lagging, and empty ones last. Ties are sorted
+/// by name. The order is based on the final state, so that rows do not move while the user steps through recovery.
 pub fn queues_by_impact(last: &MapState) -> Vec<usize> {
     let mut queues: Vec<(usize, &LaneState)> = last
         .lanes
@@ -76,7 +76,8 @@ pub fn queue_row(
     }
 }
 
-/// Returns processOffset, or 0 if it is not set yet. A truncated range is drawn from here, because no earlier entry is truncated.
+/// Returns processOffset, or 0 if it is not set yet.
+/// A queue's truncated range is drawn from this offset, because no entry that points before it is truncated.
 fn log_end(now: &MapState) -> i64 {
     log_bars::process_offset(now).unwrap_or(0)
 }
@@ -126,7 +127,7 @@ fn lane_bars(
             LaneMove::Rebuilt => (Tone::Rebuilt, MIN_BAR_WIDTH, range.from),
         };
         match range.how {
-            // Deleting or rereading a lane replaces everything that was drawn for it before.
+            // When recovery deletes or rereads a queue or an index, the new bar replaces all its earlier bars.
             LaneMove::Read | LaneMove::Destroyed => merged.clear(),
             LaneMove::Cut | LaneMove::Rebuilt => {}
         }

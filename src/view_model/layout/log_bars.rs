@@ -1,4 +1,4 @@
-//! Lays out the log's row of the map at one step. It shows which parts of each file recovery has verified, skipped and truncated.
+//! Lays out the log's row of the store map at one step. It shows which parts of each file recovery has verified, skipped and truncated.
 
 use crate::decode::num::long_of;
 use crate::recovery::replay::map::{FileState, LaneKind, MapState};
@@ -8,7 +8,7 @@ use crate::view_model::common::scale::Scale;
 use crate::view_model::{Bar, Tone};
 use serde::{Deserialize, Serialize};
 
-/// The name of the mark at the end of the valid log.
+/// The name under which the trace records the end offset of the valid log.
 pub(super) const PROCESS_OFFSET: &str = "processOffset";
 
 /// Returns processOffset, the end of the valid log, if recovery has set it by this step.
@@ -27,12 +27,12 @@ pub struct LogRegion {
 /// The parts of the log that recovery has read up to a step.
 pub struct ScanCoverage<'m> {
     read: &'m ScannedRanges,
-    /// Unread data before this offset has been skipped. Unread data after it may still be read.
+    /// How far the scan has advanced. Unread data before this offset has been skipped, and unread data after it may still be read.
     front: i64,
 }
 
 impl<'m> ScanCoverage<'m> {
-    /// Creates the state for the map at one step. Until the scan ends, data after the furthest read counts as not reached yet.
+    /// Computes the coverage at the step `now`. Until the scan ends, data after the highest offset read counts as not reached yet.
     pub fn new(now: &'m MapState) -> Self {
         let scanned = now.log.furthest().map(|range| range.to);
         let front = match now.is_over {
@@ -59,7 +59,7 @@ impl<'m> ScanCoverage<'m> {
 }
 
 /// Splits a log file into coloured ranges. `truncated` holds the ranges of log offsets with truncated data. Everything else after the write
-/// position is blank. A deleted file has its write position at its start.
+/// position is drawn as unused. The write position of a deleted file is its start.
 pub fn file_regions(
     now: &FileState,
     read: &ScanCoverage<'_>,
@@ -127,10 +127,10 @@ fn write_position(now: &FileState) -> i64 {
     now.file.start.saturating_add(long_of(wrote))
 }
 
-/// The box of one log file on the map, or of several narrow files together.
+/// The box of one log file on the store map, or of several narrow files together.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FileBox {
-    /// The index of the box's first file in the map's list of files.
+    /// The index of the box's first file in the store map's list of files.
     pub file: usize,
     pub count: usize,
     pub x: f64,
@@ -156,7 +156,7 @@ const MIN_BAR_WIDTH: f64 = 3.0;
 pub struct FileExtent {
     pub from: i64,
     pub to: i64,
-    /// The file's index in the map.
+    /// The file's index in the store map.
     file: usize,
 }
 
@@ -168,7 +168,7 @@ pub struct LogLayout {
 }
 
 impl LogLayout {
-    /// Collects the log files from the final map. `truncated` holds the ranges of log offsets with truncated data.
+    /// Collects the log files from the final state of the store. `truncated` holds the ranges of log offsets with truncated data.
     pub fn new(last: &MapState, truncated: &[(i64, i64)]) -> Self {
         let files = last.files.iter().enumerate();
         let files = files.filter(|(_, now)| last.kind_of(now) == Some(LaneKind::Log));
@@ -243,7 +243,7 @@ fn group_narrow_files<'f>(
     })
 }
 
-/// Lays out the boxes of all visible files. The time and the number of boxes depend on the width in pixels, not on the number of files.
+/// Lays out the boxes of all visible files. The run time and the number of boxes depend on the width in pixels, not on the file count.
 pub fn file_boxes(
     log: &LogLayout,
     map: &MapState,
@@ -305,7 +305,7 @@ pub fn file_boxes(
     output
 }
 
-/// Converts ranges to bars without tooltips. With thousands of narrow files, most bars merge with a neighbour and need none.
+/// Converts ranges to bars. Tooltips are added later, because with thousands of narrow files most bars are merged and need no tooltip.
 fn region_bars(pieces: &[LogRegion], scale: &Scale) -> impl Iterator<Item = (LogRegion, Bar)> {
     // Lost and verified ranges may be tiny, so they are drawn last, over their wider neighbours.
     let small = |region: &&LogRegion| region.tone == Tone::Lost || region.tone == Tone::Verified;
@@ -314,7 +314,7 @@ fn region_bars(pieces: &[LogRegion], scale: &Scale) -> impl Iterator<Item = (Log
         .filter_map(move |region| {
             let least = if small(&region) { MIN_BAR_WIDTH } else { 0.0 };
             let (x, width) = scale.pixel_extent(region.from, region.to, least);
-            // A file in one colour is kept however narrow it is, because it fills a pixel together with its neighbours.
+            // Keep the bar of a single-coloured file however narrow it is, because many such files together fill a pixel.
             let counts = width > 0.05 || pieces.len() == 1;
             let is_seen = region.from < scale.to && region.to > scale.from && counts;
             let (tone, title) = (region.tone, String::new());

@@ -1,4 +1,4 @@
-//! Lays out the magnifier, which shows the records around one log offset. On the map itself they would share a single pixel.
+//! Lays out the magnifier, which shows the records around one log offset. On the store map itself they would share a single pixel.
 
 use crate::broker::{LogRecordSpan, RecordKind};
 use crate::decode::num::{long_len, long_of};
@@ -146,7 +146,7 @@ fn distribute_width(weights: &[f64], leasts: &[f64], available: f64) -> Vec<f64>
         .collect()
 }
 
-/// Returns the colour of a record. A message is verified once recovery has read it, and lost once the log ends before it.
+/// Returns the colour of a record. A message is verified once recovery has read it, and lost once recovery has set the log end before it.
 pub(crate) fn record_tone(record: &LogRecordSpan, scan_state: &ScanState<'_>) -> Tone {
     let is_after_end = scan_state.end.is_some_and(|end| record.log_offset >= end);
     match record.kind {

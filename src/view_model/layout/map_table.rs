@@ -1,4 +1,4 @@
-//! The map as a table, with the exact numbers of every file, lane and mark at one step.
+//! The store map as a table, with the exact numbers of every file, queue, index and named offset at one recovery step.
 
 pub use super::timeline::MAX_TABLE_ROWS;
 
@@ -36,7 +36,7 @@ pub struct LaneLine {
     pub cut: i64,
 }
 
-/// The table row of a mark, such as processOffset.
+/// The table row of a named offset or timestamp, such as processOffset.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MarkLine {
     pub changed: bool,
@@ -44,7 +44,7 @@ pub struct MarkLine {
     pub value: Option<i64>,
 }
 
-/// The first rows of files and lanes with their total numbers, and all marks.
+/// The table for one step: the first files and the first lanes (queues and indexes) with their total counts, and all named offsets.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MapTable {
     pub all_files: usize,
@@ -54,7 +54,7 @@ pub struct MapTable {
     pub marks: Vec<MarkLine>,
 }
 
-/// Builds the table for the map `now`, and flags the rows that differ from `before`.
+/// Builds the table for the state `now`, and flags the rows that differ from `before`.
 pub fn table(
     layout: &TimelineLayout,
     before: &MapState,
@@ -69,7 +69,7 @@ pub fn table(
     let lanes = now.lanes.iter().enumerate();
     MapTable {
         all_files: now.files.len(),
-        // The log's own lane has no row.
+        // Subtract the log's lane, because the table lists the log by its files instead.
         all_lanes: now.lanes.len().saturating_sub(1),
         files: now
             .files
@@ -114,7 +114,7 @@ pub fn table(
     }
 }
 
-/// Returns the ID of a file's fate, for tests and for text keys such as `fate.kept`.
+/// Returns the ID for what recovery does to a file. It is used in tests and in text keys such as `fate.kept`.
 pub fn fate_id(fate: Fate) -> &'static str {
     match fate {
         Fate::Kept => "kept",

@@ -1,4 +1,4 @@
-//! Lays out the progress strip above the map. It has one section for each phase of startup, and phases with more steps are wider.
+//! Lays out the progress strip above the store map. It has one section for each phase of startup, and phases with more steps are wider.
 
 use crate::recovery::Trace;
 use crate::recovery::replay::rule::Phase;
@@ -60,7 +60,8 @@ pub fn lay_out_sections(phases: &[PhaseSection], width: f64) -> Vec<PhaseSection
     all_sections
 }
 
-/// Merges adjacent sections until they fit, because each of thousands of partitions has its own phases. The longest one names the result.
+/// Merges adjacent sections until they fit in `width`. This is needed because each of thousands of partitions can have its own phases. A
+/// merged section takes the phase of its longest part.
 fn merge_to_fit(all_sections: &[PhaseSection], width: f64) -> Vec<PhaseSection> {
     let max_sections = usize::try_from(to_int(width / MIN_SECTION_WIDTH))
         .unwrap_or(1)

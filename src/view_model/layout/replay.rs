@@ -1,4 +1,5 @@
-//! Computes the map at any step within one frame, even for a million steps, by replaying the trace from the nearest cached map.
+//! Computes the state of the store at any recovery step by replaying the trace from the nearest cached state. This takes less than one
+//! animation frame, even for a million steps.
 
 use crate::recovery::replay::map::{FileState, MapState};
 use crate::recovery::{Outcome, Trace};
@@ -6,19 +7,19 @@ use crate::store::StorePath;
 use foldhash::HashMap;
 use std::collections::BTreeMap;
 
-/// The number of steps and changes between two cached maps.
+/// The distance between two cached states, counted in steps plus their changes.
 const CACHE_INTERVAL: usize = 512;
 
-/// A cache of maps at regular intervals of a trace.
+/// A cache of the store's state at regular intervals of the recovery trace.
 #[derive(Default)]
 pub struct ReplayCache {
-    /// The cached maps, each under the number of the step that it follows.
+    /// The cached states, keyed by the number of the last step that each one includes.
     kept: BTreeMap<u32, MapState>,
-    /// The map after the last step.
+    /// The state of the store's files and queues after the last recovery step.
     pub last: MapState,
     /// The number of the last step that has been replayed.
     done: u32,
-    /// The index of each file in the map.
+    /// The index of each file in the store map.
     numbers: HashMap<StorePath, usize>,
 }
 
@@ -30,7 +31,7 @@ impl ReplayCache {
         replay
     }
 
-    /// Replays the steps that are new since the last call. An outcome arrives in chunks, with its map before its steps.
+    /// Replays the steps that were added since the last call. The worker sends an outcome in chunks, with the store map before the steps.
     pub fn catch_up(&mut self, outcome: &Outcome) {
         let known = self.last.files.len();
         if self.done == 0 {
@@ -54,7 +55,7 @@ impl ReplayCache {
         }
     }
 
-    /// Returns the map after step `number`. The result equals that of [`crate::recovery::replay::map::StoreMap::at`].
+    /// Returns the state after step `number`. The result equals that of [`crate::recovery::replay::map::StoreMap::at`].
     pub fn at(&self, trace: &Trace, number: u32) -> MapState {
         let Some((done, kept)) = self.kept.range(..=number).next_back() else {
             return MapState::default();
@@ -64,7 +65,7 @@ impl ReplayCache {
         now
     }
 
-    /// Returns the state of a file after the last step, if the file is on the map.
+    /// Returns the state of a file after the last step, if the file is on the store map.
     pub fn file(&self, path: &StorePath) -> Option<&FileState> {
         self.last.files.get(*self.numbers.get(path)?)
     }

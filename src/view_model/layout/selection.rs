@@ -105,7 +105,7 @@ pub fn step_location(outcome: &Outcome, number: u32) -> Option<&Location> {
     steps::step(&outcome.trace, number)?.place.as_ref()
 }
 
-/// Returns the log offset that the magnifier shows for a step. A step without one falls back to the offset of the step `deciding`.
+/// Returns the log offset that the magnifier shows for a step. If the step has no offset, that of the step `deciding` is used.
 pub fn focus_offset(
     outcome: &Outcome,
     replay: &ReplayCache,
@@ -129,7 +129,7 @@ pub fn log_offset_of(replay: &ReplayCache, place: Option<&Location>) -> Option<i
     (replay.last.kind_of(now) == Some(LaneKind::Log)).then(|| now.file.start.saturating_add(offset))
 }
 
-/// Returns the offset that a step looked for in a missing file. Such a file is not on the map.
+/// Returns the log offset that a step tried to read in a missing file. It comes from the step, because the store map lacks that file.
 fn missing_file_offset(step: &Step) -> Option<i64> {
     let is_missing = step
         .place

@@ -1,9 +1,9 @@
-//! Compares the map before and after a step, so that a view can highlight and count what the step changed.
+//! Compares the store map before and after a step, so that a view can highlight and count what the step changed.
 
 use crate::decode::num::long_of;
 use crate::recovery::replay::map::{LaneState, MapState};
 
-/// Returns the range of log offsets over which a lane's end moved, or `None` if the lane did not change.
+/// Returns the range of log offsets over which the end of queue or index `number` moved, or `None` if the step did not change it.
 pub fn changed_range(before: &MapState, now: &MapState, number: usize) -> Option<(i64, i64)> {
     let (old, lane) = (before.lanes.get(number), now.lanes.get(number)?);
     let state = |lane: &LaneState| (lane.end, lane.known, lane.stretches.len());
@@ -15,7 +15,7 @@ pub fn changed_range(before: &MapState, now: &MapState, number: usize) -> Option
 /// A running total of recovery, such as the bytes verified so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Counter {
-    /// The counter's label is the text `counter.<id>`.
+    /// The counter's ID. Its label is the text with the key `counter.<id>`.
     pub id: &'static str,
     pub value: i64,
     /// The increase during the step.

@@ -1,4 +1,5 @@
-//! Lays out the map at one step: the log by offset, the queues and the index below it on the same axis, and marks across all rows.
+//! Lays out the store map at one recovery step: the log by offset, the queues and the index below it on the same axis, and vertical lines
+//! such as processOffset across all rows.
 
 pub use super::lanes::Highlight;
 pub use super::log_bars::process_offset;
@@ -20,7 +21,7 @@ use crate::view_model::{Bar, Tone};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 
-/// The most files or lanes that the table shows.
+/// The maximum number of files, and of queues and indexes, in the table form of the store map.
 pub const MAX_TABLE_ROWS: usize = 300;
 
 /// The layout data that all steps share. It is computed once per recovery.
@@ -30,23 +31,23 @@ pub struct TimelineLayout {
     pub from: i64,
     /// The last log offset of the axis.
     pub to: i64,
-    /// The lane number and name of each queue, the most affected first.
+    /// Each queue's index in the store map and its name, the most affected queue first.
     pub queues: Vec<(usize, String)>,
     /// The value that recovery gives processOffset, and the number of the step that sets it.
     pub cut: Option<(i64, u32)>,
-    /// The fate of each file that the table shows, by the file's index in the map.
+    /// What recovery does to each file that the table shows, by the file's index in the store map.
     pub fates: Vec<Option<Fate>>,
     pub(crate) log: LogLayout,
-    /// The numbers of the index lanes in the map.
+    /// The positions of the key index's lanes (rows) in the store map's list of lanes.
     index_lanes: Vec<usize>,
-    /// The numbers of the index files in the map.
+    /// The positions of the index files in the store map's list of files.
     index_files: Vec<usize>,
-    /// The map's pairs of offset and store time, without those at which time goes backwards. This allows a binary search by time.
+    /// The known pairs of log offset and store time, without those at which time goes backwards. This allows a binary search by time.
     rising: Vec<(i64, i64)>,
 }
 
 impl TimelineLayout {
-    /// Computes the shared layout data. `last` is the map after the last step.
+    /// Computes the shared layout data. `last` is the state of the store after the last recovery step.
     pub fn new(outcome: &Outcome, last: &MapState) -> Self {
         let log = LogLayout::new(last, &outcome.map.dirty);
         let mut ends = log.files.iter().map(|span| (span.from, span.to));
@@ -129,7 +130,7 @@ pub struct MarkerLine {
     pub value: i64,
 }
 
-/// The layout of the map at one step.
+/// The layout of the store map at one step.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Timeline {
     pub scale: Scale,
@@ -141,21 +142,21 @@ pub struct Timeline {
     pub index: Vec<Bar>,
     pub index_files: usize,
     pub process_offset: Option<MarkerLine>,
-    /// Before the step that sets processOffset, this holds its future line and the number of that step.
+    /// The line at which processOffset will be set, and the number of the step that sets it. `None` once that step has run.
     pub coming: Option<(MarkerLine, u32)>,
     /// The checkpoint's timestamps, each at the offset that was being written at that time.
     pub times: Vec<MarkerLine>,
     pub spot: Option<Highlight>,
-    /// The lane that the selected step concerns.
+    /// The index of the lane (the log, a queue or an index) that the selected step concerns.
     pub lane: Option<usize>,
     /// The ranges of the log that the selected step read.
     pub changed: Vec<Highlight>,
-    /// The store times on the offset axis, as far as messages provide them.
+    /// The ticks of the time axis. They cover only the offsets for which store times are known from messages.
     pub clock: Vec<ClockTick>,
     pub words: RowLabels,
 }
 
-/// The labels of the map's rows, in the broker's own terms.
+/// The labels of the store map's rows, in the broker's own terms.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RowLabels {
     pub axis: &'static str,
@@ -166,7 +167,7 @@ pub struct RowLabels {
     pub clock: Option<&'static str>,
     /// The label of the index row, or `None` if this broker's store map has no index row.
     pub index: Option<&'static str>,
-    /// The text key of the map's description for screen readers.
+    /// The text key of the store map's description for screen readers.
     summary: String,
 }
 
@@ -193,7 +194,7 @@ pub struct ClockTick {
     pub time_ms: i64,
 }
 
-/// The position of the selected location on the map: its lane, and its offsets if it is in the log.
+/// The position of the selected bytes on the store map: their lane (row), and their log offsets if they are in the log.
 #[derive(Clone, Copy, Default)]
 pub struct MapSelection {
     lane: Option<usize>,
@@ -201,7 +202,7 @@ pub struct MapSelection {
 }
 
 impl MapSelection {
-    /// Finds a location on the map. Without a location, nothing is selected.
+    /// Finds a location on the store map. Without a location, nothing is selected.
     pub fn new(replay: &ReplayCache, place: Option<&Location>) -> Self {
         let Some(place) = place else {
             return Self::default();
@@ -214,14 +215,14 @@ impl MapSelection {
     }
 }
 
-/// The most file starts that are considered as ticks of the axis.
+/// The maximum number of file start offsets that are considered as axis ticks.
 const MAX_TICK_CANDIDATES: usize = 1000;
 
-/// The inputs for laying out the map at one step.
+/// The inputs for laying out the store map at one step.
 pub struct TimelineOptions<'w> {
     pub outcome: &'w Outcome,
     pub ground: &'w TimelineLayout,
-    /// The map before the step. Whatever differs from it is highlighted.
+    /// The state of the store before the step. The differences between this and `now` are highlighted.
     pub before: &'w MapState,
     pub now: &'w MapState,
     pub chosen: MapSelection,
@@ -235,14 +236,15 @@ pub struct TimelineOptions<'w> {
     pub language: Language,
 }
 
-/// Lays out the map on a linear scale.
+/// Lays out the store map on a linear scale.
 pub fn timeline(options: &TimelineOptions<'_>) -> Timeline {
     let layout = options.ground;
     let (from, to) = options.window.unwrap_or((layout.from, layout.to));
     timeline_on_scale(options, Scale::new(from, to, options.width), None)
 }
 
-/// Lays out the map on `scale`. `later` is a log offset with its store time, which extends the time axis if recovery stopped before it.
+/// Lays out the store map on `scale`. `later` is one more pair of log offset and store time. It extends the time axis if it is after the
+/// last message that recovery read.
 pub(crate) fn timeline_on_scale(
     options: &TimelineOptions<'_>,
     scale: Scale,
@@ -337,7 +339,7 @@ fn merge_highlights(spots: impl Iterator<Item = Highlight>) -> Vec<Highlight> {
     output
 }
 
-/// Returns the first `rows` queues. If the queue `lane` is not among them, it replaces the last one.
+/// Returns the first `rows` queues. If the selected queue `lane` is not among them, it replaces the last one.
 fn shown_queues(
     order: &[(usize, String)],
     rows: usize,
@@ -528,7 +530,7 @@ fn lane_tooltip(language: Language, lane: &LaneState, tone: Tone, entries: i64) 
     language.plain(key, &facts)
 }
 
-/// Describes the map for screen readers. The map's table has the exact numbers.
+/// Describes the store map for screen readers. The map's table has the exact numbers.
 pub fn accessible_description(
     timeline: &Timeline,
     number: u32,

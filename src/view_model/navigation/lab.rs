@@ -1,7 +1,8 @@
 //! The view model of the crash lab, in which the user damages a copy of the store. It describes the simulated faults, offers further ones,
 //! and implements undo and redo.
 //!
-//! The applied and the undone actions are part of the route, so a link reproduces both. [`crate::what_if::lab`] applies them to the bytes.
+//! The applied and the undone actions are part of the route (the state in the URL), so a link reproduces both. [`crate::what_if::lab`]
+//! applies the actions to the store's bytes.
 
 use super::route::Route;
 use crate::broker::{LogRecordSpan, RecoveryOptions};
@@ -213,7 +214,8 @@ pub fn default_message(outcome: &Outcome) -> LabMessage {
     }
 }
 
-/// Returns the most serious differences that the actions cause, with the earlier value on the left. The amount of log read is ignored.
+/// Returns the most serious differences that the lab actions cause, each with the earlier value on the left.
+/// Differences in how much of the log is read are ignored.
 pub fn main_differences(before: &Comparison, language: Language) -> Vec<ComparedValue> {
     const MAX_ROWS: usize = 5;
     const MAX_RANK: u8 = 4;
@@ -232,7 +234,7 @@ pub fn main_differences(before: &Comparison, language: Language) -> Vec<Compared
     differs.into_iter().take(MAX_ROWS).map(turned).collect()
 }
 
-/// Returns the log offsets at which actions damaged the log, for marks on the map.
+/// Returns the log offsets at which actions damaged the log, for marks on the store map.
 pub fn damaged_offsets(outcome: &Outcome, actions: &[LabAction]) -> Vec<i64> {
     let at = |action: &LabAction| match action {
         LabAction::Cut { file, at }
@@ -293,7 +295,7 @@ pub fn offers_at(outcome: &Outcome, place: &Location, fields: Option<&FieldTree>
             action: LabAction::Delete { file: file() },
         }];
     }
-    // The middle of a record is normally in its payload.
+    // If the payload's position is unknown, flip a bit in the middle of the record, which is normally inside the payload.
     let inside = at
         .saturating_add(place.length / 2)
         .min(size.saturating_sub(1));
@@ -363,7 +365,8 @@ fn seed_from_offset(at: u64) -> u32 {
     u32::try_from(at % 1000).unwrap_or(0)
 }
 
-/// Returns the power failures that are possible from a location on. There are none if the log and the queues were flushed to disk.
+/// Returns the simulated power failures that can lose writes from `place` onwards.
+/// There are none if the log and the queues were flushed to disk.
 pub fn power_loss_offers(place: &Location, at_risk: PowerLossRisk) -> Vec<LabOffer> {
     let PowerLossRisk { log, queues } = at_risk;
     let seed = seed_from_offset(place.offset);

@@ -10,7 +10,7 @@ use crate::view_model::common::{broker_terms, steps};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PaletteAction {
     View(View),
-    /// Acts like a press of this key. Every command has a keyboard shortcut.
+    /// Runs a command by simulating its keyboard shortcut. Every command has one.
     Key(&'static str),
     /// Clicks the page's button with this ID.
     Button(&'static str),

@@ -1,7 +1,7 @@
 //! The navigation state of the page: the store, the view, the step, the selection and the filters. All of it is in the URL fragment, so
 //! that a shared link shows the same thing and the browser's back button works.
 //!
-//! `#sample=torn-tail&view=messages&step=31&place=commitlog/00000000000000000000@4096+301&filter.messages=topic:Order`
+//! `#sample=torn-tail&view=messages&step=31&place=commitlog/00000000000000000000@4096,301&filter.messages=topic:Order`
 //!
 //! The page itself manages the browser's history, and each view parses its own filter text.
 
@@ -16,7 +16,8 @@ use std::collections::BTreeMap;
 
 /// A view of a recovered store.
 ///
-/// A link without a view opens [`View::Recovery`], as released links do. A store that the user has just opened starts in [`View::Result`].
+/// A link without a view opens [`View::Recovery`], so that links from earlier releases keep their meaning. A store that the user has just
+/// opened starts in [`View::Result`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum View {
     #[default]
@@ -139,16 +140,16 @@ impl StoreSource {
 pub struct Route {
     /// The store. It is `None` on the landing screen and in the comparison of designs.
     pub source: Option<StoreSource>,
-    /// The scenario in which the comparison of designs is shown instead of a store. `step` is then the number of a question.
+    /// If set, the page shows the comparison of RocketMQ and Kafka for this fault instead of a store. `step` then numbers a question.
     pub designs: Option<FaultScenario>,
     /// The requested release and settings, and the selected store if the input has several.
     pub asked: RecoveryOptions,
     pub view: View,
     /// The selected step. `None` selects the step that decides the verdict.
     pub step: Option<u32>,
-    /// Within a step that scans many messages, the log offset up to which it has read. `None` means the end of the step.
+    /// For a step that scans many messages, the log offset up to which the scan is shown. `None` means the end of the step.
     pub inside: Option<i64>,
-    /// The range of log offsets that the map shows. `None` shows the entire log.
+    /// The range of log offsets that the store map shows. `None` shows the entire log.
     pub zoom: Option<(i64, i64)>,
     /// The selected message, queue entry or file, whose bytes are shown.
     pub place: Option<Location>,
@@ -158,7 +159,7 @@ pub struct Route {
     pub undone: Vec<LabAction>,
 }
 
-/// A navigation by the user. Only `To` adds an entry to the browser's history.
+/// A change of the navigation state that the user requests. Only `To` adds an entry to the browser's history.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Navigation {
     /// Goes to another route.
@@ -403,11 +404,11 @@ const DESIGNS: &str = "designs";
 const FOLDER: &str = "folder";
 const RELEASE: &str = "release";
 const SETTING: &str = "set.";
-/// The key of the startup time, in Unix milliseconds.
+/// The URL parameter for the startup time, in Unix milliseconds.
 const STARTUP_TIME: &str = "at";
-/// The key of the user that runs the broker, as `UID` or `UID:GID`.
+/// The URL parameter for the user that runs the broker, as `UID` or `UID:GID`.
 const USER: &str = "user";
-/// The key of the per-topic settings.
+/// The URL parameter for the per-topic settings.
 const TOPICS: &str = "topics";
 const EDITS: &str = "edits";
 const ACTIONS: &str = "lab";
@@ -419,7 +420,8 @@ const ZOOM: &str = "zoom";
 const PLACE: &str = "place";
 const FILTER: &str = "filter.";
 
-/// The longest list of edits or actions that a link holds, in bytes of JSON. A longer list is left out, so the link shows the unedited store.
+/// The size limit for a list of edits or lab actions in a link, in bytes of JSON.
+/// A longer list is left out, so the link shows the unedited store.
 const MAX_EDITS_BYTES: usize = 16 << 10;
 
 /// The characters to percent-encode. Punctuation that is valid in a fragment is kept, so that links stay readable.

@@ -26,7 +26,8 @@ impl PageSection {
         Self::Lab,
     ];
 
-    /// Returns the section of a view. The comparison of versions, which opens from the version picker, and the report have none.
+    /// Returns the section that contains a view.
+    /// The report and the comparison of versions, which opens from the version picker, are in none.
     pub fn containing(view: View) -> Option<Self> {
         Self::ALL
             .into_iter()

@@ -1,9 +1,10 @@
-//! The stories of the sample stores. Each has the texts `story.<sample>.happened`, `.watch` and `.why`, and one step to watch.
+//! The short explanations (stories) that accompany the sample stores. Each has the texts `story.<sample>.happened`, `.watch` and `.why`,
+//! and points the user to one recovery step.
 
 use super::route::StoreSource;
 use crate::recovery::Trace;
 
-/// Each sample with the rule of its step to watch, in the order in which the page offers the samples.
+/// Each sample's name, with the rule ID of the recovery step that its story points to. The page offers the samples in this order.
 pub const STORIES: [(&str, &str); 13] = [
     ("torn-tail", "check.body-crc"),
     ("flipped-byte", "start.first-file"),

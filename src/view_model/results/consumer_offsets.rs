@@ -119,7 +119,7 @@ pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_
     groups
 }
 
-/// Says what to do before consumers connect, if a finding requires anything. This can apply even if recovery loses nothing.
+/// Says what to do before consumers connect, if a finding requires an action. That can be the case even if recovery loses nothing.
 pub fn describe_next_step(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
@@ -128,7 +128,7 @@ pub fn describe_next_step(
     Some(language.sentence(&format!("next.{}", finding.id), &finding.facts))
 }
 
-/// Returns true if that most urgent action is to protect unread messages from retention. See [`describe_next_step`].
+/// Returns true if the action that [`describe_next_step`] recommends is to protect unread messages from retention.
 pub fn is_next_step_about_retention(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
@@ -222,8 +222,8 @@ pub fn queue_details(ends: &QueueEnds, language: Language) -> Vec<Sentence> {
         .collect()
 }
 
-/// Returns how far the log, the queues and the index reach before recovery. Each item holds a text key, a log offset, and that offset in
-/// thousandths of the log's length.
+/// Returns the log offsets that the log, the queues and the index have reached before recovery. Each item holds a text key, the offset, and
+/// the offset's position in thousandths of the log's length.
 pub fn dispatch_progress(consumer_offsets: &ConsumerOffsets) -> Vec<(&'static str, i64, i64)> {
     let Some((log, dispatch)) = consumer_offsets.commit_log.zip(consumer_offsets.dispatch) else {
         return Vec::new();
@@ -263,7 +263,7 @@ pub fn resumes_elsewhere(group: &GroupProgress) -> bool {
     group.next.offset.is_none() || group.next.offset != group.consumer_offset
 }
 
-/// The consumer groups by queue name, and then by the log offset of their next message.
+/// The names of the consumer groups, keyed by queue name and then by the log offset of the group's next message.
 pub type ResumePoints = BTreeMap<String, BTreeMap<i64, Vec<String>>>;
 
 /// Returns where in the log each group resumes. A group that has consumed everything is placed at the end of the log.

@@ -32,7 +32,8 @@ pub fn explain_loss(loss: &Loss, broker: &BrokerUsed, language: Language) -> Str
     why.then(evidence).to_string()
 }
 
-/// Describes the lost messages of a topic that are not in its first `hours` hours. Returns `None` if there are none.
+/// Describes a topic's lost messages that are not covered by the first `hours` entries of its per-hour counts.
+/// Returns `None` if there are none.
 pub fn describe_remaining_times(
     topic: &LostTopic,
     hours: usize,
@@ -138,7 +139,7 @@ pub fn describe_totals(
     )
 }
 
-/// Describes truncated bytes that no row accounts for.
+/// Describes truncated bytes that hold no intact message, and so do not appear in the list of lost messages.
 pub(crate) fn describe_torn_tail(count: &LossCount, language: Language) -> Sentence {
     language.sentence("losses.torn", &facts! { bytes = count.torn_bytes })
 }

@@ -152,7 +152,7 @@ fn describe_counts(counts: &[(&str, u64)], language: Language) -> Vec<Sentence> 
         .collect()
 }
 
-/// Describes what blocks consumers, or gives them records that they must not receive.
+/// Describes the effects of a plan that block consumers or deliver aborted records to them.
 pub(crate) fn describe_obstacles(plan: &Plan, language: Language) -> Vec<Sentence> {
     let effects = plan.expect.effects.unwrap_or_default();
     let counts = [
@@ -163,7 +163,7 @@ pub(crate) fn describe_obstacles(plan: &Plan, language: Language) -> Vec<Sentenc
     describe_counts(&counts, language)
 }
 
-/// Describes the side effects that are not obstacles for consumers, each with its count.
+/// Describes the side effects of a plan, each with its count, except for those that `describe_obstacles` covers.
 fn describe_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
     let effects = plan.expect.effects.unwrap_or_default();
     let counts = [
@@ -196,7 +196,7 @@ fn describe_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
     sentences
 }
 
-/// Says that a plan starts faster, if it loses as much as the best plan but reads less.
+/// Returns a sentence saying that a plan starts faster, if it loses as many messages as the best plan but reads fewer bytes.
 pub fn describe_faster_startup(
     plan: &Plan,
     plans: &[Plan],
@@ -209,7 +209,7 @@ pub fn describe_faster_startup(
     (is_as_good && read < otherwise).then(|| language.sentence("plan.why.quicker", &facts))
 }
 
-/// Returns the best plan that needs no backup, unless that is to start the store as it is. `plans` are ordered best first.
+/// Returns the best plan that needs no backup, or `None` if that plan is to start the store unchanged. `plans` are ordered best first.
 pub fn best_repair(plans: &[Plan]) -> Option<&Plan> {
     plans
         .iter()
@@ -217,7 +217,7 @@ pub fn best_repair(plans: &[Plan]) -> Option<&Plan> {
         .filter(|best| !best.is_unrepaired())
 }
 
-/// Returns how many user messages the better plan saves, if there is one and it saves any.
+/// Returns how many user messages the best repair saves compared with starting the store unchanged, or `None` if it saves none.
 pub fn messages_saved(plans: &[Plan]) -> Option<u64> {
     let as_it_is = plans.iter().find(|plan| plan.is_unrepaired())?;
     Some(messages_saved_by(
@@ -232,7 +232,7 @@ fn messages_saved_by(repair: &ExpectedResult, as_it_is: &ExpectedResult) -> u64 
     lost(as_it_is).saturating_sub(lost(repair))
 }
 
-/// Says why the better plan should be carried out first, if there is one.
+/// Says why the best repair should be carried out before the broker is started. Returns `None` if no repair is advised.
 pub fn describe_next_step(plans: &[Plan], language: Language) -> Option<Sentence> {
     let as_it_is = plans.iter().find(|plan| plan.is_unrepaired())?;
     let better = best_repair(plans)?;
@@ -257,7 +257,7 @@ pub fn describe_next_step(plans: &[Plan], language: Language) -> Option<Sentence
     Some(language.sentence(key, &facts! { lost = lost, saved = saved }))
 }
 
-/// Gives the complete advice for output that does not list the plans: first any restore from a backup, then the best repair.
+/// Returns the complete advice, for output that does not list the plans: first any restore from a backup, then the best repair.
 pub fn full_advice(plans: &[Plan], language: Language) -> Option<Sentence> {
     let all = |first: Sentence, plan| {
         instructions(plan, language)
@@ -346,7 +346,7 @@ pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sente
         .iter()
         .filter(|plan| plan.lacks.is_none() && loses_no_more(&plan.expect))
         .min_by_key(|plan| plan.expect.bytes_read)?;
-    // A saving of less than a tenth is not worth mentioning.
+    // The plan is only worth mentioning if it reads at least 10% fewer bytes.
     let nearly_all = as_it_is.bytes_read.saturating_mul(9) / 10;
     if shortest.expect.bytes_read > nearly_all || as_it_is.bytes_read == 0 {
         return None;

@@ -30,7 +30,8 @@ pub fn sentences(preview: &Preview, language: Language) -> Vec<Sentence> {
     lines
 }
 
-/// Describes the shutdown with the short text of its chip. That text promises no recovery, because startup may still fail before it.
+/// Says whether the broker crashed or shut down cleanly. It prefers the step's short label, which does not promise a recovery, because
+/// startup may still fail before recovery begins.
 fn describe_shutdown(step: &Step, language: Language) -> Sentence {
     let chip = format!("chip.{}", step.rule);
     match language.find(&chip) {

@@ -24,7 +24,7 @@ pub struct Verdict {
     pub headline: Sentence,
     /// The reasons for the verdict, and its consequences.
     pub because: Vec<Sentence>,
-    /// What to do, judging only by the startup. [`crate::view_model::advice::sentence`] has the advice for an assessed store.
+    /// What to do, based only on the simulated startup. [`crate::view_model::advice::sentence`] also takes the repair plans into account.
     pub next: Sentence,
     pub chips: Vec<ReasonChip>,
     pub tiles: Vec<StatTile>,
@@ -58,7 +58,7 @@ pub struct StatTile {
     pub tone: Tone,
 }
 
-/// The data that a verdict needs from the trace and the map. Once it is computed, a verdict is quick to render in any language.
+/// The data that a verdict needs from the trace and the store map. Once it is computed, a verdict is quick to render in any language.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct VerdictData {
     pub amounts: Amounts,
@@ -69,7 +69,7 @@ pub struct VerdictData {
 }
 
 impl VerdictData {
-    /// Collects the data in one pass over the trace. `last` is the map after the last step.
+    /// Collects the data in one pass over the trace. `last` is the state of the store after the last recovery step.
     pub fn new(outcome: &Outcome, last: &MapState) -> Self {
         let deciding = selection::deciding_step(outcome);
         let mut seen = foldhash::HashSet::default();
@@ -97,7 +97,7 @@ impl VerdictData {
     }
 }
 
-/// Computes and renders the verdict of an outcome. `last` is the map after the last step.
+/// Computes and renders the verdict of an outcome. `last` is the state of the store after the last recovery step.
 pub fn verdict(outcome: &Outcome, last: &MapState, language: Language) -> Verdict {
     VerdictData::new(outcome, last).verdict(outcome, language)
 }
@@ -188,7 +188,8 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
         }
         _ => language.sentence(&broker_key(outcome, key, language), &cut),
     };
-    // If the input has two folders of one broker and one of them prevents startup, report on both.
+    // Something other than the log can prevent startup, such as one of two input folders of the same broker. In that case report the
+    // obstacle, and also how startup would go without it.
     let starts = match outcome.hazards().find(|hazard| hazard.blocks_startup()) {
         Some(refused) => {
             let own = format!("starts.{}", refused.id);
@@ -267,7 +268,7 @@ fn verdict_reasons(outcome: &Outcome, basis: &VerdictData, language: Language) -
         let key = broker_key(outcome, "verdict.torn-too", language);
         output.push(language.sentence(&key, &facts! { bytes = amounts.torn }));
     }
-    // The limits of the verdict come before the other findings.
+    // Findings about what was not simulated come before the other findings.
     let (limits, others): (Vec<_>, Vec<_>) = outcome
         .findings
         .iter()
@@ -282,7 +283,7 @@ fn verdict_reasons(outcome: &Outcome, basis: &VerdictData, language: Language) -
             output.push(language.sentence(key, &facts! { n = n }));
         }
     };
-    // Without a log, recovery removes all queues. Saying that they were ahead of the log would be wrong.
+    // Without a log, recovery removes all queues. The text says that the queues were ahead of the log, which would then be wrong.
     if amounts.total > 0 {
         add("verdict.queue-cut", counts.queue_entries_cut);
     }
@@ -319,7 +320,8 @@ pub fn discards_intact_messages(outcome: &Outcome) -> bool {
     outcome.end.is_loaded() && outcome.losses.is_some_and(|losses| losses.readable > 0)
 }
 
-/// Says what to do where no plan applies. It never advises to start, because only an assessment can.
+/// Says what to do when there is no repair plan to follow.
+/// It never advises starting the broker, because that advice requires the plans to have been assessed.
 pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sentence {
     let missing = restore_advice(outcome, language);
     if let (Some(restore), EndKind::Started | EndKind::Hangs) = (missing, outcome.end.kind) {
@@ -340,8 +342,8 @@ pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sen
     language.sentence(&broker_key(outcome, key, language), &Facts::new())
 }
 
-/// Returns the chips for an assumed release, the limits and the hazards. Then follow, in step order, one for each rule that has a short
-/// text and one for the step that ends the scan or the startup.
+/// Returns the short reason labels (chips) of the verdict. First come those for an assumed release, for parts that were not simulated, and
+/// for hazards. Then follow, in step order, one for each rule that has a short text and one for the step that ends the scan or the startup.
 fn chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> Vec<ReasonChip> {
     let mut output = Vec::new();
     if outcome.broker.found != "asked" {

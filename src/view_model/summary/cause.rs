@@ -1,6 +1,7 @@
-//! What is wrong with the store, in which file and at which offset.
+//! Explains what is wrong with the store, in which file and at which offset.
 //!
-//! The cause of a loss is found from the first lost row of the most frequent fate, and from the step or finding that explains that row.
+//! To explain losses, this module takes the most frequent kind of loss, picks the first lost message of that kind, and looks for the
+//! recovery step or finding that accounts for that message.
 
 use super::{SummaryContext, join_sentences};
 use crate::decode::num::long_of;
@@ -22,7 +23,7 @@ use crate::view_model::common::steps;
 use crate::view_model::layout::selection;
 use std::cmp::Reverse;
 
-/// Findings that explain why intact messages are not served, the most specific first. Each has a text `cause.ID`.
+/// The IDs of the findings that explain why intact messages cannot be consumed, the most specific first. Each has a text `cause.<id>`.
 pub(super) const UNREACHABLE_FINDINGS: [&str; 16] = [
     "k-not-migrated",
     "k-no-topic-id",
@@ -125,7 +126,7 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<Cause> {
     {
         sentence = sentence.then(context.sentence("cause.see", &facts! { path = &place.file }));
     }
-    // These findings only say that a file stops the startup.
+    // These findings only repeat that a file prevents startup. List them as covered by the cause, so that they do not become warnings.
     let repeats = outcome.findings.iter().filter(|finding| {
         finding.id == *rule || finding.id.ends_with("-stops") || finding.id == "file-stops-start"
     });
@@ -185,7 +186,7 @@ fn explain_losses(context: &SummaryContext<'_>) -> Option<Cause> {
         })
 }
 
-/// Explains one lost row. Returns `None` if it is not known which file held the row.
+/// Explains why one message is lost. Returns `None` if it is not known which file held the message.
 fn explain_lost_row(context: &SummaryContext<'_>, row: &Loss, firsts: &[Loss]) -> Option<Cause> {
     let position = row_location_facts(context.outcome, row);
     let at_row = |key| Some(Cause::from(context.sentence(key, position.as_ref()?)));
@@ -226,7 +227,7 @@ fn explain_unreachable(context: &SummaryContext<'_>, position: &Facts) -> Option
     })
 }
 
-/// Explains a row of which the files hold nothing.
+/// Explains a lost message of which no bytes remain in the files.
 fn explain_missing(context: &SummaryContext<'_>, row: &Loss) -> Option<Cause> {
     if let Some(cause) =
         explain_missing_file(context, row).or_else(|| explain_row_truncation(context, row))
@@ -249,7 +250,7 @@ fn explain_missing(context: &SummaryContext<'_>, row: &Loss) -> Option<Cause> {
     Some(context.sentence(key, &facts).into())
 }
 
-/// Explains a row whose commit log file does not exist.
+/// Explains a lost message whose commit log file does not exist.
 fn explain_missing_file(context: &SummaryContext<'_>, row: &Loss) -> Option<Cause> {
     let outcome = context.outcome;
     let is_in_a_file = |at| log_file_at(outcome, at).is_some();
@@ -275,7 +276,7 @@ fn explain_missing_file(context: &SummaryContext<'_>, row: &Loss) -> Option<Caus
     })
 }
 
-/// Explains the truncation that removes a row, if one does.
+/// Explains the truncation that removes a lost message. Returns `None` if no truncation removes it.
 fn explain_row_truncation(context: &SummaryContext<'_>, row: &Loss) -> Option<Cause> {
     let outcome = context.outcome;
     let is_cut = row.fate == LossFate::Cut;
@@ -290,7 +291,7 @@ fn explain_row_truncation(context: &SummaryContext<'_>, row: &Loss) -> Option<Ca
     explain_partition_truncation(context, partition).filter(|_| is_cut || is_after)
 }
 
-/// Explains a truncation that no lost row points to, such as that of a torn tail.
+/// Explains a truncation that removes no known message, such as that of a torn tail.
 fn explain_any_truncation(context: &SummaryContext<'_>) -> Option<Cause> {
     let outcome = context.outcome;
     explain_metadata_truncation(context)
@@ -353,7 +354,7 @@ fn scan_stop_step(outcome: &Outcome) -> Option<&Step> {
     let truncates = ledger.cut_readable.bytes > 0 || ledger.cut_unreadable.bytes > 0;
     let step = steps::step(&outcome.trace, selection::deciding_step(outcome));
     let invalid = step.filter(|step| step.phase == Phase::Scan && step.kind == StepKind::Reject);
-    // Zeros are how every healthy log ends, so the step that meets them rejects nothing.
+    // Every healthy log ends in zeros, so the step that finds zeros is not marked as a rejection and must be found by its rule.
     let zeros = || {
         outcome
             .trace
@@ -380,7 +381,7 @@ fn explain_truncation(context: &SummaryContext<'_>, step: &Step, others: usize) 
     join_sentences([what, then]).map(Cause::from)
 }
 
-/// Explains the advice when its reason is not a loss.
+/// Explains what is wrong if the advice is due to something other than lost messages.
 fn explain_other_problem(context: &SummaryContext<'_>) -> Option<Cause> {
     let outcome = context.outcome;
     let is_serious = |finding: &&Finding| finding.severity < Severity::Info;
@@ -411,7 +412,7 @@ fn explain_other_problem(context: &SummaryContext<'_>) -> Option<Cause> {
     }
 }
 
-/// Locates damage by the first change that the advised repair makes.
+/// Names the damaged file and offset, which it infers from the first edit of the advised repair.
 fn explain_by_repair(context: &SummaryContext<'_>) -> Option<Cause> {
     let (key, place) = match context.advised_plan()?.steps().next()? {
         Edit::Write { path, offset, .. } => {
@@ -430,7 +431,7 @@ fn finding_by_id<'o>(outcome: &'o Outcome, id: &str) -> Option<&'o Finding> {
     outcome.findings.iter().find(|finding| finding.id == id)
 }
 
-/// Returns the folder of a Kafka row, and `None` for a RocketMQ row.
+/// Returns the partition folder of a lost Kafka record, or `None` for a RocketMQ message.
 fn partition_folder(row: &Loss) -> Option<String> {
     match row.slot {
         Slot::Partition { partition, .. } => Some(format!("{}-{partition}", row.topic)),
@@ -438,7 +439,7 @@ fn partition_folder(row: &Loss) -> Option<String> {
     }
 }
 
-/// Returns the `path` and `offset` of the log file that holds a row, or held it.
+/// Returns the text arguments `path` and `offset`, which say where in the log a lost message is or was stored.
 fn row_location_facts(outcome: &Outcome, row: &Loss) -> Option<Facts> {
     let Some(at) = row
         .physical_offset
@@ -453,7 +454,7 @@ fn row_location_facts(outcome: &Outcome, row: &Loss) -> Option<Facts> {
     Some(facts! { path = path, offset = offset_fact(at) })
 }
 
-/// Locates the record that a step rejects. The step's place is only the field that is wrong.
+/// Returns the path and start offset of the record that a step rejects. The step's own location covers only the invalid field.
 fn step_facts(outcome: &Outcome, step: &Step) -> Option<Facts> {
     let mut facts = location_facts(outcome, step.place.as_ref()?);
     let name = if outcome.broker.has_records() {
@@ -467,7 +468,8 @@ fn step_facts(outcome: &Outcome, step: &Step) -> Option<Facts> {
     Some(facts)
 }
 
-/// Returns the facts `path` and `offset`. The offset is the physical offset in a commit log, or the byte position in a Kafka segment.
+/// Returns the text arguments `path` and `offset` for a location.
+/// The offset is the physical offset in a commit log, or the byte position in a Kafka segment.
 fn location_facts(outcome: &Outcome, place: &Location) -> Facts {
     let at = log_offset(outcome, place).unwrap_or(long_of(place.offset));
     facts! { path = &place.file, offset = offset_fact(at) }

@@ -1,4 +1,4 @@
-//! What to do, and the conditions under which that advice holds.
+//! The part of the summary that says what to do, and under which conditions that advice holds.
 
 use super::cause::UNREACHABLE_FINDINGS;
 use super::{SummaryContext, join_sentences};
@@ -14,9 +14,11 @@ use crate::view_model::results::verdict::{
     advice_without_plans, describe_limits, older_files_advice,
 };
 
-/// The IDs of notes that only apply if the user chooses another plan. They are shown with that plan.
+/// The IDs of notes that say when to choose a plan, such as "if this node is a slave". They are shown with that plan only, and not as
+/// conditions of the advice.
 const OTHER_PLAN_NOTES: [&str; 2] = ["plan-if-slave", "plan-if-follower"];
-/// Findings that a repair resolves rather than hides. If one remains, it is the plan's prerequisite.
+/// The IDs of findings that a repair really fixes, so no restore is advised for them.
+/// If a plan leaves one unfixed, that finding becomes the plan's prerequisite.
 const REPAIRABLE: [&str; 4] = [
     "k-metadata-cut",
     "k-not-here",
@@ -76,7 +78,7 @@ fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
         _ => vec![context.text("fix.repair")],
     };
     let saved = plans::messages_saved(context.plans).unwrap_or(0);
-    // Messages that an edit has destroyed are lost with every plan, but no plan counts them.
+    // If the user edited the store, the messages that the edit destroyed are lost with every plan, but the plans do not count them.
     let lost = plan.expect.user_lost().unwrap_or(0);
     let lost = lost.max(context.user_lost().saturating_sub(saved));
     let key = match (saved, lost) {
@@ -111,7 +113,7 @@ pub(super) fn conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
     conditions
 }
 
-/// Returns the conditions of a summary that come from the advised plan itself. The plan's own description has them in full.
+/// Returns the short forms of the conditions that come from the advised plan itself. The plan's own description has their full texts.
 pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
     // The headline already says what blocks consumers if the store is started as it is.
     let mut conditions = match plan.is_unrepaired() {
@@ -133,7 +135,7 @@ pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
     conditions
 }
 
-/// Returns what to do before a repair. A repair can hide that a file is missing, so the unrepaired startup is consulted too.
+/// Says what to do before a repair. A repair can hide that a file is missing, so the findings of the unrepaired store are checked too.
 fn step_before_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence> {
     let first = plan.prerequisite.as_ref();
     if let Some(urgent) = first.filter(|first| first.action != AdvisedAction::Start) {
@@ -153,7 +155,8 @@ fn describe_prerequisite(first: &Prerequisite, language: Language) -> Sentence {
     }
 }
 
-/// Mentions the version only if it was not tested, or if another version that fits the files changes the advice or the losses.
+/// Returns a caveat about the broker version, but only if that version was not tested, or if another version that fits the files changes
+/// the advice or the losses.
 fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
     let broker = &context.outcome.broker;
     let release = Fact::word(format!("{} {}", broker.family, broker.release));

@@ -1,4 +1,4 @@
-//! The first line of a summary: the action with its consequence, and its colour.
+//! The first line of a summary, which gives the advised action and its consequence, and the colour of that line.
 
 use super::SummaryContext;
 use crate::facts;
@@ -32,7 +32,7 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     }
 }
 
-/// Counts the places and transactions at which consumers get stuck.
+/// Counts what blocks consumers: the locations at which their decoder fails, and the stuck transactions.
 fn stuck_count(expect: &ExpectedResult) -> u64 {
     let transactions = expect.effects.unwrap_or_default().transactions_stuck;
     expect.decoder_failures().saturating_add(transactions)
@@ -65,7 +65,7 @@ fn start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sentence)
     }
 }
 
-/// Names the worst consequence of starting the store as it is.
+/// Returns the headline that advises against starting the broker. It names the worst consequence of starting the store unchanged.
 fn wait_headline(context: &SummaryContext<'_>) -> Sentence {
     match context.outcome.end.kind {
         EndKind::Refused => return context.text("summary.wait.fails"),
@@ -91,7 +91,7 @@ fn wait_headline(context: &SummaryContext<'_>) -> Sentence {
         0 => expect.permanently_lost().unwrap_or(0),
         _ => 0,
     };
-    // A loss that the advised plan does not reduce is not the reason to wait.
+    // Lost messages only rank first as the reason not to start if the advised plan would save some of them.
     let is_reason =
         context.action == AdvisedAction::Restore || plans::messages_saved(context.plans).is_some();
     let consequences = [

@@ -8,7 +8,7 @@ use crate::recovery::{Finding, history};
 use crate::view_model::Tone;
 use crate::view_model::results::plans;
 
-/// The parts of a summary that an earlier truncation replaces.
+/// The headline, cause and fix that a summary shows instead of the usual ones if an earlier startup has truncated the log.
 pub(super) struct EarlierTruncation<'r> {
     pub finding: &'r Finding,
     pub tone: Tone,
@@ -17,7 +17,8 @@ pub(super) struct EarlierTruncation<'r> {
     pub fix: Option<Sentence>,
 }
 
-/// Returns `None` if there was no earlier truncation, or if the next startup has a more urgent problem. It is then only a warning.
+/// Describes a truncation by an earlier startup. Returns `None` if there was none, or if the next startup has a more urgent problem, in
+/// which case the earlier truncation is only listed as a warning.
 pub(super) fn earlier_truncation<'r>(
     context: &SummaryContext<'r>,
 ) -> Option<EarlierTruncation<'r>> {

@@ -23,28 +23,28 @@ use crate::recovery::{Facts, Finding, Outcome};
 #[derive(Clone, Debug, PartialEq)]
 pub struct Summary {
     pub action: AdvisedAction,
-    /// `Lost`: do not start. `Warn`: start with losses or only on a condition, or no advice. `Trusted`: start without losses, but take
-    /// a precaution. `Verified`: start.
+    /// The colour of the headline. `Lost` means do not start. `Warn` means start with losses or only on a condition, or that there is no
+    /// advice. `Trusted` means start without losses, but take a precaution. `Verified` means start.
     pub tone: Tone,
-    /// The action with its consequence.
+    /// The advised action and its consequence, in one line.
     pub headline: Sentence,
     /// What is wrong, in which file and at which offset.
     pub cause: Option<Sentence>,
     pub fix: Option<Sentence>,
-    /// What must be true for the advice, and what it does not cover.
+    /// The conditions under which the advice holds, and what the advice does not cover.
     pub conditions: Vec<Sentence>,
     /// One row for each plan, best first. It is empty if the only plan is to start the store as it is.
     pub options: Vec<OptionRow>,
-    /// What happens if the store is started as it is. Zeros are left out.
+    /// Labelled counts, such as lost or redelivered messages, for starting the store unchanged. Counts of zero are left out.
     pub numbers: Vec<(Sentence, u64)>,
-    /// The most severe first, and one of each kind before any repetition.
+    /// The warnings, the most severe first. The first warning of each kind comes before all repetitions.
     pub warnings: Vec<Warning>,
 }
 
 /// A row in the table that compares the plans.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OptionRow {
-    /// The index into the plans.
+    /// The index of this row's plan in the list of plans.
     pub plan: usize,
     pub label: Sentence,
     /// The number of lost user messages. `None` if the broker does not start this way, or if the number depends on a backup.
@@ -67,7 +67,7 @@ impl OptionRow {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Warning {
     pub short: Sentence,
-    /// [`Language::finding`] gives the full text.
+    /// The finding itself. [`Language::finding`] renders its full text.
     pub finding: Finding,
 }
 
@@ -82,7 +82,8 @@ pub fn summary(
     let context = SummaryContext::new(outcome, plans, language);
     let earlier = history::earlier_truncation(&context);
     let (mut conditions, mut options) = (fix::conditions(&context), options::option_rows(&context));
-    // An export comes before any plan, so none is advised and its conditions do not apply.
+    // If an earlier truncation left intact messages, exporting them is more urgent than any plan.
+    // No plan is advised then, so the plans' conditions do not apply.
     if earlier
         .as_ref()
         .is_some_and(|earlier| earlier.tone == Tone::Lost)
@@ -146,7 +147,7 @@ struct SummaryContext<'r> {
     action: AdvisedAction,
     /// The plan to start the store as it is.
     unrepaired: Option<&'r Plan>,
-    /// The losses of that plan. All zero if they are not known.
+    /// The messages that are lost if the store is started unchanged. All counts are zero if they are not known.
     losses: LossCount,
     language: Language,
 }
@@ -169,13 +170,13 @@ impl<'r> SummaryContext<'r> {
         }
     }
 
-    /// Fills a text, in the broker's own terms where it has a variant for them.
+    /// Fills the text with this key. If the text has a variant in the broker's own terms, that variant is used.
     fn sentence(&self, key: &str, facts: &Facts) -> Sentence {
         let key = broker_key(self.outcome, key, self.language);
         self.language.sentence(&key, facts)
     }
 
-    /// Fills a text that has the one slot `n`, or none.
+    /// Fills a text whose only slot, if it has any, is the count `n`.
     fn count_sentence(&self, key: &str, n: u64) -> Sentence {
         self.sentence(key, &facts! { n = n })
     }
@@ -184,7 +185,7 @@ impl<'r> SummaryContext<'r> {
         self.sentence(key, &facts! {})
     }
 
-    /// Fills the text `PREFIX.ID` of a finding, if there is one.
+    /// Fills the text with the key `<prefix>.<finding ID>`, or returns `None` if there is no such text.
     fn finding_text(&self, prefix: &str, finding: &Finding) -> Option<Sentence> {
         let key = format!("{prefix}.{}", finding.id);
         self.language.find(&key)?;
@@ -219,7 +220,7 @@ impl<'r> SummaryContext<'r> {
         }
     }
 
-    /// Counts the user messages that starting the store as it is loses for good.
+    /// Counts the user messages that are permanently lost if the store is started unchanged.
     fn user_lost(&self) -> u64 {
         let effects = self.unrepaired.and_then(|plan| plan.expect.effects);
         let lost = self

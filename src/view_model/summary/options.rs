@@ -26,7 +26,8 @@ pub(super) fn option_rows(context: &SummaryContext<'_>) -> Vec<OptionRow> {
             label,
             lost: plan.expect.user_lost().filter(|_| plan.is_served()),
             redelivered: plan.expect.delivered_twice.filter(|_| plan.is_served()),
-            // The unrepaired startup can rank first while the advice is to restore a file or change a setting before it.
+            // Starting unchanged can be the best plan although the advice is to restore a file or change a setting first.
+            // That plan is then not marked as advised.
             is_advised: index == 0
                 && context.advised_plan().is_some()
                 && (!plan.is_unrepaired() || context.action == AdvisedAction::Start),
@@ -68,7 +69,7 @@ pub(super) fn impact_counts(context: &SummaryContext<'_>) -> Vec<(Sentence, u64)
     let effects = effects.unwrap_or_default();
     let is_lossy = losses.user() > losses.user_refetched();
     let if_lossy = |count| if is_lossy { count } else { 0 };
-    // Without a committed offset past any lost message, the files do not show which messages were consumed.
+    // If no lost message is known to be consumed, the files may simply lack committed offsets. No count of unconsumed ones is shown then.
     let unconsumed = match losses.consumed {
         0 => 0,
         consumed => losses.user().saturating_sub(consumed),

@@ -10,7 +10,7 @@ pub(super) fn warnings(
     hazards: &[Finding],
     explained: &[String],
 ) -> Vec<Warning> {
-    // Retention is simulated for each plan even if the outcome has no startup time.
+    // Include the plan's prerequisite, which can warn about retention even if the outcome has no startup time and so no such finding.
     let prerequisite = context.advised_plan().or(context.unrepaired).into_iter();
     let prerequisite = prerequisite.filter_map(|plan| Some(&plan.prerequisite.as_ref()?.finding));
     let findings = context
