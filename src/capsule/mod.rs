@@ -39,8 +39,8 @@ use std::rc::Rc;
 
 /// The name of the manifest. A .zip is a capsule if it contains this file.
 pub const MANIFEST_FILE: &str = "capsule.json";
-const EVIDENCE: &str = "evidence";
-const BYTES: &str = "bytes";
+const EVIDENCE_FILE: &str = "evidence";
+const BYTES_FILE: &str = "bytes";
 
 /// The suffix of the names file, which maps a capsule's aliases to the real names: `case.names.json`.
 pub const NAMES_FILE_SUFFIX: &str = ".names.json";
@@ -49,14 +49,14 @@ pub const NAMES_FILE_SUFFIX: &str = ".names.json";
 const SCHEMA: &str = "storescope-capsule/2";
 
 /// The reason that a read error gives when the requested bytes were left out of the capsule.
-const NOT_INCLUDED: &str = "not in the capsule";
-const REDACTED: &str = "not in the capsule, which was made without names";
+const REASON_NOT_INCLUDED: &str = "not in the capsule";
+const REASON_REDACTED: &str = "not in the capsule, which was made without names";
 
 /// Describes a read error for the user. Bytes that a capsule leaves out are not damage, so they get a text that says what to do.
 pub fn describe_read_error(error: &ReadError, language: Language) -> String {
     match error.why.as_str() {
-        NOT_INCLUDED => language.text("capsule.not-kept").to_owned(),
-        REDACTED => language.text("capsule.no-bytes").to_owned(),
+        REASON_NOT_INCLUDED => language.text("capsule.not-kept").to_owned(),
+        REASON_REDACTED => language.text("capsule.no-bytes").to_owned(),
         _ => error.to_string(),
     }
 }

@@ -33,11 +33,11 @@ fn is_names_file(path: &StorePath) -> bool {
 /// each names file that was rejected.
 pub(super) fn find_alias_table(
     input_files: &Store,
-    about: &Manifest,
+    manifest: &Manifest,
     evidence: &Evidence,
-    own: &str,
+    own_fingerprint: &str,
 ) -> Result<AliasTable, Vec<Finding>> {
-    let (mut warnings, mut unmarked) = (Vec::new(), Vec::new());
+    let (mut warnings, mut without_fingerprint) = (Vec::new(), Vec::new());
     let warning = |id, path: &StorePath, reason: String| {
         Finding::new(
             id,
@@ -56,32 +56,35 @@ pub(super) fn find_alias_table(
         match table {
             Err(reason) => warnings.push(warning("names-unreadable", path, reason)),
             Ok(table) => match table.get(FINGERPRINT_KEY) {
-                Some(owner) if owner == own => return Ok(table),
-                None if about.evidence_version == 1
-                    && matches_capsule_aliases(&table, about, evidence) =>
+                Some(owner) if owner == own_fingerprint => return Ok(table),
+                None if manifest.evidence_version == 1
+                    && matches_capsule_aliases(&table, manifest, evidence) =>
                 {
-                    unmarked.push((path, table));
+                    without_fingerprint.push((path, table));
                 }
                 _ => warnings.push(warning("names-of-another", path, String::new())),
             },
         }
     }
-    unmarked.dedup_by(|(_, one), (_, other)| one == other);
-    if unmarked.len() > 1 {
-        let ambiguous = unmarked.iter();
+    without_fingerprint.dedup_by(|(_, one), (_, other)| one == other);
+    if without_fingerprint.len() > 1 {
+        let ambiguous = without_fingerprint.iter();
         return Err(ambiguous
             .map(|(path, _)| warning("names-ambiguous", path, String::new()))
             .collect());
     }
-    unmarked.pop().map(|(_, table)| table).ok_or(warnings)
+    without_fingerprint
+        .pop()
+        .map(|(_, table)| table)
+        .ok_or(warnings)
 }
 
 /// Returns true if a table has exactly the topics and groups that the capsule has, and a name for each of its other aliases.
-fn matches_capsule_aliases(table: &AliasTable, about: &Manifest, evidence: &Evidence) -> bool {
+fn matches_capsule_aliases(table: &AliasTable, manifest: &Manifest, evidence: &Evidence) -> bool {
     // Redact a copy of the capsule again, only to collect the aliases that occur in it.
     let mut collector = Aliases::default();
     evidence.clone().rename(&mut collector);
-    about.clone().apply_aliases(&mut collector);
+    manifest.clone().apply_aliases(&mut collector);
     let used = collector.table();
     let numbered = |names: &mut dyn Iterator<Item = &String>, prefix: &str| -> BTreeSet<u32> {
         names

@@ -1,8 +1,8 @@
 //! Finds a capsule among the input files and opens it as a store.
 
 use super::{
-    BYTES, EVIDENCE, MANIFEST_FILE, Manifest, NOT_INCLUDED, REDACTED, SCHEMA, names, read_member,
-    stored,
+    BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, REASON_NOT_INCLUDED, REASON_REDACTED,
+    SCHEMA, names, read_member, stored,
 };
 use crate::broker::BrokerConf;
 use crate::evidence::Evidence;
@@ -68,13 +68,13 @@ fn read_capsule(
         );
         return Err(bad(path, reason));
     }
-    let (path, file) = part(EVIDENCE)?;
+    let (path, file) = part(EVIDENCE_FILE)?;
     let encoded = read_member(&file, &path)?;
     let mut evidence =
         stored::decode(&encoded, about.evidence_version).map_err(|reason| bad(&path, reason))?;
     if !about.with_names {
-        let own = names::fingerprint(about.made, &encoded);
-        match names::find_alias_table(input_files, &about, &evidence, &own) {
+        let own_fingerprint = names::fingerprint(about.made, &encoded);
+        match names::find_alias_table(input_files, &about, &evidence, &own_fingerprint) {
             Ok(table) => {
                 let mut names = Aliases::restoring(&table);
                 evidence.rename(&mut names);
@@ -83,7 +83,7 @@ fn read_capsule(
             Err(warnings) => evidence.findings.extend(warnings),
         }
     }
-    let (_, bytes) = part(BYTES)?;
+    let (_, bytes) = part(BYTES_FILE)?;
     let evidence = Rc::new(evidence);
     let mut store = build_store(&about, &bytes);
     if !about.is_complete() {
@@ -98,8 +98,8 @@ fn read_capsule(
 
 fn build_store(about: &Manifest, bytes: &Rc<dyn ReadAt>) -> Store {
     let reason = match about.with_names {
-        true => NOT_INCLUDED,
-        false => REDACTED,
+        true => REASON_NOT_INCLUDED,
+        false => REASON_REDACTED,
     };
     let mut store = Store::new(about.name.as_str());
     for dir in &about.dirs {

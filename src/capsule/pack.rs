@@ -1,6 +1,8 @@
 //! Creates a capsule: chooses the byte ranges to include, redacts the names, and writes the .zip.
 
-use super::{BYTES, EVIDENCE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored};
+use super::{
+    BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
+};
 use crate::decode::num::usize_of;
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
@@ -24,7 +26,7 @@ const SMALL_FILE_BYTES: u64 = 64 << 10;
 
 /// A capsule in memory, ready to be written.
 pub struct PackedCapsule {
-    about: Manifest,
+    manifest: Manifest,
     evidence: Evidence,
     bytes: Vec<u8>,
     /// The real name of each alias. This table is not written into the capsule, and only the store's owner should have it.
@@ -39,7 +41,7 @@ pub fn pack(
     with_names: bool,
 ) -> Result<PackedCapsule, ReadError> {
     let outcome = &evidence.outcome;
-    let mut about = Manifest {
+    let mut manifest = Manifest {
         edited: edited_notice_from_findings(&evidence.findings, Language::English)
             .map(|notice| notice.to_string()),
         schema: SCHEMA.to_owned(),
@@ -66,11 +68,12 @@ pub fn pack(
             let at = bytes.len();
             let length = usize_of(piece.end.saturating_sub(piece.start));
             bytes.resize(at.saturating_add(length), 0);
-            let piece_of = file.read_exact_at(piece.start, bytes.get_mut(at..).unwrap_or_default());
-            piece_of.map_err(|error| error.in_file(path.as_str()))?;
+            let read_result =
+                file.read_exact_at(piece.start, bytes.get_mut(at..).unwrap_or_default());
+            read_result.map_err(|error| error.in_file(path.as_str()))?;
         }
         let length = |piece: &Range<u64>| piece.end.saturating_sub(piece.start);
-        about.files.push(ManifestFile {
+        manifest.files.push(ManifestFile {
             path: path.clone(),
             length: file.size(),
             sha256: sums.get(path).map(|sum| (*sum).clone()),
@@ -84,17 +87,17 @@ pub fn pack(
     if !with_names {
         let mut aliases = Aliases::default();
         evidence.redact(&mut aliases);
-        about.apply_aliases(&mut aliases);
-        for file in &mut about.files {
+        manifest.apply_aliases(&mut aliases);
+        for file in &mut manifest.files {
             file.sha256 = None;
         }
         table = aliases.table();
     }
     let mut rendered = evidence.outcome.clone();
     crate::view_model::text::fill_sentences(&mut rendered);
-    about.verdict = rendered.end.sentence;
+    manifest.verdict = rendered.end.sentence;
     Ok(PackedCapsule {
-        about,
+        manifest,
         evidence,
         bytes,
         table,
@@ -108,19 +111,20 @@ impl PackedCapsule {
         let mut table = self.table.clone();
         table.insert(
             names::FINGERPRINT_KEY.to_owned(),
-            names::fingerprint(self.about.made, &evidence),
+            names::fingerprint(self.manifest.made, &evidence),
         );
         serde_json::to_string_pretty(&table).unwrap_or_default()
     }
 
     /// Writes the capsule as a .zip file.
     pub fn write(&self, to: impl Write) -> Result<(), String> {
-        let about = serde_json::to_vec_pretty(&self.about).map_err(|error| error.to_string())?;
+        let manifest =
+            serde_json::to_vec_pretty(&self.manifest).map_err(|error| error.to_string())?;
         let evidence = stored::encode(&self.evidence)?;
         let files = [
-            (MANIFEST_FILE, &*about),
-            (EVIDENCE, &evidence),
-            (BYTES, &self.bytes),
+            (MANIFEST_FILE, &*manifest),
+            (EVIDENCE_FILE, &evidence),
+            (BYTES_FILE, &self.bytes),
         ];
         write_zip(&files, to).map_err(|error| error.to_string())
     }

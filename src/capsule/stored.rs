@@ -42,7 +42,7 @@ pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, Strin
 /// The nesting limit for decoding MessagePack, so that a hostile capsule cannot exhaust the stack. Real evidence is far less nested.
 const MAX_DEPTH: usize = 128;
 
-fn map_field<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
+fn field_of_map<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
     let mut fields = map.as_map()?.iter();
     fields.find_map(|(key, value)| (key.as_str() == Some(name)).then_some(value))
 }
@@ -51,7 +51,7 @@ fn map_field<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
 /// They are unsafe, because retention then deletes live data.
 fn drop_withdrawn_plans(evidence: &mut Value) {
     let is_withdrawn = |remedy: &Value| {
-        let id = map_field(remedy, "id").and_then(Value::as_str);
+        let id = field_of_map(remedy, "id").and_then(Value::as_str);
         matches!(id, Some("flag-there" | "stopped-there"))
     };
     let Value::Map(fields) = evidence else {
@@ -60,7 +60,7 @@ fn drop_withdrawn_plans(evidence: &mut Value) {
     for (name, value) in fields {
         if let (Some("plans"), Value::Array(plans)) = (name.as_str(), value) {
             plans.retain(|plan| {
-                let remedies = map_field(plan, "remedies").and_then(Value::as_array);
+                let remedies = field_of_map(plan, "remedies").and_then(Value::as_array);
                 !remedies.into_iter().flatten().any(is_withdrawn)
             });
         }

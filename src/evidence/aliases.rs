@@ -22,7 +22,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 /// The placeholder for the operating system's error message in a redacted result. The original message cannot be restored.
-const WITHHELD: &str = "…";
+const REDACTED_ERROR_MESSAGE: &str = "…";
 
 /// The prefix of a number's alias.
 const NUMBER_PREFIX: &str = "number-";
@@ -44,7 +44,7 @@ pub struct Aliases {
     others: u32,
     writes: u32,
     /// True when restoring: no new aliases are assigned, and a name that is not in the table stays unchanged.
-    is_complete: bool,
+    is_restoring: bool,
 }
 
 impl Aliases {
@@ -56,7 +56,7 @@ impl Aliases {
                 .map(|(alias, name)| (alias.clone(), name.clone()))
                 .collect(),
             written: table.clone(),
-            is_complete: true,
+            is_restoring: true,
             ..Self::default()
         }
     }
@@ -207,7 +207,7 @@ impl Aliases {
         if let Some(alias) = self.names.get(name) {
             return alias.clone();
         }
-        if self.is_complete {
+        if self.is_restoring {
             return name.to_owned();
         }
         let alias = new(self);
@@ -266,7 +266,7 @@ impl Aliases {
 
     fn path_alias(&mut self, path: &str) -> String {
         let parts: Vec<String> = reserved_names::classify_components(path)
-            .map(|(part, whose)| match whose {
+            .map(|(part, origin)| match origin {
                 NameOrigin::Brokers => part.to_owned(),
                 NameOrigin::Topics => self.topic_alias(part),
                 NameOrigin::Somebodys => self.name_alias(part),
@@ -312,22 +312,22 @@ impl Aliases {
     /// Replaces the names in a line of the broker's log, and updates their recorded positions in the line.
     pub fn replace_in_log_line(&mut self, line: &mut LogLine) {
         let original = std::mem::take(&mut line.text);
-        let mut behind = 0;
+        let mut copied_to = 0;
         for named in &mut line.names {
-            line.text += original.get(behind..named.at).unwrap_or_default();
-            behind = named.at.saturating_add(named.name.to_string().len());
+            line.text += original.get(copied_to..named.at).unwrap_or_default();
+            copied_to = named.at.saturating_add(named.name.to_string().len());
             named.at = line.text.len();
             self.replace_in_fact(&mut named.name);
             line.text += &named.name.to_string();
         }
-        line.text += original.get(behind..).unwrap_or_default();
+        line.text += original.get(copied_to..).unwrap_or_default();
     }
 
     /// Replaces the bytes that a plan writes with zeros, because they may contain a message. When restoring, puts the bytes back.
     pub fn replace_written_bytes(&mut self, bytes: &mut HexBytes) {
         self.writes = self.writes.saturating_add(1);
         let alias = format!("bytes-{}", self.writes);
-        if self.is_complete {
+        if self.is_restoring {
             let stored = self.written.get(&alias).and_then(|hex| HexBytes::read(hex));
             *bytes = stored.unwrap_or_else(|| std::mem::take(bytes));
         } else {
@@ -351,7 +351,7 @@ impl Aliases {
         } = finding;
         sentence.clear();
         self.replace_in_facts(facts);
-        let of_hazard = hazard.iter_mut().flat_map(
+        let hazard_locations = hazard.iter_mut().flat_map(
             |Hazard {
                  releases: _,
                  messages: _,
@@ -360,7 +360,7 @@ impl Aliases {
                  later: _,
              }| places,
         );
-        for place in place.iter_mut().chain(of_hazard) {
+        for place in place.iter_mut().chain(hazard_locations) {
             self.replace_in_location(place);
         }
     }
@@ -385,7 +385,7 @@ impl Aliases {
     /// Replaces the names in a read error, and removes the operating system's message, which may contain local paths.
     pub fn replace_in_read_error(&mut self, unread: &mut ReadError) {
         unread.file = self.path_alias(&unread.file);
-        WITHHELD.clone_into(&mut unread.why);
+        REDACTED_ERROR_MESSAGE.clone_into(&mut unread.why);
     }
 
     /// Replaces each of these text arguments with an alias if it holds user data.
@@ -408,14 +408,15 @@ impl Aliases {
     }
 
     fn text_alias(&mut self, text: &str) -> Fact {
-        let behind = self.name_alias(text);
-        let was_number = self.is_complete && text.starts_with(NUMBER_PREFIX) && behind != text;
-        let number = behind.parse().ok().filter(|_| was_number);
-        number.map_or_else(|| Fact::text(behind), Fact::Content)
+        let replacement = self.name_alias(text);
+        let was_number =
+            self.is_restoring && text.starts_with(NUMBER_PREFIX) && replacement != text;
+        let number = replacement.parse().ok().filter(|_| was_number);
+        number.map_or_else(|| Fact::text(replacement), Fact::Content)
     }
 
     fn number_alias(&mut self, number: i64) -> Fact {
-        if self.is_complete {
+        if self.is_restoring {
             return Fact::Content(number);
         }
         let next = self.numbers.len().saturating_add(1);

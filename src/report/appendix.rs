@@ -24,17 +24,17 @@ const MAX_INPUT_ROWS: usize = 1000;
 const STEPS_PER_RULE: usize = 3;
 
 /// Adds the appendix to the document.
-pub(super) fn write(report: &Report<'_>, document: &mut Document) {
+pub(super) fn write_appendix(report: &Report<'_>, document: &mut Document) {
     document.push(Block::Appendix(report.text("report.appendix")));
-    consequences::write(report, document);
+    consequences::write_consequences(report, document);
     write_findings(report, document);
     write_check_results(report, document);
     write_decisive_steps(report, document);
     write_byte_totals(report, document);
-    write_marks(report, document);
+    write_named_offsets(report, document);
     let others = side_by_side::describe_other_releases(report.outcome, report.language);
     let others = others.into_iter().map(|other| [other]);
-    document.section("report.versions", ["report.difference"], others, 10);
+    document.titled_table("report.versions", ["report.difference"], others, 10);
     write_changed_files(report, document);
     write_settings(report, document);
     if report.options.with_names {
@@ -73,7 +73,7 @@ fn write_findings(report: &Report<'_>, document: &mut Document) {
         .iter()
         .chain(&report.evidence.first_hour);
     let rows = finding_rows(all.collect(), report.language);
-    document.section("report.findings", FINDING_COLUMNS, rows, MAX_ROWS);
+    document.titled_table("report.findings", FINDING_COLUMNS, rows, MAX_ROWS);
 }
 
 /// Lists every error and the first warnings from the store's integrity check, except for findings that the recovery already reported.
@@ -155,7 +155,7 @@ fn write_decisive_steps(report: &Report<'_>, document: &mut Document) {
         "report.source",
         "report.rule",
     ];
-    document.section("report.steps", columns, rows, usize::MAX);
+    document.titled_table("report.steps", columns, rows, usize::MAX);
 }
 
 fn write_byte_totals(report: &Report<'_>, document: &mut Document) {
@@ -172,7 +172,7 @@ fn write_byte_totals(report: &Report<'_>, document: &mut Document) {
     let present = parts.into_iter().filter(|(_, amount)| amount.bytes > 0);
     let rows =
         present.map(|(key, amount)| [Sentence::plain(report.text(key)), count_cell(amount.bytes)]);
-    document.section(
+    document.titled_table(
         "report.ledger",
         ["report.part", "#report.bytes"],
         rows,
@@ -182,7 +182,7 @@ fn write_byte_totals(report: &Report<'_>, document: &mut Document) {
 
 /// Lists the broker's named offsets and timestamps, such as processOffset, before and after recovery. Kafka has several per partition, so
 /// for Kafka only those that change are listed.
-fn write_marks(report: &Report<'_>, document: &mut Document) {
+fn write_named_offsets(report: &Report<'_>, document: &mut Document) {
     let outcome = report.outcome;
     let shown = |mark: &Mark, value: Option<i64>| match value {
         Some(time) if mark.is_time() => Sentence::plain(&report.language.time(time)),
@@ -200,7 +200,7 @@ fn write_marks(report: &Report<'_>, document: &mut Document) {
             shown(mark, moved.after),
         ]
     });
-    document.section(
+    document.titled_table(
         "report.marks",
         ["report.name", "#report.before", "#report.after"],
         rows,
@@ -238,7 +238,7 @@ fn write_changed_files(report: &Report<'_>, document: &mut Document) {
         "#report.bytes-after",
         "report.fate",
     ];
-    document.section("report.files", columns, rows, MAX_ROWS);
+    document.titled_table("report.files", columns, rows, MAX_ROWS);
 }
 
 fn write_settings(report: &Report<'_>, document: &mut Document) {
@@ -256,7 +256,7 @@ fn write_settings(report: &Report<'_>, document: &mut Document) {
         ]
     });
     let columns = ["report.setting", "report.value", "report.from"];
-    document.section("report.settings", columns, rows, usize::MAX);
+    document.titled_table("report.settings", columns, rows, usize::MAX);
 }
 
 fn write_input_files(report: &Report<'_>, document: &mut Document) {

@@ -35,7 +35,7 @@ impl AuthorNotes {
 }
 
 /// Adds the lost messages by topic, the affected consumer groups and the plans to the appendix.
-pub(super) fn write(report: &Report<'_>, document: &mut Document) {
+pub(super) fn write_consequences(report: &Report<'_>, document: &mut Document) {
     let rows = report.lost_topics.iter();
     let rows = rows.map(|topic| topic_row(topic, report.language));
     let columns = [
@@ -45,7 +45,7 @@ pub(super) fn write(report: &Report<'_>, document: &mut Document) {
         "report.offsets",
         "report.stored",
     ];
-    document.section("report.topics", columns, rows, usize::MAX);
+    document.titled_table("report.topics", columns, rows, usize::MAX);
     write_consumers(report, document);
     write_plans(report, document);
 }
@@ -123,7 +123,7 @@ fn write_plans(report: &Report<'_>, document: &mut Document) {
         let result = join_sentences(why.chain(plans::describe_costs(plan, language)));
         [join_sentences(plans::instructions(plan, language)), result]
     });
-    document.section(
+    document.titled_table(
         "report.tried",
         ["report.plan", "report.fate"],
         rows,

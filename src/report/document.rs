@@ -14,7 +14,7 @@ pub(super) enum Block {
     /// The notice that the store was edited.
     Notice(Sentence),
     /// Labels and values that identify the analysis.
-    About(Vec<(&'static str, String)>),
+    Metadata(Vec<(&'static str, String)>),
     Headline(Tone, Sentence),
     Heading(&'static str),
     Paragraph(Sentence),
@@ -97,7 +97,7 @@ impl Document {
     }
 
     /// Adds a table under its own heading, unless it has no rows.
-    pub fn section<const N: usize>(
+    pub fn titled_table<const N: usize>(
         &mut self,
         heading: &'static str,
         keys: [&'static str; N],

@@ -24,14 +24,14 @@ const MAX_WARNINGS: usize = 6;
 const MAX_TOPICS: usize = 3;
 
 /// Adds the first page to the document.
-pub(super) fn write(report: &Report<'_>, document: &mut Document) {
+pub(super) fn write_first_page(report: &Report<'_>, document: &mut Document) {
     let (evidence, language) = (report.evidence, report.language);
     let plans = evidence.plans.as_deref();
     let summary = summary(report.outcome, plans, &evidence.first_hour, language);
     let notice = edited_notice(report.outcome, language);
     let is_edited = notice.is_some();
     document.blocks.extend(notice.map(Block::Notice));
-    document.push(Block::About(metadata_lines(report)));
+    document.push(Block::Metadata(metadata_lines(report)));
     document.push(Block::Headline(summary.tone, summary.headline.clone()));
     for (key, text) in report.options.words.sections() {
         document.heading(key);
@@ -134,12 +134,12 @@ fn write_impact(report: &Report<'_>, summary: &Summary, document: &mut Document)
     let more =
         (more > 0).then(|| broker_sentence(report, "report.more-warnings", &facts! { n = more }));
     let consumers = report.evidence.positions.iter();
-    let grave: Vec<String> = consumers
+    let serious: Vec<String> = consumers
         .flat_map(|all| consumer_offsets::serious_incident_labels(all, language))
         .collect();
-    let consumers = (!grave.is_empty()).then(|| {
+    let consumers = (!serious.is_empty()).then(|| {
         Sentence::plain(report.text("positions.consumers"))
-            .then(Sentence::plain(&grave.join(" · ")))
+            .then(Sentence::plain(&serious.join(" · ")))
     });
     let shown = warnings
         .iter()

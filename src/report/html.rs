@@ -24,7 +24,7 @@ pub(super) fn render(report: &Report<'_>) -> String {
 fn render_block(report: &Report<'_>, block: &Block) -> String {
     match block {
         Block::Notice(text) => format!("<p class=\"edited\">{}</p>", render_sentence(text)),
-        Block::About(lines) => {
+        Block::Metadata(lines) => {
             let line = |(label, value): &(&str, String)| {
                 format!(
                     "<div><dt>{}</dt><dd>{}</dd></div>",

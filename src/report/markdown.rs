@@ -20,7 +20,7 @@ pub(super) fn render(report: &Report<'_>) -> String {
 fn render_block(report: &Report<'_>, block: &Block) -> Option<String> {
     Some(match block {
         Block::Notice(notice) => format!("> {}", render_sentence(notice)),
-        Block::About(about) => {
+        Block::Metadata(about) => {
             let colon = report.text("verdict.colon");
             join_lines(about.iter().map(|(label, value)| {
                 format!("- {}{colon}{}", render_text(label), render_text(value))

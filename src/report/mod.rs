@@ -211,8 +211,8 @@ impl<'r> Report<'r> {
             language: self.language,
             blocks: Vec::new(),
         };
-        first_page::write(self, &mut document);
-        appendix::write(self, &mut document);
+        first_page::write_first_page(self, &mut document);
+        appendix::write_appendix(self, &mut document);
         let names = match self.options.with_names {
             true => "report.with-names",
             false => "report.without-names",

@@ -41,14 +41,14 @@ pub(super) fn inline_html(report: &Report<'_>) -> String {
 fn result_diagram(report: &Report<'_>) -> Diagram {
     let timeline_layout = TimelineLayout::new(report.outcome, &report.last);
     let losses = report.evidence.losses.iter().flatten().collect();
-    let subject = DiagramInput {
+    let input = DiagramInput {
         outcome: report.outcome,
         ground: &timeline_layout,
         last: &report.last,
         data: &DiagramData::new(report.outcome, &timeline_layout, &report.last, losses),
         language: report.language,
     };
-    diagram::draw_result(&subject, OpenFolds::default(), WIDTH)
+    diagram::draw_result(&input, OpenFolds::default(), WIDTH)
 }
 
 fn render_svg(diagram: &Diagram, namespace: &str, style: &str) -> String {

@@ -17,7 +17,7 @@ use crate::recovery::{Fact, Finding, Outcome, Severity};
 
 /// Fills in the English sentences of the result and of the findings, so that a reader of the JSON needs no table of texts.
 pub fn fill_sentences(outcome: &mut Outcome) {
-    let amounts = amounts(outcome, &last_map(outcome));
+    let amounts = amounts(outcome, &final_store_state(outcome));
     outcome.end.sentence = plain_text(&headline(outcome, &amounts, Language::English));
     fill_finding_sentences(&mut outcome.findings);
 }
@@ -111,7 +111,7 @@ pub fn severity_label(severity: Severity, language: Language) -> &'static str {
 
 /// Says how startup ends, and why.
 pub fn verdict_lines(outcome: &Outcome, language: Language) -> Vec<String> {
-    let verdict = verdict(outcome, &last_map(outcome), language);
+    let verdict = verdict(outcome, &final_store_state(outcome), language);
     let because = verdict.because.iter().map(plain_text);
     let broker = &outcome.broker;
     let rules_of = broker.stand_in().map(|rules| {
@@ -127,7 +127,7 @@ pub fn verdict_lines(outcome: &Outcome, language: Language) -> Vec<String> {
 
 /// Renders the complete outcome: the verdict, amounts, partitions, findings and every step.
 pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
-    let verdict = verdict(outcome, &last_map(outcome), language);
+    let verdict = verdict(outcome, &final_store_state(outcome), language);
     let mut lines = verdict_lines(outcome, language);
     let mut line = |words: String| lines.push(words);
     if outcome.broker.found != "asked" {
@@ -147,7 +147,7 @@ pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
 
 /// Renders the details that the summary leaves out: other versions, the byte totals, the partitions, every finding and every step.
 pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
-    let verdict = verdict(outcome, &last_map(outcome), language);
+    let verdict = verdict(outcome, &final_store_state(outcome), language);
     let mut lines = Vec::new();
     let mut line = |words: String| lines.push(words);
     for sentence in side_by_side::describe_other_releases(outcome, language) {
@@ -194,7 +194,7 @@ pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     lines
 }
 
-fn last_map(outcome: &Outcome) -> crate::recovery::replay::map::MapState {
+fn final_store_state(outcome: &Outcome) -> crate::recovery::replay::map::MapState {
     outcome.map.at(&outcome.trace, u32::MAX)
 }
 

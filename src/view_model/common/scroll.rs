@@ -133,12 +133,12 @@ pub fn is_row_visible(row: u64, rows: u64, row_height: f64, scroll_top: f64, hei
 pub struct RowCache<R> {
     first: u64,
     rows: Vec<R>,
-    asked: Option<(u64, u64)>,
+    last_request: Option<(u64, u64)>,
     is_waiting: bool,
     /// The first row of the previously rendered range.
-    stood: u64,
+    previous_first: u64,
     /// The signed sum of all scroll jumps, in rows. `key` subtracts it, so that the rows after a jump reuse the existing DOM elements.
-    leapt: u64,
+    rows_jumped: u64,
 }
 
 impl<R> Default for RowCache<R> {
@@ -146,10 +146,10 @@ impl<R> Default for RowCache<R> {
         Self {
             first: 0,
             rows: Vec::new(),
-            asked: None,
+            last_request: None,
             is_waiting: false,
-            stood: 0,
-            leapt: 0,
+            previous_first: 0,
+            rows_jumped: 0,
         }
     }
 }
@@ -158,29 +158,29 @@ impl<R> RowCache<R> {
     /// Returns the first row and the count to request so that `slice` can be rendered. Only one request is pending at a time. A request
     /// that returned too few rows is not repeated, because it would get the same reply forever.
     pub fn next_request(&mut self, slice: VisibleRows) -> Option<(u64, u64)> {
-        let previous_first = std::mem::replace(&mut self.stood, slice.first);
+        let previous_first = std::mem::replace(&mut self.previous_first, slice.first);
         if slice.first.abs_diff(previous_first) > slice.count / 2 {
-            self.leapt = self
-                .leapt
+            self.rows_jumped = self
+                .rows_jumped
                 .wrapping_add(slice.first)
                 .wrapping_sub(previous_first);
         }
         // Prefetch in the direction of scrolling, and far enough that not every frame needs a request.
-        let is_here = self.has(slice.with_prefetch(previous_first, 2));
+        let is_loaded = self.has(slice.with_prefetch(previous_first, 2));
         let ahead = slice.with_prefetch(previous_first, 6);
         let request = (ahead.first, ahead.count);
-        if slice.count == 0 || is_here || self.is_waiting || self.asked == Some(request) {
+        if slice.count == 0 || is_loaded || self.is_waiting || self.last_request == Some(request) {
             return None;
         }
         self.is_waiting = true;
-        self.asked = Some(request);
-        self.asked
+        self.last_request = Some(request);
+        self.last_request
     }
 
     /// Returns the DOM key of a row. A row keeps its element while it scrolls. After a jump the existing elements are reused for the new
     /// rows, which is cheaper than creating elements.
     pub fn key(&self, number: u64) -> u64 {
-        number.wrapping_sub(self.leapt)
+        number.wrapping_sub(self.rows_jumped)
     }
 
     /// Returns true if all rows of `slice` are loaded.

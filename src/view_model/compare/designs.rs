@@ -116,7 +116,7 @@ pub struct DesignRecovery {
     next: i64,
     lost: BTreeMap<i64, LossFate>,
     /// The number of lost purchase orders that are still intact on disk.
-    whole: usize,
+    lost_but_intact: usize,
 }
 
 impl DesignRecovery {
@@ -138,7 +138,7 @@ impl DesignRecovery {
                 .iter()
                 .map(|loss| (loss.slot.offset(), loss.fate))
                 .collect(),
-            whole: lost.iter().filter(|loss| loss.readable).count(),
+            lost_but_intact: lost.iter().filter(|loss| loss.readable).count(),
             outcome,
         }
     }
@@ -163,7 +163,7 @@ impl DesignRecovery {
     pub fn row(&self, by: DesignQuestion) -> Vec<(Tone, u32)> {
         let mut row: Vec<(Tone, u32)> = Vec::new();
         for order in 0..self.sent() {
-            let tone = self.tone(order, by);
+            let tone = self.order_tone(order, by);
             match row.last_mut() {
                 Some((last, count)) if *last == tone => *count = count.saturating_add(1),
                 _ => row.push((tone, 1)),
@@ -172,7 +172,7 @@ impl DesignRecovery {
         row
     }
 
-    fn tone(&self, order: i64, by: DesignQuestion) -> Tone {
+    fn order_tone(&self, order: i64, by: DesignQuestion) -> Tone {
         let is_lost = |fate: &LossFate| revealing_question(*fate) <= by;
         if self.lost.get(&order).is_some_and(is_lost) {
             Tone::Lost
@@ -197,7 +197,7 @@ impl DesignRecovery {
             }
         }
         let says = |sentence: Sentence, step: &&Step| {
-            sentence.then(language.sentence(&key(step), &self.facts(step)))
+            sentence.then(language.sentence(&key(step), &self.facts_up_to(step)))
         };
         Some(DesignAnswer {
             step: steps.last()?.number,
@@ -206,14 +206,14 @@ impl DesignRecovery {
     }
 
     /// Returns the values for the slots of an answer's text: those of all steps up to `step`, and the totals of the recovery.
-    fn facts(&self, step: &Step) -> Facts {
+    fn facts_up_to(&self, step: &Step) -> Facts {
         let with = |fates: fn(LossFate) -> bool| {
             let fates = self.lost.values().filter(|fate| fates(**fate));
             fates.count()
         };
         let same = self.outcome.trace.steps.iter();
         let counts = &self.outcome.counts;
-        let of_all = facts! {
+        let totals = facts! {
             fired = same.filter(|other| other.rule == step.rule).count(),
             before = self.read_from,
             read = self.next.saturating_sub(self.read_from),
@@ -221,7 +221,7 @@ impl DesignRecovery {
             cut = with(|fate| fate == LossFate::Cut),
             damaged = with(|fate| fate != LossFate::Cut),
             lost = self.lost.len(),
-            whole = self.whole,
+            whole = self.lost_but_intact,
             queued = counts.queue_entries_rebuilt,
             unqueued = counts.queue_entries_cut,
             indexed = counts.index_entries_rebuilt,
@@ -233,7 +233,7 @@ impl DesignRecovery {
         for earlier in by_now {
             facts.extend(earlier.facts.clone());
         }
-        facts.extend(of_all);
+        facts.extend(totals);
         facts
     }
 }

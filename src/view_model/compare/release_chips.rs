@@ -213,13 +213,13 @@ mod tests {
         let mut outcome = fixture::crashed_outcome();
         "4.9.3".clone_into(&mut outcome.broker.release);
         outcome.broker.rules_of = None;
-        let courses = release_groups();
-        let others: Vec<ReleaseDifferences> = courses[1..]
+        let version_groups = release_groups();
+        let others: Vec<ReleaseDifferences> = version_groups[1..]
             .iter()
             .zip(differs)
             .map(|(releases, differs)| ReleaseDifferences { releases, differs })
             .collect();
-        let chips = chips(&outcome, &courses, &others, Language::English);
+        let chips = chips(&outcome, &version_groups, &others, Language::English);
         let chips = chips.into_iter();
         chips
             .map(|chip| (chip.text.to_string(), chip.release))
@@ -236,7 +236,7 @@ mod tests {
     }
 
     /// Returns the text of a chip up to its description of the difference.
-    fn prefix(releases: &str) -> String {
+    fn chip_prefix(releases: &str) -> String {
         let facts = crate::facts! { releases = releases.to_owned(), what = String::new() };
         Language::English
             .sentence("chip.releases-differ", &facts)
@@ -249,8 +249,8 @@ mod tests {
         let chips = chip_texts([&none, &one_less, &one_less]);
         let releases: Vec<&str> = chips.iter().map(|chip| chip.1.as_str()).collect();
         assert_eq!(releases, ["5.1.4", "5.3.3"]);
-        assert!(chips[0].0.starts_with(&prefix("5.1")), "{chips:?}");
-        assert!(chips[1].0.starts_with(&prefix("5.3–5.5")), "{chips:?}");
+        assert!(chips[0].0.starts_with(&chip_prefix("5.1")), "{chips:?}");
+        assert!(chips[1].0.starts_with(&chip_prefix("5.3–5.5")), "{chips:?}");
         let facts = crate::facts! { label = String::new(), left = 12i64, right = 11i64 };
         let values = Language::English
             .sentence("candidates.row", &facts)
@@ -274,7 +274,7 @@ mod tests {
         let none = rebuilt_difference(0);
         let chips = chip_texts([&[], &none, &[]]);
         assert_eq!(chips.len(), 1);
-        assert!(chips[0].0.starts_with(&prefix("5.3")), "{chips:?}");
+        assert!(chips[0].0.starts_with(&chip_prefix("5.3")), "{chips:?}");
     }
 
     #[test]
@@ -282,13 +282,13 @@ mod tests {
         let mut outcome = fixture::crashed_outcome();
         "5.1.4".clone_into(&mut outcome.broker.release);
         outcome.broker.rules_of = None;
-        let (courses, none) = (release_groups(), rebuilt_difference(0));
+        let (version_groups, none) = (release_groups(), rebuilt_difference(0));
         let choices = |outcome: &Outcome, differs: &[VerdictPart]| {
             let other = ReleaseDifferences {
-                releases: &courses[0],
+                releases: &version_groups[0],
                 differs,
             };
-            release_options(outcome, &courses, &[other], Language::English)
+            release_options(outcome, &version_groups, &[other], Language::English)
         };
         let offered = choices(&outcome, &none);
         let names: Vec<&str> = offered.iter().map(|choice| choice.names.as_str()).collect();
@@ -302,6 +302,9 @@ mod tests {
     fn releases_that_are_not_adjacent_are_listed_separately() {
         let none = rebuilt_difference(0);
         let chips = chip_texts([&none, &[], &none]);
-        assert!(chips[0].0.starts_with(&prefix("5.1, 5.5")), "{chips:?}");
+        assert!(
+            chips[0].0.starts_with(&chip_prefix("5.1, 5.5")),
+            "{chips:?}"
+        );
     }
 }

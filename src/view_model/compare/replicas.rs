@@ -23,14 +23,14 @@ pub struct ReplicaAdvice {
 /// The maximum number of logs that one step of the advice lists by name. The rest are only counted.
 const MAX_NAMED_LOGS: usize = 5;
 
-struct Writer<'c> {
+struct AdviceWriter<'c> {
     comparison: &'c ReplicaComparison,
     language: Language,
 }
 
 /// Returns the advice for a comparison.
 pub fn advice(comparison: &ReplicaComparison, language: Language) -> ReplicaAdvice {
-    let writer = Writer {
+    let writer = AdviceWriter {
         comparison,
         language,
     };
@@ -65,13 +65,13 @@ pub fn advice(comparison: &ReplicaComparison, language: Language) -> ReplicaAdvi
     };
     let headline = language.sentence(
         key,
-        &facts! { leader = writer.name(leader.unwrap_or(0)), nodes = comparison.nodes.len() },
+        &facts! { leader = writer.node_name(leader.unwrap_or(0)), nodes = comparison.nodes.len() },
     );
     ReplicaAdvice {
         action,
         tone,
         headline,
-        steps: writer.steps(),
+        steps: writer.advice_steps(),
         leader,
     }
 }
@@ -136,8 +136,8 @@ pub fn table(
     (headings.into(), rows.collect())
 }
 
-impl Writer<'_> {
-    fn name(&self, node: usize) -> Fact {
+impl AdviceWriter<'_> {
+    fn node_name(&self, node: usize) -> Fact {
         Fact::path(
             self.comparison
                 .nodes
@@ -154,17 +154,17 @@ impl Writer<'_> {
             .sentence(if has_variant { &variant } else { key }, facts)
     }
 
-    fn steps(&self) -> Vec<Sentence> {
+    fn advice_steps(&self) -> Vec<Sentence> {
         let comparison = self.comparison;
         let mut steps: Vec<Sentence> = comparison
             .differing_logs()
-            .flat_map(|log| self.exports(log))
+            .flat_map(|log| self.export_steps(log))
             .take(MAX_NAMED_LOGS)
             .collect();
         steps.extend(
-            self.for_each_group("replicas.repair", |_, copy| copy.fix == ReplicaFix::Repair),
+            self.grouped_sentences("replicas.repair", |_, copy| copy.fix == ReplicaFix::Repair),
         );
-        steps.extend(self.for_each_group("replicas.replace", |_, copy| {
+        steps.extend(self.grouped_sentences("replicas.replace", |_, copy| {
             copy.fix == ReplicaFix::Replace
         }));
         let failing = comparison
@@ -173,7 +173,7 @@ impl Writer<'_> {
             .enumerate()
             .filter(|(_, node)| !node.starts);
         steps.extend(failing.map(|(node, _)| {
-            self.broker_sentence("replicas.fails", &facts! { node = self.name(node) })
+            self.broker_sentence("replicas.fails", &facts! { node = self.node_name(node) })
         }));
         let is_appointed = |log: &ComparedLog, copy: &ComparedCopy| {
             !log.elected
@@ -184,17 +184,18 @@ impl Writer<'_> {
                     .is_some_and(|leader| !leader.master)
         };
         steps.extend(
-            self.for_each_group("replicas.appoint", is_appointed)
+            self.grouped_sentences("replicas.appoint", is_appointed)
                 .into_iter()
                 .take(1),
         );
-        steps
-            .extend(self.for_each_group("replicas.fetch", |_, copy| copy.fix == ReplicaFix::Fetch));
+        steps.extend(
+            self.grouped_sentences("replicas.fetch", |_, copy| copy.fix == ReplicaFix::Fetch),
+        );
         steps
     }
 
     /// Returns one step for each node that would lose messages by following the leader. The step says to export those messages.
-    fn exports(&self, log: &ComparedLog) -> Vec<Sentence> {
+    fn export_steps(&self, log: &ComparedLog) -> Vec<Sentence> {
         let forks = log
             .nodes
             .iter()
@@ -213,8 +214,8 @@ impl Writer<'_> {
                 None => format!("at:{offset}.."),
             };
             let facts = facts! {
-                node = self.name(node), leader = self.name(log.leader), log = Fact::path(&log.name), offset = offset, n = copy.forked,
-                filter = filter,
+                node = self.node_name(node), leader = self.node_name(log.leader), log = Fact::path(&log.name), offset = offset,
+                n = copy.forked, filter = filter,
             };
             Some(self.broker_sentence("replicas.export", &facts))
         };
@@ -222,7 +223,7 @@ impl Writer<'_> {
     }
 
     /// Finds the copies of logs that meet `condition`, groups them by node and leader, and returns one sentence for each group.
-    fn for_each_group(
+    fn grouped_sentences(
         &self,
         key: &str,
         condition: impl Fn(&ComparedLog, &ComparedCopy) -> bool,
@@ -255,7 +256,8 @@ impl Writer<'_> {
                 .enumerate()
                 .filter(|(other, _)| *other != node);
             let others: Vec<&str> = others.map(|(_, other)| other.name.as_str()).collect();
-            self.broker_sentence(key, &facts! { node = self.name(node), leader = self.name(leader), logs = names, others = others.join(" ") })
+            let facts = facts! { node = self.node_name(node), leader = self.node_name(leader), logs = names, others = others.join(" ") };
+            self.broker_sentence(key, &facts)
         };
         groups.into_iter().map(sentence).collect()
     }

@@ -2,7 +2,7 @@
 
 use super::frame::{self, LOG_BAND};
 use super::log_row::{
-    CloseUp, PaintedRange, READABLE_WIDTH, Track, bytes_label, log_spans, row_name,
+    CloseUp, MIN_READABLE_WIDTH, PaintedRange, Track, bytes_label, painted_log_ranges, row_name,
 };
 use super::paint::Paint;
 use super::rows::{BAR_HEIGHT, DiagramRow, ROW_PITCH, names_width};
@@ -23,16 +23,16 @@ const COUNTS_WIDTH: f64 = 64.0;
 const TICK_SPACING: f64 = 190.0;
 
 /// Draws the commit log, the topics and the index after recovery.
-pub(super) fn draw(subject: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Diagram {
+pub(super) fn draw(input: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Diagram {
     let DiagramInput {
         outcome,
         ground: layout,
         last,
         data,
         language,
-    } = *subject;
+    } = *input;
     let rows = DiagramRow::visible_rows(data, folds, USER_ROWS);
-    let left = names_width(subject, &rows, width);
+    let left = names_width(input, &rows, width);
     let has_counts = data.losses.log.user > 0;
     let scale = data.scale(
         layout,
@@ -57,20 +57,20 @@ pub(super) fn draw(subject: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> 
         scale,
         band: LOG_BAND,
     };
-    let spans = log_spans(subject, &scale);
+    let spans = painted_log_ranges(input, &scale);
 
     let mut elements = vec![frame::offset_axis(&timeline, &log, TICK_SPACING)];
     elements.extend(frame::time_axis(
         &timeline,
-        &first_and_last_time(subject, &log),
+        &first_and_last_time(input, &log),
         &log,
     ));
     let name = row_name(timeline.words.log, left, LOG_BAND);
     elements.push(
         group("log", [name])
-            .with_children(log.labelled_bars(&spans, &|span| bytes_label(subject, span))),
+            .with_children(log.labelled_bars(&spans, &|span| bytes_label(input, span))),
     );
-    elements.extend(frame::draw_breaks(subject, &log));
+    elements.extend(frame::draw_breaks(input, &log));
 
     let heading = Band {
         y: LOG_BAND.bottom() + 8.0,
@@ -95,29 +95,29 @@ pub(super) fn draw(subject: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> 
     }
     let mut y = heading.bottom() + 4.0;
     for row in &rows {
-        let track = log.in_band(y, BAR_HEIGHT);
+        let track = log.at_row(y, BAR_HEIGHT);
         let element = group(
             "queue",
-            [row.label(subject, folds, false, left, track.band)],
+            [row.draw_label(input, folds, false, left, track.band)],
         )
-        .with("data-row", row.name(subject))
-        .with_children(row.topic_bars(subject, last, &track, true))
+        .with("data-row", row.name(input))
+        .with_children(row.topic_bars(input, last, &track, true))
         .with_children(row.lost_count_label(width, track.band));
         elements.push(element);
         y += ROW_PITCH;
     }
-    if let Some(index) = index_row(&timeline, &log.in_band(y + 4.0, BAR_HEIGHT)) {
+    if let Some(index) = index_row(&timeline, &log.at_row(y + 4.0, BAR_HEIGHT)) {
         elements.push(index);
         y += ROW_PITCH + 4.0;
     }
-    elements.extend(frame::process_offset_line(subject, &timeline, &log, y));
+    elements.extend(frame::process_offset_line(input, &timeline, &log, y));
     if let Some(checkpoint) = frame::checkpoint_lines(&timeline, &log, y, language) {
         elements.push(checkpoint);
         y += 16.0;
     }
-    if let Some(close_up) = choose_close_up(subject, &log, &spans) {
-        let spans = log_spans(subject, &close_up.scale(scale.width));
-        elements.push(close_up.draw(&log, y, &spans, &|span| bytes_label(subject, span)));
+    if let Some(close_up) = choose_close_up(input, &log, &spans) {
+        let spans = painted_log_ranges(input, &close_up.scale(scale.width));
+        elements.push(close_up.draw(&log, y, &spans, &|span| bytes_label(input, span)));
         y += CloseUp::HEIGHT;
     }
     let facts = facts! { files = layout.log.files.len(), queues = layout.queues.len() };
@@ -130,9 +130,9 @@ pub(super) fn draw(subject: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> 
 }
 
 /// Returns the store times of the first and last known message. Times between them could only be estimated.
-fn first_and_last_time(subject: &DiagramInput<'_>, log: &Track) -> Vec<ClockTick> {
-    let clock = &subject.outcome.map.clock;
-    let last = clock.last().max(subject.data.losses.last_time.as_ref());
+fn first_and_last_time(input: &DiagramInput<'_>, log: &Track) -> Vec<ClockTick> {
+    let clock = &input.outcome.map.clock;
+    let last = clock.last().max(input.data.losses.last_time.as_ref());
     let ends = clock.first().into_iter().chain(last);
     let ticks = ends.map(|&(offset, time_ms)| ClockTick {
         x: log.scale.x(offset),
@@ -158,11 +158,11 @@ pub(super) fn index_row(timeline: &Timeline, track: &Track) -> Option<Element> {
 /// Chooses the range for the magnified view: the first run of adjacent losses if it is too narrow to read, or else the first range of
 /// destroyed data if that is too narrow.
 fn choose_close_up(
-    subject: &DiagramInput<'_>,
+    input: &DiagramInput<'_>,
     log: &Track,
     spans: &[PaintedRange],
 ) -> Option<CloseUp> {
-    let is_narrow = |(from, to): &(i64, i64)| log.x(*to) - log.x(*from) < READABLE_WIDTH;
+    let is_narrow = |(from, to): &(i64, i64)| log.x(*to) - log.x(*from) < MIN_READABLE_WIDTH;
     let mut losses = spans.iter().filter(|span| span.paint.is_loss());
     let first = losses.clone().next()?;
     let run = losses
@@ -173,16 +173,16 @@ fn choose_close_up(
     let damage = losses.find(|span| span.paint == Paint::Loss(LossClass::Destroyed));
     let candidates = [Some(run), damage.map(|span| (span.from, span.to))];
     let range = candidates.into_iter().flatten().find(is_narrow)?;
-    let file = timeline::location_at(subject.outcome, range.0);
+    let file = timeline::location_at(input.outcome, range.0);
     Some(CloseUp {
-        name: subject.language.text("diagram.close-up").to_owned(),
+        name: input.language.text("diagram.close-up").to_owned(),
         caption: file.map(|place| place.file.as_str().to_owned()),
         range,
     })
 }
 
 /// Returns a table with the rebuilt, truncated and lost counts of each topic.
-pub(super) fn table(subject: &DiagramInput<'_>) -> DiagramTable {
+pub(super) fn table(input: &DiagramInput<'_>) -> DiagramTable {
     let headings = [
         "diagram.column.topic",
         "diagram.column.queues",
@@ -190,12 +190,12 @@ pub(super) fn table(subject: &DiagramInput<'_>) -> DiagramTable {
         "diagram.column.truncated",
         "diagram.column.lost",
     ];
-    let members = subject.data.user.iter().chain(&subject.data.internal);
+    let members = input.data.user.iter().chain(&input.data.internal);
     let rows = members.map(|member| {
         let lanes = member
             .lanes
             .iter()
-            .filter_map(|lane| subject.last.lanes.get(*lane));
+            .filter_map(|lane| input.last.lanes.get(*lane));
         let sum =
             |count: fn(&LaneState) -> i64| lanes.clone().map(count).fold(0, i64::saturating_add);
         let counts = [
@@ -210,7 +210,7 @@ pub(super) fn table(subject: &DiagramInput<'_>) -> DiagramTable {
             .collect()
     });
     DiagramTable {
-        headings: headings.map(|key| subject.language.text(key)).into(),
+        headings: headings.map(|key| input.language.text(key)).into(),
         rows: rows.collect(),
     }
 }

@@ -59,21 +59,21 @@ pub(super) fn time_axis(
 }
 
 /// Draws each axis break (a compressed range) as a labelled box on the log, with slanted edges where it meets the rest of the axis.
-pub(super) fn draw_breaks(subject: &DiagramInput<'_>, track: &Track) -> Vec<Element> {
+pub(super) fn draw_breaks(input: &DiagramInput<'_>, track: &Track) -> Vec<Element> {
     let segments = track.scale.segments().filter(|segment| segment.is_break);
     segments
-        .map(|segment| draw_break(subject, track, &segment))
+        .map(|segment| draw_break(input, track, &segment))
         .collect()
 }
 
-fn draw_break(subject: &DiagramInput<'_>, track: &Track, segment: &Segment) -> Element {
+fn draw_break(input: &DiagramInput<'_>, track: &Track, segment: &Segment) -> Element {
     let Segment { from, to, .. } = *segment;
-    let language = subject.language;
+    let language = input.language;
     let middle = from.midpoint(to);
-    let pieces = subject
+    let pieces = input
         .ground
         .log
-        .regions_between(subject.last, middle, middle.saturating_add(1));
+        .regions_between(input.last, middle, middle.saturating_add(1));
     let piece = pieces.iter().find(|piece| piece.to > middle);
     let paint = piece.map(|piece| match piece.tone {
         Tone::Blank => Paint::Unused,
@@ -99,7 +99,7 @@ fn draw_break(subject: &DiagramInput<'_>, track: &Track, segment: &Segment) -> E
             ),
         )
     });
-    let files = subject.ground.log.between(from, to).len();
+    let files = input.ground.log.between(from, to).len();
     group("break", [rect("break-box", (x, width), LOG_BAND)])
         .with("data-names", paint.map_or("", Paint::id))
         .with_tooltip(language.plain(
@@ -116,7 +116,7 @@ fn draw_break(subject: &DiagramInput<'_>, track: &Track, segment: &Segment) -> E
 /// Draws a vertical line at processOffset down to `bottom`, labelled with its value. If recovery has not set processOffset yet, the line is
 /// dotted and its label names the step that will.
 pub(super) fn process_offset_line(
-    subject: &DiagramInput<'_>,
+    input: &DiagramInput<'_>,
     timeline: &Timeline,
     track: &Track,
     bottom: f64,
@@ -128,7 +128,7 @@ pub(super) fn process_offset_line(
     };
     let name = format!("{} {}", line.name, line.value);
     let label = match step {
-        Some(step) => subject
+        Some(step) => input
             .language
             .plain("map.coming", &facts! { name = name, step = step }),
         None => name,
@@ -136,7 +136,7 @@ pub(super) fn process_offset_line(
     let classes = [
         Some("process-offset"),
         step.map(|_| "coming"),
-        (!subject.outcome.map.dirty.is_empty()).then_some("truncates"),
+        (!input.outcome.map.dirty.is_empty()).then_some("truncates"),
     ];
     let class = classes.into_iter().flatten().collect::<Vec<_>>().join(" ");
     let x = track.left + line.x;

@@ -12,7 +12,7 @@ use crate::view_model::common::scale::Scale;
 /// The minimum width in pixels of a lost range, so that even a small loss is visible.
 pub(super) const MIN_LOSS_WIDTH: f64 = 5.0;
 /// A lost range that is narrower than this many pixels also gets a magnified view.
-pub(super) const READABLE_WIDTH: f64 = 100.0;
+pub(super) const MIN_READABLE_WIDTH: f64 = 100.0;
 
 /// A half-open range of offsets that is drawn with one fill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,14 +47,14 @@ pub(super) fn paint_over(spans: &mut Vec<PaintedRange>, top: PaintedRange) {
 ///
 /// A message that is only known from a gap in its queue has no log offset. It is drawn where the log has losses of the same class.
 pub(super) fn loss_ranges(
-    subject: &DiagramInput<'_>,
+    input: &DiagramInput<'_>,
     losses: &RowLosses,
 ) -> Vec<(LossClass, LossRange)> {
     let mut ranges = Vec::new();
     for (class, lost) in &losses.classes {
         ranges.extend(lost.ranges().into_iter().map(|range| (*class, range)));
         if lost.unplaced > 0 {
-            let (from, to) = likely_range(subject, *class);
+            let (from, to) = estimated_loss_range(input, *class);
             let messages = lost.unplaced;
             ranges.push((*class, LossRange { from, to, messages }));
         }
@@ -62,13 +62,13 @@ pub(super) fn loss_ranges(
     ranges
 }
 
-fn likely_range(subject: &DiagramInput<'_>, class: LossClass) -> (i64, i64) {
+fn estimated_loss_range(input: &DiagramInput<'_>, class: LossClass) -> (i64, i64) {
     let DiagramInput {
         outcome,
         ground: layout,
         data,
         ..
-    } = subject;
+    } = input;
     let hull = |a: (i64, i64), b: (i64, i64)| (a.0.min(b.0), a.1.max(b.1));
     let placed = data
         .losses
@@ -98,8 +98,8 @@ fn likely_range(subject: &DiagramInput<'_>, class: LossClass) -> (i64, i64) {
 
 /// Returns the losses that are painted on the commit log itself. Undelivered messages are scattered among others that are fine,
 /// so they only appear in the rows of their topics.
-pub(super) fn log_losses(subject: &DiagramInput<'_>) -> impl Iterator<Item = PaintedRange> + use<> {
-    let ranges = loss_ranges(subject, &subject.data.losses.log).into_iter();
+pub(super) fn log_losses(input: &DiagramInput<'_>) -> impl Iterator<Item = PaintedRange> + use<> {
+    let ranges = loss_ranges(input, &input.data.losses.log).into_iter();
     let ranges = ranges.filter(|(class, _)| *class != LossClass::Undelivered);
     ranges.map(|(class, range)| PaintedRange {
         from: range.from,
@@ -109,11 +109,11 @@ pub(super) fn log_losses(subject: &DiagramInput<'_>) -> impl Iterator<Item = Pai
 }
 
 /// Returns the coloured ranges of the commit log after recovery, for the offsets that `scale` covers.
-pub(super) fn log_spans(subject: &DiagramInput<'_>, scale: &Scale) -> Vec<PaintedRange> {
-    let pieces = subject
+pub(super) fn painted_log_ranges(input: &DiagramInput<'_>, scale: &Scale) -> Vec<PaintedRange> {
+    let pieces = input
         .ground
         .log
-        .regions_between(subject.last, scale.from, scale.to);
+        .regions_between(input.last, scale.from, scale.to);
     let mut spans: Vec<PaintedRange> = Vec::new();
     for piece in pieces {
         let paint = Paint::from_tone(piece.tone);
@@ -130,7 +130,7 @@ pub(super) fn log_spans(subject: &DiagramInput<'_>, scale: &Scale) -> Vec<Painte
             }),
         }
     }
-    log_losses(subject).for_each(|loss| paint_over(&mut spans, loss));
+    log_losses(input).for_each(|loss| paint_over(&mut spans, loss));
     spans.dedup_by(|next, last| {
         let is_continued = (last.to, last.paint) == (next.from, next.paint);
         if is_continued {
@@ -142,8 +142,8 @@ pub(super) fn log_spans(subject: &DiagramInput<'_>, scale: &Scale) -> Vec<Painte
 }
 
 /// Returns a label with a span's size and state, such as `12 MiB truncated`.
-pub(super) fn bytes_label(subject: &DiagramInput<'_>, span: &PaintedRange) -> String {
-    let state = subject.language.text(span.paint.legend());
+pub(super) fn bytes_label(input: &DiagramInput<'_>, span: &PaintedRange) -> String {
+    let state = input.language.text(span.paint.legend());
     format!("{} {state}", numbers::bytes(span.length()))
 }
 
@@ -178,7 +178,7 @@ impl Track {
     }
 
     /// Returns the same track at another vertical position.
-    pub fn in_band(self, y: f64, height: f64) -> Self {
+    pub fn at_row(self, y: f64, height: f64) -> Self {
         Self {
             band: Band { y, height },
             ..self
@@ -267,7 +267,7 @@ impl CloseUp {
         let scale = self.scale(row.scale.width);
         let track = Track {
             scale,
-            ..row.in_band(top + 10.0, 26.0)
+            ..row.at_row(top + 10.0, 26.0)
         };
         let (from, to) = self.range;
         let seen = spans

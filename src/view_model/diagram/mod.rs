@@ -109,10 +109,10 @@ pub enum Command {
 }
 
 /// Draws the store after recovery, with every loss where it happens.
-pub fn draw_result(subject: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Diagram {
-    match subject.outcome.broker.has_records() {
-        true => partitions::draw(subject, folds, None, width),
-        false => commit_log::draw(subject, folds, width),
+pub fn draw_result(input: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Diagram {
+    match input.outcome.broker.has_records() {
+        true => partitions::draw(input, folds, None, width),
+        false => commit_log::draw(input, folds, width),
     }
 }
 
@@ -124,9 +124,9 @@ pub struct DiagramTable {
 }
 
 /// Returns the numbers of the diagram from [`draw_result`] as a table.
-pub fn result_table(subject: &DiagramInput<'_>) -> DiagramTable {
-    match subject.outcome.broker.has_records() {
-        true => partitions::table(subject),
-        false => commit_log::table(subject),
+pub fn result_table(input: &DiagramInput<'_>) -> DiagramTable {
+    match input.outcome.broker.has_records() {
+        true => partitions::table(input),
+        false => commit_log::table(input),
     }
 }

@@ -1,7 +1,7 @@
 //! The diagram of a broker with one log per partition. Each partition has a row with its own offset axis.
 
 use super::data::TopicOrPartition;
-use super::log_row::{CloseUp, PaintedRange, READABLE_WIDTH, Track, paint_over, row_name};
+use super::log_row::{CloseUp, MIN_READABLE_WIDTH, PaintedRange, Track, paint_over, row_name};
 use super::paint::Paint;
 use super::rows::{BAR_HEIGHT, DiagramRow, names_width};
 use super::svg::{Band, Element, group, path, text, text_ending_at, text_width};
@@ -15,10 +15,10 @@ use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use crate::view_model::common::broker_terms::broker_text;
 use crate::view_model::common::scale::Scale;
 
-const RESULT_ROWS: usize = 9;
-const STEP_ROWS: usize = 5;
+const MAX_ROWS_IN_RESULT: usize = 9;
+const MAX_ROWS_AT_STEP: usize = 5;
 /// The vertical distance between partition rows. It is greater than for topic rows, to leave space for the markers above and below.
-const PITCH: f64 = 23.0;
+const PARTITION_ROW_PITCH: f64 = 23.0;
 const COUNTS_WIDTH: f64 = 60.0;
 const HEADING: Band = Band {
     y: 0.0,
@@ -43,13 +43,13 @@ fn recovered_or_stored(offset: BeforeAfter) -> Option<i64> {
 }
 
 impl<'p> Partition<'p> {
-    fn new(subject: &DiagramInput<'p>, member: &'p TopicOrPartition) -> Self {
+    fn new(input: &DiagramInput<'p>, member: &'p TopicOrPartition) -> Self {
         Self {
             name: &member.name,
             fate: member
                 .partition
-                .and_then(|index| subject.outcome.partitions.get(index)),
-            losses: subject.data.losses.rows.get(&member.name),
+                .and_then(|index| input.outcome.partitions.get(index)),
+            losses: input.data.losses.rows.get(&member.name),
         }
     }
 
@@ -87,7 +87,7 @@ impl<'p> Partition<'p> {
     }
 
     /// Returns the coloured ranges of the partition after recovery, in order of offset.
-    fn spans(&self) -> Vec<PaintedRange> {
+    fn painted_ranges(&self) -> Vec<PaintedRange> {
         let mut spans = Vec::new();
         let mut add = |from: i64, to: i64, paint: Paint| {
             if from < to {
@@ -151,14 +151,14 @@ impl<'p> Partition<'p> {
         Scale::new(from, to, width)
     }
 
-    fn label(&self, subject: &DiagramInput<'_>, span: &PaintedRange) -> String {
-        let state = subject.language.text(span.paint.legend());
+    fn range_label(&self, input: &DiagramInput<'_>, span: &PaintedRange) -> String {
+        let state = input.language.text(span.paint.legend());
         match self.fate {
             Some(fate) if self.torn_tail() == Some(*span) => {
                 let facts = facts! { bytes = fate.cut_unreadable.bytes };
-                subject.language.plain("diagram.torn-batch", &facts)
+                input.language.plain("diagram.torn-batch", &facts)
             }
-            _ => subject.language.plain(
+            _ => input.language.plain(
                 "diagram.offsets",
                 &facts! { n = span.length(), state = state },
             ),
@@ -166,8 +166,8 @@ impl<'p> Partition<'p> {
     }
 
     /// Returns the segment that holds an offset, or should hold it.
-    fn segment_at(&self, subject: &DiagramInput<'_>, offset: i64) -> Option<String> {
-        let paths = subject.outcome.map.files.iter().map(|file| &file.path);
+    fn segment_at(&self, input: &DiagramInput<'_>, offset: i64) -> Option<String> {
+        let paths = input.outcome.map.files.iter().map(|file| &file.path);
         let segments = paths.filter(|path| path.parent().as_str() == self.name);
         let bases = segments.filter_map(|path| {
             Some((path.name().strip_suffix(".log")?.parse::<i64>().ok()?, path))
@@ -192,7 +192,7 @@ enum CheckpointOffset {
 impl CheckpointOffset {
     const ALL: [Self; 2] = [Self::RecoveryPoint, Self::HighWatermark];
 
-    fn key(self) -> &'static str {
+    fn label_key(self) -> &'static str {
         match self {
             Self::RecoveryPoint => "diagram.column.recovery-point",
             Self::HighWatermark => "diagram.column.high-watermark",
@@ -222,38 +222,36 @@ impl CheckpointOffset {
 }
 
 /// Draws the partitions after recovery. With `step`, it marks the partition that is loaded at that step and greys out the later ones.
-pub fn draw(
-    subject: &DiagramInput<'_>,
-    folds: OpenFolds,
-    step: Option<u32>,
-    width: f64,
-) -> Diagram {
+pub fn draw(input: &DiagramInput<'_>, folds: OpenFolds, step: Option<u32>, width: f64) -> Diagram {
     let DiagramInput {
         outcome,
         data,
         language,
         ..
-    } = *subject;
+    } = *input;
     let mut rows = DiagramRow::visible_rows(
         data,
         folds,
         if step.is_some() {
-            STEP_ROWS
+            MAX_ROWS_AT_STEP
         } else {
-            RESULT_ROWS
+            MAX_ROWS_IN_RESULT
         },
     );
     let is_loading = |member: &TopicOrPartition| {
-        step.is_some_and(|step| Partition::new(subject, member).is_loading_at(step))
+        step.is_some_and(|step| Partition::new(input, member).is_loading_at(step))
     };
     let loading = data
         .user
         .iter()
         .chain(&data.internal)
         .find(|member| is_loading(member));
-    if let Some(member) =
-        loading.filter(|_| !rows.iter().filter_map(DiagramRow::single).any(is_loading))
-    {
+    if let Some(member) = loading.filter(|_| {
+        !rows
+            .iter()
+            .filter_map(DiagramRow::single_member)
+            .any(is_loading)
+    }) {
         let members = std::slice::from_ref(member);
         rows.push(DiagramRow {
             members,
@@ -262,8 +260,8 @@ pub fn draw(
     }
     let partitions = || {
         rows.iter()
-            .filter_map(DiagramRow::single)
-            .map(|member| Partition::new(subject, member))
+            .filter_map(DiagramRow::single_member)
+            .map(|member| Partition::new(input, member))
     };
     let widest = |offset: &dyn Fn(&Partition<'_>) -> Option<i64>| {
         let offsets = partitions().filter_map(|partition| offset(&partition));
@@ -271,7 +269,7 @@ pub fn draw(
             .map(|offset| text_width(&offset.to_string()))
             .fold(0.0, f64::max)
     };
-    let names = names_width(subject, &rows, width);
+    let names = names_width(input, &rows, width);
     let left = names + widest(&|partition| partition.start()) + 8.0;
     let has_counts = data.user.iter().any(|member| member.lost > 0);
     let end_width = widest(&|partition| partition.end())
@@ -283,31 +281,31 @@ pub fn draw(
         band: HEADING,
     };
 
-    let mut elements = vec![column_headings(subject, &area, has_counts.then_some(width))];
+    let mut elements = vec![column_headings(input, &area, has_counts.then_some(width))];
     let mut y = HEADING.bottom() + 10.0;
     for row in &rows {
-        let track = area.in_band(y, BAR_HEIGHT);
-        let class = if row.single().is_some_and(is_loading) {
+        let track = area.at_row(y, BAR_HEIGHT);
+        let class = if row.single_member().is_some_and(is_loading) {
             "queue chosen"
         } else {
             "queue"
         };
-        let bars = match row.single() {
-            Some(member) => partition_row(subject, &Partition::new(subject, member), step, &track),
-            None => folded_row(subject, row, step, &track),
+        let bars = match row.single_member() {
+            Some(member) => partition_row(input, &Partition::new(input, member), step, &track),
+            None => folded_row(input, row, step, &track),
         };
         let element = group(
             class,
-            [row.label(subject, folds, step.is_some(), names, track.band)],
+            [row.draw_label(input, folds, step.is_some(), names, track.band)],
         )
-        .with("data-row", row.name(subject))
+        .with("data-row", row.name(input))
         .with_children(bars)
         .with_children(row.lost_count_label(width, track.band));
         elements.push(element);
-        y += PITCH;
+        y += PARTITION_ROW_PITCH;
     }
     let first = partitions().next().filter(|_| step.is_none());
-    if let Some(close_up) = first.and_then(|first| draw_close_up(subject, &first, &area, y - 4.0)) {
+    if let Some(close_up) = first.and_then(|first| draw_close_up(input, &first, &area, y - 4.0)) {
         elements.push(close_up);
         y += CloseUp::HEIGHT;
     }
@@ -323,10 +321,10 @@ pub fn draw(
 }
 
 /// Draws the column headings, and between them the legend for the markers of the recovery point and the high watermark.
-fn column_headings(subject: &DiagramInput<'_>, area: &Track, counts_end: Option<f64>) -> Element {
-    let (language, y) = (subject.language, HEADING.baseline());
+fn column_headings(input: &DiagramInput<'_>, area: &Track, counts_end: Option<f64>) -> Element {
+    let (language, y) = (input.language, HEADING.baseline());
     let name = row_name(
-        broker_text(subject.outcome, "map.queues", language),
+        broker_text(input.outcome, "map.queues", language),
         area.left,
         HEADING,
     );
@@ -345,7 +343,7 @@ fn column_headings(subject: &DiagramInput<'_>, area: &Track, counts_end: Option<
         .extend(counts_end.map(|x| text_ending_at("count", x, y, language.text("diagram.lost"))));
     let mut x = area.left + text_width(start) + 40.0;
     for (checkpoint, top) in CheckpointOffset::ALL.into_iter().zip([6.0, 11.0]) {
-        let name = language.text(checkpoint.key());
+        let name = language.text(checkpoint.label_key());
         if x + text_width(name) < area.right() {
             elements.push(checkpoint.draw_marker(
                 x,
@@ -362,12 +360,12 @@ fn column_headings(subject: &DiagramInput<'_>, area: &Track, counts_end: Option<
 }
 
 fn partition_row(
-    subject: &DiagramInput<'_>,
+    input: &DiagramInput<'_>,
     partition: &Partition<'_>,
     step: Option<u32>,
     area: &Track,
 ) -> Vec<Element> {
-    let mut spans = partition.spans();
+    let mut spans = partition.painted_ranges();
     let track = Track {
         scale: partition.scale(&spans, area.scale.width),
         ..*area
@@ -392,7 +390,7 @@ fn partition_row(
     elements.extend(spans.iter().map(|span| {
         let title = format!(
             "{} ({}–{})",
-            partition.label(subject, span),
+            partition.range_label(input, span),
             span.from,
             span.to.saturating_sub(1)
         );
@@ -400,7 +398,7 @@ fn partition_row(
     }));
     for checkpoint in CheckpointOffset::ALL {
         if let Some(offset) = partition.fate.and_then(|fate| checkpoint.offset(fate)) {
-            let title = format!("{} {offset}", subject.language.text(checkpoint.key()));
+            let title = format!("{} {offset}", input.language.text(checkpoint.label_key()));
             elements.push(
                 checkpoint
                     .draw_marker(track.x(offset), band)
@@ -423,13 +421,13 @@ fn partition_row(
 
 /// Draws a collapsed group of partitions as one stacked bar. Each colour's width is proportional to its number of partitions.
 fn folded_row(
-    subject: &DiagramInput<'_>,
+    input: &DiagramInput<'_>,
     row: &DiagramRow<'_>,
     step: Option<u32>,
     area: &Track,
 ) -> Vec<Element> {
     let paints = row.members.iter().map(|member| {
-        let partition = Partition::new(subject, member);
+        let partition = Partition::new(input, member);
         let worst = partition
             .losses
             .and_then(|losses| losses.classes.keys().next_back());
@@ -459,59 +457,60 @@ fn folded_row(
     }
     let track = Track {
         scale: Scale::new(0, spans.last().map_or(1, |span| span.to), area.scale.width),
-        ..area.in_band(area.band.y + 2.0, BAR_HEIGHT - 4.0)
+        ..area.at_row(area.band.y + 2.0, BAR_HEIGHT - 4.0)
     };
     let bar = |span: &PaintedRange| {
-        let facts =
-            facts! { n = span.length(), state = subject.language.text(span.paint.legend()) };
+        let facts = facts! { n = span.length(), state = input.language.text(span.paint.legend()) };
         track
             .bar(span)
-            .with_tooltip(subject.language.plain("diagram.partitions", &facts))
+            .with_tooltip(input.language.plain("diagram.partitions", &facts))
     };
     spans.iter().map(bar).collect()
 }
 
 /// Magnifies the first run of losses of a partition, and names its segment.
 fn draw_close_up(
-    subject: &DiagramInput<'_>,
+    input: &DiagramInput<'_>,
     partition: &Partition<'_>,
     area: &Track,
     top: f64,
 ) -> Option<Element> {
-    let spans = partition.spans();
+    let spans = partition.painted_ranges();
     let scale = partition.scale(&spans, area.scale.width);
     let mut losses = spans.iter().filter(|span| span.paint.is_loss());
     let first = losses.next()?;
     let run = losses.fold((first.from, first.to), |(from, to), span| {
         (from, if span.from == to { span.to } else { to })
     });
-    let is_narrow = scale.x(run.1) - scale.x(run.0) < READABLE_WIDTH;
+    let is_narrow = scale.x(run.1) - scale.x(run.0) < MIN_READABLE_WIDTH;
     let close_up = CloseUp {
         name: partition.name.to_owned(),
-        caption: partition.segment_at(subject, first.from),
+        caption: partition.segment_at(input, first.from),
         range: if is_narrow {
             run
         } else {
             (first.from, first.to)
         },
     };
-    Some(close_up.draw(area, top, &spans, &|span| partition.label(subject, span)))
+    Some(close_up.draw(area, top, &spans, &|span| {
+        partition.range_label(input, span)
+    }))
 }
 
 /// Returns a table with the offsets and the losses of each partition.
-pub(super) fn table(subject: &DiagramInput<'_>) -> DiagramTable {
+pub(super) fn table(input: &DiagramInput<'_>) -> DiagramTable {
     let headings = [
         "diagram.column.partition",
         "diagram.column.log-start",
-        CheckpointOffset::RecoveryPoint.key(),
-        CheckpointOffset::HighWatermark.key(),
+        CheckpointOffset::RecoveryPoint.label_key(),
+        CheckpointOffset::HighWatermark.label_key(),
         "diagram.column.log-end",
         "diagram.column.lost-offsets",
         "diagram.column.lost.kafka",
     ];
-    let members = subject.data.user.iter().chain(&subject.data.internal);
+    let members = input.data.user.iter().chain(&input.data.internal);
     let rows = members.map(|member| {
-        let partition = Partition::new(subject, member);
+        let partition = Partition::new(input, member);
         let [recovery_point, watermark] =
             CheckpointOffset::ALL.map(|checkpoint| checkpoint.offset(partition.fate?));
         let offsets = [
@@ -523,7 +522,7 @@ pub(super) fn table(subject: &DiagramInput<'_>) -> DiagramTable {
         let offsets =
             offsets.map(|offset| offset.map(|offset| offset.to_string()).unwrap_or_default());
         let lost = partition
-            .spans()
+            .painted_ranges()
             .into_iter()
             .filter(|span| span.paint.is_loss());
         let lost = lost
@@ -541,7 +540,7 @@ pub(super) fn table(subject: &DiagramInput<'_>) -> DiagramTable {
             .collect()
     });
     DiagramTable {
-        headings: headings.map(|key| subject.language.text(key)).into(),
+        headings: headings.map(|key| input.language.text(key)).into(),
         rows: rows.collect(),
     }
 }

@@ -19,7 +19,7 @@ pub(super) const BAR_HEIGHT: f64 = 10.0;
 /// The indentation in pixels of a row's label, relative to the heading above the rows.
 pub(super) const INDENT: f64 = 8.0;
 /// An expanded group shows at most this many rows. The table that accompanies the diagram lists all of them.
-const MAX_UNFOLDED: usize = 400;
+const MAX_EXPANDED_ROWS: usize = 400;
 
 /// One row of a diagram. It shows one topic or partition, or the sum of a collapsed group of them (a fold).
 pub(super) struct DiagramRow<'d> {
@@ -50,41 +50,41 @@ impl<'d> DiagramRow<'d> {
                 });
             }
             if folds.is_open(fold) {
-                rows.extend(members.iter().take(MAX_UNFOLDED).map(single));
+                rows.extend(members.iter().take(MAX_EXPANDED_ROWS).map(single));
             }
         }
         rows
     }
 
     /// Returns the row's topic or partition, or `None` if the row is a collapsed group.
-    pub fn single(&self) -> Option<&'d TopicOrPartition> {
+    pub fn single_member(&self) -> Option<&'d TopicOrPartition> {
         self.members.first().filter(|_| self.fold.is_none())
     }
 
     /// Returns the name of the topic or partition, or the label of the collapsed group.
-    pub fn name(&self, subject: &DiagramInput<'_>) -> String {
-        let key = match (self.single(), self.fold) {
+    pub fn name(&self, input: &DiagramInput<'_>) -> String {
+        let key = match (self.single_member(), self.fold) {
             (Some(member), _) => return member.name.clone(),
             (None, Some(Fold::Internal)) => "diagram.internal",
             (None, _) => "diagram.more",
         };
-        let key = broker_key(subject.outcome, key, subject.language);
-        subject
+        let key = broker_key(input.outcome, key, input.language);
+        input
             .language
             .plain(&key, &facts! { n = self.members.len() })
     }
 
     /// Draws the row's label in a column that is `capacity` pixels wide. The label of a group is always a button, and that of a topic or
     /// partition is one if `can_open` is true.
-    pub fn label(
+    pub fn draw_label(
         &self,
-        subject: &DiagramInput<'_>,
+        input: &DiagramInput<'_>,
         folds: OpenFolds,
         can_open: bool,
         capacity: f64,
         band: Band,
     ) -> Element {
-        let name = self.name(subject);
+        let name = self.name(input);
         let label = |class: &str, content: &str| {
             text(
                 class,
@@ -128,12 +128,12 @@ impl<'d> DiagramRow<'d> {
     /// Draws the queue entries of the row's topics in the state `now`, and also the lost messages if `with_losses` is true.
     pub fn topic_bars(
         &self,
-        subject: &DiagramInput<'_>,
+        input: &DiagramInput<'_>,
         now: &MapState,
         track: &Track,
         with_losses: bool,
     ) -> Vec<Element> {
-        let language = subject.language;
+        let language = input.language;
         let line = path(
             "lane-line",
             format_args!(
@@ -144,8 +144,8 @@ impl<'d> DiagramRow<'d> {
             ),
         );
         let mut elements = vec![line];
-        let name = self.name(subject);
-        for (how, span, entries) in self.entry_spans(now) {
+        let name = self.name(input);
+        for (how, span, entries) in self.entry_ranges_by_change(now) {
             let key = match how {
                 LaneMove::Read => "map.lane.read",
                 LaneMove::Rebuilt => "map.lane.rebuilt",
@@ -157,8 +157,8 @@ impl<'d> DiagramRow<'d> {
             }
         }
         let rows = self.members.iter().filter(|_| with_losses);
-        let rows = rows.filter_map(|member| subject.data.losses.rows.get(&member.name));
-        let mut ranges: Vec<_> = rows.flat_map(|row| loss_ranges(subject, row)).collect();
+        let rows = rows.filter_map(|member| input.data.losses.rows.get(&member.name));
+        let mut ranges: Vec<_> = rows.flat_map(|row| loss_ranges(input, row)).collect();
         ranges.sort_unstable();
         // Ranges that would touch on the screen become one bar.
         ranges.dedup_by(|(next_class, next), (class, last)| {
@@ -188,7 +188,7 @@ impl<'d> DiagramRow<'d> {
     }
 
     /// Returns the log range and the number of the entries that recovery has read, truncated and rebuilt.
-    fn entry_spans(&self, now: &MapState) -> Vec<(LaneMove, PaintedRange, i64)> {
+    fn entry_ranges_by_change(&self, now: &MapState) -> Vec<(LaneMove, PaintedRange, i64)> {
         let end = timeline::process_offset(now).unwrap_or(0);
         let lanes = self.members.iter().flat_map(|member| &member.lanes);
         let lane_ranges = lanes
@@ -223,10 +223,10 @@ impl<'d> DiagramRow<'d> {
 }
 
 /// Returns a width for the column of names that fits the longest of them, within limits.
-pub(super) fn names_width(subject: &DiagramInput<'_>, rows: &[DiagramRow<'_>], width: f64) -> f64 {
+pub(super) fn names_width(input: &DiagramInput<'_>, rows: &[DiagramRow<'_>], width: f64) -> f64 {
     let longest = rows
         .iter()
-        .map(|row| text_width(&row.name(subject)))
+        .map(|row| text_width(&row.name(input)))
         .fold(0.0, f64::max);
     (longest + 2.0 * INDENT + 1.0).max(124.0).min(width * 0.34)
 }

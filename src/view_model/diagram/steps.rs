@@ -52,21 +52,19 @@ pub struct StepView<'v> {
 }
 
 /// Returns the scale that [`draw`] uses. Add [`NAMES_WIDTH`] to its x coordinates to get positions in the diagram.
-pub fn scale(subject: &DiagramInput<'_>, window: Option<(i64, i64)>, width: f64) -> Scale {
-    subject
-        .data
-        .scale(subject.ground, window, width - NAMES_WIDTH)
+pub fn scale(input: &DiagramInput<'_>, window: Option<(i64, i64)>, width: f64) -> Scale {
+    input.data.scale(input.ground, window, width - NAMES_WIDTH)
 }
 
 /// Draws the log, the queues and the index at one step.
-pub fn draw(subject: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diagram {
+pub fn draw(input: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diagram {
     let DiagramInput {
         outcome,
         ground: layout,
         language,
         ..
-    } = *subject;
-    let scale = scale(subject, view.window, width);
+    } = *input;
+    let scale = scale(input, view.window, width);
     let is_grouped = !outcome.broker.has_records()
         && view.queues.len() > MAX_UNGROUPED_QUEUES
         && view.readers.is_none()
@@ -89,10 +87,10 @@ pub fn draw(subject: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diag
         },
         language,
     };
-    let mut timeline = timeline::timeline_on_scale(&options, scale, subject.data.losses.last_time);
+    let mut timeline = timeline::timeline_on_scale(&options, scale, input.data.losses.last_time);
     timeline.coming.take_if(|_| !view.previews_process_offset);
     if outcome.broker.has_records() {
-        timeline.ticks = ticks_in_segments(subject, &scale);
+        timeline.ticks = ticks_in_segments(input, &scale);
     }
     let log = Track {
         left: NAMES_WIDTH,
@@ -102,8 +100,8 @@ pub fn draw(subject: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diag
 
     let mut elements = vec![frame::offset_axis(&timeline, &log, 0.0)];
     elements.extend(frame::time_axis(&timeline, &timeline.clock, &log));
-    elements.push(draw_log_files(subject, view, &timeline, &log));
-    elements.extend(frame::draw_breaks(subject, &log));
+    elements.push(draw_log_files(input, view, &timeline, &log));
+    elements.extend(frame::draw_breaks(input, &log));
     let heading = Band {
         y: LOG_BAND.bottom() + 8.0,
         height: 14.0,
@@ -117,19 +115,19 @@ pub fn draw(subject: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diag
             timeline.words.no_queues,
         ));
     }
-    let first_row = log.in_band(heading.bottom() + 3.0, BAR_HEIGHT);
+    let first_row = log.at_row(heading.bottom() + 3.0, BAR_HEIGHT);
     let (rows, mut y) = match is_grouped {
-        true => topic_rows(subject, view, &timeline, &first_row),
+        true => topic_rows(input, view, &timeline, &first_row),
         false => queue_rows(view, &timeline, &first_row, language),
     };
     elements.push(group("queues", rows));
-    if let Some(index) = commit_log::index_row(&timeline, &log.in_band(y + 4.0, BAR_HEIGHT)) {
+    if let Some(index) = commit_log::index_row(&timeline, &log.at_row(y + 4.0, BAR_HEIGHT)) {
         elements.push(index);
         y += ROW_PITCH + 4.0;
     }
     elements.extend(frame::checkpoint_lines(&timeline, &log, y, language));
-    elements.extend(step_marks(&timeline));
-    elements.extend(frame::process_offset_line(subject, &timeline, &log, y));
+    elements.extend(draw_step_highlights(&timeline));
+    elements.extend(frame::process_offset_line(input, &timeline, &log, y));
     let steps = outcome.trace.steps.last().map_or(0, |step| step.number);
     if is_grouped {
         timeline.more = view.queues.len();
@@ -148,15 +146,15 @@ pub fn draw(subject: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diag
 
 /// Returns axis ticks for Kafka, in bytes from the first visible segment. The store map lays all partitions end to end, so its own offsets
 /// would mean nothing to the user.
-fn ticks_in_segments(subject: &DiagramInput<'_>, shown: &Scale) -> Vec<AxisTick> {
-    let segments = subject.ground.log.between(shown.from, shown.to);
+fn ticks_in_segments(input: &DiagramInput<'_>, shown: &Scale) -> Vec<AxisTick> {
+    let segments = input.ground.log.between(shown.from, shown.to);
     let origin = segments.first().map_or(0, |segment| segment.from);
     let [from, to] = [shown.from, shown.to].map(|offset| offset.saturating_sub(origin));
     scale::ticks(&Scale::new(from, to, shown.width), &[])
 }
 
 fn draw_log_files(
-    subject: &DiagramInput<'_>,
+    input: &DiagramInput<'_>,
     view: &StepView<'_>,
     timeline: &Timeline,
     log: &Track,
@@ -167,14 +165,14 @@ fn draw_log_files(
             .bar((log.left + bar.x, bar.width), LOG_BAND)
             .with_tooltip(&bar.title)
     });
-    let losses = log_losses(subject)
-        .filter(|span| view.now.is_over && log.scale.overlaps(span.from, span.to));
-    let losses = losses.map(|span| log.bar(&span).with_tooltip(bytes_label(subject, &span)));
+    let losses =
+        log_losses(input).filter(|span| view.now.is_over && log.scale.overlaps(span.from, span.to));
+    let losses = losses.map(|span| log.bar(&span).with_tooltip(bytes_label(input, &span)));
     let boxes = timeline.files.iter().flat_map(|file| {
         let class = if file.deleted { "file deleted" } else { "file" };
         let label = file.label.as_ref().map(|label| {
             let label = match file.deleted && file.width > DELETED_LABEL_WIDTH {
-                true => format!("{label} · {}", subject.language.text("map.deleted")),
+                true => format!("{label} · {}", input.language.text("map.deleted")),
                 false => label.clone(),
             };
             text(
@@ -196,7 +194,7 @@ fn draw_log_files(
 }
 
 /// Underlines the part of the log that the step has read, and draws a frame around the selected bytes.
-fn step_marks(timeline: &Timeline) -> Vec<Element> {
+fn draw_step_highlights(timeline: &Timeline) -> Vec<Element> {
     let read = timeline.changed.iter().map(|spot| {
         path(
             "changed-line",
@@ -234,7 +232,7 @@ fn row_class(is_chosen: bool, is_changed: bool) -> &'static str {
 
 /// Draws one row per topic. Returns the rows and the y coordinate below them.
 fn topic_rows(
-    subject: &DiagramInput<'_>,
+    input: &DiagramInput<'_>,
     view: &StepView<'_>,
     timeline: &Timeline,
     first: &Track,
@@ -243,7 +241,7 @@ fn topic_rows(
     let mut y = first.band.y;
     let mut elements = Vec::new();
     for row in DiagramRow::visible_rows(
-        subject.data,
+        input.data,
         view.folds,
         if has_controls {
             TOPIC_ROWS
@@ -251,7 +249,7 @@ fn topic_rows(
             COMPACT_ROWS
         },
     ) {
-        let track = first.in_band(y, BAR_HEIGHT);
+        let track = first.at_row(y, BAR_HEIGHT);
         let lanes = || row.members.iter().flat_map(|member| &member.lanes).copied();
         let is_chosen = lanes().any(|lane| Some(lane) == timeline.lane);
         let is_changed =
@@ -259,10 +257,10 @@ fn topic_rows(
         let with_losses = view.now.is_over && view.window.is_none();
         let element = group(
             row_class(is_chosen, is_changed),
-            [row.label(subject, view.folds, has_controls, NAMES_WIDTH, track.band)],
+            [row.draw_label(input, view.folds, has_controls, NAMES_WIDTH, track.band)],
         )
-        .with("data-row", row.name(subject))
-        .with_children(row.topic_bars(subject, view.now, &track, with_losses));
+        .with("data-row", row.name(input))
+        .with_children(row.topic_bars(input, view.now, &track, with_losses));
         elements.push(element);
         y += ROW_PITCH;
     }
@@ -279,7 +277,7 @@ fn queue_rows(
     let mut y = first.band.y;
     let mut elements = Vec::new();
     for row in &timeline.queues {
-        let track = first.in_band(y, BAR_HEIGHT - 1.0);
+        let track = first.at_row(y, BAR_HEIGHT - 1.0);
         let band = track.band;
         let line = path(
             "lane-line",

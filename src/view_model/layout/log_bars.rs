@@ -28,20 +28,20 @@ pub struct LogRegion {
 pub struct ScanCoverage<'m> {
     read: &'m ScannedRanges,
     /// How far the scan has advanced. Unread data before this offset has been skipped, and unread data after it may still be read.
-    front: i64,
+    scan_position: i64,
 }
 
 impl<'m> ScanCoverage<'m> {
     /// Computes the coverage at the step `now`. Until the scan ends, data after the highest offset read counts as not reached yet.
     pub fn new(now: &'m MapState) -> Self {
         let scanned = now.log.furthest().map(|range| range.to);
-        let front = match now.is_over {
+        let scan_position = match now.is_over {
             true => i64::MAX,
             false => process_offset(now).or(scanned).unwrap_or(i64::MIN),
         };
         Self {
             read: &now.log,
-            front,
+            scan_position,
         }
     }
 
@@ -75,9 +75,9 @@ pub fn file_regions(
         push_region(&mut output, region.from, region.to, region.tone);
         at = region.to;
     }
-    let front = read.front.clamp(at, wrote.max(at));
-    push_region(&mut output, at, front, Tone::Trusted);
-    push_region(&mut output, front, wrote, Tone::Unread);
+    let scan_position = read.scan_position.clamp(at, wrote.max(at));
+    push_region(&mut output, at, scan_position, Tone::Trusted);
+    push_region(&mut output, scan_position, wrote, Tone::Unread);
     at = wrote;
     for (from, to) in overlapping_ranges(truncated, wrote, end) {
         push_region(&mut output, at, from, Tone::Blank);

@@ -54,11 +54,11 @@ const GAP: f64 = 2.0;
 const LETTER_WIDTH: f64 = 6.6;
 const PADDING: f64 = 12.0;
 
-/// Lays out the records around the offset `interest` so that they fill `width`. A box grows with the square root of its record's size, so
-/// that a large record does not squeeze out its neighbours.
+/// Lays out the records around `focus_offset` so that they fill `width`. A box grows with the square root of its record's size,
+/// so that a large record does not squeeze out its neighbours.
 pub fn magnified_boxes(
     records: &[LogRecordSpan],
-    interest: i64,
+    focus_offset: i64,
     scan_state: &ScanState<'_>,
     width: f64,
 ) -> Vec<RecordBox> {
@@ -66,7 +66,7 @@ pub fn magnified_boxes(
         let end = record
             .log_offset
             .saturating_add(long_of(record.place.length).max(1));
-        record.log_offset <= interest && interest < end
+        record.log_offset <= focus_offset && focus_offset < end
     };
     let chosen = records.iter().position(holds);
     let middle = chosen.or_else(|| records.len().checked_sub(1)).unwrap_or(0);
@@ -91,12 +91,13 @@ pub fn magnified_boxes(
             MIN_BOX_WIDTH.min(even)
         }
     };
-    let leasts: Vec<f64> = shown.iter().map(|(number, _)| least(*number)).collect();
+    let min_widths: Vec<f64> = shown.iter().map(|(number, _)| least(*number)).collect();
     let mut x = 0.0;
     let mut laid_out = Vec::with_capacity(shown.len());
-    for ((number, record), width) in shown
-        .into_iter()
-        .zip(distribute_width(&weights, &leasts, available))
+    for ((number, record), width) in
+        shown
+            .into_iter()
+            .zip(distribute_width(&weights, &min_widths, available))
     {
         laid_out.push(RecordBox {
             record: number,
@@ -121,11 +122,11 @@ fn relative_width(record: &LogRecordSpan) -> f64 {
     }
 }
 
-/// Divides the width `available` in proportion to `weights`, but gives each box at least its minimum in `leasts`.
-fn distribute_width(weights: &[f64], leasts: &[f64], available: f64) -> Vec<f64> {
+/// Divides the width `available` in proportion to `weights`, but gives each box at least its minimum in `min_widths`.
+fn distribute_width(weights: &[f64], min_widths: &[f64], available: f64) -> Vec<f64> {
     let sum: f64 = weights.iter().sum();
     let is_narrow = |weight: &f64, least: &f64| weight / sum * available <= *least;
-    let pairs = || weights.iter().zip(leasts);
+    let pairs = || weights.iter().zip(min_widths);
     let wide: f64 = pairs()
         .filter(|(weight, least)| !is_narrow(weight, least))
         .map(|(weight, _)| weight)

@@ -14,13 +14,13 @@ const CACHE_INTERVAL: usize = 512;
 #[derive(Default)]
 pub struct ReplayCache {
     /// The cached states, keyed by the number of the last step that each one includes.
-    kept: BTreeMap<u32, MapState>,
+    cached_states: BTreeMap<u32, MapState>,
     /// The state of the store's files and queues after the last recovery step.
     pub last: MapState,
     /// The number of the last step that has been replayed.
-    done: u32,
+    replayed_to: u32,
     /// The index of each file in the store map.
-    numbers: HashMap<StorePath, usize>,
+    file_indices: HashMap<StorePath, usize>,
 }
 
 impl ReplayCache {
@@ -34,40 +34,44 @@ impl ReplayCache {
     /// Replays the steps that were added since the last call. The worker sends an outcome in chunks, with the store map before the steps.
     pub fn catch_up(&mut self, outcome: &Outcome) {
         let known = self.last.files.len();
-        if self.done == 0 {
+        if self.replayed_to == 0 {
             self.last.complete(&outcome.map);
-            self.kept.insert(0, self.last.clone());
+            self.cached_states.insert(0, self.last.clone());
             // Reserve space for the files that the steps will create, because growing a large hash table is slow.
-            self.numbers
+            self.file_indices
                 .reserve(outcome.files.len().saturating_sub(known));
         }
         let trace = &outcome.trace;
-        let portions = Trace::split_into_chunks(trace.between(self.done, u32::MAX), CACHE_INTERVAL);
+        let portions =
+            Trace::split_into_chunks(trace.between(self.replayed_to, u32::MAX), CACHE_INTERVAL);
         for step in portions.filter_map(<[_]>::last) {
-            self.last.replay(trace, self.done, step.number);
-            self.done = step.number;
-            self.kept.insert(self.done, self.last.clone());
+            self.last.replay(trace, self.replayed_to, step.number);
+            self.replayed_to = step.number;
+            self.cached_states
+                .insert(self.replayed_to, self.last.clone());
         }
         for number in known..self.last.files.len() {
             if let Some(now) = self.last.files.get(number) {
-                self.numbers.entry(now.file.path.clone()).or_insert(number);
+                self.file_indices
+                    .entry(now.file.path.clone())
+                    .or_insert(number);
             }
         }
     }
 
     /// Returns the state after step `number`. The result equals that of [`crate::recovery::replay::map::StoreMap::at`].
     pub fn at(&self, trace: &Trace, number: u32) -> MapState {
-        let Some((done, kept)) = self.kept.range(..=number).next_back() else {
+        let Some((done, cached)) = self.cached_states.range(..=number).next_back() else {
             return MapState::default();
         };
-        let mut now = kept.clone();
+        let mut now = cached.clone();
         now.replay(trace, *done, number);
         now
     }
 
     /// Returns the state of a file after the last step, if the file is on the store map.
     pub fn file(&self, path: &StorePath) -> Option<&FileState> {
-        self.last.files.get(*self.numbers.get(path)?)
+        self.last.files.get(*self.file_indices.get(path)?)
     }
 }
 
@@ -102,7 +106,7 @@ mod tests {
             outcome.steps_mut().extend_from_slice(part);
             replay.catch_up(&outcome);
         }
-        assert!(replay.kept.len() > 4);
+        assert!(replay.cached_states.len() > 4);
         let Outcome { map, trace, .. } = &outcome;
         for number in (0..=1201).rev() {
             assert_eq!(replay.at(trace, number), map.at(trace, number), "{number}");

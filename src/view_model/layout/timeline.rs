@@ -103,9 +103,9 @@ fn file_fates(outcome: &Outcome, last: &MapState) -> Vec<Option<Fate>> {
     shown().map(|path| *fates.get(path)?).collect()
 }
 
-fn indices_where<T>(all: impl IntoIterator<Item = T>, is_meant: impl Fn(T) -> bool) -> Vec<usize> {
+fn indices_where<T>(all: impl IntoIterator<Item = T>, predicate: impl Fn(T) -> bool) -> Vec<usize> {
     let all = all.into_iter().enumerate();
-    all.filter_map(|(number, one)| is_meant(one).then_some(number))
+    all.filter_map(|(number, one)| predicate(one).then_some(number))
         .collect()
 }
 
@@ -346,13 +346,13 @@ fn shown_queues(
     lane: Option<usize>,
 ) -> Vec<&(usize, String)> {
     let mut shown: Vec<&(usize, String)> = order.iter().take(rows).collect();
-    let options = order
+    let selected = order
         .iter()
         .skip(rows)
         .find(|(number, _)| Some(*number) == lane);
-    if let Some(options) = options {
+    if let Some(selected) = selected {
         shown.pop();
-        shown.push(options);
+        shown.push(selected);
     }
     shown
 }
@@ -422,7 +422,7 @@ fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Ve
     if from > to || start > end {
         return Vec::new();
     }
-    let max_ticks = (scale.x(to) - scale.x(from)) / CLOCK_SPACE;
+    let max_ticks = (scale.x(to) - scale.x(from)) / MIN_CLOCK_TICK_SPACING;
     let step = clock_step(end.saturating_sub(start), max_ticks);
     let first_round = start.div_euclid(step).saturating_mul(step);
     let mut output: Vec<ClockTick> = Vec::new();
@@ -432,7 +432,11 @@ fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Ve
             continue;
         };
         let x = scale.x(offset);
-        if scale.contains(offset) && output.last().is_none_or(|last| x - last.x >= CLOCK_SPACE) {
+        if scale.contains(offset)
+            && output
+                .last()
+                .is_none_or(|last| x - last.x >= MIN_CLOCK_TICK_SPACING)
+        {
             output.push(ClockTick { x, time_ms });
         }
     }
@@ -446,7 +450,7 @@ fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Ve
     output
 }
 
-const CLOCK_SPACE: f64 = 96.0;
+const MIN_CLOCK_TICK_SPACING: f64 = 96.0;
 
 /// Returns a round time interval, such as 10 seconds or 3 hours, that divides `length_ms` into about `steps` parts.
 fn clock_step(length_ms: i64, steps: f64) -> i64 {

@@ -14,7 +14,7 @@ use crate::recovery::lab_action::{
     LabAction, LabMessage, PAGE, PowerLossRisk, SurvivingPages, WriteStage,
 };
 use crate::recovery::result::difference::VerdictPart;
-use crate::recovery::result::outcome::SettingSource as Whence;
+use crate::recovery::result::outcome::SettingSource;
 use crate::recovery::{Fact, Location, Outcome};
 use crate::store::StorePath;
 use crate::view_model::common::broker_terms;
@@ -31,7 +31,8 @@ impl Route {
     /// Returns this route with the store emptied. Settings that were inferred from the files become explicit, because the files are gone.
     pub fn emptied(&self, outcome: &Outcome) -> Self {
         let mut route = self.with_action(LabAction::Empty);
-        let is_inferred = |name: &String| outcome.options.assumed.get(name) == Some(&Whence::Files);
+        let is_inferred =
+            |name: &String| outcome.options.assumed.get(name) == Some(&SettingSource::Files);
         let mut inferred = outcome.options.settings_as_strings();
         inferred.retain(|name, _| is_inferred(name));
         route.asked.settings.extend(inferred);
@@ -222,7 +223,7 @@ pub fn main_differences(before: &Comparison, language: Language) -> Vec<Compared
     let mut differs: Vec<&VerdictPart> = before.differs.iter().collect();
     differs.retain(|differs| side_by_side::importance_rank(differs) <= MAX_RANK);
     differs.sort_by_key(|differs| side_by_side::importance_rank(differs));
-    let turned = |differs: &VerdictPart| {
+    let swap_sides = |differs: &VerdictPart| {
         // The comparison has the current recovery on the left, so the sides are swapped.
         let ComparedValue { label, left, right } = side_by_side::compared_value(differs, language);
         ComparedValue {
@@ -231,7 +232,7 @@ pub fn main_differences(before: &Comparison, language: Language) -> Vec<Compared
             right: left,
         }
     };
-    differs.into_iter().take(MAX_ROWS).map(turned).collect()
+    differs.into_iter().take(MAX_ROWS).map(swap_sides).collect()
 }
 
 /// Returns the log offsets at which actions damaged the log, for marks on the store map.

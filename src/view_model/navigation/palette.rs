@@ -66,7 +66,7 @@ pub struct PaletteSearch {
     pub entries: Vec<PaletteEntry>,
     words: Vec<String>,
     /// The number of the last step that was searched.
-    done: u32,
+    searched_to: u32,
 }
 
 impl PaletteSearch {
@@ -83,7 +83,7 @@ impl PaletteSearch {
         let mut search = Self {
             entries,
             words,
-            done: 0,
+            searched_to: 0,
         };
         if !query.is_empty() {
             search.search_next_batch(outcome, language);
@@ -99,21 +99,25 @@ impl PaletteSearch {
 
     /// Returns true if no further batch of steps can add an entry.
     pub fn is_finished(&self, outcome: &Outcome) -> bool {
-        let rest = outcome.trace.between(self.done, u32::MAX);
+        let rest = outcome.trace.between(self.searched_to, u32::MAX);
         self.words.is_empty() || self.entries.len() >= MAX_ENTRIES || rest.is_empty()
     }
 
     /// Searches the next batch of steps.
     pub fn search_next_batch(&mut self, outcome: &Outcome, language: Language) {
-        let to = self.done.saturating_add(STEPS_PER_BATCH);
+        let to = self.searched_to.saturating_add(STEPS_PER_BATCH);
         let is_match = |step: &&Step| {
             contains_all_words(&steps::sentence(step, language).to_string(), &self.words)
         };
-        let found = outcome.trace.between(self.done, to).iter().filter(is_match);
+        let found = outcome
+            .trace
+            .between(self.searched_to, to)
+            .iter()
+            .filter(is_match);
         let remaining = MAX_ENTRIES.saturating_sub(self.entries.len());
         self.entries
             .extend(found.take(remaining).map(|step| step_entry(step, language)));
-        self.done = to;
+        self.searched_to = to;
     }
 }
 
@@ -209,7 +213,7 @@ mod tests {
     use super::*;
     use crate::view_model::fixture;
 
-    fn acts(query: &str) -> Vec<PaletteAction> {
+    fn actions_for(query: &str) -> Vec<PaletteAction> {
         let outcome = fixture::crashed_outcome();
         let views = [View::Recovery, View::Messages];
         let entries = PaletteSearch::begin(query, &outcome, &views, Language::English).entries;
@@ -248,28 +252,32 @@ mod tests {
 
     #[test]
     fn an_empty_query_lists_views_and_commands() {
-        let acts = acts("");
+        let actions = actions_for("");
         assert!(
-            acts.contains(&PaletteAction::View(View::Messages))
-                && acts.contains(&PaletteAction::Key("p"))
+            actions.contains(&PaletteAction::View(View::Messages))
+                && actions.contains(&PaletteAction::Key("p"))
         );
-        assert!(!acts.iter().any(|act| matches!(act, PaletteAction::Step(_))));
+        assert!(
+            !actions
+                .iter()
+                .any(|act| matches!(act, PaletteAction::Step(_)))
+        );
     }
 
     #[test]
     fn a_number_is_a_step_and_an_offset() {
         assert_eq!(
-            acts("10")[..2],
+            actions_for("10")[..2],
             [PaletteAction::Step(10), PaletteAction::Offset(10)]
         );
-        assert_eq!(acts("70 822")[0], PaletteAction::Offset(70_822));
-        assert!(acts("0x10").contains(&PaletteAction::Offset(16)));
-        assert!(!acts("-5").contains(&PaletteAction::Offset(-5)));
+        assert_eq!(actions_for("70 822")[0], PaletteAction::Offset(70_822));
+        assert!(actions_for("0x10").contains(&PaletteAction::Offset(16)));
+        assert!(!actions_for("-5").contains(&PaletteAction::Offset(-5)));
     }
 
     #[test]
     fn a_query_matches_step_texts_and_offers_a_message_search() {
-        let found = acts("BODY crc");
+        let found = actions_for("BODY crc");
         assert_eq!(found[0], PaletteAction::Step(fixture::STEP_STOP));
         assert_eq!(
             found.last(),
@@ -279,6 +287,6 @@ mod tests {
             ))
         );
         let command = Language::English.text("palette.next-decision");
-        assert_eq!(acts(command)[0], PaletteAction::Key("n"));
+        assert_eq!(actions_for(command)[0], PaletteAction::Key("n"));
     }
 }

@@ -61,11 +61,11 @@ pub fn serious_incident_labels(
     language: Language,
 ) -> Vec<String> {
     let (incidents, _) = incidents(consumer_offsets, language);
-    let is_grave = |finding: &&Finding| finding.severity < Severity::Info;
-    let grave = incidents
+    let is_serious = |finding: &&Finding| finding.severity < Severity::Info;
+    let serious = incidents
         .iter()
-        .filter(|one| one.findings.iter().any(is_grave));
-    grave.map(|one| one.short_label(language)).collect()
+        .filter(|one| one.findings.iter().any(is_serious));
+    serious.map(|one| one.short_label(language)).collect()
 }
 
 impl ConsumerIncident<'_> {
@@ -107,15 +107,15 @@ pub struct GroupTotals<'p> {
 pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_>> {
     let mut groups: BTreeMap<&str, GroupTotals<'_>> = BTreeMap::new();
     for row in &consumer_offsets.groups {
-        let of = groups.entry(&row.group).or_default();
+        let totals = groups.entry(&row.group).or_default();
         let messages = |span: &Option<MessageSpan>| span.as_ref().map_or(0, |span| span.messages);
-        of.group = &row.group;
-        of.again = of.again.saturating_add(messages(&row.next.again));
-        of.never = of.never.saturating_add(messages(&row.next.skipped));
-        of.waiting = of.waiting.saturating_add(row.diff.unwrap_or(0).max(0));
+        totals.group = &row.group;
+        totals.again = totals.again.saturating_add(messages(&row.next.again));
+        totals.never = totals.never.saturating_add(messages(&row.next.skipped));
+        totals.waiting = totals.waiting.saturating_add(row.diff.unwrap_or(0).max(0));
     }
     let mut groups: Vec<GroupTotals<'_>> = groups.into_values().collect();
-    groups.sort_by_key(|of| std::cmp::Reverse((of.never, of.again, of.waiting)));
+    groups.sort_by_key(|totals| std::cmp::Reverse((totals.never, totals.again, totals.waiting)));
     groups
 }
 

@@ -86,13 +86,13 @@ impl VerdictData {
     pub fn verdict(&self, outcome: &Outcome, language: Language) -> Verdict {
         let amounts = &self.amounts;
         Verdict {
-            tone: tone(outcome, amounts),
+            tone: verdict_tone(outcome, amounts),
             headline: headline(outcome, amounts, language),
             because: verdict_reasons(outcome, self, language),
             next: older_files_advice(outcome, language)
                 .then(advice_without_plans(outcome, language)),
-            chips: chips(outcome, self, language),
-            tiles: tiles(outcome, amounts, language),
+            chips: reason_chips(outcome, self, language),
+            tiles: stat_tiles(outcome, amounts, language),
         }
     }
 }
@@ -108,7 +108,7 @@ pub fn describe_retention(finding: &Finding, language: Language) -> [Sentence; 2
         .map(|part| language.sentence(&format!("{part}.{}", finding.id), &finding.facts))
 }
 
-fn tone(outcome: &Outcome, amounts: &Amounts) -> Tone {
+fn verdict_tone(outcome: &Outcome, amounts: &Amounts) -> Tone {
     match outcome.end.kind {
         EndKind::Started
             if amounts.dropped == 0
@@ -344,7 +344,7 @@ pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sen
 
 /// Returns the short reason labels (chips) of the verdict. First come those for an assumed release, for parts that were not simulated, and
 /// for hazards. Then follow, in step order, one for each rule that has a short text and one for the step that ends the scan or the startup.
-fn chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> Vec<ReasonChip> {
+fn reason_chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> Vec<ReasonChip> {
     let mut output = Vec::new();
     if outcome.broker.found != "asked" {
         let broker = &outcome.broker;
@@ -402,7 +402,7 @@ fn chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> Vec<Reas
 }
 
 /// Returns the numbers next to the verdict. There are none if recovery could not be simulated, because zeros would look like a result.
-fn tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<StatTile> {
+fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<StatTile> {
     if outcome.end.kind == EndKind::Unreadable && outcome.end.rule.is_some() {
         return Vec::new();
     }

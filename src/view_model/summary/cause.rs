@@ -167,45 +167,52 @@ fn capitalized(mut sentence: Sentence) -> Sentence {
 }
 
 fn explain_losses(context: &SummaryContext<'_>) -> Option<Cause> {
-    let firsts = &context.unrepaired?.first_losses;
-    firsts.first()?;
-    let weight = |row: &&Loss| (row.is_user(), context.losses.with_fate(row.fate));
-    let mut rows: Vec<&Loss> = firsts.iter().collect();
-    rows.sort_by_key(|row| Reverse(weight(row)));
-    let mut causes = rows
+    let first_losses = &context.unrepaired?.first_losses;
+    first_losses.first()?;
+    let weight = |loss: &&Loss| (loss.is_user(), context.losses.with_fate(loss.fate));
+    let mut losses: Vec<&Loss> = first_losses.iter().collect();
+    losses.sort_by_key(|loss| Reverse(weight(loss)));
+    let mut causes = losses
         .iter()
-        .filter_map(|row| explain_lost_row(context, row, firsts));
+        .filter_map(|loss| explain_lost_message(context, loss, first_losses));
     causes
         .next()
         .or_else(|| explain_by_repair(context))
         .or_else(|| {
-            let row = rows.first()?;
-            let path = format!("consumequeue/{}/{}", row.topic, row.slot.queue_number());
-            let facts = facts! { path = Fact::path(path), offset = offset_fact(row.slot.offset()) };
+            let loss = losses.first()?;
+            let path = format!("consumequeue/{}/{}", loss.topic, loss.slot.queue_number());
+            let facts =
+                facts! { path = Fact::path(path), offset = offset_fact(loss.slot.offset()) };
             Some(context.sentence("cause.queue-gap", &facts).into())
         })
 }
 
 /// Explains why one message is lost. Returns `None` if it is not known which file held the message.
-fn explain_lost_row(context: &SummaryContext<'_>, row: &Loss, firsts: &[Loss]) -> Option<Cause> {
-    let position = row_location_facts(context.outcome, row);
-    let at_row = |key| Some(Cause::from(context.sentence(key, position.as_ref()?)));
-    match row.fate {
-        LossFate::Cut => explain_row_truncation(context, row).or_else(|| at_row("cause.cut")),
-        LossFate::Gone => explain_missing(context, row).or_else(|| at_row("cause.gone")),
-        LossFate::Damaged => explain_missing_file(context, row).or_else(|| at_row("cause.damaged")),
-        LossFate::Undelivered => at_row("cause.undelivered"),
+fn explain_lost_message(
+    context: &SummaryContext<'_>,
+    loss: &Loss,
+    first_losses: &[Loss],
+) -> Option<Cause> {
+    let position = loss_location_facts(context.outcome, loss);
+    let at_loss = |key| Some(Cause::from(context.sentence(key, position.as_ref()?)));
+    match loss.fate {
+        LossFate::Cut => explain_truncated_message(context, loss).or_else(|| at_loss("cause.cut")),
+        LossFate::Gone => explain_missing_message(context, loss).or_else(|| at_loss("cause.gone")),
+        LossFate::Damaged => {
+            explain_missing_file(context, loss).or_else(|| at_loss("cause.damaged"))
+        }
+        LossFate::Undelivered => at_loss("cause.undelivered"),
         LossFate::Cleaned => None,
         LossFate::Unreachable => {
             // A Kafka consumer cannot read past a damaged batch.
             let blocks = |other: &&Loss| {
                 !other.readable
                     && partition_folder(other).is_some()
-                    && partition_folder(other) == partition_folder(row)
+                    && partition_folder(other) == partition_folder(loss)
             };
             explain_unreachable(context, position.as_ref()?)
-                .or_else(|| explain_lost_row(context, firsts.iter().find(blocks)?, &[]))
-                .or_else(|| at_row("cause.unreachable"))
+                .or_else(|| explain_lost_message(context, first_losses.iter().find(blocks)?, &[]))
+                .or_else(|| at_loss("cause.unreachable"))
         }
     }
 }
@@ -228,33 +235,33 @@ fn explain_unreachable(context: &SummaryContext<'_>, position: &Facts) -> Option
 }
 
 /// Explains a lost message of which no bytes remain in the files.
-fn explain_missing(context: &SummaryContext<'_>, row: &Loss) -> Option<Cause> {
+fn explain_missing_message(context: &SummaryContext<'_>, loss: &Loss) -> Option<Cause> {
     if let Some(cause) =
-        explain_missing_file(context, row).or_else(|| explain_row_truncation(context, row))
+        explain_missing_file(context, loss).or_else(|| explain_truncated_message(context, loss))
     {
         return Some(cause);
     }
-    let dir = partition_folder(row).filter(|_| row.place.is_none())?;
+    let dir = partition_folder(loss).filter(|_| loss.place.is_none())?;
     let base = |file: &FileFate| file.path.name().strip_suffix(".log")?.parse::<i64>().ok();
     let files = context.outcome.files.iter();
     let segment = files
         .filter(|file| file.before.is_some() && file.path.parent().as_str() == dir)
-        .filter(|file| base(file).is_some_and(|base| base <= row.slot.offset()))
+        .filter(|file| base(file).is_some_and(|base| base <= loss.slot.offset()))
         .max_by_key(|file| base(file))?;
-    let key = match (segment.before, row.evidence) {
+    let key = match (segment.before, loss.evidence) {
         (Some(0), _) => "cause.segment-empty",
         (_, LossEvidence::Offset) => "cause.segment-short",
         _ => "cause.segment-gap",
     };
-    let facts = facts! { path = &segment.path, offset = offset_fact(row.slot.offset()) };
+    let facts = facts! { path = &segment.path, offset = offset_fact(loss.slot.offset()) };
     Some(context.sentence(key, &facts).into())
 }
 
 /// Explains a lost message whose commit log file does not exist.
-fn explain_missing_file(context: &SummaryContext<'_>, row: &Loss) -> Option<Cause> {
+fn explain_missing_file(context: &SummaryContext<'_>, loss: &Loss) -> Option<Cause> {
     let outcome = context.outcome;
     let is_in_a_file = |at| log_file_at(outcome, at).is_some();
-    if partition_folder(row).is_some() || row.physical_offset.is_some_and(is_in_a_file) {
+    if partition_folder(loss).is_some() || loss.physical_offset.is_some_and(is_in_a_file) {
         return None;
     }
     if let Some(hole) = finding_by_id(outcome, "log-hole") {
@@ -263,7 +270,7 @@ fn explain_missing_file(context: &SummaryContext<'_>, row: &Loss) -> Option<Caus
             context.sentence("cause.file-missing", &hole.facts),
         ));
     }
-    let at = row.physical_offset?;
+    let at = loss.physical_offset?;
     let last = log_files(outcome).filter(|file| file.start <= at).last();
     Some(match last {
         Some(last) => {
@@ -277,17 +284,19 @@ fn explain_missing_file(context: &SummaryContext<'_>, row: &Loss) -> Option<Caus
 }
 
 /// Explains the truncation that removes a lost message. Returns `None` if no truncation removes it.
-fn explain_row_truncation(context: &SummaryContext<'_>, row: &Loss) -> Option<Cause> {
+fn explain_truncated_message(context: &SummaryContext<'_>, loss: &Loss) -> Option<Cause> {
     let outcome = context.outcome;
-    let is_cut = row.fate == LossFate::Cut;
-    let Some(dir) = partition_folder(row) else {
+    let is_cut = loss.fate == LossFate::Cut;
+    let Some(dir) = partition_folder(loss) else {
         let stop = scan_stop_step(outcome)?;
         let stop_offset = stop.facts.get("offset").and_then(Fact::as_number);
-        let is_after = row.physical_offset.is_none_or(|at| Some(at) >= stop_offset);
+        let is_after = loss
+            .physical_offset
+            .is_none_or(|at| Some(at) >= stop_offset);
         return explain_truncation(context, stop, 0).filter(|_| is_cut || is_after);
     };
     let partition = truncated_partitions(outcome).find(|partition| partition.name == dir)?;
-    let is_after = partition.log_end.after <= Some(row.slot.offset());
+    let is_after = partition.log_end.after <= Some(loss.slot.offset());
     explain_partition_truncation(context, partition).filter(|_| is_cut || is_after)
 }
 
@@ -341,7 +350,7 @@ fn explain_metadata_truncation(context: &SummaryContext<'_>) -> Option<Cause> {
     let mut steps = context.outcome.trace.steps.iter();
     let damage =
         steps.find(|step| step.kind == StepKind::Reject && step.place.as_ref().is_some_and(in_dir));
-    let facts = step_facts(context.outcome, damage?)?;
+    let facts = rejected_record_facts(context.outcome, damage?)?;
     Some(Cause::from_finding(
         matched,
         context.sentence("cause.metadata", &facts),
@@ -368,7 +377,7 @@ fn scan_stop_step(outcome: &Outcome) -> Option<&Step> {
 /// Describes the step that makes recovery truncate a log. `others` counts the other truncated partitions.
 fn explain_truncation(context: &SummaryContext<'_>, step: &Step, others: usize) -> Option<Cause> {
     let (outcome, language) = (context.outcome, context.language);
-    let facts = step_facts(outcome, step)?;
+    let facts = rejected_record_facts(outcome, step)?;
     let own = format!("cause.{}", step.rule);
     let what = match language.find(&own) {
         Some(_) => context.sentence(&own, &facts),
@@ -432,22 +441,22 @@ fn finding_by_id<'o>(outcome: &'o Outcome, id: &str) -> Option<&'o Finding> {
 }
 
 /// Returns the partition folder of a lost Kafka record, or `None` for a RocketMQ message.
-fn partition_folder(row: &Loss) -> Option<String> {
-    match row.slot {
-        Slot::Partition { partition, .. } => Some(format!("{}-{partition}", row.topic)),
+fn partition_folder(loss: &Loss) -> Option<String> {
+    match loss.slot {
+        Slot::Partition { partition, .. } => Some(format!("{}-{partition}", loss.topic)),
         Slot::Queue { .. } => None,
     }
 }
 
 /// Returns the text arguments `path` and `offset`, which say where in the log a lost message is or was stored.
-fn row_location_facts(outcome: &Outcome, row: &Loss) -> Option<Facts> {
-    let Some(at) = row
+fn loss_location_facts(outcome: &Outcome, loss: &Loss) -> Option<Facts> {
+    let Some(at) = loss
         .physical_offset
-        .filter(|_| partition_folder(row).is_none())
+        .filter(|_| partition_folder(loss).is_none())
     else {
-        return Some(location_facts(outcome, row.place.as_ref()?));
+        return Some(location_facts(outcome, loss.place.as_ref()?));
     };
-    let path: &StorePath = match (&row.place, row.evidence) {
+    let path: &StorePath = match (&loss.place, loss.evidence) {
         (Some(place), LossEvidence::Record) => &place.file,
         _ => &log_file_at(outcome, at)?.path,
     };
@@ -455,7 +464,7 @@ fn row_location_facts(outcome: &Outcome, row: &Loss) -> Option<Facts> {
 }
 
 /// Returns the path and start offset of the record that a step rejects. The step's own location covers only the invalid field.
-fn step_facts(outcome: &Outcome, step: &Step) -> Option<Facts> {
+fn rejected_record_facts(outcome: &Outcome, step: &Step) -> Option<Facts> {
     let mut facts = location_facts(outcome, step.place.as_ref()?);
     let name = if outcome.broker.has_records() {
         "at"

@@ -19,7 +19,7 @@ use crate::view_model::results::verdict::{
 const OTHER_PLAN_NOTES: [&str; 2] = ["plan-if-slave", "plan-if-follower"];
 /// The IDs of findings that a repair really fixes, so no restore is advised for them.
 /// If a plan leaves one unfixed, that finding becomes the plan's prerequisite.
-const REPAIRABLE: [&str; 4] = [
+const REPAIRABLE_FINDINGS: [&str; 4] = [
     "k-metadata-cut",
     "k-not-here",
     "k-not-here-deleted",
@@ -143,7 +143,7 @@ fn step_before_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sente
     }
     let findings = context.outcome.findings.iter();
     findings
-        .filter(|finding| !REPAIRABLE.contains(&finding.id.as_str()))
+        .filter(|finding| !REPAIRABLE_FINDINGS.contains(&finding.id.as_str()))
         .find_map(|finding| context.finding_text("restore", finding))
 }
 
@@ -165,7 +165,7 @@ fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
         return Some(context.sentence("release.rules-of", &facts));
     }
     let candidates = context.outcome.candidates.iter();
-    let differing = candidates.filter(|candidate| changes_result(candidate));
+    let differing = candidates.filter(|candidate| changes_advice_or_losses(candidate));
     let of_plan = context.advised_plan().into_iter();
     let of_plan = of_plan.flat_map(|plan| &plan.elsewhere);
     let mut versions = differing
@@ -176,7 +176,7 @@ fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
     Some(context.sentence("condition.version", &facts))
 }
 
-fn changes_result(candidate: &AlternativeReleases) -> bool {
+fn changes_advice_or_losses(candidate: &AlternativeReleases) -> bool {
     candidate.differs.iter().any(|differs| match differs {
         VerdictPart::End { left, right, .. } => left != right,
         VerdictPart::Ledger { part, .. } => part == "cutReadable",

@@ -24,26 +24,26 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             (Tone::Warn, context.count_sentence(key, context.user_lost()))
         }
         AdviceReason::Follow(plan) if context.action == AdvisedAction::Start => {
-            start_headline(context, plan)
+            can_start_headline(context, plan)
         }
         AdviceReason::DoesNotStart | AdviceReason::Follow(_) => {
-            (Tone::Lost, wait_headline(context))
+            (Tone::Lost, do_not_start_headline(context))
         }
     }
 }
 
 /// Counts what blocks consumers: the locations at which their decoder fails, and the stuck transactions.
-fn stuck_count(expect: &ExpectedResult) -> u64 {
+fn count_consumer_blockers(expect: &ExpectedResult) -> u64 {
     let transactions = expect.effects.unwrap_or_default().transactions_stuck;
     expect.decoder_failures().saturating_add(transactions)
 }
 
-fn start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sentence) {
+fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sentence) {
     let (losses, expect) = (context.losses, &plan.expect);
     let effects = expect.effects.unwrap_or_default();
     let consequences = [
         ("summary.start.loses", context.user_lost()),
-        ("summary.start.stuck", stuck_count(expect)),
+        ("summary.start.stuck", count_consumer_blockers(expect)),
         ("summary.start.aborted", effects.aborted_delivered),
         ("summary.start.refetches", losses.user_refetched()),
         (
@@ -66,7 +66,7 @@ fn start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sentence)
 }
 
 /// Returns the headline that advises against starting the broker. It names the worst consequence of starting the store unchanged.
-fn wait_headline(context: &SummaryContext<'_>) -> Sentence {
+fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
     match context.outcome.end.kind {
         EndKind::Refused => return context.text("summary.wait.fails"),
         EndKind::Hangs => return context.text("summary.wait.hangs"),
@@ -97,7 +97,7 @@ fn wait_headline(context: &SummaryContext<'_>) -> Sentence {
     let consequences = [
         (lost, if is_reason { context.user_lost() } else { 0 }),
         ("summary.wait.metadata", effects.metadata_lost),
-        ("summary.wait.stuck", stuck_count(&expect)),
+        ("summary.wait.stuck", count_consumer_blockers(&expect)),
         ("summary.wait.aborted", effects.aborted_delivered),
         ("summary.wait.retention", deleted),
         ("summary.wait.next-crash", expect.lost_by_crash),
