@@ -448,8 +448,13 @@ fn short_log_finding(partitions: &[PartitionFate]) -> Option<Finding> {
 /// Reports partitions that are in the recovery point checkpoint but have no folder. The broker does not detect this.
 fn absent_partitions_finding(broker: &StartupContext<'_>) -> Option<Finding> {
     let folders = broker.store.list(&StorePath::new("")).unwrap_or_default();
-    // A folder that is being deleted or moved has the partition's name as a prefix.
-    let is_here = |name: &&String| folders.iter().any(|folder| folder.name.starts_with(*name));
+    // A folder that is being deleted or moved is named after its partition, followed by a dot and a suffix.
+    let is_here = |name: &&String| {
+        let mut suffixes = folders
+            .iter()
+            .filter_map(|folder| folder.name.strip_prefix(*name));
+        suffixes.any(|suffix| suffix.is_empty() || suffix.starts_with('.'))
+    };
     let named = broker.observations.recovery_points.offsets.iter().flatten();
     let mut absent = named.map(|(name, _)| name).filter(|name| !is_here(name));
     let path = StorePath::new(absent.next()?);
