@@ -1,7 +1,7 @@
 //! The views of a RocketMQ store agree with the dump and the real broker's state: messages, filter matches, queue and index entries, and
 //! key look-ups.
 
-use crate::support::{case, cases, parallel_map, recover, recovery_options, store_of};
+use crate::support::{case, case_of, cases, parallel_map, recover, recovery_options, store_of};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use storescope::broker::{BrowseContext, RecoveryOptions};
@@ -240,11 +240,13 @@ fn settings(asked: &RecoveryOptions, outcome: &storescope::recovery::Outcome) ->
 /// Covers a cleanly shut down store, and a crashed one after recovery.
 #[test]
 fn every_queue_and_index_entry_of_an_intact_store_matches_its_message() {
-    for (name, image) in [
-        ("clean-shutdown", Snapshot::Before),
-        ("crash-intact", Snapshot::AfterReput),
+    for (release, name, image) in [
+        ("4.9.3", "clean-shutdown", Snapshot::Before),
+        ("4.9.3", "crash-intact", Snapshot::AfterReput),
+        // This version also indexes tags.
+        ("5.5.0", "clean-shutdown", Snapshot::Before),
     ] {
-        let case = case(name);
+        let case = case_of(release, name);
         let before = store_of(case.store());
         let recovered = recover(&before, &recovery_options(&case));
         let asked = settings(&recovery_options(&case), &recovered.outcome);

@@ -331,10 +331,12 @@ pub(crate) fn index_row(
         }
     };
     let topic = message.topic();
-    let has_hash = message
-        .keys()
-        .iter()
-        .any(|key| index_file::key_hash(java::hash(&format!("{topic}#{key}"))) == entry.key_hash);
+    // Since 5.4 the broker also indexes the tag.
+    let tag = message.property(b"TAGS").map(|tag| format!("T#{tag}"));
+    let has_hash =
+        message.keys().iter().chain(&tag).any(|key| {
+            index_file::key_hash(java::hash(&format!("{topic}#{key}"))) == entry.key_hash
+        });
     let wrong = (!has_hash).then(|| {
         Explanation::new(
             "key-hash",
