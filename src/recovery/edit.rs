@@ -93,10 +93,13 @@ impl Edit {
 pub struct HexBytes(pub Vec<u8>);
 
 impl HexBytes {
-    /// Parses hex digits. Returns `None` if the text contains anything else.
+    /// Parses pairs of hex digits. Returns `None` if the text contains anything else.
     pub fn read(digits: &str) -> Option<Self> {
         let pairs = digits.as_bytes().chunks(2);
-        let byte = |pair| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok();
+        let byte = |pair: &[u8]| {
+            let is_valid = pair.len() == 2 && pair.iter().all(u8::is_ascii_hexdigit);
+            u8::from_str_radix(str::from_utf8(pair).ok().filter(|_| is_valid)?, 16).ok()
+        };
         pairs.map(byte).collect::<Option<_>>().map(Self)
     }
 }
@@ -110,7 +113,7 @@ impl Serialize for HexBytes {
 impl<'de> Deserialize<'de> for HexBytes {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let digits = String::deserialize(deserializer)?;
-        Self::read(&digits).ok_or_else(|| D::Error::custom("not hex digits"))
+        Self::read(&digits).ok_or_else(|| D::Error::custom("not pairs of hex digits"))
     }
 }
 
@@ -155,3 +158,16 @@ pub fn apply(store: &Store, edits: &[Edit]) -> Result<Store, ReadError> {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::HexBytes as Hex;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_complete_pairs_of_hex_digits_are_bytes() {
+        assert_eq!(HexBytes::read("0aFf"), Some(HexBytes(vec![0x0a, 0xff])));
+        for text in ["abc", "+f", "0x", "é"] {
+            assert_eq!(HexBytes::read(text), None, "{text}");
+        }
+    }
+}
