@@ -113,18 +113,15 @@ impl WhatIf {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Comparison, SimulationError> {
         let mut other = self.recover(store, progress)?;
+        let request = with_settings(&self.asked, &self.edits);
         // Count the losses of this scenario too, so that they can be compared with the baseline's. For a small log, a read error becomes a
         // finding.
         match other.outcome.ledger.total.bytes {
             ..=LARGE_LOG_BYTES => drop(brokers::count_losses(
-                store,
-                &mut other,
-                &self.asked,
-                &mut drop,
+                store, &mut other, &request, &mut drop,
             )),
             _ => {
-                other.outcome.losses =
-                    assessment::count_losses(store, &other, &self.asked, progress)?
+                other.outcome.losses = assessment::count_losses(store, &other, &request, progress)?
             }
         }
         text::fill_sentences(&mut other.outcome);
