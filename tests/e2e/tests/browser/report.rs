@@ -184,3 +184,31 @@ fn an_archive_gives_the_same_outcome_as_its_store() -> Result<()> {
     })?;
     Ok(())
 }
+
+/// A browser may refuse to copy if the text is ready only some time after the click.
+#[test]
+fn a_refused_copy_of_the_report_is_not_copied_by_the_link_button() -> Result<()> {
+    let browser = Browser::at_sample("torn-tail", "")?;
+    browser.js(
+        "navigator.clipboard.writeText = text => {
+             const isFirst = window.copied === undefined;
+             window.copied = text;
+             return isFirst ? Promise.reject() : Promise.resolve();
+         };",
+        &json!([]),
+    )?;
+    browser.click("#export")?;
+    for (button, status) in [
+        ("#report-copy", "report.press-again"),
+        ("#capsule-link", "report.copied"),
+    ] {
+        browser.click(button)?;
+        browser.wait_for(status, |browser| {
+            Ok(browser.text("#report-said")? == english(status))
+        })?;
+    }
+    let copied = browser.js("return window.copied", &json!([]))?;
+    let copied = copied.as_str().unwrap_or_default();
+    assert!(copied.starts_with("http://"), "{copied}");
+    Ok(())
+}

@@ -49,8 +49,15 @@ enum ExportStatus {
     TooLong(usize),
     /// Copying failed, because the browser allows it only shortly after a click. The value is the finished text,
     /// which a second click copies.
-    PressAgain(String),
+    PressAgain(CopyButton, String),
     Failed(String),
+}
+
+/// The buttons that copy to the clipboard.
+#[derive(Clone, Copy, PartialEq)]
+enum CopyButton {
+    Link,
+    Report,
 }
 
 /// The Export dialog. It stays mounted while closed, so that it keeps the author's notes.
@@ -77,8 +84,8 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
     let link = {
         let (status, ask) = (status.clone(), view.ask.clone());
         move |_: MouseEvent| {
-            if let ExportStatus::PressAgain(link) = &*status {
-                return copy_export(link.clone(), status.clone());
+            if let ExportStatus::PressAgain(CopyButton::Link, link) = &*status {
+                return copy_export(CopyButton::Link, link.clone(), status.clone());
             }
             status.set(ExportStatus::Waiting);
             let status = status.clone();
@@ -86,7 +93,9 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                 Ok(capsule) if capsule.len() > MAX_INLINE_CAPSULE => {
                     status.set(ExportStatus::TooLong(capsule.len()));
                 }
-                Ok(capsule) => copy_export(capsule_link(&capsule), status.clone()),
+                Ok(capsule) => {
+                    copy_export(CopyButton::Link, capsule_link(&capsule), status.clone())
+                }
                 Err(why) => status.set(ExportStatus::Failed(why)),
             });
         }
@@ -94,10 +103,10 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
     let choose = |format: Format| {
         let (status, ask, notes) = (status.clone(), view.ask.clone(), notes.clone());
         Callback::from(move |_: MouseEvent| {
-            if let ExportStatus::PressAgain(text) = &*status
+            if let ExportStatus::PressAgain(CopyButton::Report, text) = &*status
                 && format == Format::Markdown
             {
-                return copy_export(text.clone(), status.clone());
+                return copy_export(CopyButton::Report, text.clone(), status.clone());
             }
             status.set(ExportStatus::Waiting);
             let status = status.clone();
@@ -243,7 +252,7 @@ fn status_text(status: &ExportStatus, language: Language) -> String {
             // Four base64 characters encode three bytes.
             language.plain("capsule.too-long", &facts! { bytes = letters / 4 * 3 })
         }
-        ExportStatus::PressAgain(_) => text("report.press-again"),
+        ExportStatus::PressAgain(..) => text("report.press-again"),
         ExportStatus::Failed(why) => language.plain("report.failed", &facts! { why = why }),
     }
 }
@@ -272,7 +281,7 @@ fn absolute_link(route: &Route) -> String {
 
 fn deliver_report(report: String, format: Format, status: &UseStateHandle<ExportStatus>) {
     if format == Format::Markdown {
-        return copy_export(report, status.clone());
+        return copy_export(CopyButton::Report, report, status.clone());
     }
     status.set(match download::download_text(&report, REPORT_FILE) {
         Ok(()) => ExportStatus::Saved,
@@ -280,12 +289,12 @@ fn deliver_report(report: String, format: Format, status: &UseStateHandle<Export
     });
 }
 
-fn copy_export(text: String, status: UseStateHandle<ExportStatus>) {
+fn copy_export(button: CopyButton, text: String, status: UseStateHandle<ExportStatus>) {
     wasm_bindgen_futures::spawn_local(async move {
         status.set(if clipboard::copy_to_clipboard(&text).await {
             ExportStatus::Copied
         } else {
-            ExportStatus::PressAgain(text)
+            ExportStatus::PressAgain(button, text)
         });
     });
 }
