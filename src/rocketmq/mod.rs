@@ -102,7 +102,7 @@ impl broker::Broker for RocketMq {
         let (mut store, mut findings) =
             open::log_roots::merge_log_folders(input, folder, setting.map(String::as_str));
         open::client_offsets::import_client_offsets(input, &mut store);
-        findings.extend(open::parts::possibly_linked(&store));
+        findings.extend(open::parts::missing_symlink_finding(&store));
         (store, findings)
     }
 

@@ -28,7 +28,7 @@ pub fn missing_parts(store: &Store) -> Vec<StorePath> {
 
 /// Reports a missing commit log or queue directory in a store that is otherwise complete. Both are often symbolic links to other disks,
 /// and browsers and some copy tools leave links out.
-pub(crate) fn possibly_linked(store: &Store) -> Option<Finding> {
+pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
     let (log, queues) = (layout::log_dir(store), layout::consume_queue_dir());
     let has_files = |dir: &StorePath| store.files().any(|(path, _)| path.below(dir).is_some());
     let is_absent =

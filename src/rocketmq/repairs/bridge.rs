@@ -246,7 +246,7 @@ fn find_damaged_ranges(
 
 fn is_unroutable(record: &Record<'_>) -> bool {
     let is_in = |topic| record.is_in_topic(topic);
-    record.has_lost_identity()
+    record.has_zeroed_key_properties()
         && [topics::SCHEDULE, topics::TIMER, topics::OP]
             .into_iter()
             .any(is_in)

@@ -84,5 +84,5 @@ fn is_intact(record: &Record<'_>) -> bool {
     record.has_valid_lengths
         && record.has_intact_body
         && record.topic.is_some()
-        && !record.has_lost_identity()
+        && !record.has_zeroed_key_properties()
 }

@@ -336,7 +336,8 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
                 let file_end =
                     first_entry_at_or_after(file.from.saturating_add(i64::from(file.wrote)));
                 if next.checked_mul(i64::from(UNIT)) == Some(file.from)
-                    && let Some(front) = queue.summary_below(log.end, file.file, &self.broker.disk)
+                    && let Some(front) =
+                        queue.summary_if_all_before(log.end, file.file, &self.broker.disk)
                     && next.saturating_add(front.units.into()) <= end.min(file_end)
                 {
                     digest.merge(front.places);

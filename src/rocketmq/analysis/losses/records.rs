@@ -81,7 +81,7 @@ impl Record<'_> {
     /// Returns true if zeros have replaced the properties by which an application finds the message or the broker routes it.
     ///
     /// The body checksum does not cover the properties, so recovery accepts such a record.
-    pub(crate) fn has_lost_identity(&self) -> bool {
+    pub(crate) fn has_zeroed_key_properties(&self) -> bool {
         if !self.properties.ends_with(&[0]) {
             return false;
         }

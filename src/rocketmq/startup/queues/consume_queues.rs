@@ -67,7 +67,12 @@ pub(crate) struct ConsumeQueue {
 
 impl ConsumeQueue {
     /// Returns a file's entry summary if the file is unmodified and all its entries point before log offset `offset`.
-    pub fn summary_below(&self, offset: i64, file: FileNo, disk: &Overlay) -> Option<&UnitSummary> {
+    pub fn summary_if_all_before(
+        &self,
+        offset: i64,
+        file: FileNo,
+        disk: &Overlay,
+    ) -> Option<&UnitSummary> {
         let (_, summary) = self.summaries.iter().find(|(of, _)| *of == file)?;
         (summary.furthest < offset && !disk.is_written(file)).then_some(summary)
     }
@@ -76,7 +81,7 @@ impl ConsumeQueue {
     /// the count may be too low.
     pub fn count_known_at_or_after(&self, offset: i64, disk: &Overlay) -> i64 {
         let of_file = |file: &MappedFile| {
-            let summary = self.summary_below(i64::MAX, file.file, disk)?;
+            let summary = self.summary_if_all_before(i64::MAX, file.file, disk)?;
             (summary.nearest >= offset).then_some(i64::from(summary.units.min(file.wrote / UNIT)))
         };
         self.files.files.iter().map_while(of_file).sum()

@@ -181,7 +181,7 @@ impl StartupContext<'_> {
         let mut units = UnitReader::new(self.disk.reader(file.file));
         let mut scanned = LastFileScan::default();
         // The cached summary shows that all entries it covers point before `phy_offset` and are kept, so skip to the last of them.
-        if let Some(front) = queue.summary_below(phy_offset, file.file, &self.disk) {
+        if let Some(front) = queue.summary_if_all_before(phy_offset, file.file, &self.disk) {
             scanned.wrote = front.units.saturating_sub(1).saturating_mul(UNIT);
             units.at = pos_of(scanned.wrote.into());
         }
