@@ -102,12 +102,15 @@ impl Drop for Page {
     }
 }
 
-/// Returns the path of the storescope program: `$STORESCOPE` if it is set, and otherwise a fresh build.
+/// Returns the path of the storescope program: `$STORESCOPE` if it is set, and otherwise a build that the first call makes.
 pub fn command_line() -> Result<PathBuf> {
-    match env::var_os("STORESCOPE") {
-        Some(program) => Ok(program.into()),
-        None => build(&["--package", "storescope", "--bin", "storescope"]),
+    static BUILT: OnceLock<std::result::Result<PathBuf, String>> = OnceLock::new();
+    if let Some(program) = env::var_os("STORESCOPE") {
+        return Ok(program.into());
     }
+    let selection = ["--package", "storescope", "--bin", "storescope"];
+    let built = BUILT.get_or_init(|| build(&selection).map_err(|error| error.to_string()));
+    Ok(built.clone()?)
 }
 
 fn root() -> Result<&'static Path> {
