@@ -14,7 +14,7 @@ mod user;
 
 pub use config::BrokerConf;
 pub use errors::{BadRequest, BadSetting};
-pub use file_use::FileUse;
+pub use file_use::{FileUse, FileUses};
 pub use options::RecoveryOptions;
 pub use recovered::{BrowseContext, LogRecordSpan, RecordKind, RecoveryResult};
 pub use user::BrokerUser;
@@ -93,9 +93,9 @@ pub trait Broker: Sync {
         true
     }
 
-    /// Returns how the broker uses a file of the store, or a folder that contains one.
-    fn file_use(&self, _store: &Store, _path: &StorePath) -> FileUse {
-        FileUse::Unused
+    /// Returns how the broker uses each file of the store, and each folder that contains one.
+    fn file_uses<'s>(&self, _store: &'s Store, _request: &RecoveryOptions) -> FileUses<'s> {
+        Box::new(|_| FileUse::Unused)
     }
 
     /// Arranges loose files into the layout of a store. It is called if no input folder is recognised as a store.

@@ -285,7 +285,7 @@ impl Brokers {
         if let Some((store, finding)) = broker.join(input, main, folders) {
             let others = folders.iter().filter(|folder| *folder != main);
             let owners = others.filter_map(|folder| {
-                owners::check_ownership(broker, input, folder, &store, request.user)
+                owners::check_ownership(broker, input, folder, &store, request)
             });
             opened.findings.extend(
                 owners
@@ -311,7 +311,7 @@ impl Brokers {
         let broker = self.detect(input, folder);
         let (mut store, open_findings) = broker.open(input, folder, request);
         findings.extend(open_findings);
-        let owners = owners::check_ownership(broker, input, folder, &store, request.user);
+        let owners = owners::check_ownership(broker, input, folder, &store, request);
         findings.extend(owners);
         findings.extend(archives::report_unlisted(&mut store, |path| {
             broker.is_read(path)

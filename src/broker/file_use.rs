@@ -1,5 +1,10 @@
 //! The permissions that a broker needs on each file or folder of its store.
 
+use crate::store::StorePath;
+
+/// Says how a broker uses each path of one store.
+pub type FileUses<'s> = Box<dyn Fn(&StorePath) -> FileUse + 's>;
+
 /// How a broker uses a file or folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FileUse {
@@ -11,6 +16,10 @@ pub enum FileUse {
     Written,
     /// Startup fails unless the broker may list this folder. New files are created in it later.
     Extended,
+    /// The broker takes this folder to be empty if it may not list it. New files are created in it later.
+    Scanned,
     /// The broker starts even without access to the path, but then cannot load or save its state.
     Saved,
+    /// Startup succeeds without access to the file. The broker then skips it, or fails when it first needs it.
+    Optional,
 }

@@ -3,7 +3,7 @@
 //! No file says which user runs the broker. Unless the options name one, it is taken to be the user, other than root, who owns most of
 //! the files that the broker writes.
 
-use crate::broker::{Broker, BrokerUser, FileUse};
+use crate::broker::{Broker, BrokerUser, FileUse, RecoveryOptions};
 use crate::facts;
 use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::{Fact, Finding, Location, Severity};
@@ -21,9 +21,9 @@ pub(super) fn check_ownership(
     input: &Store,
     folder: &StorePath,
     store: &Store,
-    named: Option<BrokerUser>,
+    request: &RecoveryOptions,
 ) -> Option<Finding> {
-    let accesses = &input.accesses;
+    let (accesses, named) = (&input.accesses, request.user);
     let note = |id| Finding::new(id, Severity::Info, None, facts! {});
     let read_only = || note("store-read-only");
     let Some(top) = accesses.get(folder) else {
@@ -37,7 +37,7 @@ pub(super) fn check_ownership(
         }
         _ => {}
     }
-    let use_of = |path: &StorePath| broker.file_use(store, path);
+    let use_of = broker.file_uses(store, request);
     let inner = input.files().filter_map(|(path, _)| path.below(folder));
     let files: Vec<StorePath> = inner
         .map(StorePath::new)
@@ -53,34 +53,19 @@ pub(super) fn check_ownership(
         Some(user) => (user.uid, likeliest_group(user, owners)),
         None => likeliest_user(owners)?,
     };
-    // If root owns every file, the owners of the folders say nothing.
-    let may = |path: &StorePath, allows: fn(Ownership, u32, u32) -> bool| match access(path) {
-        own if uid == ROOT => allows(own, own.uid, own.gid),
-        own => allows(own, uid, gid),
+    let permissions = Permissions {
+        store,
+        use_of: &use_of,
+        access: &access,
+        uid,
+        gid,
     };
-    let may_read = |path: &StorePath| may(path, Ownership::allows_reading);
-    let may_write = |path: &StorePath| may(path, Ownership::allows);
-    if named.is_none() && !written.clone().any(may_write) {
+    if named.is_none() && !written.clone().any(|path| permissions.may_write(path)) {
         return Some(read_only());
     }
-    let stops_startup = |path: &&StorePath| match use_of(path) {
-        FileUse::Unused => false,
-        FileUse::Read | FileUse::Extended => !may_read(path),
-        FileUse::Written => !may_write(path),
-        // An unreadable file is replaced by its backup, and a file in a closed folder counts as missing.
-        FileUse::Saved => {
-            let backup = StorePath::new(&format!("{}.bak", path.as_str()));
-            let has_bad_backup = store.get(&backup).is_some() && !may_read(&backup);
-            has_bad_backup && !may_read(path) && may_read(&path.parent())
-        }
-    };
-    let fails_later = |path: &&StorePath| {
-        matches!(use_of(path), FileUse::Extended | FileUse::Saved) && !may_write(path)
-    };
-    let parent = |path: &StorePath| (!path.as_str().is_empty()).then(|| path.parent());
     let paths: BTreeSet<StorePath> = files
         .iter()
-        .flat_map(|file| successors(Some(file.clone()), parent))
+        .flat_map(|file| with_folders_above(file))
         .collect();
     let report = |id, denied: Vec<&StorePath>| {
         let first = *denied.first()?;
@@ -94,9 +79,80 @@ pub(super) fn check_ownership(
         let place = Some(Location::whole(first, 0));
         Some(Finding::new(id, Severity::Warning, place, facts))
     };
+    let stops_startup = |path: &&StorePath| permissions.stops_startup(path);
+    let fails_later = |path: &&StorePath| permissions.fails_later(path);
     report(MIXED_OWNERS, paths.iter().filter(stops_startup).collect())
         .or_else(|| report(UNSAVED_STATE, paths.iter().filter(fails_later).collect()))
         .or_else(|| (accesses.is_read_only_here && named.is_none()).then(read_only))
+}
+
+/// What the broker's user may do with the paths of a store.
+struct Permissions<'s> {
+    store: &'s Store,
+    use_of: &'s dyn Fn(&StorePath) -> FileUse,
+    access: &'s dyn Fn(&StorePath) -> Ownership,
+    uid: u32,
+    gid: u32,
+}
+
+impl Permissions<'_> {
+    fn may(&self, path: &StorePath, allows: fn(Ownership, u32, u32) -> bool) -> bool {
+        match (self.access)(path) {
+            // If root owns every file, the owners of the folders say nothing.
+            own if self.uid == ROOT => allows(own, own.uid, own.gid),
+            own => allows(own, self.uid, self.gid),
+        }
+    }
+
+    fn may_read(&self, path: &StorePath) -> bool {
+        self.may(path, Ownership::allows_reading)
+    }
+
+    fn may_write(&self, path: &StorePath) -> bool {
+        self.may(path, Ownership::allows)
+    }
+
+    /// Returns true if the broker does not see `path`, because it cannot list a folder above it and takes that folder to be empty.
+    fn is_hidden(&self, path: &StorePath) -> bool {
+        let hides = |(depth, folder): (usize, StorePath)| {
+            let is_open = match depth {
+                0 => self.may(&folder, Ownership::allows_listing),
+                _ => self.may_read(&folder),
+            };
+            (self.use_of)(&folder) == FileUse::Scanned && !is_open
+        };
+        with_folders_above(path).skip(1).enumerate().any(hides)
+    }
+
+    /// Returns true if startup fails for lack of a permission on `path`.
+    fn stops_startup(&self, path: &StorePath) -> bool {
+        match (self.use_of)(path) {
+            FileUse::Unused | FileUse::Scanned | FileUse::Optional => false,
+            FileUse::Read | FileUse::Extended => !self.may_read(path),
+            FileUse::Written => {
+                !(self.may_write(path) && self.may_read(&path.parent()) || self.is_hidden(path))
+            }
+            // An unreadable file is replaced by its backup, and a file in a closed folder counts as missing.
+            FileUse::Saved => {
+                let backup = StorePath::new(&format!("{}.bak", path.as_str()));
+                let has_bad_backup = self.store.get(&backup).is_some() && !self.may_read(&backup);
+                has_bad_backup && !self.may_read(path) && self.may_read(&path.parent())
+            }
+        }
+    }
+
+    /// Returns true if a broker that has started lacks a permission on `path`.
+    fn fails_later(&self, path: &StorePath) -> bool {
+        use FileUse::{Extended, Optional, Saved, Scanned};
+        matches!((self.use_of)(path), Extended | Scanned | Saved | Optional)
+            && !self.may_write(path)
+    }
+}
+
+/// Yields a path and then each folder above it, up to the store's own.
+fn with_folders_above(path: &StorePath) -> impl Iterator<Item = StorePath> + use<> {
+    let parent = |path: &StorePath| (!path.as_str().is_empty()).then(|| path.parent());
+    successors(Some(path.clone()), parent)
 }
 
 fn likeliest_group(user: BrokerUser, files: impl Iterator<Item = Ownership>) -> u32 {
@@ -128,6 +184,7 @@ mod tests {
             uid,
             gid: uid,
             mode: 0o644,
+            list_only: 0,
         });
         assert_eq!(
             likeliest_user([root, root, broker].into_iter()),

@@ -10,7 +10,7 @@ use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
 use crate::recovery::edit::Edit;
-use crate::recovery::finding::MIXED_OWNERS;
+use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::effects::{Effects, Replication};
 use crate::recovery::result::losses::Loss;
@@ -29,6 +29,7 @@ const RETENTION: &str = "k-retention";
 const PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("k-not-migrated", AdvisedAction::Configure),
     (MIXED_OWNERS, AdvisedAction::Configure),
+    (UNSAVED_STATE, AdvisedAction::Configure),
     (METADATA_TRUNCATED, AdvisedAction::Restore),
     ("k-not-here", AdvisedAction::Restore),
     ("k-not-here-deleted", AdvisedAction::Restore),

@@ -41,7 +41,7 @@ pub mod writing;
 use crate::broker::advisor::Advisor;
 use crate::broker::salvage::Salvager;
 use crate::broker::{
-    self, BadRequest, BrokerConf, BrowseContext, FileUse, LogRecordSpan, RecoveryOptions,
+    self, BadRequest, BrokerConf, BrowseContext, FileUses, LogRecordSpan, RecoveryOptions,
     RecoveryResult,
 };
 use crate::contents::consumer_offsets::ConsumerOffsets;
@@ -122,8 +122,10 @@ impl broker::Broker for Kafka {
         format::layout::is_read(path)
     }
 
-    fn file_use(&self, store: &Store, path: &StorePath) -> FileUse {
-        open::file_use::required_access(store, path)
+    fn file_uses<'s>(&self, store: &'s Store, request: &RecoveryOptions) -> FileUses<'s> {
+        let chosen = Release::choose(request.release.as_deref(), store, detect_release);
+        let release = chosen.map_or_else(|_| Release::assumed(), |(release, _)| release);
+        open::file_use::file_uses(store, &release.known.policy())
     }
 
     fn gather(&self, input: &Store) -> Option<(Store, Vec<Finding>)> {

@@ -46,7 +46,7 @@ pub mod writing;
 use crate::broker::advisor::Advisor;
 use crate::broker::salvage::Salvager;
 use crate::broker::{
-    self, BadRequest, BrokerConf, BrowseContext, FileUse, LogRecordSpan, RecoveryOptions,
+    self, BadRequest, BrokerConf, BrowseContext, FileUses, LogRecordSpan, RecoveryOptions,
     RecoveryResult,
 };
 use crate::contents::consumer_offsets::ConsumerOffsets;
@@ -114,8 +114,10 @@ impl broker::Broker for RocketMq {
         format::layout::is_read(path)
     }
 
-    fn file_use(&self, store: &Store, path: &StorePath) -> FileUse {
-        open::file_use::of(store, path)
+    fn file_uses<'s>(&self, store: &'s Store, request: &RecoveryOptions) -> FileUses<'s> {
+        let chosen = Release::choose(request.release.as_deref(), store, detect_version);
+        let needs_index = chosen.is_ok_and(|(release, _)| release.is_since("5.1.0"));
+        Box::new(move |path| open::file_use::required_access(store, path, needs_index))
     }
 
     fn gather(&self, input: &Store) -> Option<(Store, Vec<Finding>)> {

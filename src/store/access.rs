@@ -11,6 +11,8 @@ pub(crate) struct Ownership {
     /// The read and write bits only, so that a file and its folder usually have the same value. For a folder, the bits of the owner, the
     /// group or others are kept only if their execute bit is set too.
     pub mode: u32,
+    /// The read bits of a folder that cannot be entered, as after `chmod -R 644`. Its names can be listed, but no file in it can be opened.
+    pub list_only: u32,
 }
 
 impl Ownership {
@@ -22,6 +24,12 @@ impl Ownership {
     /// Returns true if a user who is not root may read the file.
     pub fn allows_reading(self, uid: u32, gid: u32) -> bool {
         self.grants(uid, gid, 0o444)
+    }
+
+    /// Returns true if a user who is not root may list the folder, even without the permission to enter it.
+    pub fn allows_listing(self, uid: u32, gid: u32) -> bool {
+        let mode = self.mode | self.list_only;
+        Self { mode, ..self }.allows_reading(uid, gid)
     }
 
     fn grants(self, uid: u32, gid: u32, bits: u32) -> bool {
@@ -59,6 +67,7 @@ impl OwnershipMap {
             uid,
             gid,
             mode: mode & (may_enter << 2 | may_enter << 1),
+            list_only: mode & 0o444 & !(may_enter << 2),
         };
         if self.get(path) != Some(access) {
             self.differing.insert(path.clone(), access);

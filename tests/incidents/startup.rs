@@ -213,6 +213,23 @@ fn kafka_needs_to_read_but_not_to_write_its_state_files() {
     set_mode(&store, "data/orders-0", 0o755);
 }
 
+/// 3.9.2 started with a read-only index of a segment before the recovery point.
+#[test]
+fn kafka_opens_the_index_of_an_old_segment_only_after_startup() {
+    let store = incident("kafka-killed");
+    let checkpoint = "0\n1\nevents 0 9000000\n";
+    fs::write(
+        store.store.join("recovery-point-offset-checkpoint"),
+        checkpoint,
+    )
+    .unwrap();
+    set_mode(&store, "events-0/00000000000000000000.index", 0o444);
+    let has = |id| finding(&json(&store, "recover"), id).is_some();
+    assert!(has("owners-mixed"));
+    File::create(store.store.join("events-0/00000000000009000000.log")).unwrap();
+    assert!(has("owners-unsaved") && !has("owners-mixed"));
+}
+
 /// 4.9.7 started with a read-only `config/`. 5.3.3 exited because it could not write its process id into `abort`.
 #[test]
 fn rocketmq_starts_without_saving_its_metadata_but_not_without_writing_abort() {
@@ -227,6 +244,38 @@ fn rocketmq_starts_without_saving_its_metadata_but_not_without_writing_abort() {
     fs::write(store.store.join("abort"), "4242").unwrap();
     set_mode(&store, "abort", 0o444);
     assert!(has("owners-mixed"));
+}
+
+/// 4.9.7 started with a read-only index file, and with a `commitlog/` that it could not list. It exited if it could list but not enter it.
+#[test]
+fn rocketmq_starts_without_a_folder_that_it_cannot_list_and_before_5_1_without_its_index() {
+    let store = incident("rocketmq-4.9.7-killed");
+    let owner = fs::metadata(&store.store).unwrap().uid() + 3000;
+    for entry in walkdir::WalkDir::new(&store.store) {
+        fs::set_permissions(entry.unwrap().path(), Permissions::from_mode(0o777)).unwrap();
+    }
+    let warning = |release| {
+        let result = json(
+            &store,
+            &format!("recover --user {owner}:{owner} --broker {release}"),
+        );
+        let ids = ["owners-mixed", "owners-unsaved"].into_iter();
+        ids.filter(|id| finding(&result, id).is_some())
+            .collect::<String>()
+    };
+    for (mode, id) in [
+        (0o700, "owners-unsaved"),
+        (0o744, "owners-mixed"),
+        (0o777, ""),
+    ] {
+        set_mode(&store, "commitlog", mode);
+        assert_eq!(warning("rocketmq-4.9.7"), id, "{mode:o}");
+    }
+    let mut index_files = fs::read_dir(store.store.join("index")).unwrap();
+    let index = index_files.next().unwrap().unwrap().path();
+    fs::set_permissions(index, Permissions::from_mode(0o444)).unwrap();
+    assert_eq!(warning("rocketmq-4.9.7"), "owners-unsaved");
+    assert_eq!(warning("rocketmq-5.3.3"), "owners-mixed");
 }
 
 /// 4.9.7 loaded a file that a Windows editor had saved.

@@ -1,8 +1,12 @@
 //! Which permissions Kafka needs in a log directory. Any failed access takes the directory offline.
 
-use crate::broker::FileUse;
+use crate::broker::{FileUse, FileUses};
 use crate::kafka::format::layout;
+use crate::kafka::release::{IndexMapping, Policy};
+use crate::kafka::startup::batches::read_small_file;
+use crate::kafka::startup::log_dir::parse_offset_checkpoint;
 use crate::store::{Store, StorePath};
+use std::collections::BTreeMap;
 
 /// The endings of the files that are only read, or are replaced by a rename.
 const READ_ONLY_ENDINGS: [&str; 6] = [
@@ -14,8 +18,46 @@ const READ_ONLY_ENDINGS: [&str; 6] = [
     "partition.metadata",
 ];
 
-/// Returns whether the broker writes `path`, only reads it, or does not use it. See [`crate::broker::Broker::file_use`].
-pub(crate) fn required_access(store: &Store, path: &StorePath) -> FileUse {
+/// Returns how a broker uses each path of a log directory. See [`crate::broker::Broker::file_uses`].
+pub(crate) fn file_uses<'s>(store: &'s Store, policy: &Policy) -> FileUses<'s> {
+    let first_recovered = match policy.indexes {
+        IndexMapping::Lazy | IndexMapping::LazyOrOnClose => first_recovered_segments(store, policy),
+        IndexMapping::AtOnce | IndexMapping::AtOnceOrRebuilt => BTreeMap::new(),
+    };
+    Box::new(move |path| {
+        let name = path.name();
+        let is_mapped_later = (name.ends_with(layout::INDEX) || name.ends_with(layout::TIME_INDEX))
+            && first_recovered.get(&path.parent()).is_some_and(|first| {
+                layout::offset_from_name(name).is_ok_and(|base| base < *first)
+            });
+        match is_mapped_later {
+            true => FileUse::Optional,
+            false => required_access(store, path),
+        }
+    })
+}
+
+/// Returns the base offset of the segment that holds each partition's recovery point. Startup does not open the indexes of earlier
+/// segments, except in the internal topics, which the broker reads from their start.
+fn first_recovered_segments(store: &Store, policy: &Policy) -> BTreeMap<StorePath, i64> {
+    let checkpoint = store.get(&StorePath::new(layout::RECOVERY_POINTS));
+    let bytes = checkpoint.and_then(|file| read_small_file(&**file).ok());
+    let points = bytes.and_then(|bytes| parse_offset_checkpoint(&bytes, policy).ok());
+    let points = points.unwrap_or_default();
+    let segment_up_to_point = |path: &StorePath| {
+        let (folder, base) = (path.parent(), layout::offset_from_name(path.name()).ok()?);
+        let is_users_log = path.name().ends_with(layout::LOG) && !folder.as_str().starts_with("__");
+        (is_users_log && base <= *points.get(folder.as_str())?).then_some((folder, base))
+    };
+    // The files are in name order, so the last segment of each partition remains.
+    store
+        .files()
+        .filter_map(|(path, _)| segment_up_to_point(path))
+        .collect()
+}
+
+/// Returns whether the broker writes `path`, only reads it, or does not use it.
+fn required_access(store: &Store, path: &StorePath) -> FileUse {
     let has_ending = |ending: &&str| path.name().ends_with(*ending);
     let folder = path.parent();
     let in_partition = layout::parse_dir_name(folder.as_str(), &[]).is_some();

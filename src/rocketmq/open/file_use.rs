@@ -1,6 +1,6 @@
 //! Determines which access the broker needs to each file and folder of its store, so that permission problems can be reported.
 //!
-//! Source: `MappedFile#init`, `ConfigManager#load` and `#persist`, `DefaultMessageStore#createTempFile`.
+//! Source: `MappedFile#init`, `MappedFileQueue#load`, `IndexService#load`, `ConfigManager#load` and `#persist`, `DefaultMessageStore#createTempFile`.
 
 use crate::broker::FileUse;
 use crate::rocketmq::format::layout;
@@ -15,16 +15,20 @@ const OPENED_FOR_WRITING: [&str; 5] = [
     "abort.bak",
 ];
 
-/// Returns the access that the broker needs to a file or folder ([`crate::broker::Broker::file_use`]).
-pub(crate) fn of(store: &Store, path: &StorePath) -> FileUse {
+/// Returns the access that the broker needs to a file or folder ([`crate::broker::Broker::file_uses`]).
+///
+/// `needs_index` is true for a version whose startup fails if an index file cannot be loaded.
+pub(crate) fn required_access(store: &Store, path: &StorePath, needs_index: bool) -> FileUse {
     let name = path.name();
     let abort = store.get(&layout::abort_file());
     match path.as_str() {
         "" if abort.is_none() => FileUse::Written,
+        "" => FileUse::Extended,
         // Since 5.1 the broker writes its process id into `abort`.
         layout::ABORT if abort.is_some_and(|file| file.size() > 0) => FileUse::Written,
         _ if *path == layout::config_dir() => FileUse::Saved,
-        _ if store.is_dir(path) => FileUse::Extended,
+        _ if store.is_dir(path) => FileUse::Scanned,
+        _ if path.parent() == layout::index_dir() && !needs_index => FileUse::Optional,
         _ if name.bytes().all(|byte| byte.is_ascii_digit())
             || OPENED_FOR_WRITING.contains(&name) =>
         {
