@@ -246,9 +246,10 @@ fn rocketmq_starts_without_saving_its_metadata_but_not_without_writing_abort() {
     assert!(has("owners-mixed"));
 }
 
-/// 4.9.7 started with a read-only index file, and with a `commitlog/` that it could not list. It exited if it could list but not enter it.
+/// 4.9.7 started with a read-only index file, and with a `commitlog/` that it could not list. It exited if it could list `commitlog/` but
+/// not enter it, or could not write to `index/`. It hung without access to `consumequeue/`.
 #[test]
-fn rocketmq_starts_without_a_folder_that_it_cannot_list_and_before_5_1_without_its_index() {
+fn whether_rocketmq_starts_without_access_depends_on_the_path_and_the_version() {
     let store = incident("rocketmq-4.9.7-killed");
     let owner = fs::metadata(&store.store).unwrap().uid() + 3000;
     for entry in walkdir::WalkDir::new(&store.store) {
@@ -263,13 +264,15 @@ fn rocketmq_starts_without_a_folder_that_it_cannot_list_and_before_5_1_without_i
         ids.filter(|id| finding(&result, id).is_some())
             .collect::<String>()
     };
-    for (mode, id) in [
-        (0o700, "owners-unsaved"),
-        (0o744, "owners-mixed"),
-        (0o777, ""),
+    for (folder, mode, id) in [
+        ("commitlog", 0o700, "owners-unsaved"),
+        ("commitlog", 0o744, "owners-mixed"),
+        ("consumequeue", 0o700, "owners-mixed"),
+        ("index", 0o755, "owners-mixed"),
     ] {
-        set_mode(&store, "commitlog", mode);
-        assert_eq!(warning("rocketmq-4.9.7"), id, "{mode:o}");
+        set_mode(&store, folder, mode);
+        assert_eq!(warning("rocketmq-4.9.7"), id, "{folder} {mode:o}");
+        set_mode(&store, folder, 0o777);
     }
     let mut index_files = fs::read_dir(store.store.join("index")).unwrap();
     let index = index_files.next().unwrap().unwrap().path();

@@ -27,6 +27,10 @@ pub(crate) fn required_access(store: &Store, path: &StorePath, needs_index: bool
         // Since 5.1 the broker writes its process id into `abort`.
         layout::ABORT if abort.is_some_and(|file| file.size() > 0) => FileUse::Written,
         _ if *path == layout::config_dir() => FileUse::Saved,
+        // After a crash, recovery creates a new index file, and the broker exits if it cannot.
+        _ if *path == layout::index_dir() && abort.is_some() => FileUse::Written,
+        // Startup hangs while it tries to add entries to a queue that it cannot reach.
+        _ if store.is_dir(path) && is_queue_folder(path) => FileUse::Extended,
         _ if store.is_dir(path) => FileUse::Scanned,
         _ if path.parent() == layout::index_dir() && !needs_index => FileUse::Optional,
         _ if name.bytes().all(|byte| byte.is_ascii_digit())
@@ -37,4 +41,9 @@ pub(crate) fn required_access(store: &Store, path: &StorePath, needs_index: bool
         _ if path.parent() == layout::config_dir() && name.contains(".json") => FileUse::Saved,
         _ => FileUse::Unused,
     }
+}
+
+fn is_queue_folder(path: &StorePath) -> bool {
+    let queues = layout::consume_queue_dir();
+    *path == queues || path.below(&queues).is_some()
 }
