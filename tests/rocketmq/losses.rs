@@ -8,9 +8,13 @@ use crate::support::case::{Case, StoreFiles, gunzip};
 use crate::support::losses::lost_messages;
 use crate::support::{assert_none, case, cases, parallel_map, recovery_options, root, store_of};
 use serde_json::Value;
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use storescope::brokers;
 use storescope::decode::crc::rocketmq_crc32;
 use storescope::recovery::result::losses::Loss;
+use storescope::store::{ReadAt, ReadError, Store, StorePath};
 
 /// A message's topic, queue and offset.
 type Name = (String, i64, i64);
@@ -235,4 +239,54 @@ fn a_queue_file_with_a_damaged_name_costs_no_more_than_its_bytes() {
         let lost = lost_messages(&store_of(store), &recovery_options(&case));
         assert!(lost.len() < 1000, "{name}: {}", lost.len());
     }
+}
+
+/// A file that counts how often it is read.
+struct WatchedFile(Rc<dyn ReadAt>, Rc<Cell<u32>>);
+
+impl ReadAt for WatchedFile {
+    fn size(&self) -> u64 {
+        self.0.size()
+    }
+
+    fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        self.1.set(self.1.get() + 1);
+        self.0.read_exact_at(offset, buf)
+    }
+}
+
+/// The assessment of a large log leaves out the old files that startup does not affect. The queues still point into them.
+#[test]
+fn a_log_file_that_is_left_out_of_the_search_is_not_read() {
+    let case = case("crash-crc-last-file");
+    let (mut store, options) = (store_of(case.store()), recovery_options(&case));
+    let (oldest, reads) = (
+        StorePath::new("commitlog/00000000000000000000"),
+        Rc::default(),
+    );
+    let file = store.get(&oldest).unwrap().clone();
+    store.insert(
+        oldest.clone(),
+        Rc::new(WatchedFile(file, Rc::clone(&reads))),
+    );
+    let started = brokers::recover(&store, &options, false, &mut drop).unwrap();
+    let losses_in = |store: &Store| {
+        let mut lost = Vec::new();
+        brokers::losses(
+            store,
+            &started,
+            &options,
+            &mut |loss| lost.push(loss),
+            &mut drop,
+        )
+        .unwrap();
+        lost
+    };
+    let all = losses_in(&store);
+    assert!(!all.is_empty());
+
+    store.remove(&oldest);
+    reads.set(0);
+    assert_eq!(losses_in(&store), all);
+    assert_eq!(reads.get(), 0);
 }

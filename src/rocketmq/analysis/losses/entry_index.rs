@@ -138,24 +138,49 @@ impl<'s> EntryIndex<'s> {
             let Some(run) = self.ascending_runs.get(at).filter(|run| near(run)) else {
                 continue;
             };
-            let mut numbers = run.numbers.clone();
-            if numbers.contains(&self.next_expected)
-                && self.points_to(self.next_expected, offset)?
-            {
-                return Ok(Some(self.remember_hit(self.next_expected)));
-            }
-            while numbers.start < numbers.end {
-                // A damaged file name can make the entry numbers negative. `midpoint` would then round up, and the loop would never end.
-                let half = numbers.end.abs_diff(numbers.start) / 2;
-                let middle = numbers.start.saturating_add_unsigned(half);
-                match self.entry(middle)?.map(|unit| unit.offset) {
-                    Some(found) if found == offset => return Ok(Some(self.remember_hit(middle))),
-                    Some(found) if found < offset => numbers.start = middle.saturating_add(1),
-                    _ => numbers.end = middle,
+            let numbers = run.numbers.clone();
+            // The same entry may be asked for twice.
+            for likely in [self.next_expected, self.next_expected.saturating_sub(1)] {
+                if numbers.contains(&likely) && self.points_to(likely, offset)? {
+                    return Ok(Some(self.remember_hit(likely)));
                 }
+            }
+            let number = self.first_from(numbers.clone(), offset)?;
+            if numbers.contains(&number) && self.points_to(number, offset)? {
+                return Ok(Some(self.remember_hit(number)));
             }
         }
         Ok(None)
+    }
+
+    /// Returns the number of the first entry in an ascending run that points to `offset` or further, or else the end of the run.
+    fn first_from(&mut self, mut numbers: Range<i64>, offset: i64) -> Result<i64, ReadError> {
+        while numbers.start < numbers.end {
+            // A damaged file name can make the entry numbers negative. `midpoint` would then round up, and the loop would never end.
+            let half = numbers.end.abs_diff(numbers.start) / 2;
+            let middle = numbers.start.saturating_add_unsigned(half);
+            match self.entry(middle)? {
+                Some(unit) if unit.offset < offset => numbers.start = middle.saturating_add(1),
+                _ => numbers.end = middle,
+            }
+        }
+        Ok(numbers.start)
+    }
+
+    /// Drops the entries that point before a log offset from the index. The last such entry of each run stays, because it shows which
+    /// queue offset comes next.
+    pub fn forget_before(&mut self, offset: i64) -> Result<(), ReadError> {
+        let mut runs = std::mem::take(&mut self.ascending_runs);
+        for run in runs.iter_mut().filter(|run| run.first < offset) {
+            let last = self
+                .first_from(run.numbers.clone(), offset)?
+                .saturating_sub(1);
+            if let Some(unit) = self.entry(last)? {
+                (run.numbers.start, run.first) = (last, unit.offset);
+            }
+        }
+        self.ascending_runs = runs;
+        Ok(())
     }
 
     fn remember_hit(&mut self, number: i64) -> i64 {

@@ -133,10 +133,18 @@ pub(crate) fn scan_losses(
             end.max(start.saturating_add(long_of(written)))
         });
     let mut queues = open_queues(original, &ready, &written, log_end)?;
+    let log_start = records::commit_log_files(original)
+        .first()
+        .map_or(0, |(start, _)| *start);
+    let skips_old_files = records::commit_log_files(&ready)
+        .iter()
+        .any(|(start, path)| *start < log_start && input.get(path).is_none());
+    if skips_old_files {
+        queues.forget_entries_before(log_start)?;
+    }
     let mut finder = LossFinder {
-        log_start: records::commit_log_files(original)
-            .first()
-            .map_or(0, |(start, _)| *start),
+        log_start,
+        skips_old_files,
         log_end,
         corrupt: CorruptRanges::default(),
         served: RecoveredLog::new(original, &ready),
@@ -293,6 +301,8 @@ pub(crate) fn queue_files(store: &Store) -> Vec<(StorePath, QueueKey, i64)> {
 struct LossFinder<'a, 's> {
     /// The offset of the first input log file. Retention has deleted everything before it.
     log_start: i64,
+    /// The caller has left old log files out of the input, because startup does not affect them. Their messages are not examined.
+    skips_old_files: bool,
     /// The end of the log when the broker is ready.
     log_end: i64,
     corrupt: CorruptRanges,
@@ -476,6 +486,9 @@ impl<'s> LossFinder<'_, 's> {
             }
             self.report_offset_gap(queue, *last_known, offset, unit.offset)?;
             *last_known = Some((offset, unit.end()));
+            if is_cleaned && self.skips_old_files {
+                continue;
+            }
             if self
                 .served
                 .has_restored_message(&queue.key, offset, unit.offset)?
@@ -553,7 +566,7 @@ impl<'s> LossFinder<'_, 's> {
         let capacity =
             self.corrupt.bytes_between(end.max(self.log_start), place) / records::MIN_RECORD_SIZE;
         let missing = last.saturating_add(1)..offset;
-        if missing.end.saturating_sub(missing.start) > capacity {
+        if missing.is_empty() || missing.end.saturating_sub(missing.start) > capacity {
             return Ok(());
         }
         // Find the recovered entries by log offset, because a recovery that skips a message shifts all later entries down by one.

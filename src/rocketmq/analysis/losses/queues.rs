@@ -83,6 +83,14 @@ impl<'s> QueueResolver<'s> {
         self.input_queues = self.queues.len();
     }
 
+    /// Applies [`EntryIndex::forget_before`] to every queue.
+    pub fn forget_entries_before(&mut self, offset: i64) -> Result<(), ReadError> {
+        self.queues.iter_mut().try_for_each(|queue| {
+            queue.original.forget_before(offset)?;
+            queue.ready.forget_before(offset)
+        })
+    }
+
     /// Returns the number of queues.
     pub fn len(&self) -> usize {
         self.queues.len()
