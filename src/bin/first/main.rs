@@ -48,7 +48,7 @@ struct LandingPage {
     theme: Theme,
     samples: Vec<Sample>,
     dragging: bool,
-    /// True if the user has opened something and the application has not taken over yet.
+    /// True if the user has chosen a store or sample, and the full application that will open it is still loading.
     opening: bool,
     _listeners: Vec<EventListener>,
 }

@@ -4,8 +4,8 @@
 use std::cell::{Cell, RefCell};
 use std::collections::{HashMap, VecDeque};
 
-/// The cache size, which fits the small files of 2,000 partitions. An archive stores its folders in any order, and
-/// each folder is read several times.
+/// The cache size, chosen to fit the small files of 2,000 partitions. They must all fit, because an archive stores its folders in any order
+/// and each folder is read several times.
 const CAPACITY_BYTES: u64 = 48 << 20;
 /// The number of blocks that the cache should fit for each file. Recovery goes through all files several times, and
 /// reads at about this many offsets in each.
@@ -41,8 +41,8 @@ impl BlockCache {
         1 << share.clamp(SHORTEST_BLOCK, LONGEST_BLOCK).ilog2()
     }
 
-    /// Returns true if a read of `len` bytes is short enough to use the cache. The reads that list an archive qualify, so they also cache
-    /// the small files between the archive's headers.
+    /// Returns true if a read of `len` bytes is short enough to use the cache. Reads of an archive's headers are short enough, so listing
+    /// an archive also caches the small files between the headers.
     pub fn should_cache(len: usize) -> bool {
         len as u64 <= 2 * LONGEST_BLOCK
     }

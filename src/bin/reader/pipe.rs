@@ -14,7 +14,7 @@ pub struct Pipe {
     at: u32,
 }
 
-/// The counter value of a closed pipe. It stays negative whatever the other end still adds or subtracts.
+/// The value of the shared unread-byte counter once the pipe is closed. It is so negative that later updates cannot make it positive.
 pub const CLOSED: i32 = i32::MIN / 2;
 /// The alignment of the frames in the ring buffer. Browsers copy unaligned shared memory byte by byte, which takes four times as long.
 const FRAME_ALIGNMENT: usize = 8;

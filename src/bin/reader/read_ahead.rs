@@ -65,7 +65,7 @@ impl ReadAhead {
         stream.as_mut()?.fill(offset, buf)
     }
 
-    /// Records a read, and returns true if the sequential run is long enough to start reading ahead.
+    /// Records a read, and returns true if enough bytes have been read sequentially to start reading ahead.
     fn is_sequential(&self, file: &Blob, read: Range<u64>) -> bool {
         if read.start + self.workers.config.least > file.size() as u64
             || read.end - read.start > MAX_DISTANCE
@@ -87,7 +87,7 @@ impl ReadAhead {
         Some(FileStream {
             file: file.clone(),
             start,
-            // Limit each worker's part of the file to the size of its pipe. Otherwise only one worker would make progress at a time.
+            // Give each worker at most as many bytes as fit in its ring buffer. Otherwise all workers but one would wait on a full buffer.
             results: self.workers.start_scan(
                 file,
                 &ScanTask { part, look },

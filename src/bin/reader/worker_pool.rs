@@ -22,7 +22,8 @@ use web_sys::{Blob, Worker};
 /// The name that `static/worker.js` gives to the workers of the pool.
 pub const POOL_WORKER_NAME: &str = "ahead";
 
-/// The number of parallel streams, the minimum size for a parallel scan, and the stripe and pipe sizes. `static/worker.js` sets them.
+/// The settings for parallel scans, from `static/worker.js`: the number of streams, the minimum file size, and the sizes of a worker's part
+/// of the file and of its ring buffer.
 #[derive(Clone, Copy, serde::Deserialize)]
 pub struct PoolConfig {
     lanes: u32,
@@ -69,7 +70,8 @@ impl WorkerPool {
         !self.failed.get()
     }
 
-    /// Starts a parallel scan with stripes of at most `longest` bytes. Returns `None` if the file is too small or the pool has failed.
+    /// Starts a parallel scan that splits the file into parts of at most `longest` bytes, one part per worker at a time. Returns `None` if
+    /// the file is too small or the pool has failed.
     pub fn start_scan(
         self: &Rc<Self>,
         file: &Blob,
@@ -128,9 +130,10 @@ fn new_ring_buffer(bytes: u32) -> Option<Uint8Array> {
 /// Merges the scan results of one file's parallel streams, and yields them in file order.
 struct LaneResults {
     workers: Rc<WorkerPool>,
-    /// One pipe per stream, with its worker. The list is rotated after each stripe, so the first pipe always delivers the current stripe.
+    /// One pipe per stream, with its worker. The streams scan consecutive parts of the file in turn, so the list is rotated after each part
+    /// to keep the next pipe to read at the front.
     pipes: Vec<(Pipe, Rc<PoolWorker>)>,
-    /// The end offset of the last stripe, or `None` once that stripe has arrived.
+    /// The end offset of the last part of the file to scan, or `None` once the results for that part have arrived.
     end: Option<u64>,
 }
 
@@ -162,7 +165,8 @@ impl Drop for LaneResults {
     }
 }
 
-/// One of the parallel streams of a scan. It runs in a pool worker and scans every n-th stripe. `static/ahead.js` calls its methods.
+/// One of the parallel streams of a scan. It runs in a pool worker and scans every n-th part of the file. `static/ahead.js` calls its
+/// methods.
 #[wasm_bindgen]
 pub struct Lane {
     scan: StripeScanState,
@@ -186,12 +190,12 @@ impl Lane {
         })
     }
 
-    /// Starts the stripe `start..end`.
+    /// Starts scanning the byte range `start..end`, which is this stream's next part of the file.
     pub fn begin(&mut self, start: f64, end: f64) {
         self.scan.begin(start as u64..end as u64);
     }
 
-    /// Returns true if the scanner needs more bytes for the current stripe.
+    /// Returns true if the scanner needs more bytes to finish its current part of the file.
     pub fn wants_more(&self) -> bool {
         self.scan.wants().is_some()
     }
@@ -204,7 +208,7 @@ impl Lane {
         }
     }
 
-    /// Queues the marker that ends the current stripe.
+    /// Queues an empty result, which tells the receiver that the current part of the file is finished.
     pub fn end(&mut self) {
         pipe::encode_frame(&self.scan.end(), &mut self.unsent);
     }

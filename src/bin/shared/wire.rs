@@ -67,7 +67,7 @@ pub fn decode_message<M: DeserializeOwned>(data: &JsValue) -> Result<M, String> 
 /// WebAssembly memory otherwise grows in 64 KiB steps, each of which is a call to the browser.
 pub fn grow_heap(bytes: usize) {
     let mut reserved = Vec::<u8>::new();
-    // The size is only an estimate, so a failure does not mean that the real allocations will fail.
+    // Ignore a failed reservation: `bytes` is only an estimate, and the real allocations may still succeed.
     let _ = reserved.try_reserve(bytes);
     std::hint::black_box(reserved);
 }

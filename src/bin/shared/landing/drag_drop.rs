@@ -71,7 +71,7 @@ pub fn listen_for_drops(root: &Element, on_drag: &Callback<DropEvent>) -> Vec<Ev
     vec![
         listen("dragenter", |_| Some(DropEvent::Over)),
         listen("dragover", |_| Some(DropEvent::Over)),
-        // There is a related target when the pointer only moves to another element, and none when it leaves the window.
+        // A `dragleave` event has no related target only when the pointer leaves the window. Ignore moves between elements of the page.
         listen("dragleave", |event| {
             event.related_target().is_none().then_some(DropEvent::Left)
         }),

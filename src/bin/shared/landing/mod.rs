@@ -44,7 +44,7 @@ pub fn mount<C: BaseComponent<Properties = RootProps>>(id: &'static str) {
     });
 }
 
-/// Loads the texts of a language and returns it. Falls back to English if they cannot be fetched.
+/// Loads the localized texts of `language` and returns that language. Returns English instead if the texts cannot be fetched.
 pub async fn load_language(language: Language) -> Language {
     if language == Language::English {
         return language;

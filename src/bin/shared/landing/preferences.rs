@@ -87,7 +87,7 @@ pub fn lesson_key(name: &str) -> String {
 
 fn set_document_language(language: Language) {
     if let Some(root) = document_root() {
-        // A failure only makes screen readers use the wrong pronunciation.
+        // Ignore a failure to set `lang`, which only makes screen readers use the wrong pronunciation.
         let _ = root.set_attribute("lang", language.tag());
     }
 }

@@ -16,7 +16,7 @@ pub struct Sample {
     /// The startup time in Unix milliseconds, if the result depends on it.
     #[serde(default)]
     pub at: Option<i64>,
-    /// The title of the sample's lesson, if it has one.
+    /// The title of the lesson (a quiz about this sample's recovery), if the sample has one.
     #[serde(default)]
     pub lesson: Option<LessonTitle>,
     /// True if a full broker with default settings wrote the store. Such a sample opens in the Result view, as a user's own store does.

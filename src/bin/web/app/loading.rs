@@ -86,7 +86,7 @@ impl App {
             return;
         }
         let link = ctx.link().clone();
-        // Only the preview is used. Any other response will come again from the recovery worker.
+        // Forward only the preview of the result. The recovery worker will send all the other responses again.
         let on_event = Callback::from(move |event| {
             if let WorkerEvent::Response(response) = event
                 && let Response::Foreseen(preview) = *response
@@ -107,7 +107,7 @@ impl App {
             });
     }
 
-    /// Stores the preview from the listing, unless the recovery worker has already sent a better one.
+    /// Stores the preview of the result that was computed from the file listing, unless the recovery worker has already sent a better one.
     pub(super) fn on_listing_preview(&mut self, token: u32, preview: Option<Box<Preview>>) {
         if let Some(work) = self.work.as_mut().filter(|work| work.token == token) {
             self.preview_worker = None;
@@ -236,7 +236,8 @@ impl App {
         });
     }
 
-    /// Opens a sample, capsule or local store with the given options. Reuses the current recovery or its files where possible.
+    /// Opens a sample, an exported analysis or a local store with the given options. Reuses the current recovery or its files where
+    /// possible.
     pub(super) fn open_source(
         &mut self,
         ctx: &Context<Self>,

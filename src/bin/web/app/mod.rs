@@ -108,7 +108,8 @@ struct App {
     /// The progress of checking that the files' unused space holds only zeros, as (checked, total) bytes. Until that
     /// check ends, the result is provisional.
     verifying: Option<(u64, u64)>,
-    /// True if the unused space turned out to hold data, so the next outcome from the worker replaces the provisional one.
+    /// True if file space that was assumed to hold only zeros turned out to hold data. The worker's next outcome then replaces the shown
+    /// one.
     is_revised: bool,
     /// The recovery of the unmodified store, while an edited copy is open.
     unmodified: Option<Shared<LoadedStore>>,
@@ -137,7 +138,7 @@ struct App {
     on_query: QuerySender,
     /// True if the user cancelled a slow query and thereby terminated the worker that recovered the open store.
     is_cancelled: bool,
-    /// The open dialog. It is stored here because the header opens dialogs, but another component, the workbench, shows them.
+    /// The open dialog. The root component holds it, because the header opens dialogs and a sibling component renders them.
     dialog: Option<Dialog>,
 }
 
@@ -264,8 +265,7 @@ impl Component for App {
                 self.update_address_bar();
                 return false;
             }
-            // Cancelling returns to the previous screen, but a previous store is still usable only if the workers do
-            // not have the new files yet.
+            // Cancelling a load returns to the previous screen, if that is the landing page or the workers still hold the previous store.
             AppMsg::Cancel if self.workers.has_outcome() || self.screen == Screen::Landing => {
                 self.cancel_recovery();
                 self.work = None;

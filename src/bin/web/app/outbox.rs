@@ -14,7 +14,7 @@ use yew::Callback;
 /// Encodes a message just before it is sent.
 type LazyMessage = Box<dyn FnOnce() -> Result<JsValue, String>>;
 
-/// The length of one time slice.
+/// How long messages are sent without a break before the page may render and handle input.
 const TIME_SLICE_MS: f64 = 15.0;
 
 /// The queue of messages for one worker.

@@ -131,7 +131,8 @@ impl PartialOutcome {
         self.into_loaded_store(work.token, &work.source, &work.request, opened, overview)
     }
 
-    /// Completes an outcome that corrects the provisional result `old`, and takes the source and the options from `old`.
+    /// Completes a corrected outcome that replaces the provisional result `old`. The store source and recovery options are copied from
+    /// `old`.
     pub fn finish_revision(self, old: &LoadedStore, overview: Overview) -> Option<LoadedStore> {
         self.into_loaded_store(
             old.token,
@@ -200,13 +201,13 @@ pub struct LoadedStore {
 }
 
 impl LoadedStore {
-    /// Returns true for the user's own store, on which a broker may be started now, so that retention by the current time matters. Returns
-    /// false for a sample or a capsule (an exported analysis).
+    /// Returns true for the user's own store, where a broker may be started now and retention by the current time therefore matters.
+    /// Returns false for a sample or an exported analysis.
     pub fn is_about_to_start(&self) -> bool {
         matches!(self.source, StoreSource::Own(_)) && self.opened.capsule.is_none()
     }
 
-    /// Returns the view that opens first. A lesson asks its question before it shows any result.
+    /// Returns the view that opens first. A sample with a lesson opens at its quiz question, so that the result is not given away.
     pub fn initial_view(&self) -> View {
         match self.opened.lesson {
             Some(_) => View::Lesson,

@@ -39,7 +39,7 @@ pub(super) fn worker_event_callback(
 pub(super) struct PendingQuery {
     role: WorkerRole,
     reply: Callback<Answer>,
-    /// The timer that marks the query as slow. It is `None` once it has fired.
+    /// The timer that marks the query as slow, so that its progress is shown. It is `None` once the timer has fired.
     slow_timer: Option<Timeout>,
     /// The latest progress, if the worker reports any.
     pub progress: Option<Progress>,
@@ -239,8 +239,8 @@ impl App {
 
     /// Adds the count of lost messages to the outcome.
     fn on_losses_counted(&mut self, losses: Option<LossCount>, sentence: String) -> bool {
-        // While the worker is still checking the files' unused space, leave it marked as busy. A new load then terminates it, so that it
-        // cannot send a correction of the old outcome.
+        // Leave the worker marked as busy while it still checks that the files' unused space holds only zeros. A new load terminates a busy
+        // worker, which prevents a late correction of the old outcome.
         if self.verifying.is_none() {
             self.workers.mark_idle();
         }

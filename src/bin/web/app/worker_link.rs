@@ -29,7 +29,7 @@ pub enum WorkerEvent {
     Crashed(CrashReason),
 }
 
-/// How long the report of a worker's error event is delayed. A panic message may still arrive after that event, and is more informative.
+/// How long to wait before reporting a worker's error event. A more informative panic message may still arrive in that time.
 const PANIC_MESSAGE_WAIT_MS: u32 = 100;
 
 /// Owns a web worker and tracks which data it has received. Dropping the link terminates the worker.

@@ -180,8 +180,8 @@ impl Workers {
         if let Some(loaded) = self.loaded.clone().filter(|_| role != WorkerRole::Recover) {
             self.get_or_start(role)?
                 .send_outcome(&loaded, &loaded.request, question.needs());
-            // Tell the worker where the files' unused space starts. The comparison worker also builds downloads, so it gets these offsets
-            // only after the space has been confirmed to hold zeros.
+            // Tell the worker where each file's zero-filled unused space starts, so that it can skip that space. The comparison worker
+            // builds downloads, which must be exact, so it is told only after the zeros have been verified.
             let tails = self.zero_tails.clone();
             if let Some(tails) = tails.filter(|tails| tails.verified || role == WorkerRole::Inspect)
             {

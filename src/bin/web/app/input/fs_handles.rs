@@ -15,8 +15,8 @@ use yew::Callback;
 /// Opens all files in the given folders, and returns a map from each file's full path to the file. `on_progress`
 /// receives the number of files opened so far.
 pub async fn open_files(handles: &JsValue, on_progress: Callback<usize>) -> Option<Map> {
-    // Do not wait for the handles, because for a system folder the browser may first prompt the user. The race yields
-    // an empty array unless they are ready.
+    // Do not wait for the folder handles, because for a system folder the browser may first prompt the user. `Promise::race` yields the
+    // handles if they are ready, and the empty array otherwise.
     let handles = Promise::race(&Array::of2(handles, &Array::new()));
     let settled = Array::from(&JsFuture::from(handles).await.ok()?).into_iter();
     let folders: Array = settled

@@ -15,7 +15,7 @@ use web_sys::{
 };
 use yew::Callback;
 
-/// The progress of a walk: the number of files listed, and the number for which the browser has returned a handle.
+/// The progress of reading a dropped folder: the number of files listed, and the number that the browser has opened.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct WalkProgress {
     pub listed: usize,

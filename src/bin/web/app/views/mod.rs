@@ -127,7 +127,7 @@ where
 #[derive(Clone, Copy)]
 pub struct StepContext<'s> {
     pub loaded: &'s LoadedStore,
-    /// The state before the selected step. If that step is in a collapsed group of steps, this is the state before the entire group.
+    /// The state of the log and queues before the selected step. For a step in a collapsed group, it is the state before the whole group.
     pub before: &'s MapState,
     pub now: &'s MapState,
     pub selected: u32,

@@ -394,7 +394,8 @@ impl HexView {
                     .map(|row| row.name.clone());
                 let onclick = link.batch_callback(move |_: MouseEvent| match of {
                     Some(_) => vec![Msg::Field(of)],
-                    // The clicked bytes are outside the decoded record. Selecting them decodes the record that contains them.
+                    // The clicked bytes belong to no field of the decoded record. Move the selection there, so that their own record is
+                    // decoded.
                     None => vec![Msg::Choose(start)],
                 });
                 html! { <span {class} title={name} {onclick}>{ &run.hex }</span> }

@@ -124,7 +124,7 @@ fn render_payloads(tab: MessageTab, message: &MessageDetails, props: &ViewProps)
     if message.parts.is_empty() {
         return html! { <p class="quiet say">{ language.text("message.no-body") }</p> };
     }
-    // A single part needs no heading.
+    // Show headings only if the payload has several parts, such as a Kafka record's key and value.
     let named = message.parts.len() > 1;
     html! {
         <>

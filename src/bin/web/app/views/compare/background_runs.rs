@@ -18,7 +18,7 @@ use yew::Callback;
 /// only when the user asks.
 const MAX_AUTOMATIC_BYTES: u64 = 256 << 20;
 
-/// A request for a background run, or an event from the worker.
+/// A request to start or stop a background simulation, or an event from the worker that runs it.
 pub enum BackgroundRunMsg {
     /// Simulates every broker release that is compatible with the files, and every later release.
     All,
@@ -26,9 +26,9 @@ pub enum BackgroundRunMsg {
     One(String),
     /// Searches for repair plans that lose fewer messages than an unrepaired startup.
     Plans,
-    /// Generates the script of the plan with this index.
+    /// Searches for repair plans that lose fewer messages than starting the broker on the store as it is.
     Script(usize),
-    /// Builds an archive of the store as repaired by the plan with this index.
+    /// Generates the shell script that carries out the repair plan with this index.
     Archive(usize),
     /// Lists the repairs that the user can apply to a copy.
     Repairs,
@@ -41,7 +41,7 @@ pub enum BackgroundRunMsg {
 /// The comparison with another recovery, or the reason why that recovery failed.
 pub type ComparisonResult = Result<Shared<Comparison>, String>;
 
-/// The queue and the results of the background runs.
+/// The queue of background simulations (other releases, repair plans and the user's edits), and their results.
 #[derive(Clone, Default, PartialEq)]
 pub struct BackgroundRuns {
     /// The releases, oldest first, in groups that recover identically. It is empty until the worker has replied.
@@ -58,7 +58,7 @@ pub struct BackgroundRuns {
     pub tried: Option<(WhatIf, ComparisonResult)>,
     pub running: Option<Job>,
     waiting: VecDeque<Job>,
-    /// True if the user has cancelled the runs.
+    /// True if the user has cancelled the background simulations.
     pub is_stopped: bool,
 }
 
@@ -95,7 +95,7 @@ impl BackgroundRuns {
         }
     }
 
-    /// Returns true if the store is small enough to run all other releases automatically.
+    /// Returns true if the store is small enough that its recovery is simulated for all other broker releases without the user asking.
     pub fn compares_automatically(loaded: &LoadedStore) -> bool {
         has_verdict(loaded)
             && loaded.opened.bytes <= MAX_AUTOMATIC_BYTES
@@ -227,7 +227,8 @@ impl BackgroundRuns {
                     JobResult::Release(release.clone(), reply.map(|boxed| Shared::new(*boxed)))
                 });
             }
-            // Ask the recovery worker, not the comparison worker. It has already read the store, and it keeps its result for the exports.
+            // Send this query to the recovery worker, not the comparison worker. The recovery worker has already read the store, and it
+            // keeps the repair plans for the exports.
             Job::Plans => {
                 let is_about_to_start = props.loaded.is_about_to_start();
                 let on_event = on_event.clone();
@@ -288,8 +289,8 @@ impl BackgroundRuns {
             .collect()
     }
 
-    /// Yields each group of releases except that of the shown release, with the release that is simulated for the
-    /// group, and its result if there is one yet.
+    /// Yields one tuple for each group of releases that recover identically: the group, the release that is simulated to represent it, and
+    /// the result if it is ready. The group of the shown release is skipped.
     pub fn release_group_results<'o>(
         &'o self,
         loaded: &'o LoadedStore,
@@ -322,7 +323,7 @@ impl BackgroundRuns {
     }
 }
 
-/// Returns true if the simulation reached a verdict. It reaches none if the store is unreadable, and other releases would then fail too.
+/// Returns true unless the store is unreadable. An unreadable store gets no verdict, and simulating other releases would fail too.
 pub fn has_verdict(loaded: &LoadedStore) -> bool {
     loaded.outcome.end.kind != EndKind::Unreadable
 }

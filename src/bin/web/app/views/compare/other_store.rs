@@ -20,7 +20,8 @@ pub fn render_store_comparison(view: &ViewProps) -> Html {
         view.loaded.request.clone(),
     );
     let query = move |opened: Option<Box<StoreSummary>>| {
-        // A capsule (an exported analysis) records its own release and settings. Any other input is recovered with those of the open store.
+        // An exported analysis records its own release and settings. Any other input is recovered with the open store's release and
+        // settings.
         let is_capsule = opened.is_some_and(|opened| opened.capsule.is_some());
         let asked = match is_capsule {
             true => RecoveryOptions::default(),

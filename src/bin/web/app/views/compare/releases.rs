@@ -181,7 +181,7 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
     }
 }
 
-/// Renders one row for each other release group, with its most important difference.
+/// Renders one row for each other group of releases that recover identically, with its main difference from the shown recovery.
 fn render_release_groups(chosen: Option<&str>, props: &BackgroundRunProps) -> Html {
     let view = &props.view;
     let language = view.language;

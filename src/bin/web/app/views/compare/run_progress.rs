@@ -1,20 +1,20 @@
-//! Shows the progress of the current background run, with a button to stop it.
+//! Shows the progress of the current background simulation, with a button to stop it.
 
 use super::background_runs::{BackgroundRunMsg, Job};
 use crate::app::views::ViewProps;
 use storescope::facts;
 use yew::prelude::*;
 
-/// The properties of a view that starts background runs.
+/// The properties of a view that starts background simulations, such as those of other releases or repair plans.
 #[derive(Clone, PartialEq, Properties)]
 pub struct BackgroundRunProps {
     pub view: ViewProps,
-    /// The bytes that the current run has read, and their total.
+    /// The bytes that the running background simulation has read so far, and the total to read.
     pub progress: Option<(u64, u64)>,
     pub run: Callback<BackgroundRunMsg>,
 }
 
-/// Renders the progress, or nothing if no run is active.
+/// Renders the progress of the running background simulation, or nothing if none is running.
 pub fn render_run_progress(props: &BackgroundRunProps) -> Html {
     let Some(run) = &props.view.background.running else {
         return html! {};
@@ -25,7 +25,7 @@ pub fn render_run_progress(props: &BackgroundRunProps) -> Html {
         <>
         <progress max={of.map(|of| of.max(1).to_string())} value={done.map(|done| done.to_string())} />
         <span class="quiet" role="status">{ progress_text(run, props) }</span>
-        // Plans need no stop button here. They run as an ordinary query, and the application shows a cancel button for slow queries.
+        // The search for repair plans needs no stop button here. It is an ordinary query, so it gets the cancel button for slow queries.
         if *run != Job::Plans { <button class="small" id="beside-stop" onclick={stop}>{ props.view.language.text("beside.stop") }</button> }
         </>
     }

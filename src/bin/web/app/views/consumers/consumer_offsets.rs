@@ -202,7 +202,7 @@ fn render_group_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
     }
 }
 
-/// Renders the legend of the queue bars.
+/// Renders the legend for the bars that show each consumer group's position in a queue.
 fn render_legend(language: Language) -> Html {
     let part = |shape: Html, key| {
         html! { <li><svg width="14" height="12" aria-hidden="true">{ shape }</svg>{ language.text(key) }</li> }

@@ -30,7 +30,7 @@ use storescope::what_if::WhatIf;
 use web_sys::{Element, HtmlElement, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-/// A user action or a worker reply in the crash lab.
+/// A user action or a worker reply in the crash lab, the view that applies simulated damage to a copy of the store.
 pub enum Msg {
     Width(f64),
     /// The user clicked on the diagram of the log.
@@ -47,7 +47,7 @@ pub enum Msg {
     Apply(LabAction),
 }
 
-/// The component of the crash lab.
+/// The crash lab: a view in which the user damages a copy of the store and sees how the recovery changes.
 pub struct CrashLab {
     width: f64,
     drawing: NodeRef,
@@ -242,8 +242,8 @@ impl CrashLab {
         });
     }
 
-    /// Gets the recovery of the undamaged store, for comparison. Reuses an earlier result if the page has one, and otherwise (when a link
-    /// opened the damaged copy directly) asks a worker to simulate it.
+    /// Gets the recovery of the undamaged store, for comparison. The page usually has that result already. If a link opened the damaged
+    /// copy directly, a worker simulates the undamaged store.
     fn load_baseline(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
         let loaded = &props.loaded;
@@ -504,7 +504,7 @@ impl CrashLab {
             }
         };
         let actions = &route.asked.actions;
-        // A lesson or a repair plan may open the lab on a copy that is already edited. Those edits get one entry at the top of the list.
+        // A lesson or a repair plan may have edited the copy before this view opened. Show all those edits as the first list entry.
         let edits = &route.asked.edits;
         let changed = (!edits.is_empty()).then(|| {
             let facts = facts! { files = plans::changed_files(edits).join(", ") };

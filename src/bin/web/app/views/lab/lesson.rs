@@ -44,7 +44,7 @@ pub struct LessonView {
     is_answered_now: bool,
 }
 
-/// Returns the user's answer. It is kept in the route, so that it survives a visit to another view.
+/// Returns the index of the answer that the user chose in the quiz. The URL holds it, so that it survives a visit to another view.
 fn selected_answer(ctx: &Context<LessonView>) -> Option<usize> {
     ctx.props().route.filter(View::Lesson).parse().ok()
 }

@@ -48,7 +48,7 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
             { render_release_prompt(view) }
         </>
     };
-    // No plan is recommended if the analysis is incomplete.
+    // Omit the button for the best repair plan if the analysis is incomplete, because no plan is recommended then.
     let button = (summary.action != AdvisedAction::Unknown).then(|| render_plan_button(view));
     render_banner_frame(summary, details, button.unwrap_or_default())
 }

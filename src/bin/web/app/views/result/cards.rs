@@ -10,7 +10,7 @@ use storescope::view_model::results::consumer_offsets;
 use storescope::view_model::summary::{OptionRow, Summary, Warning};
 use yew::prelude::*;
 
-/// The number of repair plans that are shown in addition to the unrepaired startup. The Plans view has all of them.
+/// The number of repair plans shown next to the option of starting the broker without repairs. The Plans view lists all plans.
 const MAX_REPAIRS: usize = 2;
 const MAX_NUMBERS: usize = 3;
 /// The approximate word limit for all visible warnings together. Further warnings are collapsed under a single entry.

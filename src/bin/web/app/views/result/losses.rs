@@ -136,7 +136,7 @@ impl Component for LossesView {
             Msg::Topics(topics) => self.topics = topics,
             Msg::Rows(_, _, Err(read_error)) => {
                 self.read_error = Some(read_error);
-                // Clear the cache, so that scrolling repeats the query.
+                // Forget the cached rows and pending requests, so that the next scroll repeats the failed query.
                 self.cached_rows = RowCache::default();
             }
             Msg::Rows(_, from, Ok(rows)) => {
@@ -418,7 +418,7 @@ impl LossesView {
     }
 }
 
-/// Renders the other harm that startup does silently, apart from the messages that are counted as lost.
+/// Lists the harmful side effects of startup that the broker does not report, other than the messages counted as lost.
 fn render_other_hazards(view: &ViewProps) -> Html {
     let (language, terms) = (view.language, view.terms());
     let costs = view.loaded.outcome.hazards();

@@ -180,7 +180,7 @@ impl PlanCard<'_> {
     /// Renders the button that opens the timeline of the repaired copy.
     fn render_timeline_button(&self, view: &ViewProps) -> Html {
         let (number, plans, from) = (self.number, self.plans.clone(), view.clone());
-        // A repair of extensive damage has many edits, so the route is built only on click.
+        // Build the route only on click, because it holds every edit of the repair plan and there may be very many.
         let onclick = move |_: MouseEvent| {
             if let Some(plan) = plans.get(number) {
                 let there = from.route.in_view(View::Recovery);

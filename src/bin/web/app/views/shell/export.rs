@@ -42,8 +42,8 @@ enum ExportStatus {
     Waiting,
     Saved,
     Copied,
-    /// A capsule (an exported analysis) was saved. If its names are redacted, the value is the table that maps the
-    /// aliases to the real names.
+    /// The analysis was saved as a file that can be reopened. If names were redacted, the value is the table that maps each replacement
+    /// name to the real one.
     Capsule(Option<String>),
     /// The exported analysis is too long to embed in a link. The value is its length in characters.
     TooLong(usize),
@@ -227,7 +227,8 @@ fn save_capsule(capsule: Result<(String, Option<String>), String>, name: &str) -
     }
 }
 
-/// Renders the button that saves the table of aliases and real names. The table is for the author and is never part of the redacted export.
+/// Renders the button that saves the table from replacement names to real names. The table is for the author and is never part of the
+/// redacted export.
 fn render_alias_table_button(status: &ExportStatus, language: Language) -> Html {
     let ExportStatus::Capsule(Some(names)) = status else {
         return html! {};
@@ -257,7 +258,7 @@ fn status_text(status: &ExportStatus, language: Language) -> String {
     }
 }
 
-/// Returns true if others can open this page's URL. A `file:` URL is useless to them, and the URL of `storescope open` is a secret.
+/// Returns true if other people can open this page's URL. A `file:` URL works only locally, and a `storescope open` URL must stay secret.
 fn is_page_shareable() -> bool {
     let protocol = web_sys::window().and_then(|window| window.location().protocol().ok());
     let is_private = js::get_property(&js_sys::global(), "storescope-private").is_some();

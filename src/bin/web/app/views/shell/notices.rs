@@ -44,7 +44,7 @@ fn render_edited_notice(view: &ViewProps) -> Html {
     let Some(edits) = describe_edits(view) else {
         return html! {};
     };
-    // The button returns to the original store. It moves the crash lab's actions to the redo list, so that the user can apply them again.
+    // The button returns to the original store. Any simulated damage moves to the redo list, so that the user can apply it again.
     let undone = view.route.all_undone();
     let unedited = view
         .unmodified

@@ -28,7 +28,7 @@ pub enum Msg {
 /// The component of the command palette.
 pub struct CommandPalette {
     search: PaletteSearch,
-    /// The timer for the next slice of the search. It is `None` once the search has finished.
+    /// The timer that searches the next batch of steps. It is `None` once the search has finished.
     next_slice: Option<Timeout>,
     chosen: usize,
 }

@@ -42,7 +42,7 @@ use storescope::view_model::navigation::sections::PageSection;
 use web_sys::{HtmlElement, KeyboardEvent, KeyboardEventInit};
 use yew::prelude::*;
 
-/// The properties of the workbench.
+/// The properties of the screen that frames all views of an open store.
 #[derive(PartialEq, Properties)]
 pub struct WorkbenchProps {
     pub view: ViewProps,
@@ -101,12 +101,12 @@ pub struct Workbench {
     /// The toast at the bottom of the page, and the timer that hides it.
     toast: Option<(String, Timeout)>,
     background: BackgroundRuns,
-    /// The bytes that the current background run has read, and their total.
+    /// The bytes that the running background simulation has read so far, and the total to read.
     progress: Option<(u64, u64)>,
     /// True once the consumer offsets have been requested, so that the worker is asked only once, however many views need them.
     has_requested_offsets: bool,
     consumer_offsets: Option<Result<Shared<ConsumerOffsets>, String>>,
-    /// The timer that starts the background runs after the first render.
+    /// The timer that starts the background simulations (repair plans and other releases) after the first render.
     _background_timer: Option<Timeout>,
     copy: Callback<String>,
     _keys: Option<EventListener>,

@@ -9,7 +9,7 @@ use storescope::recovery::replay::trace::Snapshot;
 use storescope::view_model::layout::selection;
 use yew::prelude::*;
 
-/// The number of log bytes on each side of an offset whose records are shown in the magnifier, the enlarged strip below the log diagram.
+/// The number of log bytes on each side of an offset whose records are shown in the enlarged strip below the log diagram.
 const MAGNIFIER_BYTES: u64 = 2048;
 
 impl TimelineView {

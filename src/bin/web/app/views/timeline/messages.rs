@@ -98,7 +98,7 @@ pub enum TimelineMsg {
 /// The panel that is shown below the step list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SidePanel {
-    /// A sample's story: what happened to the store, and how the broker reacts.
+    /// The description of a sample store: what happened to the store, and how the broker reacts.
     Story,
     Rule,
     Bytes,
@@ -128,7 +128,7 @@ pub struct CloseUpData {
     pub window: Option<(i64, i64)>,
     pub records: Option<Result<Vec<LogRecordSpan>, ReadError>>,
     pub bytes: Option<Result<InspectedBytes, ReadError>>,
-    /// The log offset at which the file of these bytes starts.
+    /// The log offset at which the file that contains `bytes` starts.
     pub file_start: i64,
 }
 

@@ -93,7 +93,7 @@ pub struct TimelineView {
     consumers: Option<ResumePoints>,
     table: bool,
     skipped_check: SkippedCheckCard,
-    /// If the store is an edited copy: the recovery of the unmodified store, which is drawn below it for comparison.
+    /// The recovery of the unmodified store, if an edited copy is open. It is drawn below the copy's recovery for comparison.
     unmodified: Option<UnmodifiedRecovery>,
     panel: SidePanel,
     /// The element to scroll to after the next render.
@@ -169,7 +169,7 @@ impl Component for TimelineView {
         let ViewProps {
             loaded, language, ..
         } = ctx.props();
-        // Rebuild the verdict for a new language, and when the count of lost messages arrives, which is after the verdict is first shown.
+        // Rebuild the verdict when the language changes, and when the worker sends the count of lost messages after the first render.
         if old.language != *language || old.loaded.outcome.losses != loaded.outcome.losses {
             self.verdict = loaded.basis.verdict(&loaded.outcome, *language);
         }
@@ -219,7 +219,7 @@ impl Component for TimelineView {
                 | TimelineMsg::ByMessage { .. }
         ) {
             self.playback.stop();
-            // When the user selects a step, replace the sample's description with the rule that explains the step.
+            // When the user selects a step, switch the side panel from the sample's description to the explanation of that step.
             if self.panel == SidePanel::Story {
                 self.panel = SidePanel::Rule;
             }

@@ -138,7 +138,7 @@ impl Playback {
         }
     }
 
-    /// Stores the worker's sub-steps. Returns false if they are for a range that is no longer wanted.
+    /// Stores the worker's reply with the store's state after each message of a step. Returns false if `range` is no longer wanted.
     pub fn on_sub_steps(
         &mut self,
         range: SubStepRange,
@@ -172,8 +172,8 @@ impl Playback {
         }
     }
 
-    /// Returns the navigation to the point in the selected step at which `number` messages have been read. After the
-    /// last message, that is the end of the step.
+    /// Returns the navigation to the point in the selected step at which `number` messages have been read. If that is all of the step's
+    /// messages, the target is the end of the step.
     pub fn go_to_message(&self, run: &RunOfMessages, number: i64) -> Navigation {
         let step = self.selected;
         if number >= run.messages {
@@ -194,7 +194,8 @@ impl Playback {
                     .get(at)
                     .map_or(to, |sub_step| sub_step.log_offset)
             }
-            // The exact offsets have not arrived yet, so interpolate. Once they arrive, the last message before this offset is selected.
+            // The worker has not sent the messages' offsets yet, so estimate the offset. The selection later moves to the last message
+            // before it.
             None => {
                 let part = number as f64 / run.messages.max(1) as f64;
                 from.saturating_add(((to - from) as f64 * part) as i64)

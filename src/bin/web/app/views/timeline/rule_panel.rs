@@ -7,7 +7,7 @@ use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side;
 use yew::prelude::*;
 
-/// Renders the rule's condition, effect, source and releases.
+/// Explains the broker logic behind the selected step: its condition, its effect, its Java source and the releases that have it.
 pub fn render_rule_panel(shown: &StepContext<'_>) -> Html {
     let language = shown.language;
     let outcome = &shown.loaded.outcome;

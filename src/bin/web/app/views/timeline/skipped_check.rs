@@ -25,7 +25,7 @@ pub enum SkippedCheckMsg {
     WhatIfResult(usize, Result<Box<OutcomeSummary>, String>),
 }
 
-/// The state of the card. The timeline owns it and forwards its messages.
+/// The state of the card that warns when startup skips validation. The timeline component owns this state and forwards its messages.
 #[derive(Default)]
 pub struct SkippedCheckCard {
     checking: bool,
@@ -104,7 +104,8 @@ impl SkippedCheckCard {
         });
     }
 
-    /// Simulates startup without each set of files that makes the broker skip its validation.
+    /// Simulates startup once for each set of files that lets the broker skip validation (such as a clean-shutdown marker), with that set
+    /// deleted.
     fn simulate_deletions(&mut self, props: &ViewProps, link: &Callback<SkippedCheckMsg>) {
         self.is_what_if_requested = true;
         let loaded = &props.loaded;

@@ -1,4 +1,4 @@
-//! The list of recovery steps, in which runs of similar steps are collapsed.
+//! The list of recovery steps, in which consecutive similar steps are collapsed into one row.
 
 use super::messages::{TimelineMsg, TimelineSender};
 use crate::app::state::{LoadedStore, Shared};
@@ -65,7 +65,7 @@ struct StepRowProps {
     link: TimelineSender,
 }
 
-/// The link is not compared, because it always leads to the same component.
+/// Compares the properties except `link`, which always sends to the same timeline component.
 impl PartialEq for StepRowProps {
     fn eq(&self, other: &Self) -> bool {
         let appearance = |line: &Self| (line.current, line.later, line.language, line.loaded.token);

@@ -1,4 +1,4 @@
-//! The story panel of a sample: what happened to the store, what to watch for, and why the broker reacts as it does.
+//! The panel that describes a sample store: what happened to it, what to watch for, and why the broker reacts as it does.
 
 use super::messages::{TimelineMsg, TimelineSender};
 use crate::app::views::StepContext;
@@ -7,7 +7,7 @@ use storescope::recovery::Facts;
 use storescope::view_model::navigation::stories;
 use yew::prelude::*;
 
-/// Renders the story, with a button that goes to its key step.
+/// Renders the description of the sample store, with a button that selects the most important step of its recovery.
 pub fn render_story_panel(shown: &StepContext<'_>, link: &TimelineSender) -> Html {
     let (id, language, terms) = (shown.loaded.source.name(), shown.language, shown.terms());
     let part = |part: &str, head: &'static str| {

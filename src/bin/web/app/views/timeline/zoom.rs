@@ -78,7 +78,7 @@ impl TimelineView {
         }
     }
 
-    /// Returns the width of the map in pixels, without the column of names.
+    /// Returns the width of the log diagram in pixels, without the column of row names at its left.
     pub(super) fn map_width(&self) -> f64 {
         (self.width - NAME_COLUMN_WIDTH).max(1.0)
     }
@@ -104,7 +104,7 @@ impl TimelineView {
         (sidewards != 0.0).then(|| ZoomCommand::Pan(sidewards / self.map_width()))
     }
 
-    /// Starts or continues panning the map with the pointer. Returns true if the view must be rendered again.
+    /// Starts or continues panning the log diagram with the pointer. Returns true if the view must be rendered again.
     pub(super) fn on_drag(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
         let (full_range, window) = self.full_and_visible_range(ctx);
         if ctx.props().route.zoom.is_none() || event.button() > 0 {
@@ -123,7 +123,7 @@ impl TimelineView {
                 return false;
             }
             if let Some(area) = closest_target_ancestor(event, ".map-area") {
-                // If capturing fails, the drag merely ends when the pointer leaves the map.
+                // If capturing the pointer fails, the drag merely ends when the pointer leaves the diagram.
                 let _ = area.set_pointer_capture(event.pointer_id());
             }
             self.drag = Some((x, window));

@@ -11,7 +11,7 @@ use yew::virtual_dom::VTag;
 pub struct DiagramInteraction<'i> {
     /// Receives the command of a diagram button when it is pressed. With `None`, the buttons are drawn as plain text.
     pub on_command: Option<&'i Callback<Command>>,
-    /// The terms that get an explanation when the pointer is on them.
+    /// The glossary of broker terms. A label that contains one of these terms shows its definition as a tooltip.
     pub terms: Option<&'i Glossary>,
 }
 

@@ -8,12 +8,12 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement};
 use yew::prelude::*;
 
-/// Renders a sentence whose terms can take the focus and show their tooltip.
+/// Renders a sentence in which each glossary term can take the keyboard focus and shows its definition as a tooltip.
 pub fn render_with_terms(sentence: &Sentence, terms: &Glossary) -> Html {
     render_marked_sentence(sentence, terms, Some("0"))
 }
 
-/// Renders a sentence inside a button, where the terms must not take the focus themselves.
+/// Renders a sentence with glossary tooltips for use inside a button. The terms cannot take the focus, which belongs to the button.
 pub fn render_with_terms_in_button(sentence: &Sentence, terms: &Glossary) -> Html {
     render_marked_sentence(sentence, terms, None)
 }

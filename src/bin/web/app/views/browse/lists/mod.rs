@@ -63,7 +63,7 @@ pub struct EntryListView {
     at: Option<u64>,
     pending_row: Option<u64>,
     reveal: Option<u64>,
-    /// The row that the search for the next invalid entry has reached, while it runs.
+    /// The row that the search for the next invalid entry has reached, or `None` if no search is running.
     seeking: Option<u64>,
     has_no_invalid_entry: bool,
     looked_up: Option<KeyQueryResult>,
@@ -132,7 +132,7 @@ impl Component for EntryListView {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Lane(name) => {
-                // Clear the selection. The selected entry is in the previous list, so keeping it would switch the view back to that list.
+                // Clear the selection. An entry selected in the previous queue or index file would make the view switch back to that one.
                 ctx.props().go.emit(Navigation::Choose(None));
                 self.settings.list = Some(name);
                 return self.update_route(ctx, true);
@@ -305,7 +305,7 @@ impl EntryListView {
         send_query(ctx, query::ListOf { kind, place }, Msg::ListOf);
     }
 
-    /// Selects the row of the selected location, or switches to the list that contains it.
+    /// Selects the row at the selected location. If another queue or index file contains that location, switches to that queue or file.
     fn sync_selection(&mut self, ctx: &Context<Self>) {
         let (Some(place), Some(list)) = (ctx.props().route.place.clone(), &self.list) else {
             return;

@@ -73,7 +73,8 @@ impl EntryListView {
     /// states before and after recovery.
     pub(super) fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
         let (link, language) = (ctx.link(), ctx.props().language);
-        // Reput is RocketMQ's last startup phase. Kafka's startup ends with loading the logs, so it has no "after reput" state.
+        // Offer the state after reput (rebuilding queues and index from the log) only for RocketMQ. Kafka's startup ends with loading the
+        // logs.
         let has_records = ctx.props().loaded.outcome.broker.has_records();
         let images = SNAPSHOT_IDS
             .into_iter()

@@ -380,7 +380,7 @@ impl MessagesView {
             Ok(message) => message,
             Err(error) => return say(&describe_read_error(error, language)),
         };
-        // The selection may come from a link and point to any byte of the message, so check that the row contains that byte.
+        // Use the row only if it contains the selected byte. A link may select any byte of a message, not just its first.
         let row = self.at.and_then(|at| self.cached_rows.row(at));
         let row = row.filter(|row| {
             let end = row.place.offset + row.place.length;

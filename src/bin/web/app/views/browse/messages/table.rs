@@ -229,7 +229,8 @@ impl MessagesView {
         let offset = match (&row.what, row.log_offset) {
             (RowContent::Record(record), _) => numbers::grouped(record.offset),
             (RowContent::Message(_), Some(offset)) => numbers::grouped(offset),
-            // Show this offset only for RocketMQ. For Kafka it is a position in the log diagram, not a partition offset.
+            // Show the offset of an end-of-log row only for RocketMQ. For Kafka the value is a position in the diagram, not a partition
+            // offset.
             (RowContent::End(_), Some(offset)) if !has_records => numbers::grouped(offset),
             _ => place.clone(),
         };

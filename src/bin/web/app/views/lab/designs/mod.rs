@@ -25,7 +25,7 @@ use storescope::view_model::navigation::route::{Navigation, Route, StoreSource};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-/// The crash scenario to show, and the current question about it.
+/// The crash scenario on which RocketMQ and Kafka are compared, and the selected question (a row of the comparison table).
 #[derive(Clone, PartialEq, Properties)]
 pub struct DesignComparisonProps {
     pub scene: FaultScenario,
@@ -45,14 +45,14 @@ pub enum Msg {
     Tick,
 }
 
-/// The component of the design comparison.
+/// The screen that shows side by side how RocketMQ and Kafka recover from the same crash.
 pub struct DesignComparison {
     recoveries: [SampleRecovery; 2],
     playing: Option<Timeout>,
     _keys: Option<EventListener>,
 }
 
-/// How long playback stays on a question, which is enough to read both answers.
+/// How long playback stays on one row of the RocketMQ and Kafka comparison, which is enough to read both brokers' answers.
 const ANSWER_MS: u32 = 5000;
 /// The legend for the bar that shows what recovery does with each of the sample's messages.
 const LEGEND: [(Tone, &str); 4] = [
@@ -233,7 +233,7 @@ impl DesignComparison {
     }
 }
 
-/// Returns the next question, or the first one if all the answers are shown.
+/// Returns the number of the next question (row) in the comparison table, or 1 if none is selected. Returns `None` after the last.
 fn next_question(step: Option<u32>) -> Option<u32> {
     Some(step.map_or(1, |step| step.saturating_add(1))).filter(|next| *next <= LAST_QUESTION)
 }
@@ -243,7 +243,7 @@ fn previous_question(step: Option<u32>) -> Option<u32> {
     previous.filter(|previous| *previous > 0)
 }
 
-/// Returns the question that a key navigates to.
+/// Returns the number of the question (a row of the comparison table) that a key press selects.
 fn question_for_key(event: &KeyboardEvent, step: Option<u32>) -> Option<u32> {
     match event.key().as_str() {
         "ArrowRight" | "ArrowDown" | "j" => next_question(step),

@@ -26,7 +26,7 @@ pub struct SampleRecovery {
 /// The number of lost messages to fetch. No crash scenario of the comparison loses more.
 const MAX_LOST: u64 = 1000;
 
-/// Fetches a sample's files, and the English texts that describe stores.
+/// Fetches a sample's files, and the English texts for describing a recovery, which are not compiled into the page.
 pub async fn fetch_sample_files(sample: String) -> Result<InputFiles, String> {
     fetch::load_texts(Language::English).await?;
     input::load_sample(&sample).await

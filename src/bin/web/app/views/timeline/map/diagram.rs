@@ -14,7 +14,7 @@ use yew::prelude::*;
 /// A function that draws on top of the diagram's log row. It receives the horizontal scale, and the top and height of that row.
 pub type MapOverlay<'o> = &'o dyn Fn(&Scale, (f64, f64)) -> Html;
 
-/// The options for drawing the map, which is the diagram of the log and its queues.
+/// The options for drawing the diagram of the log and its queues.
 pub struct MapOptions<'m> {
     /// The id of the SVG element.
     pub id: &'static str,

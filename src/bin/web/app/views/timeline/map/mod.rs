@@ -1,4 +1,4 @@
-//! Draws the map, a diagram of the log and its queues at one step of recovery, and the controls around it.
+//! Draws the diagram of the log and its queues at one step of recovery, and the controls around the diagram.
 
 pub mod close_up;
 pub mod diagram;

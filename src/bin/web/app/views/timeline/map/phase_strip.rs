@@ -43,7 +43,7 @@ fn layout_phases(shown: &StepContext<'_>) -> Vec<phase_strip::PhaseSection> {
     )
 }
 
-/// Renders the strip as a slider over all the steps.
+/// Renders the bar of startup phases above the log diagram. The bar is also a slider that selects a recovery step.
 pub fn render_phase_strip(shown: &StepContext<'_>, link: &TimelineSender) -> Html {
     let language = shown.language;
     let sections = layout_phases(shown);
@@ -96,7 +96,7 @@ struct PhaseBarsProps {
     terms: Rc<Glossary>,
 }
 
-/// Draws the phases. It is a component, so that it is not rendered again at every step.
+/// Draws one labelled bar per startup phase. As a separate component, it is not rendered again when the selected step changes.
 #[component]
 fn PhaseBars(props: &PhaseBarsProps) -> Html {
     let one = |section: &phase_strip::PhaseSection| {

@@ -87,7 +87,7 @@ fn render_offset_row(line: &MarkLine, language: Language) -> Html {
     }
 }
 
-/// The properties of a row. Rows are components, so that a step renders only the few that changed.
+/// The properties of a table row. Each row is a component, so that selecting another step renders only the rows that changed.
 #[derive(PartialEq, Properties)]
 struct RowProps<L: PartialEq> {
     line: L,

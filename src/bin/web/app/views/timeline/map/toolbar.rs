@@ -86,7 +86,7 @@ pub fn render_map_toolbar(
             </select>
             }
             if !table {
-            // Only RocketMQ's queues and consumer groups can be drawn on the axis of the log.
+            // Offer the consumer groups' offsets only for RocketMQ, because only its queues can be drawn on the log's offset axis.
             if outcome.broker.rebuilds_entries {
             <button id="map-groups" class="small" aria-pressed={groups.to_string()} title={text("map.groups.title")}
                 onclick={link.callback(|_| TimelineMsg::ToggleConsumers)}>{ text("map.groups") }</button>
