@@ -9,7 +9,8 @@ use crate::store::StorePath;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AuxiliaryStore {
     RocksDbQueues,
-    /// `rocksdbstore/`, which 5.5 creates at every startup. Depending on settings, it holds the index, timers and transactions.
+    /// The RocksDB database in `rocksdbstore/`, which 5.5 creates at every startup. Settings can move the index, timers and transactions
+    /// into this database.
     RocksDb,
     BatchQueue,
     QueueExtension,

@@ -17,7 +17,7 @@ pub struct BrokerIdentity {
 /// Parses an identity file. Returns `None` if the broker would treat it as absent and request an id from the controller.
 pub fn parse_identity(bytes: &[u8], is_temporary: bool) -> Option<BrokerIdentity> {
     let text = java::string(bytes);
-    // Java's `String#split` drops trailing empty strings.
+    // Trim trailing `#` separators first, because the broker's `String#split` drops trailing empty fields.
     let parts: Vec<&str> = text.trim_end_matches('#').split('#').collect();
     let [cluster, broker, id, code @ ..] = parts.as_slice() else {
         return None;

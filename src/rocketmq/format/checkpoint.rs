@@ -56,7 +56,7 @@ pub fn parse_checkpoint(
 }
 
 impl Checkpoint {
-    /// Returns the time three seconds before the earlier of the log and queue timestamps (`getMinTimestamp`).
+    /// Returns the earlier of the checkpoint's commit log and consume queue timestamps, minus three seconds (`getMinTimestamp`).
     pub fn min_timestamp(&self) -> i64 {
         self.physic_msg_timestamp
             .min(self.logics_msg_timestamp)

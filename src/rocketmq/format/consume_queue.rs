@@ -46,7 +46,8 @@ impl Unit {
         bytes
     }
 
-    /// Returns true if the entry has an offset and a size. The broker stops reading a queue at the first entry that does not.
+    /// Returns true if the entry's offset is not negative and its size is positive. The broker stops reading a queue at the first invalid
+    /// entry.
     pub fn is_valid(self) -> bool {
         self.offset >= 0 && self.size > 0
     }

@@ -76,8 +76,8 @@ pub fn entry_end_from_unit(unit: &[u8]) -> Result<i64, CursorError> {
     Ok(cursor.i64()?.wrapping_add(cursor.i32()?.into()))
 }
 
-/// Returns the valid entry header at the start of `bytes`, if any. A commit log record is never mistaken for a header, so a scanner can
-/// safely skip the header.
+/// Returns the valid DLedger entry header at the start of `bytes`, if any. A plain commit log record never passes this check, so a scanner
+/// that skips the header cannot skip part of a message.
 pub fn valid_header(bytes: &[u8]) -> Option<EntryHeader> {
     let found = parse_entry(&mut Cursor::whole(bytes), &mut ()).ok();
     found.filter(|entry| entry.magic == MAGIC && entry.has_consistent_size())
@@ -92,7 +92,8 @@ pub fn is_filler(bytes: &[u8], left: u64) -> bool {
             .is_ok_and(|size| u64::try_from(size) == Ok(left))
 }
 
-/// Returns the length of the DLedger framing at the start of `bytes`: either a header whose `pos` equals `offset`, or end-of-file filler.
+/// Returns how many bytes at the start of `bytes` belong to DLedger and not to a message: an entry header whose `pos` equals `offset`, or
+/// the padding at the end of a file.
 pub fn framing_len(bytes: &[u8], offset: i64, left: u64) -> Option<u64> {
     match valid_header(bytes) {
         Some(entry) => (entry.pos == offset).then_some(BODY_AT),

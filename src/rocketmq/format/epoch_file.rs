@@ -36,7 +36,7 @@ pub fn parse_epochs(bytes: &[u8]) -> Result<Epochs, EpochFileError> {
     for (at, line) in lines {
         checked.push_str(line);
         checked.push('\n');
-        // Java's `String#split` drops trailing empty strings.
+        // Trim trailing `-` separators first, because the broker's `String#split` drops trailing empty fields.
         let parts: Vec<&str> = line.trim_end_matches('-').split('-').collect();
         if let [epoch, start] = parts.as_slice() {
             let epoch = java::parse_int(epoch).zip(java::parse_long(start));

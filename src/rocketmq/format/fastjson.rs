@@ -25,7 +25,7 @@ pub fn parse(text: &str) -> Result<Value, usize> {
 const END_OF_INPUT: char = '\x1a';
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
-/// Returns the part of the value that precedes the first syntax error. For a torn file this is often nearly everything.
+/// Parses damaged JSON and returns the part before the first syntax error. Of a partly written file, that is often nearly everything.
 pub fn salvage(text: &str) -> Value {
     let mut reader = Parser::new(text);
     reader.accepts_truncation = true;
@@ -195,7 +195,8 @@ impl<'t> Parser<'t> {
     }
 }
 
-/// Resolves JSON escapes. Text with an invalid escape is returned unchanged; topic and group names only escape quotes and slashes.
+/// Resolves JSON escapes, and returns text with an invalid escape unchanged. Topic and group names need escapes only for quotes and
+/// slashes.
 fn unescaped(text: &str) -> String {
     if !text.contains('\\') {
         return text.to_owned();

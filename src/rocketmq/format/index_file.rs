@@ -82,8 +82,8 @@ pub fn parse_header(
     })
 }
 
-/// Reads the header of an index file, or returns `None` if the file is too short. Nothing else is read, because an index file rebuilt by
-/// the simulation generates all its entries on the first read past the header.
+/// Reads only the header of an index file, or returns `None` if the file is too short. Reading further can be expensive: an index file that
+/// the simulation rebuilt would then generate all its entries.
 pub fn read_header(path: &StorePath, file: &dyn ReadAt) -> Result<Option<IndexHeader>, ReadError> {
     if file.size() < HEADER {
         return Ok(None);

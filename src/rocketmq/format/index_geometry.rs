@@ -24,7 +24,7 @@ pub fn infer_geometry(
             candidates.push((path, file.size(), header));
         }
     }
-    // A file with more entries gives a more reliable answer.
+    // Try the index files with the most entries first, because more entries rule out more wrong slot counts.
     candidates.sort_by_key(|(_, _, header)| std::cmp::Reverse(header.index_count));
     candidates
         .iter()
@@ -40,7 +40,8 @@ fn find_geometry(
     size: u64,
     header: &IndexHeader,
 ) -> Option<(i32, i32)> {
-    /// Larger files are not searched. Production files have the default size of 420 MB, and test stores use small ones.
+    /// The size of the largest index file whose slot count is searched for. Only test stores have other sizes than the default of 420 MB,
+    /// and their files are small.
     const MAX_SEARCHED: u64 = 64 << 20;
     let body = size.checked_sub(HEADER)?;
     let used = i64::from(header.index_count);

@@ -47,8 +47,7 @@ impl FileRole {
     }
 }
 
-/// Identifies a consume queue. Keys sort by topic and then by queue id, which is the order in the state dumps of real brokers that the
-/// tests compare against.
+/// Identifies a consume queue. Keys sort by topic and then by queue id, to match the order in the tests' state dumps of real brokers.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct QueueKey {
     pub topic: String,
@@ -80,8 +79,8 @@ pub fn commit_log_dir() -> StorePath {
     StorePath::new("commitlog")
 }
 
-/// Returns the DLedger node directory, such as `dledger-n0`, if it holds the entire log.
-/// That requires that no other node directory has data files and that `commitlog/` has no older files.
+/// Returns the DLedger node directory, such as `dledger-n0`, if it holds the entire log. Returns `None` if another node directory or
+/// `commitlog/` also has log files.
 pub fn dledger_dir(store: &Store) -> Option<StorePath> {
     let has_files = |dir: &StorePath| store.list(dir).is_some_and(|files| !files.is_empty());
     let mut nodes = store.dirs().filter(|dir| {
@@ -223,7 +222,8 @@ fn role_of_path(path: &StorePath) -> FileRole {
             start: java::parse_long(name),
         },
         ["consumequeue", topic, queue, name] => match java::parse_int(queue) {
-            // The broker parses a folder name such as `00` as queue 0 but then loads the files in `0`, so it ignores those in `00`.
+            // Only the canonical spelling of a queue id counts. The broker parses a folder named `00` as queue 0, but loads the files in
+            // `0`.
             Some(id) if id.to_string() == *queue => FileRole::Queue {
                 queue: QueueKey {
                     topic: (*topic).to_owned(),
@@ -273,8 +273,8 @@ pub fn queues_are_in_rocksdb(layout: &Layout) -> bool {
         && !has(|role| matches!(role, FileRole::Queue { .. }))
 }
 
-/// Returns true if a DLedger log has entries. This only suggests that DLedger is in use: the log stays on disk after DLedger is disabled,
-/// so an explicit setting takes priority.
+/// Returns true if the store has a DLedger log with entries. The log stays on disk after DLedger is disabled, so an explicit
+/// `enableDLegerCommitLog` setting takes priority over this result.
 pub fn dledger_has_entries(store: &Store, layout: &Layout) -> bool {
     let mut data = layout.files().filter(|(path, role)| {
         **role == FileRole::Beside(AuxiliaryStore::DLedger) && is_dledger_data(path)

@@ -38,7 +38,7 @@ use std::borrow::Cow;
 pub const MESSAGE_MAGIC: i32 = -626_843_481;
 /// `MessageDecoder.MESSAGE_MAGIC_CODE_V2`, from 5.0 on: for topics longer than 127 bytes.
 pub const MESSAGE_MAGIC_V2: i32 = -626_843_477;
-/// The magic code of the filler at the end of a commit log file (`CommitLog.BLANK_MAGIC_CODE`).
+/// The magic code of the padding record that fills the unused end of a commit log file (`CommitLog.BLANK_MAGIC_CODE`).
 pub const BLANK_MAGIC: i32 = -875_286_124;
 
 /// The size of a record without its hosts, body, topic, topic length and properties.
@@ -100,8 +100,8 @@ pub enum Transaction {
 /// uses or checks the upper sixteen bits.
 pub(crate) const FILLER_FLAG: i32 = 0x5353 << 16;
 
-/// Returns true for a placeholder record that a storescope repair wrote over destroyed data. A placeholder that belongs to no queue is
-/// flagged as a rolled-back transaction, which no broker writes.
+/// Returns true for a placeholder record that a storescope repair wrote over destroyed data. A placeholder has either `FILLER_FLAG` or, if
+/// it belongs to no queue, the flag of a rolled-back transaction. No broker writes either flag.
 pub fn is_repair_filler(sys_flag: i32) -> bool {
     transaction(sys_flag) == Transaction::Rollback || sys_flag == FILLER_FLAG
 }
@@ -198,8 +198,8 @@ pub fn find_magic(bytes: &[u8]) -> Option<usize> {
 
 /// Finds the next plausible record start in damaged data, or returns `end`. `start` is the log offset of the file.
 ///
-/// A candidate needs a magic code and a `physicalOffset` field that matches its position. Without the second test, arbitrary sizes would be
-/// trusted and each candidate could cost a read of the entire file.
+/// A candidate needs a magic code and a `physicalOffset` field that matches its position. A magic code alone can occur by chance, and the
+/// random size before it could cost a read of the entire file.
 pub fn find_next_record(
     window: &mut ReadWindow<'_>,
     mut from: u64,
@@ -424,7 +424,7 @@ impl<'p> Iterator for PropertyIter<'p> {
 #[inline(always)]
 fn find_separator<const N: usize>(separators: [u8; N], bytes: &[u8]) -> Option<usize> {
     let eight = |byte| u64::from_le_bytes([byte; 8]);
-    // The lowest set bit of the result is in the first zero byte of `word`.
+    // Finds a zero byte among eight with a bit trick: the lowest set bit of the result lies in the first zero byte of `word`.
     let zeros = |word: u64| word.wrapping_sub(eight(1)) & !word & eight(0x80);
     let (words, rest) = bytes.as_chunks::<8>();
     let mut at = 0usize;

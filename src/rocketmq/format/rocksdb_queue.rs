@@ -33,7 +33,7 @@ pub struct PhyAndCqOffset {
 pub enum OffsetRecord {
     /// The last entry of a queue.
     Max(QueueKey, PhyAndCqOffset),
-    /// The first entry of a queue whose message was still in the commit log when the broker last computed the queue's minimum.
+    /// A queue's minimum offset as the broker last computed it: the first entry whose message was then still in the commit log.
     Min(QueueKey, PhyAndCqOffset),
     /// The end offset of the last dispatched message.
     End(i64),

@@ -31,9 +31,10 @@ pub const SLOT: u64 = 32;
 pub const WHEEL_LENGTH: u64 = 7 * 24 * 3600 * 2 * SLOT;
 pub const LOG_RECORD: u64 = 52;
 
-/// Marks the end of the records in a file (`TimerLog.BLANK_MAGIC_CODE`).
+/// The magic code that marks the end of the records in a timer log file (`TimerLog.BLANK_MAGIC_CODE`).
 pub const BLANK_MAGIC: i32 = super::message::BLANK_MAGIC;
-/// Flags a message that is due too far in the future to fit in the wheel. `TimerMessageStore` enqueues it again at this record's time.
+/// Flags a message whose due time is too far ahead for the timer wheel. When the record's slot is reached, `TimerMessageStore` puts the
+/// message into the wheel again instead of delivering it.
 pub const MAGIC_ROLL: i32 = 2;
 /// Flags a message that cancels another one and is never delivered itself.
 pub const MAGIC_DELETE: i32 = 4;
@@ -132,7 +133,7 @@ impl TimerLogRecord {
         bytes
     }
 
-    /// Returns the time of the record's slot in milliseconds.
+    /// Returns the time of the timer wheel slot that holds this record, in Unix milliseconds.
     pub fn due(&self) -> i64 {
         self.curr_write_time
             .wrapping_add(i64::from(self.delayed_time))

@@ -12,7 +12,7 @@ pub const HALF: &str = "RMQ_SYS_TRANS_HALF_TOPIC";
 pub const OP: &str = "RMQ_SYS_TRANS_OP_HALF_TOPIC";
 /// A system topic that no application reads.
 pub const SELF_TEST: &str = "SELF_TEST_TOPIC";
-/// The group under which the transaction check stores its offsets in [`HALF`] and [`OP`].
+/// The consumer group under which the broker's transaction checker stores its offsets in the topics [`HALF`] and [`OP`].
 pub const TRANSACTION_GROUP: &str = "CID_RMQ_SYS_TRANS";
 
 /// Returns true for a topic that holds messages until the broker stores them again under their real topic.
@@ -20,7 +20,7 @@ pub fn is_staging(topic: &str) -> bool {
     [SCHEDULE, TIMER, HALF].contains(&topic)
 }
 
-/// Returns true for a topic that only the broker reads. Staging topics are included.
+/// Returns true for a system topic that only the broker reads, including those that hold delayed, scheduled and half messages.
 pub fn is_internal(topic: &str) -> bool {
     [
         SCHEDULE,
@@ -38,8 +38,8 @@ pub fn is_retry(topic: &str) -> bool {
     topic.starts_with("%RETRY%") || topic.starts_with("%DLQ%")
 }
 
-/// Returns the queue offsets of the committed or rolled-back half messages that a record in [`OP`] lists. Its body is one decimal offset up
-/// to 5.0, and a comma-separated list since 5.1.
+/// Parses the body of a record in the transaction topic [`OP`]: the queue offsets of half messages that were committed or rolled back. The
+/// body is one decimal offset up to 5.0, and a comma-separated list since 5.1.
 pub fn decided_offsets(body: &[u8]) -> impl Iterator<Item = i64> {
     let numbers = body.split(|byte| *byte == b',');
     numbers.filter_map(|number| std::str::from_utf8(number).ok()?.parse().ok())

@@ -59,10 +59,10 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
     if options.transient_store_pool {
         findings.push(Finding::new("beside-pool", Severity::Info, None, facts! {}));
     }
-    // RocksDB queues need no finding if they are simulated.
+    // Do not warn about consume queues in RocksDB if their recovery is simulated for this release.
     let are_simulated = options.has_rocksdb_queues() && options.release.policy().rocksdb_queues;
     kinds.retain(|auxiliary| !(are_simulated && auxiliary.kind == AuxiliaryStore::RocksDbQueues));
-    // A RocksDB copy of the queue files needs no finding here if the double-write setting explains it: the copy is then simulated,
+    // Do not warn about a RocksDB copy of the queue files if `rocksdbCQDoubleWriteEnable` explains why it exists. That copy is simulated,
     // disabled, or reported below as an unsupported setting.
     let is_explained =
         both_forms && options.double_write.enable.is_some() || options.writes_twice();
@@ -165,14 +165,15 @@ pub fn timer_unsupported_reason(store: &Store) -> Option<&'static str> {
     if wheels.any(|path| path.starts_with("timerwheel.")) {
         return Some("beside-timer-snapshots");
     }
-    // The timer's checkpoint is in `config/`. A store without `lock` is a partial copy; if it also lacks `config/`, the checkpoint was
-    // probably left out rather than lost.
+    // A store without `lock` was copied only in part. If `config/` is missing too, the timer's checkpoint in that folder was probably left
+    // out of the copy rather than lost.
     let is_complete = store.get(&layout::lock_file()).is_some();
     let has_config = store.is_dir(&layout::config_dir());
     (!is_complete && !has_config).then_some("beside-timer-part")
 }
 
-/// Reports a timer wheel of the wrong size. It stops startup, because `TimerWheel` throws after the store is loaded.
+/// Reports a timer wheel file of the wrong size. The broker fails to start with that file, because `TimerWheel` throws after the store is
+/// loaded.
 fn wrong_wheel_size_findings(auxiliary: &AuxiliaryFiles) -> Vec<Finding> {
     let wrong = |(path, size): &(StorePath, u64)| {
         (*size != 0 && *size != timer::WHEEL_LENGTH).then(|| {

@@ -50,7 +50,7 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     is_brokers.then_some(BrokerConf::new(file, settings))
 }
 
-/// Returns false for a feature that is not simulated and is set to `false`, because it then cannot affect the verdict.
+/// Returns true if a `broker.conf` setting may affect recovery. The only exception is an unsimulated feature that is set to `false`.
 fn affects_recovery(key: &str, value: &str) -> bool {
     !UNSIMULATED_SETTINGS.contains(&key) || !value.trim().eq_ignore_ascii_case("false")
 }

@@ -13,7 +13,7 @@ use crate::rocketmq::format::{index_file, layout};
 use crate::rocketmq::release::SupportedRelease;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 
-/// The number of messages that are sampled from the last file that has any.
+/// The number of messages that version detection samples from the newest non-empty commit log file.
 const SAMPLED_MESSAGES: usize = 200;
 
 /// Returns the releases that can have written the store, with the evidence.
@@ -49,7 +49,8 @@ fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
             place: Some(Location::whole(&abort, 0)),
         });
     } else if store.get(&layout::lock_file()).is_some() {
-        // The lock file shows that the entire store was provided, so `abort.bak` is really absent. A 5.x broker would have created it.
+        // The lock file shows that the entire store was provided, so `abort.bak` is really absent. Every 5.x broker creates `abort.bak`, so
+        // the store was written by 4.x.
         hints.push(VersionHint {
             bound: VersionBound::Until("4.9"),
             id: "release-no-abort-backup",
@@ -58,7 +59,7 @@ fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     }
 }
 
-/// Adds evidence from the checkpoint, to which later releases appended fields.
+/// Adds version evidence from the checkpoint file. Later releases appended fields, so the fields in use narrow down the release.
 fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let path = layout::checkpoint_file();
     let Some(read) = read_checkpoint(store, &path)? else {
@@ -172,8 +173,8 @@ fn add_message_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(
     Ok(())
 }
 
-/// Adds evidence from the newest index file. Up to 4.7.0 every entry also increments `hashSlotCount`, so a header with fewer used slots
-/// than entries was written by 4.7.1 or later.
+/// Adds version evidence from the newest index file. Up to 4.7.0, `hashSlotCount` always equals the number of entries, so a lower count
+/// means 4.7.1 or later.
 fn add_index_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let dir = layout::index_dir();
     let newest = store.list(&dir).unwrap_or_default().pop();

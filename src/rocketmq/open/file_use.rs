@@ -6,7 +6,8 @@ use crate::broker::FileUse;
 use crate::rocketmq::format::layout;
 use crate::store::{Store, StorePath};
 
-/// The files that startup opens for writing, in addition to the log, queue and index files, whose names are numbers.
+/// The names of the files that the broker opens for writing at startup. Log, queue and index files are recognised by their numeric names
+/// instead.
 const OPENED_FOR_WRITING: [&str; 5] = [
     "checkpoint",
     "lock",
@@ -29,7 +30,7 @@ pub(crate) fn required_access(store: &Store, path: &StorePath, needs_index: bool
         _ if *path == layout::config_dir() => FileUse::Saved,
         // After a crash, recovery creates a new index file, and the broker exits if it cannot.
         _ if *path == layout::index_dir() && abort.is_some() => FileUse::Written,
-        // Startup hangs while it tries to add entries to a queue that it cannot reach.
+        // The broker must be able to create files in a queue folder. Otherwise startup hangs while it retries adding queue entries.
         _ if store.is_dir(path) && is_queue_folder(path) => FileUse::Extended,
         _ if store.is_dir(path) => FileUse::Scanned,
         _ if path.parent() == layout::index_dir() && !needs_index => FileUse::Optional,

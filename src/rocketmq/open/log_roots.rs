@@ -20,8 +20,8 @@ struct LogFolder {
     names: BTreeSet<String>,
 }
 
-/// Picks the store's root when several folders look like one. Succeeds if exactly one candidate has queues, an index or a checkpoint, and
-/// that candidate has no commit log files; the others are then assumed to hold its log.
+/// Picks the store's root among several folders that look like one. The root is the only candidate with queues, an index or a checkpoint.
+/// It must have no commit log files, because the other candidates are assumed to hold its log. Otherwise returns `None`.
 pub fn pick_store_root<'r>(input: &Store, roots: &'r [StorePath]) -> Option<&'r StorePath> {
     let (bare, complete): (Vec<&StorePath>, Vec<&StorePath>) = roots
         .iter()
@@ -179,8 +179,8 @@ fn folders_named_by_setting<'f>(
     chosen
 }
 
-/// Reports the siblings of `commitlog` that contain log files. A folder that shares a file name with `commitlog` is a copy; any other may
-/// hold part of the broker's log.
+/// Reports the folders next to `commitlog/` that contain log files. A folder that shares a file name with `commitlog/` is reported as a
+/// copy. Any other folder is reported as a possible part of the log.
 fn report_other_folders(folders: &[LogFolder], root: &StorePath, own: &StorePath) -> Vec<Finding> {
     let main_folder = folders.iter().find(|folder| folder.path == *own);
     let others = folders

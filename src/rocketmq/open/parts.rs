@@ -7,8 +7,8 @@ use crate::recovery::{Finding, Severity};
 use crate::rocketmq::format::layout;
 use crate::store::{Store, StorePath};
 
-/// Returns the standard files and folders that were not provided. A store with a `lock` file counts as complete, because every broker
-/// creates one and never deletes it. Whatever such a store lacks was deleted rather than left out, so the result is empty.
+/// Returns the standard files and folders that the user left out of the input. The result is empty for a store with a `lock` file: every
+/// broker creates that file and never deletes it, so its presence suggests that the entire store was copied.
 pub fn missing_parts(store: &Store) -> Vec<StorePath> {
     let has_log = store
         .list(&layout::log_dir(store))
@@ -40,7 +40,8 @@ pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
     if is_absent(&log) && has_files(&queues) {
         return Some(finding(Severity::Warning, &log).limiting());
     }
-    // A missing `consumequeue/` is no warning: operators also delete it on purpose, and RocksDB queues may use another directory.
+    // A missing `consumequeue/` is reported only as information: operators also delete the folder on purpose, and RocksDB queues may use
+    // another directory.
     let has_other_queues = || {
         store
             .dirs()
@@ -50,8 +51,8 @@ pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
         .then(|| finding(Severity::Info, &queues))
 }
 
-/// Returns true if a finding does not depend on the contents of the consume queues. Most hazards cannot be judged if the queues were not
-/// provided.
+/// Returns true if a finding still holds when the consume queues were left out of the input. Most predictions of lost or repeated messages
+/// need the queues.
 pub fn is_valid_without_queues(finding: &Finding) -> bool {
     let log_only_ids = [
         "log-hole",

@@ -91,8 +91,8 @@ fn check_lock(store: &Store) -> Option<Finding> {
     ))
 }
 
-/// Reports an invalid or conflicting port. A broker listens on three: one for clients, that port minus 2 for the VIP channel, and one
-/// for slaves. A value that is not a number counts as unset.
+/// Reports an invalid or conflicting port setting. A broker listens on the client port, on that port minus 2 (the VIP channel), and on a
+/// port for slaves. A value that is not a number counts as unset.
 fn check_ports(request: &RecoveryOptions, release: &Release) -> Option<Finding> {
     let [clients, slaves] = PORTS.map(|key| java::parse_int(request.settings.get(key)?));
     let clients = clients.unwrap_or(10911);

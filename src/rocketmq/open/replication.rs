@@ -32,8 +32,8 @@ pub(crate) fn replication_role(
     }
 }
 
-/// Returns true for a node that is never elected master. It delivers no delayed, scheduled or transactional messages, and copies `config/`
-/// from its master.
+/// Returns true for a broker configured as a permanent slave, without DLedger or a controller to elect it master. A permanent slave
+/// delivers no delayed, scheduled or transactional messages, and copies `config/` from its master.
 pub(crate) fn is_fixed_slave(store: &Store, request: &RecoveryOptions, options: &Options) -> bool {
     replication_role(store, request, options) == Replication::Follower
         && !options.controller_mode

@@ -142,8 +142,8 @@ impl StartupContext<'_> {
         Ok(Some(row))
     }
 
-    /// Reproduces `SparseConsumeQueue#recover`: each of the last three files ends at its first unwritten entry, and no file is deleted.
-    /// Returns the log offset at which the message of the last file's last entry ends.
+    /// Reproduces `SparseConsumeQueue#recover` for a compacted queue: each of the last three files ends at its first unwritten entry, and
+    /// no file is deleted. Returns the log offset at which the queue's last message ends, or `None` if the last file is empty.
     fn recover_compacted_units(&self, units: &mut MappedFileQueue) -> StartupResult<Option<i64>> {
         let third_last = units.files.len().saturating_sub(3);
         let mut end = None;

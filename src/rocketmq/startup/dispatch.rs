@@ -28,12 +28,13 @@ pub(crate) struct PendingDispatch {
     indexed: u64,
     queues: Vec<usize>,
     index_files: Vec<usize>,
-    /// The changes to the store map (the diagram of the store), in the order in which they happened.
+    /// The changes to the diagram of the store, in the order in which they happened.
     pub changes: Vec<Change>,
 }
 
 impl PendingDispatch {
-    /// Counts one application of a rule that is too frequent for a trace step of its own. The count is attached to the next step.
+    /// Counts one occurrence of a recovery decision (`rule`) that is too frequent for a trace step of its own. The count is attached to the
+    /// next step.
     #[inline]
     pub fn count_rule(&mut self, rule: &'static Rule) {
         match self
@@ -46,7 +47,7 @@ impl PendingDispatch {
         }
     }
 
-    /// Registers a queue whose end has moved for the first time since the last step.
+    /// Notes that queue number `no` has grown, so that the next trace step reports its new end. Called once per queue and step.
     pub fn queue_changed(&mut self, no: usize) {
         self.queues.push(no);
     }
@@ -66,7 +67,7 @@ impl PendingDispatch {
 }
 
 impl StartupContext<'_> {
-    /// Records a step that includes the accumulated effects of dispatch.
+    /// Records a trace step, including the queue and index entries that dispatch has added since the previous step.
     pub(crate) fn record_step_with_dispatch(
         &mut self,
         rule: &'static Rule,
@@ -76,7 +77,8 @@ impl StartupContext<'_> {
         self.record_step_with_changes(rule, place, facts, Vec::new());
     }
 
-    /// Records a step that includes the accumulated effects of dispatch, followed by the changes in `more`.
+    /// Records a trace step, including the queue and index entries that dispatch has added since the previous step. The changes in `more`
+    /// are appended to the step.
     pub(crate) fn record_step_with_changes(
         &mut self,
         rule: &'static Rule,
@@ -145,7 +147,7 @@ impl StartupContext<'_> {
     }
 
     /// Records what the message at log offsets `from..to` changed, so that recovery can be played back message by message. Does nothing
-    /// unless such sub-steps were requested.
+    /// unless per-message playback was requested.
     pub(crate) fn record_sub_step(&mut self, phase: Phase, from: i64, to: i64) {
         let Some(recorder) = &mut self.moments else {
             return;
@@ -246,7 +248,8 @@ impl StartupContext<'_> {
         let queue = self.queue_of(record);
         let can_write = self.queues_writable || !self.has_rule(&rules::DISPATCH_NO_FILE);
         if can_write && self.put_message_position_info(queue, record)? {
-            // Since 5.5 (six checkpoint fields), `logicsMsgTimestamp` is updated only by the next queue flush, a second after startup.
+            // Only releases before 5.5 (fewer than six checkpoint fields) update `logicsMsgTimestamp` here. Later ones update it at the
+            // next queue flush, a second after startup.
             if self.options.release.policy().checkpoint_longs < 6 {
                 self.checkpoint.logics_msg_timestamp = request.store_timestamp;
             }
@@ -430,7 +433,8 @@ impl StartupContext<'_> {
         Ok(true)
     }
 
-    /// Records a step about a queue file. It includes the pending store map changes, which may add the lane (row) for a new queue.
+    /// Records a trace step about a queue file. The step includes the pending changes to the diagram of the store, because they may add the
+    /// row for the file's queue.
     fn record_queue_file_step(
         &mut self,
         rule: &'static Rule,
@@ -518,7 +522,8 @@ impl StartupContext<'_> {
         });
     }
 
-    /// Reports an entry that is appended at the queue's end instead of at its message's queue offset. All later entries are shifted too.
+    /// Reports a queue entry that the broker appends at the queue's end, although its message has a different queue offset. All later
+    /// entries of the queue get the wrong queue offset too.
     fn report_out_of_order(&mut self, no: usize, expected: i64, current: i64) {
         let Some(queue) = self.queues.get_mut(no) else {
             return;
@@ -538,8 +543,8 @@ impl StartupContext<'_> {
         self.record_step(&rules::DISPATCH_OUT_OF_ORDER, None, facts, Vec::new());
     }
 
-    /// Appends an entry to a queue's last file (`MappedFile#appendMessage`). Returns false if it does not fit, which only a misnamed file
-    /// causes.
+    /// Appends an entry to a queue's last file (`MappedFile#appendMessage`). Returns false if the entry does not fit, which can happen only
+    /// in a misnamed file.
     fn append_unit(&mut self, no: usize, unit: Unit) -> StartupResult<bool> {
         let Some(queue) = self.queues.get_mut(no) else {
             return Ok(false);

@@ -62,8 +62,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Runs the part of loading that needs only file names, sizes and first messages, and returns the first log file to scan. Returns
-    /// `None` if the choice of file depends on the consume queues, because entire queue files would have to be read.
+    /// Predicts the first commit log file that recovery will scan, from file names, sizes and first messages only. Returns `None` if the
+    /// choice depends on the consume queues, because entire queue files would have to be read.
     pub(crate) fn preview_start_file(&mut self) -> StartupResult<Option<usize>> {
         self.ensure_log_is_supported()?;
         self.read_config()?;
@@ -251,8 +251,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns true for a directory entry that 5.x skips: a subdirectory, or an empty last file. A full disk leaves such a file, and it is
-    /// deleted.
+    /// Returns true for a directory entry that 5.x skips while loading: a subdirectory, or an empty last file. The empty file, typically
+    /// left by a full disk, is also deleted.
     fn skip_directory_or_empty_file(
         &mut self,
         path: &StorePath,
@@ -298,7 +298,8 @@ impl StartupContext<'_> {
                 self.store_log.print(&lines::HOLE, || {
                     facts! { before = &dir.join(&before.name), path = &dir.join(&after.name) }
                 });
-                // These files overlap rather than leave a gap. The store's consistency check reports that.
+                // The two commit log files overlap rather than leave a gap. Overlaps are reported by the store's consistency check, not
+                // here.
                 if after.from < expected {
                     continue;
                 }
@@ -313,13 +314,14 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns true if the rule is enabled and a file does not have the configured size. A directory (`None`) never has it.
+    /// Returns true if a file's size differs from `expected` and the size check `rule` is enabled. A directory (`None`) always has the
+    /// wrong size.
     fn has_wrong_size(&self, rule: &'static Rule, size: Option<u64>, expected: i32) -> bool {
         let fits = size.is_some_and(|size| num::long_of(size) == i64::from(expected));
         self.rule_applies(rule, !fits)
     }
 
-    /// Returns true if loading stops at this file of the wrong size and ignores the remaining files, as 4.4 and 4.9.2 do.
+    /// Returns true if this file has the wrong size and the broker therefore ignores it and all later files, as 4.4 and 4.9.2 do.
     fn skips_remaining_files(
         &mut self,
         rule: &'static Rule,
@@ -327,8 +329,8 @@ impl StartupContext<'_> {
         size: Option<u64>,
         expected: i32,
     ) -> bool {
-        // The assumed size of a subdirectory; the real one depends on the file system. If it happens to equal the configured file size, the
-        // broker tries to open the directory as a file and fails.
+        // The assumed size of a subdirectory; the real size depends on the file system. If the configured file size is the same, the broker
+        // tries to open the directory as a file and fails.
         const DIRECTORY_SIZE: u64 = 4096;
         let found = size.unwrap_or(DIRECTORY_SIZE);
         let passes = self.options.release.policy().passes_wrong_length;
@@ -356,7 +358,7 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Returns a file's index in the store map (the diagram of the store), or [`OFF_MAP`].
+    /// Returns a file's index among the files in the diagram of the store, or [`OFF_MAP`] if it is not shown.
     pub(crate) fn map_number(&self, path: &StorePath) -> usize {
         self.map
             .before
@@ -642,7 +644,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns `first` if this release loads the delay offsets and levels before the commit log (up to 4.9.1), and otherwise `last`.
+    /// Picks between two variants of a recovery rule: `first` for releases that load the delay offsets and levels before the commit log (up
+    /// to 4.9.1), and `last` for all others.
     fn delay_rule_for_release(&self, first: &'static Rule, last: &'static Rule) -> &'static Rule {
         match self.options.release.policy().delay_levels {
             DelayLevelsLoadPhase::BeforeLog => first,
@@ -650,8 +653,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reproduces `ScheduleMessageService#load` in the releases that call it after recovery. Their recovery therefore dispatches without
-    /// knowing the delay levels. Loading also creates an in-memory queue for each level.
+    /// Reproduces `ScheduleMessageService#load` for the releases that call it after recovery, and that therefore dispatch without knowing
+    /// the delay levels. Also creates an in-memory queue for each level.
     fn load_delays_after_recovery(&mut self) -> StartupResult {
         if let Some(levels) = self.load_delay_service()? {
             self.delays = levels;
@@ -671,8 +674,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Loads the delay offsets and then the delay levels; a failure of either prevents startup. Returns `None` if the levels are invalid
-    /// but the rule that refuses them is disabled.
+    /// Loads the delay offsets and then the delay levels; a failure of either prevents startup. Returns `None` for invalid levels only if
+    /// the check of the levels was disabled for a test.
     fn load_delay_service(&mut self) -> StartupResult<Option<DelayLevels>> {
         self.load_delay_offsets()?;
         let rule = self.delay_rule_for_release(&rules::FIRST_DELAY_LEVELS, &rules::DELAY_LEVELS);
@@ -724,8 +727,8 @@ impl StartupContext<'_> {
     }
 }
 
-/// Returns true if loading failed on a non-numeric file name. Unlike other failures, this one throws an exception, so the broker skips the
-/// remaining log lines of `load()`.
+/// Returns true if loading failed on a non-numeric file name. That failure throws an exception, so the broker skips the remaining log lines
+/// of `load()`.
 fn is_file_name_exception<T>(loaded: &StartupResult<T>) -> bool {
     matches!(loaded, Err(StartupError::Refused { rule, .. })
         if [rules::LOG_NAME.id, rules::QUEUE_NAME.id].contains(&rule.id))

@@ -119,7 +119,7 @@ pub(crate) type StartupResult<T = ()> = Result<T, StartupError>;
 pub(crate) struct StartupContext<'s> {
     pub(crate) store: &'s Store,
     pub(crate) options: &'s Options,
-    /// The recovery rules of the simulated release. They are cached because each message consults many of them.
+    /// The recovery behaviours that the simulated release has. The set is cached because it is consulted many times per message.
     pub(crate) rules: ActiveRules<'s>,
     pub(crate) disk: Overlay,
     pub(crate) recorder: TraceRecorder,
@@ -140,25 +140,25 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) topic_queue_table: BTreeMap<String, i64>,
     /// The delay levels known so far. There are none until `ScheduleMessageService#load`.
     pub(crate) delays: DelayLevels,
-    /// False once a queue write has failed for good (`RunningFlags#isCQWriteable`).
+    /// False once the broker has given up writing a consume queue entry. It then writes no more entries (`RunningFlags#isCQWriteable`).
     pub(crate) queues_writable: bool,
     pub(crate) buffer: CopyBuffer,
     /// The effects of dispatch since the last recorded step.
     pub(crate) dispatched: PendingDispatch,
     pub(crate) scan: recover::LogScanState,
-    /// Set once the database is open, if the queues are stored in RocksDB.
+    /// The consume queues in RocksDB, once their database is open. `None` for a store with file-based queues.
     pub(crate) rocksdb: Option<RocksDbQueues>,
-    /// Set once the database is open, if the queues are stored in files with a copy in RocksDB.
+    /// The RocksDB copy of the file-based consume queues (double write), once its database is open.
     pub(crate) copy: Option<RocksDbCopy>,
     /// The queues that are not stored in ordinary queue files.
     pub(crate) special_queues: SpecialQueues,
     pub(crate) observations: Observations,
     pub(crate) store_log: StoreLog,
-    /// Records per-message sub-steps for playback, if they were requested.
+    /// Records the effect of each single message, if message-by-message playback was requested.
     pub(crate) moments: Option<SubStepRecorder>,
 }
 
-/// Holds the store map (the diagram of the store) as it is before startup, and numbers the files and lanes (rows) that startup adds.
+/// Holds the diagram of the store as it is before startup, and numbers the files and rows that startup adds to the diagram.
 pub(crate) struct MapBuilder {
     pub(crate) before: StoreMap,
     pub(crate) lanes: usize,
@@ -166,14 +166,14 @@ pub(crate) struct MapBuilder {
 }
 
 impl MapBuilder {
-    /// Allocates the store map index for a newly created file.
+    /// Allocates the index of a newly created file in the diagram of the store.
     pub(crate) fn new_file(&mut self) -> usize {
         let no = self.files;
         self.files = self.files.saturating_add(1);
         no
     }
 
-    /// Allocates the store map index for the lane (row) of a new queue or index file.
+    /// Allocates the row of a new queue or index file in the diagram of the store, and returns the row's index.
     pub(crate) fn new_lane(&mut self) -> usize {
         let no = self.lanes;
         self.lanes = self.lanes.saturating_add(1);
@@ -181,11 +181,11 @@ impl MapBuilder {
     }
 }
 
-/// The index of the commit log's lane (row) in the diagram of the store.
+/// The index of the commit log's row in the diagram of the store.
 pub(crate) const LOG_LANE: usize = 0;
 
 impl<'s> StartupContext<'s> {
-    /// Prepares a startup on `store` and builds the initial store map.
+    /// Creates the state for simulating a startup on `store`, including the diagram of the store's files before recovery.
     pub(crate) fn new(
         store: &'s Store,
         options: &'s Options,
@@ -277,12 +277,12 @@ impl<'s> StartupContext<'s> {
         }
     }
 
-    /// Returns true if `condition` is true and the rule is enabled.
+    /// Returns true if `condition` holds and the simulated release has the recovery behaviour `rule`.
     pub(crate) fn rule_applies(&self, rule: &'static Rule, condition: bool) -> bool {
         condition && self.has_rule(rule)
     }
 
-    /// Returns true if the rule exists in the simulated release and is not disabled.
+    /// Returns true if the simulated release has the recovery behaviour `rule`. Tests can disable a behaviour to see its effect.
     pub(crate) fn has_rule(&self, rule: &'static Rule) -> bool {
         self.rules.has(rule)
     }
@@ -301,7 +301,7 @@ impl<'s> StartupContext<'s> {
         }
     }
 
-    /// Returns owned validation options, for records that a worker scans or that are read again later.
+    /// Returns record validation options that borrow nothing, so that they can be sent to a worker thread or kept for later reads.
     pub(crate) fn owned_check_options(&self, crc: bool) -> RecordValidator {
         RecordValidator {
             crc,
@@ -359,8 +359,8 @@ impl<'s> StartupContext<'s> {
         }
     }
 
-    /// Reproduces `getConfirmOffset`. The result is the end of the log, except with `duplicationEnable` or for a controller-mode node
-    /// without a role.
+    /// Reproduces `getConfirmOffset`. The result is normally the end of the log. The stored offset is returned instead with
+    /// `duplicationEnable`, for a controller-mode node without a role, and in releases that do not maintain the offset.
     pub(crate) fn confirm_offset(&self) -> i64 {
         match self.options.release.policy().confirm_offset {
             ConfirmOffset::NotKept => self.confirm_offset,

@@ -43,7 +43,8 @@ pub(crate) struct LogScanState {
     pub reported_index_time: bool,
     /// The start offset of the last valid message.
     last_message: Option<i64>,
-    /// The end (`physicalOffset` plus size) of the last message that crash recovery dispatched. Messages past `confirmOffset` may not be.
+    /// The end (`physicalOffset` plus size) of the last message that crash recovery dispatched. The scan may accept later messages without
+    /// dispatching them, if they are past `confirmOffset`.
     last_confirmed: Option<i64>,
     /// Names of the files that were read, in order.
     pub visited: Vec<String>,
@@ -93,7 +94,7 @@ impl ScannedFile {
     }
 }
 
-/// The messages that the scan has accepted since the last recorded step.
+/// The consecutive valid messages that the commit log scan has passed since the last recorded trace step.
 #[derive(Default)]
 pub(crate) struct MessageRun {
     pub from: u64,
@@ -325,8 +326,9 @@ impl StartupContext<'_> {
         self.dispatch(record)
     }
 
-    /// Returns true if normal recovery dispatches this message because it starts after the highest log offset that any queue reaches. The
-    /// first undispatched message starts exactly at that offset, so the broker's strict comparison skips it permanently.
+    /// Returns true if a message starts after the highest log offset that any queue reaches, so that recovery after a clean shutdown
+    /// dispatches it. The first undispatched message starts exactly at that offset. The broker compares with `>`, so it skips that message
+    /// permanently.
     fn is_past_queue_end(&self, request: &DispatchRequest) -> bool {
         let dispatches_past_queues = self.options.release.policy().normal_dispatch
             == NormalDispatch::BehindQueues
@@ -334,8 +336,8 @@ impl StartupContext<'_> {
         dispatches_past_queues && request.commit_log_offset > self.observations.dispatch_from
     }
 
-    /// Returns the rule that keeps an unconfirmed message from being dispatched, with `duplicationEnable` or in controller mode before a
-    /// role is assigned.
+    /// Returns the recovery rule that holds a message back from dispatch because it is past `confirmOffset`, if any. That offset applies
+    /// only with `duplicationEnable`, or in controller mode before a role is assigned.
     fn rule_blocking_dispatch(
         &self,
         request: &DispatchRequest,
@@ -355,8 +357,8 @@ impl StartupContext<'_> {
             .then_some(&rules::SCAN_UNCONFIRMED)
     }
 
-    /// Returns true if a message's `physicalOffset` is outside its file and that is checked (`checkCommitLogOffsetOnRecover`, 5.5, after a
-    /// crash).
+    /// Returns true if crash recovery rejects a message because its `physicalOffset` field is outside its file. Only 5.5 with
+    /// `checkCommitLogOffsetOnRecover` makes this check.
     fn has_offset_outside_file(
         &self,
         file: &MappedFile,

@@ -25,7 +25,7 @@ use crate::store::overlay::FileNo;
 use std::cell::OnceCell;
 use std::collections::HashSet;
 
-/// The messages that reput has dispatched since the last recorded step.
+/// The consecutive messages that `ReputMessageService` has dispatched since the last recorded trace step.
 pub(super) struct ReputRun {
     pub from: i64,
     pub messages: u64,
@@ -56,8 +56,8 @@ impl StartupContext<'_> {
         self.write_index()
     }
 
-    /// Resumes dispatch as 4.4 does: at the end of the log, without waiting. With `duplicationEnable` it stays at `confirmOffset`, which is
-    /// never set.
+    /// Resumes dispatch as 4.4 does: at the end of the log, without waiting. With `duplicationEnable`, dispatch stays at `confirmOffset`
+    /// instead, which 4.4 never sets.
     fn resume_from_log_end(&mut self) {
         let max = self.log.max_offset();
         let from = match self.options.duplication_enable {
@@ -132,10 +132,11 @@ impl StartupContext<'_> {
         self.recover_topic_queue_table()
     }
 
-    /// Truncates a new master's log where dispatch finds no valid message, even if intact messages follow (`truncateInvalidMsg`).
+    /// Truncates a new master's log at the first offset where dispatch finds no valid message, even if intact messages follow
+    /// (`truncateInvalidMsg`).
     ///
-    /// `confirmOffset` can be in the middle of a message, because slaves replicate bytes. If the dispatch thread reaches that offset before
-    /// this truncation, it skips the rest of the file instead, and consumers miss the same messages.
+    /// Dispatch starts at `confirmOffset`, which can be in the middle of a message because slaves replicate raw bytes. In a real broker,
+    /// the dispatch thread may get there before the truncation and skip the rest of the file. Consumers miss the same messages either way.
     fn truncate_invalid_messages(&mut self, from: i64) -> StartupResult {
         self.observations.reput_from = Some(from);
         if !self.has_rule(&rules::MASTER_CUTS) {
@@ -196,8 +197,8 @@ impl StartupContext<'_> {
     /// Returns the offset at which 4.5 to 4.9 resume dispatch: the highest log offset that any queue reaches, but at least the start of the
     /// log (`maxPhysicalPosInLogicQueue`).
     ///
-    /// The broker does not check whether this offset is past the log's end or in a missing file. It raises the offset to the log's start a
-    /// second time, which can have no effect and is omitted here.
+    /// The broker does not check whether this offset is past the log's end or in a missing file. Its second, redundant comparison with the
+    /// log's start is omitted here.
     pub(super) fn reput_start(&self) -> i64 {
         if !self.has_rule(&rules::REPUT_FROM) {
             return 0;
@@ -212,8 +213,8 @@ impl StartupContext<'_> {
     fn reput(&mut self, start: i64) -> StartupResult {
         let mut from = start;
         let mut run = ReputRun { from, messages: 0 };
-        // If file names are not multiples of the file size, dispatch can jump backwards. Its next move depends only on the offset, so a
-        // repeated offset is an endless loop.
+        // Detect an endless loop. Dispatch can jump backwards if file names are not multiples of the file size. Its next move depends only
+        // on the offset, so visiting an offset twice means that it never ends.
         let mut visited_offsets = HashSet::new();
         while from < self.log.max_offset() {
             if !visited_offsets.insert(from) {
@@ -259,7 +260,7 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns the location at which an offset should be, for display. The file may be missing.
+    /// Returns the file and position that should hold a commit log offset, for display. The file may be missing.
     fn expected_log_location(&self, offset: i64) -> Option<Location> {
         let size = i64::from(self.log.file_size);
         let start = offset.wrapping_sub(crate::decode::num::java_rem(offset, size));
@@ -413,7 +414,7 @@ impl StartupContext<'_> {
         Ok(next)
     }
 
-    /// Records the messages dispatched since the last step as one step, and starts a new run at `to`.
+    /// Records the consecutive dispatched messages in `run` as one trace step, and restarts `run` at log offset `to`.
     pub(super) fn record_reput_run(&mut self, run: &mut ReputRun, to: i64) {
         if run.messages > 0 {
             let bytes = to.saturating_sub(run.from);

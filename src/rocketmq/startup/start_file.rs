@@ -118,8 +118,8 @@ impl StartupContext<'_> {
         Ok(None)
     }
 
-    /// Searches backwards for a file whose first message is valid and already dispatched, in both recovery modes (since 5.3.4). After a
-    /// clean shutdown, a search that reaches the oldest file takes it without reading it. Since 5.4 the search stops after
+    /// Returns the last commit log file whose first message is valid and already dispatched (since 5.3.4). The search goes backwards. After
+    /// a clean shutdown, the oldest file is not read, because it is the fallback anyway. Since 5.4 the search stops after
     /// `commitLogRecoverMaxNum` files, even without a match.
     fn last_file_with_dispatched_first_message(
         &mut self,
@@ -200,7 +200,7 @@ impl StartupContext<'_> {
                 self.record_step(&rules::START_FIRST_BAD, Some(front), facts, Vec::new());
                 return Ok(!self.has_rule(&rules::START_FIRST_BAD));
             }
-            // The end-of-file filler has no store time.
+            // The file begins with end-of-file padding, so it has no store time and the scan cannot start there.
             CheckResult::Blank => {
                 self.record_step(
                     &rules::START_NO_TIME,
@@ -259,8 +259,8 @@ impl StartupContext<'_> {
                 return Ok(false);
             }
         }
-        // 5.4 consults the index before the RocksDB copy, and 5.5 after it. The order matters because each file that the copy rejects
-        // counts towards `combineCQMaxExtraSearchCommitLogFiles`.
+        // 5.5 checks the RocksDB copy of the queues here, before the index; 5.4 checks it after the index. The order matters, because each
+        // file that the copy rejects counts towards `combineCQMaxExtraSearchCommitLogFiles`.
         if !by_time && self.rocksdb_copy_needs_earlier_file(&log_path, offset)? {
             return Ok(false);
         }

@@ -58,7 +58,7 @@ impl TimerEntry {
 #[derive(Debug, Default)]
 pub struct ReenqueuedMessages {
     pub messages: Vec<TimerEntry>,
-    /// The number of future messages that the timer will skip, because its read offset is past the end of the queue.
+    /// How many messages sent after startup the timer will skip, because its read offset is past the end of its topic's queue.
     pub skipped: i64,
     /// The number of messages that were not read because of [`MAX_MESSAGES_READ`].
     pub more: i64,
@@ -118,8 +118,8 @@ fn enqueue(
     let mut slot_time = due;
     if wait >= steps(window) {
         magic |= MAGIC_ROLL;
-        // A message due beyond the roll window is parked in an earlier slot and enqueued again from there. It is parked for only half a
-        // window if less than a third of one would remain afterwards.
+        // A message due later than the roll window (the longest wait in the wheel) goes into an earlier slot and is enqueued again from
+        // there. That slot is normally one window ahead, but only half a window if the remaining wait would be under a third of a window.
         let is_short = wait.saturating_sub(steps(window)) < steps(java_div(window, 3));
         let slots = if is_short {
             java_div(window, 2)
@@ -206,8 +206,8 @@ pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
     Ok(out)
 }
 
-/// Follows one slot's linked list exactly as the broker does: a link that points into a later timer log file is read at the same position
-/// of the current file instead. Returns `None` if the list has a cycle.
+/// Follows one wheel slot's linked list of timer log records, and returns `None` if the list has a cycle. Like the broker, this never moves
+/// to a later timer log file: a link into one is read at the same position of the current file.
 fn dequeue_slot(
     timer: &TimerStore,
     time: i64,

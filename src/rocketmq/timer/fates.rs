@@ -63,7 +63,8 @@ pub struct TimerLogContents {
     waiting: Vec<TimerEntry>,
     /// Records of messages that cancel others.
     recalls: Vec<TimerEntry>,
-    /// The commit log ranges that the timer log covers: every scheduled message in them that had to wait has a timer log record.
+    /// The commit log ranges that the timer log covers. Within these ranges, every scheduled message that had to wait has a timer log
+    /// record.
     covered: Vec<Range<i64>>,
 }
 
@@ -92,7 +93,8 @@ pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents
     Ok(timer_log)
 }
 
-/// A message for which the commit log must be searched for a delivered copy.
+/// A scheduled message that may have been delivered before the restart. Delivery writes a copy to the commit log, so the log is searched
+/// for that copy.
 struct DeliveryCheck {
     doubtful: AffectedMessage,
     /// The number of times that the timer dequeues the message after startup.
@@ -224,7 +226,8 @@ fn build_delivery_check(
 #[derive(Default)]
 struct RecalledKeys {
     all: BTreeSet<String>,
-    /// The cancelled keys, by the time of the slot that holds the cancelling message. It can cancel only messages in that same slot.
+    /// The keys of cancelled messages, grouped by the time of the cancelling message's wheel slot. A cancellation affects only messages in
+    /// its own slot.
     by_slot: BTreeMap<i64, BTreeSet<String>>,
 }
 
@@ -261,8 +264,8 @@ fn collect_recalls(
     Ok(recalls)
 }
 
-/// Finds the messages that the timer has read from its queue, that are due at or after `since`, and that have no timer log record. They
-/// exist only if the timer log is damaged or missing.
+/// Finds scheduled messages that the timer has already read from its queue but that have no timer log record. Only messages due at or after
+/// `since` count. There are none unless the timer log is damaged or missing.
 fn find_unrecorded(
     timer: &TimerStore,
     running: &RunningBroker<'_>,
@@ -309,7 +312,7 @@ fn find_unrecorded(
     Ok(unrecorded)
 }
 
-/// Returns the commit log offsets of the delivered copies of these messages, by unique key.
+/// Searches the commit log for the copies that the timer wrote when it delivered these messages. Returns their offsets by unique key.
 fn find_delivered_copies(
     original: &Store,
     checks: &[DeliveryCheck],

@@ -8,7 +8,7 @@ use crate::store::overlay::{LastFileWindow, Overlay};
 use crate::store::{ReadError, ReadWindow, StorePath};
 use std::collections::BTreeMap;
 
-/// The size of the filler that follows the last record of a full file.
+/// The size of the padding record that follows the last record of a full timer log file.
 const MIN_BLANK_LEN: i32 = 16;
 
 /// Returns the directory of the timer log.
@@ -19,7 +19,7 @@ pub fn timer_log_dir() -> StorePath {
 /// The timer log's files and their write positions.
 pub struct TimerLog {
     pub files: MappedFileQueue,
-    /// A private copy of the store's overlay, which receives the records that the simulated broker writes.
+    /// A private copy-on-write view of the store's files, which receives the timer log records that the simulated broker writes.
     disk: Overlay,
     /// The first file of the wrong size. Loading stops there, and the broker fails to start.
     pub stopped_at: Option<StorePath>,
@@ -157,7 +157,8 @@ impl<'l> TimerLogReader<'l> {
             return Ok(None);
         }
         let window = self.window.of(&self.log.disk, file.file);
-        // Slots are traversed backwards, so read from the start of the block to have the preceding records buffered.
+        // A slot's records are read newest first. Read from the start of the block, so that the older records before this one are buffered
+        // too.
         const BLOCK: u64 = 32 << 10;
         let start = position.saturating_sub(position % BLOCK);
         let skip = usize_of(position.saturating_sub(start));
@@ -175,7 +176,7 @@ impl<'l> TimerLogReader<'l> {
 /// The reason why the scan of a timer log file ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScanEnd {
-    /// The scan reached the filler or the end of the file, and continues in the next file.
+    /// The scan reached the end-of-file padding or the end of the file, and continues in the next file.
     Full,
     /// The scan reached an invalid record.
     Bad,

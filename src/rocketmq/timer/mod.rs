@@ -65,7 +65,8 @@ pub fn simulate_recovery(
     };
     let wheel = running.disk.find(&recover::wheel_file());
     let wheel = wheel.map_or(0, |wheel| running.disk.size(wheel));
-    // A wheel of the wrong size stops the broker. That was already reported when the store was opened.
+    // A timer wheel file of the wrong size stops the broker, so there is nothing to simulate. The wrong size was reported when the store
+    // was opened.
     let is_loaded = wheel == 0 || wheel == WHEEL_LENGTH;
     let waits = running.offset_range(TIMER_TOPIC, 0).max_offset > 0;
     if !is_loaded || !(waits || recover::has_timer_files(running.disk)) {

@@ -140,8 +140,8 @@ fn recover_and_revise(
     Ok(offset)
 }
 
-/// Returns the queue offset of the message in the last timer log record. The message's actual position in the consume queue takes priority
-/// over its `queueOffset` field.
+/// Returns the queue offset of the message that the last timer log record points to. The message is looked up in the consume queue; its own
+/// `queueOffset` field is only the fallback.
 fn revise_queue_offset(
     log: &TimerLog,
     running: &RunningBroker<'_>,

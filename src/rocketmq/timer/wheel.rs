@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 /// The read size in bytes. The wheel file is 38 MB and mostly zeros.
 const BLOCK: u64 = 128 * SLOT;
-/// The number of slots in the file, which is twice the broker's `slotsTotal`.
+/// The number of slots in the timer wheel file, which is twice the broker's `slotsTotal`.
 const SLOTS: u64 = WHEEL_LENGTH / SLOT;
 
 /// A sparse in-memory copy of the timer wheel.
@@ -112,7 +112,8 @@ impl TimerWheel {
         slots
     }
 
-    /// Returns the lowest first-record offset among the slots that point past timer log offset `end` (`checkPhyPos`).
+    /// Finds the wheel slots whose last record is past timer log offset `end`, and returns the lowest offset of their first records
+    /// (`checkPhyPos`).
     pub fn first_pos_of_dangling_slots(&self, from_ms: i64, end: i64) -> i64 {
         let slots = self.slots_from(from_ms);
         let beyond = slots.iter().filter(|(_, slot)| slot.last_pos > end);

@@ -173,7 +173,7 @@ fn append_messages(
         let length = long_len(bytes.len());
         edits.push(log_write_edit(at, size, bytes));
         at = at.saturating_add(length);
-        // Half messages advance the offset too, because they get entries in the half topic's queue.
+        // Transactional half messages advance the queue offset too, because they get entries in the queue of `RMQ_SYS_TRANS_HALF_TOPIC`.
         queue_offset = queue_offset.saturating_add(1);
     }
     Ok(Some((edit::apply(ready, &edits)?, time)))

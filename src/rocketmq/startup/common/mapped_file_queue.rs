@@ -5,21 +5,22 @@
 use crate::decode::num::{java_div, java_int, java_rem};
 use crate::store::overlay::FileNo;
 
-/// The value of [`MappedFile::on_map`] for a file that the store map (the diagram of the store) does not show.
+/// The value of [`MappedFile::on_map`] for a file that is not shown in the diagram of the store.
 pub const OFF_MAP: usize = usize::MAX;
 
 /// One file of a sequence, with its write and flush positions (`MappedFile`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MappedFile {
     pub file: FileNo,
-    /// The file's index in the store map (the diagram of the store), or [`OFF_MAP`].
+    /// The file's index among the files in the diagram of the store, or [`OFF_MAP`] if it is not shown.
     pub on_map: usize,
     pub name: String,
     /// `fileFromOffset`: the start offset, parsed from the file name.
     pub from: i64,
     pub wrote: i32,
     pub flushed: i32,
-    /// True if the file was created in an empty queue. The broker then pads it with blank entries up to the first message's queue offset.
+    /// True if this file was created as the first file of an empty queue. The broker pads the front of that file with blank entries, up to
+    /// the first message's queue offset.
     pub first_in_queue: bool,
 }
 
@@ -59,7 +60,7 @@ impl MappedFileQueue {
         }
     }
 
-    /// Adds an existing file. As in the broker's `load`, it counts as written to its end.
+    /// Adds a file that exists on disk. As in the broker's `load`, its write position starts at the end of the file.
     pub fn add_loaded(&mut self, file: FileNo, on_map: usize, name: &str, from: i64) {
         self.files.push(MappedFile {
             file,
@@ -131,7 +132,8 @@ impl MappedFileQueue {
         self.files.windows(2).all(follows)
     }
 
-    /// Returns the file that contains an offset (`findMappedFileByOffset`). It tries the computed index first and then all files.
+    /// Returns the file that contains an offset (`findMappedFileByOffset`). If no file does, `first_if_none` selects the first file. Like
+    /// the broker, this tries the index computed from the offset before it searches all files.
     pub fn find(&self, offset: i64, first_if_none: bool) -> Option<&MappedFile> {
         let (first, last) = (self.files.first()?, self.files.last()?);
         let size = i64::from(self.file_size);

@@ -27,15 +27,15 @@ pub(crate) struct Observations {
     pub dispatched: DispatchCounts,
     pub reput_from_at_start: Option<i64>,
     pub reput_from: Option<i64>,
-    /// The dispatch offset and the end of the log at the time when a controller-mode node was waiting for its role.
+    /// For a controller-mode node: the offset that dispatch had reached and the end of the log, just before the node became master.
     pub waited_from: Option<(i64, i64)>,
-    /// `dispatchBehindBytes` at the end of startup (5.x).
+    /// `dispatchBehindBytes` (5.x): how many commit log bytes are still undispatched at the end of startup.
     pub reput_behind: i64,
     /// Delayed messages whose queue entries were rebuilt without a due time, so that the broker delivers them immediately.
     pub due_at_once: AffectedMessages,
     /// True if `delayOffset.json` exists but neither it nor its backup is usable.
     pub delay_offsets_lost: bool,
-    /// The bounds of the timer topic's queue after `load()`.
+    /// The minimum and maximum queue offsets of the topic for scheduled messages (`rmq_sys_wheel_timer`) after `load()`.
     pub timer_queue: Option<LogEnds>,
     pub abort_after: bool,
     pub findings: Vec<Finding>,
@@ -45,7 +45,7 @@ pub(crate) struct Observations {
 }
 
 impl Observations {
-    /// Records a new value of a mark, which is a tracked offset or timestamp such as `processOffset`. Its initial value is kept too.
+    /// Records a new value of a tracked offset or timestamp, such as `processOffset`. The value from before the first update is kept too.
     pub fn update_mark(&mut self, mark: &Mark, from: Option<i64>, to: Option<i64>) {
         let moved = self.marks.entry(mark.clone()).or_insert(BeforeAfter {
             before: from,
@@ -59,7 +59,7 @@ impl Observations {
         self.marks.clone()
     }
 
-    /// Attributes all further dispatches to `start()` instead of `load()`.
+    /// Counts all messages dispatched from now on under the broker's `start()` phase instead of its `load()` phase.
     pub fn enter_start_phase(&mut self) {
         self.dispatched.started = true;
     }
@@ -74,7 +74,7 @@ pub(crate) struct DispatchCounts {
 }
 
 impl DispatchCounts {
-    /// Counts the message at a log offset in the current phase.
+    /// Counts the dispatched message at log offset `offset` under the current phase, `load()` or `start()`.
     pub fn count(&mut self, offset: i64) {
         let count = if self.started {
             &mut self.start
@@ -114,7 +114,7 @@ impl PhaseCount {
     }
 }
 
-/// The messages that a hazard affects: their number and the locations of the first few.
+/// The messages that one recovery problem affects: their number and the locations of the first few.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AffectedMessages {
     pub messages: u64,
@@ -147,7 +147,8 @@ impl AffectedMessages {
     }
 }
 
-/// An order-independent digest of a set of queue entries: their count and the sum of their hashes. It supports comparison but not lookup.
+/// An order-independent digest of a set of queue entries: their count and the sum of their hashes. Two sets can be compared by their
+/// digests without keeping the entries in memory.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueEntryDigest {
     count: u64,

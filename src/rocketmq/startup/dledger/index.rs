@@ -17,7 +17,7 @@ pub(crate) struct DLedgerIndex<'s> {
     pub files: MappedFileQueue,
     /// The number of the first log entry whose index record had to be rebuilt.
     pub rebuilt_from: Option<i64>,
-    /// A read buffer on the original index file that was last compared with the log. It cannot get stale, because nothing is compared after
+    /// A read buffer on the DLedger index file that was last compared with the log. The buffer is never stale, because comparing ends with
     /// the first write to the index.
     window: Option<(FileNo, ReadWindow<'s>)>,
 }
@@ -38,7 +38,7 @@ impl<'s> DLedgerIndex<'s> {
         }
     }
 
-    /// Returns true if the original index files have a record (unit) that matches this log entry.
+    /// Returns true if DLedger's index, as it was before recovery, has a record that matches this log entry.
     pub fn matches_entry(&mut self, disk: &Overlay, entry: EntryHeader) -> Result<bool, ReadError> {
         let Some((file, at)) = self.locate_unit(entry.index) else {
             return Ok(false);

@@ -40,12 +40,13 @@ pub(crate) struct DLedgerState<'s> {
 enum EntryScanEnd {
     Filler,
     Unwritten,
-    /// An invalid header, with the name of the wrong field.
+    /// An invalid entry header. The string names the header field that is wrong.
     Bad(&'static str),
 }
 
 impl DLedgerState<'_> {
-    /// Returns the first header field that is invalid for the next entry, at `offset` and with `left` bytes remaining in its file.
+    /// Validates the header of the next DLedger entry, and returns the name of the first invalid field. The entry is at log offset
+    /// `offset`, with `left` bytes remaining in its file.
     fn first_invalid_field(
         &self,
         entry: EntryHeader,
@@ -167,7 +168,8 @@ impl<'s> StartupContext<'s> {
         Ok(dledger::parse_entry(&mut Cursor::whole(header), &mut ()).ok())
     }
 
-    /// Searches backwards from the third-last file for a file whose first entry matches DLedger's index.
+    /// Returns the index of the DLedger data file at which the recovery scan starts. The search goes backwards from the third-last file
+    /// until a file's first entry matches DLedger's index.
     fn dledger_start_file(&mut self, index: &mut DLedgerIndex<'s>) -> StartupResult<usize> {
         let mut at = self.log.files.len().saturating_sub(3);
         while let Some(file) = self.log.files.get(at) {
@@ -298,7 +300,8 @@ impl<'s> StartupContext<'s> {
             return Err(self.refuse(&rules::DLEDGER_TOO_FAR, Some(place), facts));
         }
         if let Some(first) = self.log.files.first().filter(|_| state.end_index != -1) {
-            // The broker takes the begin index from the first header of the first file, even if the scan has not validated that file.
+            // The log's first entry number comes from the first header of the first file. The broker trusts that header even if the scan
+            // skipped the file.
             let begin_index = self
                 .first_dledger_entry(first)?
                 .map_or(0, |entry| entry.index);

@@ -54,9 +54,9 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Dispatches the log again after a crash (since 5.2), up to the first invalid message. This includes uncommitted entries and entries
-    /// that recovery has just truncated. Returns the end offset that the broker computes, which is too low because it omits the entry
-    /// headers of the last file.
+    /// Dispatches the DLedger log again after a crash (since 5.2), up to the first invalid message. Uncommitted entries and entries that
+    /// recovery has just truncated are dispatched too. Returns the log's end as the broker computes it: too low by the size of the entry
+    /// headers in the last file.
     fn redispatch_dledger(&mut self) -> StartupResult<i64> {
         let files = self.log.files.clone();
         let mut start = 0;
@@ -189,7 +189,8 @@ impl StartupContext<'_> {
         let change = self.move_mark(&REPUT_FROM_OFFSET, None, Some(from));
         let facts = facts! { offset = from, max = max, behind = max.saturating_sub(from).max(0) };
         self.record_step(rule, None, facts, vec![change]);
-        // The broker's reusable copy buffer is thread-local. Dispatch runs on another thread than `load()`, so it starts with a new one.
+        // Reset the array that the broker copies record fields into. The array is thread-local, and dispatch runs on another thread than
+        // `load()`.
         self.buffer.reset();
         if !waits {
             return Ok(());
@@ -200,7 +201,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Simulates the election. The leader becomes master once all its entries are committed and dispatch is exactly at their end.
+    /// Simulates this DLedger node's election as leader. The leader becomes master once all its entries are committed and dispatch has
+    /// reached exactly their end.
     pub(crate) fn become_leader(&mut self) -> StartupResult {
         let is_enabled = self.has_rule(&rules::DLEDGER_LEADER);
         let Some(mut state) = self.dledger.take_if(|_| is_enabled) else {
@@ -264,8 +266,8 @@ impl StartupContext<'_> {
         Ok(from)
     }
 
-    /// Dispatches the committed entries of a file from position `at`, and returns the offset at which dispatch continues. As with a plain
-    /// commit log, the broker skips a message with inconsistent lengths but does not add its size to the bytes read.
+    /// Dispatches the committed entries of a DLedger file from position `at`, and returns the offset at which dispatch continues. A message
+    /// whose field lengths do not add up is skipped. As with a plain commit log, its size does not count towards the bytes read.
     fn reput_entries(&mut self, file: &MappedFile, mut at: u64) -> StartupResult<i64> {
         let mut from = file.from.wrapping_add(long_of(at));
         let Some(data) = self.store.get(&self.disk.path(file.file)) else {
@@ -273,7 +275,7 @@ impl StartupContext<'_> {
         };
         let committed = self.max_phy_offset();
         let limit = pos_of(committed.saturating_sub(file.from).min(file.wrote.into()));
-        // 5.x never advances past the committed offset.
+        // In 5.x, dispatch stops at the end of the committed entries. Older releases have no such limit.
         let max_offset = match self.options.release.policy().reput_start {
             ReputStart::ConfirmOffset => committed,
             _ => i64::MAX,

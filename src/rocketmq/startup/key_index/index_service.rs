@@ -27,12 +27,13 @@ use std::rc::Rc;
 /// An index file in memory.
 pub(crate) struct IndexFile {
     pub file: FileNo,
-    /// The file name, such as `20231114221320000`. The broker names new files by the clock, so they get a placeholder such as `<new-1>`.
+    /// The file name, such as `20231114221320000`. A file created during recovery gets a placeholder such as `<new-1>`, because the broker
+    /// would name it after the current time.
     pub name: String,
     pub header: IndexHeader,
     pub lane: usize,
     pub end_at_last_step: Option<LaneEnd>,
-    /// The entries that this startup has added, if any.
+    /// The entries that this startup has added to the index file, if any.
     pub puts: Option<PendingIndexEntries>,
 }
 
@@ -52,10 +53,10 @@ pub(crate) struct IndexService {
     slots: i32,
     entries: i32,
     new_files: u32,
-    /// The deleted files, kept to determine which entries are lost.
+    /// The index files that crash recovery deleted. The analysis uses them to determine which entries are lost.
     destroyed: Vec<DeletedIndexFile>,
     rebuilt: u64,
-    /// The subdirectory of `index/` that made loading fail, because the broker cannot open it as a file.
+    /// The subdirectory of `index/` at which loading failed. The broker tries to open everything in `index/` as a file.
     stopped_at: Option<StorePath>,
 }
 
@@ -240,7 +241,7 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Fails startup if the index did not load (since 5.1). The broker does this only after recovery has already modified the files.
+    /// Fails startup if the index did not load (since 5.1). The broker checks for that failure only after recovery has modified the files.
     pub(crate) fn refuse_if_index_failed(&mut self) -> StartupResult {
         match self.index.stopped_at.clone() {
             Some(path) if self.has_rule(&rules::INDEX_FOLDER_REFUSED) => Err(self.refuse(
@@ -252,7 +253,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Maps an index file at the configured size, which extends a shorter file and exposes only the front of a longer one.
+    /// Resizes an index file as the broker's memory mapping does: a file below the configured size is extended, and only the front of a
+    /// longer file is used.
     fn map_index_file(&mut self, path: &StorePath, file: FileNo) {
         let expected = self.options.index_file_size();
         let found = self.disk.size(file);
@@ -402,8 +404,8 @@ impl StartupContext<'_> {
         Ok(self.index.files.len().checked_sub(1))
     }
 
-    /// Adds a key to index file `at`, or to a new file if that is full (`IndexService#putKey`), and returns the file that was used.
-    /// `before` is the number of this message's keys that are already indexed.
+    /// Adds a key to index file number `at`, or to a new file if file `at` is full (`IndexService#putKey`). Returns the number of the file
+    /// used. `before` is the number of this message's keys that are already indexed.
     fn put_key(
         &mut self,
         at: usize,

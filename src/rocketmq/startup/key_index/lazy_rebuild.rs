@@ -59,8 +59,8 @@ impl<'r> DispatchRecord<'r> {
     }
 }
 
-/// Returns the hashes under which a record is indexed, in order: its unique id, each key and, since 5.4, its tag. A rolled-back message has
-/// none.
+/// Returns the hashes under which a message is indexed, in order: its unique id, each key and, since 5.4, its tag. A rolled-back
+/// transactional message is not indexed.
 #[inline(always)]
 pub(crate) fn key_hashes<'r>(
     request: &DispatchRequest,
@@ -82,7 +82,7 @@ pub(crate) fn key_hashes<'r>(
         .filter(move |_| !is_left_out)
 }
 
-/// The entries added to one index file since it was opened, remembered as ranges of commit log records.
+/// The entries that startup has added to one index file. To save memory, only the ranges of commit log records that produced them are kept.
 pub(crate) struct PendingIndexEntries {
     /// The content of the index file before this startup added entries.
     pub opened: Rc<dyn ReadAt>,
@@ -91,13 +91,13 @@ pub(crate) struct PendingIndexEntries {
     runs: Vec<RecordRun>,
 }
 
-/// Consecutive records in one commit log file.
+/// A range of consecutive records in one commit log file whose keys were added to an index file.
 #[derive(Clone)]
 struct RecordRun {
     log: FileNo,
     from: u64,
     to: u64,
-    /// The number of the first record's keys to skip, because they went into the previous index file before that became full.
+    /// How many keys of the first record to skip. Those keys went into the previous index file and filled it.
     skip: usize,
     entries: u64,
     /// The range of the records' `physicalOffset` fields.
@@ -136,12 +136,12 @@ impl PendingIndexEntries {
         }
     }
 
-    /// Frees the slot states once the file is full.
+    /// Frees the in-memory copy of the hash slots. Called when the index file is full, because no more keys will be added.
     pub fn close(&mut self) {
         self.slots.pages = Vec::new();
     }
 
-    /// Adds entry number `count` for the current record, and returns the previous state of its slot.
+    /// Adds index entry number `count` to hash slot `slot`, for the record being dispatched. Returns the slot's previous state.
     pub fn put(&mut self, slot: i32, count: i32) -> Result<SlotState, ReadError> {
         if let Some(last) = self.runs.last_mut() {
             last.entries = last.entries.saturating_add(1);
@@ -217,7 +217,8 @@ impl SlotTable {
             std::mem::replace(previous, SlotState::Taken)
         });
         if before == SlotState::OutOfRange {
-            // Entries may have been added since the page was loaded, so the slot's entry number may be valid by now. Check it again.
+            // The cached state may be outdated: entries added since it was read can have made the slot's entry number valid. Check the slot
+            // again.
             let number = self.read_slots(slot, 1)?.first().copied();
             return Ok(SlotState::classify(number.unwrap_or(0), count));
         }
@@ -281,8 +282,8 @@ impl RebuiltIndexFile {
         }
     }
 
-    /// Visits the key hash, physical offset and store time of each added entry, in order. Record runs entirely outside `offsets` are
-    /// skipped.
+    /// Visits the key hash, physical offset and store time of each entry that startup added, in order. Ranges of commit log records that
+    /// lie entirely outside `offsets` are skipped.
     pub fn for_each_added_entry(
         &self,
         offsets: &RangeInclusive<i64>,

@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 impl StartupContext<'_> {
-    /// Loads the metadata files. An unreadable one ends startup before the store is opened.
+    /// Loads the JSON metadata files in `config/`. An unreadable file ends startup before the store is opened.
     pub(crate) fn read_config(&mut self) -> StartupResult {
         let loaded = load(self.store, self.options.release)?;
         let findings = damage_findings(&loaded).map(|finding| Finding {
@@ -117,7 +117,8 @@ pub fn load(store: &Store, release: SupportedRelease) -> Result<Vec<LoadedConfig
     Ok(all)
 }
 
-/// Returns, for each queue of the schedule topic, the offset up to which `delayOffset.json` says that it was delivered.
+/// Returns the delivery progress in `delayOffset.json`: for each queue of the delayed-message topic, the queue offset up to which messages
+/// were delivered.
 pub(crate) fn delay_offsets(
     store: &Store,
     release: SupportedRelease,
@@ -228,7 +229,7 @@ fn parse_file(
         return Ok(FileContent::Nothing);
     };
     let unreadable = |at| {
-        // In a torn file the error position can be past the last byte.
+        // Clamp the position of the syntax error, because in a partly written file it can be past the last byte.
         let size = store.get(path).map_or(0, |file| file.size());
         let at = u64_of(at).min(size);
         FileContent::Unreadable(Location::before(path, at, size.saturating_sub(at).min(1)))
@@ -246,7 +247,7 @@ pub fn read_text(store: &Store, path: &StorePath) -> Result<Option<String>, Read
         return Ok(None);
     };
     let read = || {
-        // Keep only one of the trailing zeros that a crash may have left; the rest cannot affect parsing.
+        // A crash may have padded the file with zeros. Read only the first of them, because the rest cannot affect parsing.
         let end = end_of_data(&**file, 0)?.saturating_add(1);
         let mut bytes = vec![0; usize_of(end.min(file.size()).min(MAX_FILE_BYTES))];
         file.read_exact_at(0, &mut bytes)?;
@@ -257,7 +258,7 @@ pub fn read_text(store: &Store, path: &StorePath) -> Result<Option<String>, Read
         .map_err(|error: ReadError| error.in_file(path.as_str()))
 }
 
-/// The read limit for a metadata file. A larger file is read in part and fails to parse, but no real one is this large.
+/// The most bytes that are read from a metadata file. A larger file fails to parse, but no real metadata file is this large.
 const MAX_FILE_BYTES: u64 = 256 << 20;
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.

@@ -67,7 +67,7 @@ fn has_database(store: &Store, folder: &str) -> bool {
 /// A metadata table read from RocksDB.
 pub struct MetadataTable {
     pub folder: StorePath,
-    /// The name of the corresponding member in the JSON file.
+    /// The name of the JSON member that holds this table in the equivalent file, such as `topicConfigTable`.
     pub name: &'static str,
     pub entries: Map<String, Value>,
     /// The data version counter, which grows with every change.
@@ -79,8 +79,8 @@ pub fn files() -> impl Iterator<Item = &'static str> {
     TABLES.iter().map(|spec| spec.file)
 }
 
-/// Reads the table that replaces a JSON file. The inner error locates the damage that prevents the database, and thus the broker, from
-/// starting.
+/// Reads the RocksDB table that replaces the JSON metadata file `file`. If the database is too damaged to open, the broker cannot start,
+/// and the inner error gives the location of the damage.
 pub fn read_table(store: &Store, file: &str) -> Result<Result<MetadataTable, Location>, ReadError> {
     let spec = TABLES
         .iter()

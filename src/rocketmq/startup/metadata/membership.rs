@@ -71,7 +71,7 @@ pub fn read_identity(store: &Store) -> Result<RegistrationState, ReadError> {
     Ok(applied.map_or(RegistrationState::Asks, RegistrationState::Applies))
 }
 
-/// The read limit for an epoch or identity file. No real one is this large.
+/// The most bytes that are read from an epoch or identity file. Real files are far smaller.
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
 fn read_small_file(store: &Store, path: &StorePath) -> Result<Option<Vec<u8>>, ReadError> {

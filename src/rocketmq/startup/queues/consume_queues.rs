@@ -29,7 +29,7 @@ use std::collections::{BTreeMap, HashMap};
 #[derive(Default)]
 pub(crate) struct QueueExtension {
     pub files: MappedFileQueue,
-    /// The end offset of the extension and the entry count of its queue, before anything was dispatched.
+    /// The end offset of the extension files and the entry count of their queue, as recovery found them before dispatching any message.
     pub(super) recovered: (i64, i64),
 }
 
@@ -52,21 +52,22 @@ pub(crate) struct ConsumeQueue {
     pub max_physic_offset: i64,
     /// `minLogicOffset`: the byte offset in the queue of the first entry that consumers can read.
     pub min_logic_offset: i64,
-    /// The next queue offset, if the queue is in RocksDB. For a file-based queue it follows from the write position.
+    /// The next queue offset, if the queue is in RocksDB. A file-based queue derives its next offset from its write position instead.
     pub next_in_rocksdb: Option<i64>,
     pub lane: usize,
-    /// The end of the queue at the last recorded step, if the queue has changed since.
+    /// The end of the queue at the last recorded trace step, or `None` if the queue has not changed since.
     pub end_at_last_step: Option<LaneEnd>,
-    /// True once a step has reported an out-of-order entry in this queue. Further ones are only counted.
+    /// True once a trace step has reported an out-of-order entry in this queue. Later out-of-order entries are only counted.
     pub reported_out_of_order: bool,
     pub rebuilt: u64,
     pub cut: u64,
-    /// Summaries of the valid entries in the files that recovery read.
+    /// For each queue file that recovery read, a cached summary of its valid entries, so that the file need not be read again.
     summaries: Vec<(FileNo, UnitSummary)>,
 }
 
 impl ConsumeQueue {
-    /// Returns a file's entry summary if the file is unmodified and all its entries point before log offset `offset`.
+    /// Returns the cached summary of a queue file's entries, if the file is unmodified and all the entries point before log offset
+    /// `offset`.
     pub fn summary_if_all_before(
         &self,
         offset: i64,
@@ -129,7 +130,8 @@ impl ConsumeQueue {
         }
     }
 
-    /// Saves the queue's end before an entry for `log_offset` is appended. Returns true if this is the first change since the last step.
+    /// Remembers the queue's end before an entry for `log_offset` is appended, so that the next trace step can show the growth. Returns
+    /// true if this is the queue's first change since the last step.
     pub fn save_end_before_change(&mut self, log_offset: i64) -> bool {
         let is_first = self.end_at_last_step.is_none();
         if is_first {
@@ -142,9 +144,11 @@ impl ConsumeQueue {
     }
 }
 
-/// The bin count of the broker's topic table, `new ConcurrentHashMap<>(32)`.
+/// The number of hash buckets in the broker's topic table, `new ConcurrentHashMap<>(32)`. It determines the order in which topics are
+/// recovered.
 const TOPIC_TABLE_BINS: usize = 64;
-/// The bin count of the broker's table of a topic's queues, `new ConcurrentHashMap<>()`.
+/// The number of hash buckets in the broker's table of a topic's queues, `new ConcurrentHashMap<>()`. It determines the order in which
+/// queues are recovered.
 const QUEUE_TABLE_BINS: usize = 16;
 
 struct TopicQueues {
@@ -153,7 +157,8 @@ struct TopicQueues {
 }
 
 impl TopicQueues {
-    /// Returns the index of a queue. Ids usually count up from 0, so the position equal to the id is tried first.
+    /// Returns the index of the queue with this id among all consume queues. Ids usually count up from 0, so position `id` of the topic's
+    /// table is tried before a search.
     #[inline]
     fn queue(&self, id: i32) -> Option<usize> {
         match usize::try_from(id)
@@ -320,7 +325,7 @@ struct QueueScan {
     /// The end of the valid entries, as a byte offset in the queue.
     process_offset: i64,
     max_physic_offset: Option<i64>,
-    /// `maxExtAddr`: the last extension file offset found in an entry.
+    /// `maxExtAddr`: the offset in the queue's extension files (`ConsumeQueueExt`) from the last entry that has one.
     last_address: Option<i64>,
     /// The file index, position and content of the first invalid entry.
     ended_by: Option<(usize, u64, Unit)>,
@@ -574,7 +579,7 @@ impl StartupContext<'_> {
         Ok(scan)
     }
 
-    /// Scans one queue file, starting after the entries that are already summarized. Returns true if the file is full of valid entries.
+    /// Scans one queue file, skipping the leading entries that `summary` already covers. Returns true if the file is full of valid entries.
     #[inline(never)]
     fn scan_queue_file(
         &self,
@@ -600,7 +605,8 @@ impl StartupContext<'_> {
         scan.last_address = summary.last_address.or(scan.last_address);
         if let Some(last) = summary.last {
             scan.max_physic_offset = Some(self.max_physic_offset_for(last));
-            // If the rule `QUEUE_END` is disabled, the summary may include invalid entries and must not be reused.
+            // Cache the file's summary only if the scan stops at invalid entries (`QUEUE_END`). If a test disabled that, the summary may
+            // include invalid entries.
             scan.summaries.extend(
                 self.has_rule(&rules::QUEUE_END)
                     .then_some((file.file, summary)),
@@ -610,7 +616,8 @@ impl StartupContext<'_> {
         Ok(scan.ended_by.is_none())
     }
 
-    /// Deletes a file that was removed from its file list, and records the deletion as a step.
+    /// Deletes a log or queue file that the caller has already removed from its `MappedFileQueue`, and records the deletion as a trace
+    /// step.
     pub(crate) fn delete_mapped_file(
         &mut self,
         file: &MappedFile,
@@ -650,7 +657,7 @@ impl StartupContext<'_> {
     }
 }
 
-/// Returns the store map change for a move of a file's write position.
+/// Describes a move of a file's write position as a change to the diagram of the store.
 pub(crate) fn write_position_change(file: &MappedFile, from: i32, to: i32) -> Change {
     Change::Wrote {
         file: file.on_map,

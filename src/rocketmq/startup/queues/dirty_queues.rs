@@ -36,7 +36,7 @@ impl StartupContext<'_> {
             if let Some(stopped) = stopped {
                 let mut changes = stopped.changes;
                 changes.extend(lane_changes(lane, before, after, (lost, LaneMove::Cut)));
-                // A queue that lost nothing gets no trace step of its own; its rule is only counted.
+                // A queue that lost no entries gets no trace step of its own. The reason why its truncation stopped is only counted.
                 if changes.is_empty() {
                     self.dispatched.count_rule(stopped.rule);
                     continue;
@@ -89,8 +89,8 @@ impl StartupContext<'_> {
             let scanned = self.scan_last_file(queue, &last, phy_offset)?;
             let is_also_deleted = deleted && size <= UNIT && self.has_rule(&rules::LOGIC_GOES_TOO);
             if let Some(unit) = scanned.sole_entry.filter(|_| is_also_deleted) {
-                // The broker never resets its "delete this file" flag. Once it has deleted a later file, it therefore also deletes a valid
-                // file that holds only one entry.
+                // This file is valid and holds only one entry. The broker deletes it anyway, because its "delete this file" flag is still
+                // set from deleting a later file.
                 if let Some(queue) = self.queues.get_mut(no) {
                     queue.max_physic_offset = unit.end();
                 }
@@ -140,8 +140,8 @@ impl StartupContext<'_> {
                         facts! { queue = Fact::queue(label) },
                     ));
                 }
-                // The file was read to its end without a reason to stop. The queue's end can then have moved only because the broker does
-                // not validate a file's first entry.
+                // The broker read the whole file without finding an entry to truncate. If the queue's end moved anyway, the cause is the
+                // file's first entry, which the broker does not validate.
                 None => {
                     return Ok(Some(TruncationStop {
                         rule: &rules::LOGIC_FIRST_KEPT,
@@ -180,7 +180,8 @@ impl StartupContext<'_> {
     ) -> StartupResult<LastFileScan> {
         let mut units = UnitReader::new(self.disk.reader(file.file));
         let mut scanned = LastFileScan::default();
-        // The cached summary shows that all entries it covers point before `phy_offset` and are kept, so skip to the last of them.
+        // Shortcut: the file's cached summary shows that its leading entries all point before `phy_offset`. They are kept, so resume
+        // reading at the last of them.
         if let Some(front) = queue.summary_if_all_before(phy_offset, file.file, &self.disk) {
             scanned.wrote = front.units.saturating_sub(1).saturating_mul(UNIT);
             units.at = pos_of(scanned.wrote.into());
@@ -297,7 +298,7 @@ struct LastFileScan {
     stopped_by: Option<(&'static Rule, u64)>,
 }
 
-/// The rule and location at which the truncation of a queue stopped, with the resulting map changes.
+/// Why and where the truncation of a queue stopped, with the resulting changes to the diagram of the store.
 struct TruncationStop {
     rule: &'static Rule,
     file: Option<(FileNo, u64)>,

@@ -67,7 +67,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Follows the size fields of a file's entries to the first non-positive one (`readBySkip`). No other field is checked.
+    /// Returns where the entries of a queue extension file end, by following their size fields to the first non-positive one
+    /// (`readBySkip`). No other field is checked.
     fn find_extension_file_end(&mut self, file: &MappedFile) -> StartupResult<i64> {
         let bytes = self.disk.shared(file.file);
         let mut window = ReadWindow::scan(&*bytes);
@@ -171,8 +172,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Appends an extension entry for a message and returns its address (`put`). The broker does this even if the message is already
-    /// queued.
+    /// Appends a queue extension entry for a message and returns the entry's address (`put`). The broker appends one even if the message is
+    /// already in its consume queue.
     #[inline(never)]
     pub(crate) fn put_extension(
         &mut self,
@@ -211,8 +212,8 @@ impl StartupContext<'_> {
         Ok(None)
     }
 
-    /// Creates an extension file if one is needed (`getLastMappedFile(0)`). If a queue's directory is missing, its extension files are
-    /// never loaded, so the broker overwrites them from the start.
+    /// Creates a queue extension file if one is needed (`getLastMappedFile(0)`). The file may already exist: the broker does not load the
+    /// extension files of a queue whose directory is missing, and overwrites them from the start.
     fn ensure_extension_file(&mut self, no: usize) {
         let from = self
             .extension(no)
@@ -242,8 +243,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reports queues whose last entries point past the end of their extension files, because the queue was flushed further. New messages
-    /// will reuse those extension addresses.
+    /// Reports queues whose last entries point past the end of their extension files. That happens if a queue was flushed further than its
+    /// extension. New messages will reuse those extension addresses.
     pub(crate) fn report_short_extensions(&mut self) -> StartupResult {
         let mut short = Vec::new();
         for queue in self.queues.iter() {
@@ -259,7 +260,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns the location of the address in the queue's last surviving entry, if it points past the recovered end of the extension.
+    /// Checks whether a queue's last surviving entry points past the recovered end of the extension files. If so, returns the location of
+    /// the entry's `tagsCode` field, which holds that address.
     fn find_dangling_address(&self, queue: &ConsumeQueue) -> StartupResult<Option<Location>> {
         let Some((end, units)) = queue.extension.as_ref().map(|of| of.recovered) else {
             return Ok(None);

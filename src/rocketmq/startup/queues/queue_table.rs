@@ -125,8 +125,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Reproduces `correctMinOffset` of 5.x. If the last entry's message is still in the commit log, a binary search of the first queue
-    /// file finds the first entry whose message is. The search assumes that the entries are in log order.
+    /// Reproduces `correctMinOffset` of 5.x: a binary search of the first queue file finds the first entry whose message is still in the
+    /// commit log. The search assumes that the entries are in log order, and is skipped if even the last entry's message is gone.
     fn correct_min_offset_by_bisection(&mut self, no: usize, min_phy_offset: i64) -> StartupResult {
         let Some(queue) = self.queues.get(no) else {
             return Ok(());

@@ -17,7 +17,7 @@ pub struct SpecialQueues {
 }
 
 impl SpecialQueues {
-    /// Determines the special queues from the store's files and the settings.
+    /// Determines from the store's files and the settings which queues are in RocksDB or are batch queues.
     pub fn detect(layout: &Layout, options: &Options) -> Self {
         let batch = layout.files().filter_map(|(path, role)| {
             let mut parts = path.as_str().split('/');

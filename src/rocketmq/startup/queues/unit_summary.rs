@@ -23,7 +23,7 @@ pub(crate) struct UnitSummary {
     pub furthest: i64,
     pub places: QueueEntryDigest,
     pub last: Option<Unit>,
-    /// The last extension file offset found in the entries.
+    /// The offset in the queue's extension files (`ConsumeQueueExt`) from the last entry that has one.
     pub last_address: Option<i64>,
 }
 
@@ -68,7 +68,7 @@ impl UnitSummary {
     }
 }
 
-/// Summarizes the runs of valid entries in one queue file. Worker threads each apply it to a part (stripe) of the file.
+/// Summarizes consecutive valid entries of one consume queue file. Each worker thread applies the scanner to its own part of the file.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct QueueFileScanner {
     /// The hash of the queue's topic and id.
@@ -114,7 +114,8 @@ fn parse_valid_unit(bytes: &[u8; 20]) -> Option<Unit> {
 
 impl QueueFileScanner {
     fn start_workers(self, file: &dyn ReadAt) -> Option<ParallelScan> {
-        // Many queues end within their first page, which is faster to read directly than through workers.
+        // Start workers only if an entry near the end of the first page is valid. Many queues end before that entry, and are faster to read
+        // directly.
         let early = (self.size / 2).min(u64_of(PAGE));
         let (mut unit, number) = ([0; 20], (early / UNIT_U64).saturating_sub(1));
         file.read_exact_at(number.wrapping_mul(UNIT_U64), &mut unit)
@@ -141,7 +142,8 @@ impl SummaryPrefetcher {
         }
     }
 
-    /// Returns as much of a file's summary as the workers have produced, and discards all earlier files.
+    /// Returns the summary that the worker threads have produced for the leading entries of queue file `wanted`. Prefetches of earlier
+    /// files are discarded.
     pub fn take(&mut self, wanted: FileNo, disk: &Overlay) -> UnitSummary {
         let mut summary = UnitSummary::EMPTY;
         if let Some(mut stripes) = self.workers_for(wanted, disk) {
@@ -177,7 +179,7 @@ mod tests {
     use crate::store::{Store, StorePath};
     use std::rc::Rc;
 
-    /// Simulates a lost page: valid entries follow the gap, but the broker never reaches them.
+    /// The queue file has an invalid entry in the middle, as after a lost page. The broker never reaches the valid entries after it.
     #[test]
     fn workers_and_sequential_scan_summarize_the_same_entries() {
         let unit = |number: i64| Unit {

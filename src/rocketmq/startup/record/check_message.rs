@@ -46,8 +46,8 @@ impl CheckOptions<'_> {
 
 /// Models the length of the array that the broker copies a record's fields into.
 ///
-/// Up to 5.5.0 each record gets its own array. Since 5.5.1 one array is reused and is as long as the longest record so far. This only
-/// affects where the parser stops in a record with a wrong size.
+/// Up to 5.5.0 each record gets its own array. Since 5.5.1 one array is reused and is as long as the longest record so far. The length
+/// matters only for a record with a wrong size, where it decides at which field parsing fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CopyBuffer(Option<i32>);
 
@@ -80,7 +80,7 @@ impl CopyBuffer {
 #[derive(Clone, Debug, PartialEq)]
 pub enum CheckResult {
     Message(DispatchRequest),
-    /// The end-of-file filler.
+    /// The padding record that fills the unused end of a commit log file.
     Blank,
     Bad(InvalidRecord),
 }
@@ -91,14 +91,15 @@ pub struct InvalidRecord {
     pub reject: RejectReason,
     /// The position at which the parser stopped, relative to the start of the record.
     pub stopped_at: usize,
-    /// The size that the broker returns with the failure. Only a length mismatch has one, and dispatch then skips that many bytes.
+    /// The record size that the broker's check returns with the failure. It is set only if the field lengths do not add up to `totalSize`;
+    /// dispatch then skips that many bytes.
     pub size: Option<i32>,
     /// The record's `totalSize` field, or 0 if it could not be read.
     pub claimed: i32,
 }
 
-/// The largest array that HotSpot allocates. Below this limit, `new byte[totalSize]` depends on the heap size, which the files do not
-/// reveal. The simulation assumes the 8 GiB heap of the broker's start script, which is always enough.
+/// The largest array that the HotSpot JVM allocates. Whether a smaller `new byte[totalSize]` succeeds depends on the heap size, which the
+/// files do not reveal. The simulation assumes the 8 GiB heap of the broker's start script, which is always enough.
 const MAX_ARRAY: i32 = i32::MAX - 2;
 
 /// Validates the record at the cursor. `Err` means that the caller must supply more bytes of the file.
@@ -304,7 +305,7 @@ fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
     let found = DispatchProperties::parse(properties)
         .dup_info
         .map(message::decode_text);
-    // Java's `split` drops trailing empty strings.
+    // Trim trailing `_` separators first, because the broker's `String#split` drops trailing empty fields.
     let two = found
         .as_ref()
         .is_some_and(|text| text.trim_end_matches('_').split('_').count() == 2);

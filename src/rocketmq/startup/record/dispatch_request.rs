@@ -25,8 +25,8 @@ pub struct DispatchRequest {
     pub read: usize,
 }
 
-/// The binary form in which a request passes between threads or workers. It is followed by the record's bytes from the topic to the end of
-/// the properties.
+/// The fixed-size binary form in which a `DispatchRequest` passes between threads or web workers. In the buffer, the record's topic and
+/// properties follow this struct.
 #[derive(Clone, Copy, Pod, Zeroable)]
 #[repr(C, packed)]
 struct PackedRequest {
@@ -48,7 +48,7 @@ impl DispatchRequest {
     /// Appends the packed request, with the topic and properties from `record`, to the output buffer.
     #[inline(always)]
     pub(crate) fn pack(&self, record: &[u8], packed: &mut Vec<u8>) {
-        // Both lengths are stored in at most two bytes in a record.
+        // A record stores the lengths of its topic and properties in at most two bytes each, so both fit in a `u16`.
         let len = |text: &Range<usize>| u16::try_from(text.len()).unwrap_or(u16::MAX);
         packed.extend_from_slice(bytemuck::bytes_of(&PackedRequest {
             commit_log_offset: self.commit_log_offset,
@@ -209,7 +209,8 @@ impl<'r> DispatchProperties<'r> {
     }
 }
 
-/// Reproduces Java's `split` on the name-value separator: trailing separators are dropped, and any other one invalidates the value.
+/// Returns a property value without trailing name-value separators (byte 1), or `None` if a separator occurs inside the value. This matches
+/// Java's `split` in releases up to 4.9.0.
 fn value_without_separator(value: &[u8]) -> Option<&[u8]> {
     let end = value.iter().rposition(|byte| *byte != 1)?;
     let word = value.get(..=end)?;

@@ -19,7 +19,7 @@ use crate::store::stripes::{
 use crate::store::{ReadAt, ReadError};
 use serde::{Deserialize, Serialize};
 
-/// A run of consecutive valid records.
+/// A block of consecutive valid commit log records, as the log scanner returns it.
 pub(crate) struct ScannedBlock {
     pub good: VerifiedRun,
     /// What follows the valid records, if the scan of the file ends here.
@@ -115,9 +115,9 @@ enum StopReason {
     End(BlockEnd),
 }
 
-/// Lets worker threads validate parts (stripes) of a file independently. A worker need not know how large the broker's copy buffer has
-/// grown, because a record that is valid with a short buffer is valid with any longer one. The sequential scan determines why the valid
-/// records end.
+/// Lets worker threads validate parts of a commit log file independently. Workers can ignore how far earlier records have grown the
+/// broker's copy buffer, because a record that is valid with a short buffer is also valid with a longer one. Only the sequential scan
+/// determines why the valid records end.
 impl StripeScanner for RecordValidator {
     fn first_in(&self, bytes: &[u8], _: u64) -> Option<usize> {
         message::find_magic(bytes.get(usize_of(message::MAGIC_AT)..)?)
@@ -166,7 +166,8 @@ impl<'f> LogScanner<'f> {
         }
     }
 
-    /// Returns the next block, given the current length of the broker's copy buffer. A block has at least one record or ends the scan.
+    /// Returns the next block of valid records. `buffer` models the array that the broker copies record fields into. A block either has at
+    /// least one record or ends the scan.
     pub fn next(&mut self, buffer: CopyBuffer) -> Result<ScannedBlock, ReadError> {
         self.checking.buffer = buffer;
         let stripes = self.stripes.as_mut();
@@ -193,8 +194,8 @@ impl<'f> LogScanner<'f> {
             let bytes = &self.bytes;
             let buffer = ScanBuffer { bytes, left, until };
             match self.checking.scan_valid_records(buffer, &mut packed) {
-                // The first record does not fit in the buffer. Read one block more than it asks for, to cover the fields after its body
-                // too.
+                // Not even the first record fits in the buffer. Retry with the bytes that the parser needs, plus one block for the fields
+                // after the body.
                 (0, StopReason::Needs(more)) => want = more.saturating_add(block),
                 (good, StopReason::End(end)) => break (good, Some(end)),
                 (good, _) => break (good, None),
@@ -237,7 +238,8 @@ mod tests {
         }
     }
 
-    /// Both cases occur in real logs: mirroring tools send stored messages as bodies, and intact records can follow a torn one.
+    /// Real logs contain both kinds of false record: mirroring tools send stored messages as message bodies, and intact records can follow
+    /// a partly written one.
     #[test]
     fn scan_ignores_records_inside_bodies_and_after_the_end_for_any_stripe_size() {
         let inner = encode_message("Inner", b"x", "");

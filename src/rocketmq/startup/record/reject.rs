@@ -79,7 +79,7 @@ pub enum RejectReason {
 }
 
 impl RejectReason {
-    /// Returns the rule of the decision table that rejects a record for this reason.
+    /// Returns the recovery rule that represents the broker's check for this kind of invalid record.
     pub fn rule(&self) -> &'static Rule {
         match self {
             Self::Underflow { .. } => &rules::CHECK_UNDERFLOW,

@@ -24,7 +24,7 @@ use crate::store::{ReadWindow, StorePath};
 const RUN_BYTES: u64 = 64 << 20;
 
 impl StartupContext<'_> {
-    /// Prints the log line with the value of `commitLogRecoverMaxNum`.
+    /// Prints the broker's log line that shows `commitLogRecoverMaxNum`, the most commit log files that recovery scans.
     pub(super) fn print_max_recovery_files(&mut self, mode: RecoveryMode) {
         let files = self.options.max_recovery_files();
         let line = match mode {
@@ -57,7 +57,7 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Adds a valid message to the current run and to the scan's statistics.
+    /// Counts a valid message in the scan's statistics and in `run`, the consecutive messages that the next trace step will cover.
     pub(super) fn record_valid_message(
         &mut self,
         file: &MappedFile,
@@ -91,7 +91,7 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Records the messages since the last step as one step, and starts a new run at position `to`.
+    /// Records the consecutive valid messages in `run` as one trace step, and restarts `run` at file position `to`.
     pub(super) fn record_message_run(&mut self, file: &MappedFile, run: &mut MessageRun, to: u64) {
         if run.messages == 0 {
             return;

@@ -26,7 +26,8 @@ pub(crate) struct RocksDbCopy {
     /// The end offset of the last message written to the copy, or 0 if there is none.
     pub max_phy_offset: i64,
     pub queues: BTreeMap<QueueKey, CopiedQueue>,
-    /// `extraSearchCommitLogFilesForRecovery`: how many files earlier the log scan may still start so that the copy catches up.
+    /// `extraSearchCommitLogFilesForRecovery`: by how many more files the start of the log scan may move back, so that the RocksDB copy of
+    /// the queues catches up.
     files_back: i32,
 }
 
@@ -34,7 +35,7 @@ pub(crate) struct RocksDbCopy {
 #[derive(Default)]
 pub(crate) struct CopiedQueue {
     ends: QueueBounds,
-    /// The ranges of queue offsets that have entries. All offsets up to the maximum found at load time are assumed to have one.
+    /// The ranges of queue offsets for which the RocksDB copy has entries. The copy is assumed to have had no gaps when it was loaded.
     units: Vec<Range<i64>>,
 }
 
@@ -167,8 +168,8 @@ impl StartupContext<'_> {
         self.dispatched.count_rule(&rules::COPY_PUT);
     }
 
-    /// Truncates the RocksDB copy of the queues to the end of the log (`truncateDirty`). Only the original database is searched: if the
-    /// scan had dispatched anything, the copy's end would be within the log and nothing would be truncated.
+    /// Truncates the RocksDB copy of the queues to the end of the log (`truncateDirty`). Entries added during this startup can be ignored:
+    /// once the scan has dispatched a message, the copy ends within the log and is not truncated.
     pub(crate) fn truncate_rocksdb_copy(&mut self, log_end: i64) -> StartupResult {
         let is_enabled = self.has_rule(&rules::COPY_CUT);
         let is_ahead = |copy: &&mut RocksDbCopy| is_enabled && copy.max_phy_offset > log_end;
@@ -202,8 +203,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Empties each queue in the RocksDB copy whose next offset differs from that of the file-based queue, and restarts it at the
-    /// file-based queue's offset (`verifyAndInitOffsetForAllStore`).
+    /// Resets each queue of the RocksDB copy that ends at a different queue offset than its file-based queue
+    /// (`verifyAndInitOffsetForAllStore`). A reset queue is empty and continues at the file-based queue's next offset.
     pub(crate) fn align_rocksdb_copy_with_files(&mut self) -> StartupResult {
         let is_enabled = self.has_rule(&rules::COPY_ANEW);
         let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) else {
@@ -236,7 +237,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reports the entries that the RocksDB copy lacks or has in excess of the queue files. They matter once consumers read from the copy.
+    /// Reports entries that are only in the queue files or only in their RocksDB copy. The differences affect consumers once they read from
+    /// the copy.
     pub(crate) fn report_rocksdb_copy_differences(&mut self) {
         let Some(copy) = &self.copy else {
             return;

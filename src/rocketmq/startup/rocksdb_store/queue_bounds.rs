@@ -22,7 +22,7 @@ pub(crate) struct QueueBounds {
 /// What happens to a queue whose last entry points at or after the end of the log.
 pub(crate) enum TruncationResult {
     To(PhyAndCqOffset),
-    /// The queue is unchanged, because it has no other entry.
+    /// The queue is left unchanged, because its last entry is also its only one.
     Stays,
     /// The queue's first entry also points past the end of the log, so the broker throws. Since 5.3.2 it only logs the error, and the queue
     /// keeps entries whose messages are gone.
@@ -92,8 +92,8 @@ impl QueueBounds {
     }
 }
 
-/// Reproduces `binarySearchInCQ`, which stops at an entry that points exactly to `phy`. For [`SearchTarget::Before`] the result is then the
-/// highest earlier entry that the search happened to probe, which may not be the immediate predecessor.
+/// Searches a RocksDB queue for the entry at log offset `phy` (`binarySearchInCQ`). Like the broker, it stops at an exact match. For
+/// [`SearchTarget::Before`], the result is then the highest earlier entry probed so far, which may not be the immediate predecessor.
 fn binary_search_in_queue(
     unit_at: UnitLookup<'_>,
     (low, high): (i64, i64),

@@ -37,7 +37,7 @@ pub(crate) struct RocksDbQueues {
     /// `getMaxPhyOffsetInConsumeQueue`: the end offset of the last dispatched message.
     pub max_phy_offset: i64,
     queues: BTreeMap<usize, QueueBounds>,
-    /// The virtual queue files, by queue index and start offset.
+    /// Views that present the RocksDB entries as consume queue files, keyed by queue index and start offset.
     files: BTreeMap<(usize, i64), FileNo>,
 }
 
@@ -82,7 +82,7 @@ impl ReadAt for VirtualQueueFile {
     }
 }
 
-/// Treats damaged data as absent, which is how it appears to the broker's clients.
+/// Turns a read of damaged RocksDB data into `None`, because the broker's clients see damaged entries as missing.
 fn damaged_as_missing<T>(read: Result<T, DatabaseError>) -> Result<Option<T>, ReadError> {
     match read {
         Ok(read) => Ok(Some(read)),
@@ -142,7 +142,7 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Sets the last entry of an in-memory queue and returns the resulting store map changes.
+    /// Sets the last entry of a RocksDB queue in the broker's memory, and returns the resulting changes to the diagram of the store.
     fn set_last_unit(
         &mut self,
         no: usize,
@@ -195,7 +195,8 @@ impl StartupContext<'_> {
         Ok(parse_written_unit(&bytes))
     }
 
-    /// Returns a queue's virtual file that starts at byte offset `from`, and creates it if necessary.
+    /// Returns the view that presents a RocksDB queue's entries from byte offset `from` as a consume queue file. Creates the view if
+    /// necessary.
     fn virtual_queue_file(&mut self, no: usize, from: i64) -> Option<FileNo> {
         let size = pos_of(i64::from(self.options.mapped_file_size_consume_queue));
         let queue = self.queues.get(no)?.key.clone();
@@ -272,7 +273,8 @@ impl StartupContext<'_> {
     /// deleted.
     pub(crate) fn truncate_rocksdb_queues(&mut self, process_offset: i64) -> StartupResult {
         let ahead = self.rocksdb.as_mut().filter(|rocksdb| {
-            // Dispatch overwrites `max_phy_offset`. If the scan dispatched anything, it is within the log and nothing is truncated.
+            // Truncate only if the last dispatched message ends past the end of the log. That is never so once the scan has dispatched a
+            // message, because dispatch overwrites `max_phy_offset`.
             rocksdb.max_phy_offset > process_offset
         });
         let Some(rocksdb) = ahead else {
@@ -358,7 +360,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Computes each queue's minimum offset, as a client request would, and attaches the virtual files that hold its entries.
+    /// Computes each RocksDB queue's minimum offset, as a client request would, and attaches views that let the analysis read its entries
+    /// as consume queue files.
     pub(crate) fn expose_rocksdb_queues(&mut self) -> StartupResult {
         for no in self.queues.indices_in_broker_order() {
             let (mut ends, log_min) = (self.queue_bounds(no), self.log.min_offset());
@@ -384,7 +387,7 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Gives a queue the virtual files (views of its RocksDB entries) for queue offsets `min..next`. Files without entries are left out,
+    /// Attaches views that present a RocksDB queue's entries `min..next` as consume queue files. Files without entries are left out,
     /// because a corrupt message may have put one entry far past all others.
     fn attach_virtual_files(&mut self, no: usize, min: i64, next: i64) -> StartupResult {
         if next <= 0 {
@@ -464,8 +467,8 @@ pub(super) fn read_queue_bounds(
     Ok((end, queues))
 }
 
-/// Fails if the record of the maximum physical offset is unreadable because the newest SST file of the `offset` column family is damaged.
-/// Recovery reads that record first, so the broker's `load()` fails too.
+/// Fails if damage in the newest SST file of the `offset` column family hides the stored maximum physical offset. The broker reads that
+/// value first, so its `load()` fails too.
 pub(super) fn verify_max_offset_readable(database: Database) -> Result<Database, DatabaseError> {
     if let Some(family) = database.family(format::OFFSETS)
         && let Err(DatabaseError::Damaged { file, why }) = family.get(&format::end_key())
@@ -476,8 +479,8 @@ pub(super) fn verify_max_offset_readable(database: Database) -> Result<Database,
     Ok(database)
 }
 
-/// Returns a finding for a damaged SST file that a background compaction will hit during or after startup. Only the ends of the queues are
-/// probed, because the files that hold them are compacted next.
+/// Returns a finding for a damaged SST file that RocksDB's background compaction will hit during or after startup. Only each queue's last
+/// entry is probed, because the files with those entries are compacted next.
 pub(super) fn find_damaged_table(
     store: &Store,
     database: &Database,
@@ -530,7 +533,8 @@ pub(crate) fn database_file_location(store: &Store, file: &StorePath) -> Locatio
     )
 }
 
-/// Visits one entry of each non-empty virtual queue file, queue by queue, until `visit` returns false.
+/// Visits the first RocksDB entry in each range of queue offsets that would form one consume queue file of `size` bytes. Goes queue by
+/// queue until `visit` returns false.
 fn visit_virtual_files(
     database: &Database,
     from: Option<(QueueKey, i64)>,
@@ -564,7 +568,7 @@ fn queue_file_start(number: i64, size: i64) -> i64 {
     offset.wrapping_sub(offset.checked_rem_euclid(size).unwrap_or(0))
 }
 
-/// The path and content of a virtual queue file.
+/// The path and content of a view that presents RocksDB queue entries as a consume queue file.
 pub(crate) type NamedFile = (StorePath, Rc<dyn ReadAt>);
 
 /// Presents the store's RocksDB queues as consume queue files, for the loss analysis.

@@ -177,7 +177,7 @@ lines! {
     LOAD_OVER {
         Info Store R4_4_0 "load over, and the max phy offset = {offset}";
     }
-    // 5.x prints "load over" even if the files failed to load.
+    // 5.x prints its "load over" line even if the store's files failed to load.
     LOAD_OVER_REFUSED {
         Info Store R5_0_0 "load over, and the max phy offset = {offset}";
     }

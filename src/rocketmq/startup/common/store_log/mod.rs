@@ -16,13 +16,12 @@ use crate::recovery::server_log::{PendingLines, fill_template};
 use crate::rocketmq::release::SupportedRelease;
 use lines::{LineTemplate, Wording};
 
-/// Collects the simulated broker's log lines until they are attached to a step. It can also keep a full transcript.
+/// Collects the simulated broker's log lines until they are attached to a recovery step. Optionally also keeps a transcript of all lines.
 pub(crate) struct StoreLog {
     release: SupportedRelease,
     waiting: PendingLines<SupportedRelease>,
     transcript: Option<Vec<String>>,
-    /// The phase (`load` or `start`) and the thread name, which prefix each line of the transcript as in the logs recorded from real
-    /// brokers.
+    /// The phase (`load` or `start`) and the thread name. They prefix each transcript line, to match the logs recorded from real brokers.
     phase_and_thread: (&'static str, &'static str),
     /// The current `MessageStoreState`, for the state transition lines.
     state: &'static str,
@@ -45,8 +44,8 @@ impl StoreLog {
         self.phase_and_thread = (phase, thread);
     }
 
-    /// Adds a line to the simulated log if the simulated release prints it. The values are computed only if the line is kept, because a
-    /// scan may print one per message.
+    /// Adds a line to the simulated broker log, unless the simulated release has no such line. `values` is called only for a line that is
+    /// kept, because a scan may print a line for every message.
     #[inline]
     pub fn print(&mut self, line: &'static LineTemplate, values: impl FnOnce() -> Facts) {
         let Some(row) = line.row(self.release) else {
@@ -109,7 +108,7 @@ impl StoreLog {
         }
     }
 
-    /// Removes and returns the lines printed since the last step.
+    /// Removes and returns the broker log lines printed since the last recorded recovery step.
     pub fn take(&mut self) -> Vec<LogLine> {
         self.waiting.take()
     }

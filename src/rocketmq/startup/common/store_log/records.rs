@@ -35,7 +35,7 @@ impl StartupContext<'_> {
                 &lines::DUP_INFO,
                 || facts! { found = found.clone().map_or(Fact::from("null"), Fact::text) },
             ),
-            // The broker prints the body CRC as the "expected" value.
+            // The broker's log line shows the record's body CRC as the "expected" property CRC, so read the body CRC to reproduce the line.
             RejectReason::PropertyCrc { computed, .. } => {
                 let mut body = [0; 4];
                 if let Some(file) = self.store.get(path) {
@@ -76,7 +76,7 @@ impl StartupContext<'_> {
     }
 }
 
-/// Returns the Java exception for a rejected record, with its top stack frame where that is certain.
+/// Returns the text of the Java exception that the broker logs for an invalid record, with the top stack frame where that is certain.
 fn exception_text(reject: &RejectReason) -> Option<String> {
     Some(match reject {
         RejectReason::Underflow { .. } => "java.nio.BufferUnderflowException: null".to_owned(),
