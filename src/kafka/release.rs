@@ -48,7 +48,7 @@ use super::rules;
 use crate::recovery::result::outcome::{BrokerInfo, LogUnit};
 use crate::recovery::versions::release::{self, RuleSetVersions};
 
-/// A requested version such as `3.9.2`, together with the supported release whose rules are used for it.
+/// A Kafka version that the user asked for, such as `3.9.2`, together with the supported release whose recovery is simulated for it.
 pub type Release = release::Release<SupportedRelease>;
 
 /// The releases whose recovery differs from that of their predecessor, oldest first.
@@ -125,8 +125,8 @@ impl IndexMapping {
 /// Which offset of a batch the offset index stores, and how the index is searched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OffsetIndexing {
-    /// The index stores the first offset, narrowed to 32 bits without a check. An index counts as corrupt if its last offset equals the
-    /// base offset, which includes the trailing zeros that every crash leaves.
+    /// The index stores each batch's first offset, narrowed to 32 bits without a check. An index counts as corrupt if its last offset
+    /// equals the base offset. The trailing zeros that every crash leaves in an index meet that condition.
     First,
     /// The index stores the last offset. If that overflows, the segment is split.
     Last,
@@ -148,8 +148,8 @@ pub(crate) enum EpochLoading {
 /// How older releases differ in handling producer state, with the most recently changed behaviour first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ProducerQuirks {
-    /// The last stable offset in an aborted transaction's index entry is the start of the first other open transaction, even if the same
-    /// producer owns it. Otherwise only other producers' transactions count.
+    /// Controls the last stable offset that is stored in an aborted transaction's index entry. If true, the offset is the start of the
+    /// oldest other open transaction of any producer. If false, only other producers' transactions count.
     pub counts_own_transactions: bool,
     /// The number of offsets in a batch is derived from its sequence numbers.
     pub counts_sequences: bool,
@@ -162,19 +162,21 @@ pub(crate) struct ProducerQuirks {
     pub keeps_one_batch: bool,
     /// A snapshot that is truncated or has an unknown version fails startup.
     pub bad_snapshot_is_fatal: bool,
-    /// A producer that has no batch in a snapshot is loaded with one batch that has no sequence numbers.
+    /// If a snapshot lists a producer without a last batch, loading gives that producer a placeholder batch with no sequence numbers.
     pub loads_placeholder_batch: bool,
-    /// When producer state is rebuilt, the end offset of the replay is looked up in every segment and limits how far each is read.
-    /// Otherwise it limits only the segment that contains it.
+    /// If true, a producer state rebuild looks up its end offset in every segment and stops reading there. If false, it does that lookup
+    /// only in the segment that contains the end offset.
     pub reads_each_segment_to_offset: bool,
 }
 
-/// Which snapshots a release writes while it rebuilds producer state, either up to a segment or for the entire log.
+/// Which producer snapshots a release writes while it replays batches to rebuild producer state. A replay ends either at a segment that
+/// needs recovery or at the log end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ReplaySnapshotPolicy {
     /// A snapshot is written at each segment, but none at the end of the replay.
     WithoutLast,
-    /// A snapshot is written at each segment and at the end of a replay up to a segment, but none at the log end.
+    /// A snapshot is written at each segment. A final snapshot is written if the replay ends at a segment that needs recovery, but not if
+    /// it ends at the log end.
     WithoutLogEnd,
     /// Snapshots are written at the last two segments and at the end of the replay.
     Complete,
@@ -188,7 +190,7 @@ pub(crate) enum ProducerHashTable {
     Java,
 }
 
-/// The policies of releases before 0.11, which have neither leader epochs nor producer state.
+/// The differences in recovery behaviour among releases before 0.11, which have neither leader epochs nor producer state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct LegacyPolicy {
     /// A missing offset index is rebuilt from the log. Otherwise it stays empty.
@@ -197,9 +199,10 @@ pub(crate) struct LegacyPolicy {
     /// A missing time index is created with size 0, and grows only when its segment becomes the active one.
     pub creates_empty_time_index: bool,
     pub deleted: DeletedDirParsing,
-    /// A size below the smallest message fails an offset search at once, and not only when the search has to skip that message.
+    /// If true, an offset search fails at any message whose size is below the minimum. If false, the search fails only if it has to skip
+    /// that message.
     pub checks_size_first: bool,
-    /// A `.swap` segment replaces all segments that it covers. Otherwise it is just renamed to the segment of the same name.
+    /// If true, a `.swap` segment replaces all segments whose offsets it covers. If false, the file only loses its `.swap` suffix.
     pub replaces_swapped: bool,
     /// Indexes are checked before recovery and rebuilt if corrupt. Otherwise they are checked afterwards, and a corrupt one fails startup.
     pub checks_indexes_first: bool,
@@ -210,7 +213,7 @@ pub(crate) struct LegacyPolicy {
 /// How a release parses the name of a folder that ends in `-delete`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DeletedDirParsing {
-    /// The release does not know the suffix. It parses the name like any other, which fails because the partition is not a number.
+    /// The release does not know the `-delete` suffix. Parsing the folder name fails, because `delete` is taken as the partition number.
     Unknown,
     /// The partition's name ends at the first dot, so a topic with a dot in its name fails startup.
     ToFirstDot,
@@ -305,29 +308,32 @@ pub(crate) struct Policy {
     /// Recovery treats a message larger than `max.message.bytes` as corrupt.
     pub checks_max_message_size: bool,
     pub swap: SwapFileHandling,
-    /// Leader epochs are truncated to the log start offset after loading, and not to the checkpointed one.
+    /// If true, leader epochs are truncated to the log start offset that loading computes, which is at least the first segment's base
+    /// offset. If false, they are truncated to the checkpointed log start offset.
     pub epochs_begin_at_first_segment: bool,
     /// A segment that is recovered because its index is missing also restores its leader epochs.
     pub epochs_from_rebuilds: bool,
     /// Producer snapshots of deleted segments get the `.deleted` suffix at once, and not when the files are removed.
     pub marks_snapshots: bool,
-    /// Snapshots also get the `.deleted` suffix when all segments are deleted. Otherwise they are removed directly in that case.
+    /// If true, producer snapshots also get the `.deleted` suffix when recovery deletes all segments of a log. If false, those snapshots
+    /// are removed directly.
     pub marks_all_snapshots: bool,
     pub indexes: IndexMapping,
     /// The lowest leader epoch that segment recovery restores.
     pub first_epoch: i32,
-    /// While producer state is rebuilt up to a segment that needs recovery, each replayed segment starts from empty producer entries and
-    /// ignores what earlier segments established.
+    /// If true, the producer state rebuild before a segment's recovery replays each earlier segment from empty producer entries. State from
+    /// one replayed segment is then not visible in the next.
     pub replays_by_segment: bool,
     /// A transaction marker whose producer has no open transaction completes an empty transaction that begins at the marker.
     pub ends_empty_transactions: bool,
     pub table: ProducerHashTable,
-    /// Markers keep a producer's state alive. Otherwise the state is dropped with the producer's last record, and markers do not update its
-    /// last timestamp.
+    /// If true, transaction markers keep a producer's state alive. If false, the state is dropped with the producer's last data record, and
+    /// markers do not update the producer's last timestamp.
     pub markers_keep_producers: bool,
     /// A missing index is logged even if recovery would rebuild it anyway.
     pub logs_every_missing_index: bool,
-    /// A field that is not a number makes a text file malformed. Otherwise it throws its own exception.
+    /// If true, a non-numeric field in a checkpoint file is handled like any malformed line. If false, the broker throws a separate
+    /// exception for the field.
     pub bad_number_is_malformed: bool,
     /// An unreadable text file in a partition takes the directory offline, and the other partitions still load. Otherwise it ends startup.
     pub continues_after_storage_exception: bool,
@@ -339,14 +345,14 @@ pub(crate) struct Policy {
     pub reads_from_base: bool,
     /// Only the first byte of an aborted transaction's two-byte version is read.
     pub reads_only_first_version_byte: bool,
-    /// An append checks after each batch whether an index entry is due. Otherwise it checks once for the entire append.
+    /// If true, an append to a segment checks after each batch whether to add an index entry. If false, it checks once per append.
     pub index_by_batch: bool,
     /// A clean shutdown flushes even if the recovery point equals the log end offset.
     pub always_flushes: bool,
     /// The contents of `.kafka_cleanshutdown`.
     pub clean_shutdown_content: &'static str,
-    /// The topic of the KRaft metadata log, or `None` before KRaft. `LogManager` has to skip this topic, so it parses all folder names
-    /// before it loads any log. Before KRaft, each name is parsed by the job that loads the folder.
+    /// The topic of the KRaft metadata log, or `None` before KRaft. With KRaft, `LogManager` parses all folder names before it loads any
+    /// log, in order to skip this topic. Before KRaft, each name is parsed by the job that loads the folder.
     pub metadata_topic: Option<&'static str>,
     /// Truncated leader epochs are written to their file after loading has finished.
     pub epochs_flush_later: bool,
@@ -354,7 +360,8 @@ pub(crate) struct Policy {
     pub knows_remote_cache: bool,
     /// The release recognises `-stray` folders.
     pub knows_stray: bool,
-    /// A partition without a topic id is renamed to `-stray` once the broker runs. Otherwise a KRaft broker exits on it.
+    /// If true, the running broker renames the folder of a partition without a topic id to `-stray`. If false, such a partition makes a
+    /// KRaft broker exit.
     pub renames_strays: bool,
     /// The topic id and the local log start offset are part of a log's state.
     pub has_local_log_start: bool,
@@ -471,7 +478,8 @@ impl release::ReleaseRuleSet for SupportedRelease {
     }
 
     fn decides_like(self, other: Self) -> bool {
-        // Policies that apply only once the broker runs do not affect startup, so they are left out of the comparison.
+        // Some fields describe only the running broker and do not affect startup. They get fixed values, so that the comparison ignores
+        // them.
         let start = |known: Self| Policy {
             release: self,
             searches_by_base: false,
@@ -489,7 +497,7 @@ impl release::ReleaseRuleSet for SupportedRelease {
 }
 
 impl SupportedRelease {
-    /// Returns the recovery policies of this release.
+    /// Returns the flags and modes that describe how this release's recovery behaves.
     pub(crate) fn policy(self) -> Policy {
         let of_2_8 = Policy {
             release: self,
@@ -888,7 +896,7 @@ impl SegmentReadMode {
     }
 }
 
-/// The static description of Kafka as a kind of broker.
+/// Kafka's name and the few traits that code shared with RocketMQ needs, such as the name of the clean shutdown file.
 pub static BROKER_INFO: BrokerInfo = BrokerInfo {
     name: "Kafka",
     log: LogUnit::Records,

@@ -32,8 +32,8 @@ pub const HEADER_U64: u64 = 61;
 /// The size of a batch that holds a COMMIT or ABORT marker.
 pub(crate) const MARKER_BYTES: u64 = 78;
 
-/// The first 61 bytes at a batch's position, or fewer at the end of the file. A corrupt length makes the broker read fields past the batch,
-/// so these bytes are not limited to the batch.
+/// The header of a record batch: the first 61 bytes at the batch's position, or fewer at the end of the file. The bytes may extend past a
+/// short batch, because a corrupt length makes the broker read that far too.
 #[derive(Clone, Debug)]
 pub struct BatchHeader {
     bytes: [u8; HEADER],
@@ -167,7 +167,7 @@ impl BatchHeader {
         Ok(increment_sequence(base, self.last_offset_delta()?))
     }
 
-    /// Passes the fields of a v2 header to `fields` under Kafka's names, up to the first that is missing.
+    /// Reports each field of a v2 header to the visitor `fields`, under Kafka's name for the field. Stops at the first missing field.
     pub fn visit_fields(&self, fields: &mut impl Fields) -> Result<(), FieldPastEnd> {
         let mut at = 0usize;
         let mut field = |name, bytes, value| {

@@ -16,7 +16,8 @@ pub enum TextFileError {
     Encoding,
     /// This line, counted from 1, is malformed.
     Line(usize),
-    /// A field on this line is not a number, or the count is negative. Some releases handle this differently from a malformed line.
+    /// A field on this line is not a number, or the entry count is negative. Some Kafka releases throw a different exception for this than
+    /// for a malformed line.
     Number(usize),
     Version {
         found: i32,
@@ -73,7 +74,8 @@ pub fn entries<T>(
     counted_entries(bytes, entry, <[T]>::len)
 }
 
-/// Parses a checkpoint file like [`entries`], but compares the count line with the result of `count`.
+/// Parses a checkpoint file like [`entries`], but lets the caller count the entries. The result of `count` must equal the number that the
+/// file states on its second line.
 pub fn counted_entries<T>(
     bytes: &[u8],
     entry: impl Fn(&[&str]) -> Option<Result<T, ()>>,
@@ -249,7 +251,7 @@ fn encode_uuid(bytes: [u8; 16]) -> String {
             let shift = 122u32.checked_sub(at.saturating_mul(6));
             let six = match shift {
                 Some(shift) => number.checked_shr(shift),
-                // The last character holds two bits.
+                // The last base64 character holds only the remaining two of the id's 128 bits.
                 None => number.checked_shl(4),
             };
             let index = usize::try_from(six.unwrap_or(0) & 0x3f).unwrap_or(0);

@@ -178,8 +178,8 @@ fn skip_gzip_header(bytes: &[u8]) -> Option<&[u8]> {
     Some(rest)
 }
 
-/// Inflates one deflate stream and returns the bytes after it. All output stays in one buffer, so that a back-reference to before its start
-/// is detected, as in zlib.
+/// Inflates one deflate stream and returns the input bytes after the stream. All output stays in one buffer, so that a back-reference that
+/// points before the start of the output is an error, as in zlib.
 fn inflate<'a>(bytes: &'a [u8], out: &mut Vec<u8>) -> Result<&'a [u8], &'static str> {
     let mut state = DecompressorOxide::new();
     let mut decompressed = vec![
@@ -346,7 +346,8 @@ fn decompress_lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> Stre
     }
 }
 
-/// Decompresses a block that has a match at distance 0. The format forbids that, but the broker's library outputs zeros for it.
+/// Decompresses an lz4 block that has a back-reference of distance 0. The lz4 format forbids that distance, but the broker's library
+/// accepts it and outputs zeros.
 fn decompress_lz4_with_zero_distance(mut block: &[u8], limit: usize) -> Option<Vec<u8>> {
     fn length(nibble: u8, block: &mut &[u8]) -> Option<usize> {
         let (mut length, mut has_more) = (usize::from(nibble), nibble == 15);
@@ -404,7 +405,8 @@ fn decompress_zstd(bytes: &[u8], checks: ZstdTrailingBytes, out: &mut Vec<u8>) -
     }
 }
 
-/// Rewrites empty compressed blocks as raw ones, because the broker's library accepts them. Returns `None` if the frame has none.
+/// Returns a copy of a zstd frame in which empty compressed blocks are marked as raw blocks, or `None` if the frame has no such block. The
+/// broker's library accepts empty compressed blocks, but `ruzstd` rejects them.
 fn empty_blocks_as_raw(frame: &[u8]) -> Option<Vec<u8>> {
     const KIND: u8 = 0b110;
     const ONE_BYTE_REPEATED: u8 = 0b010;
@@ -566,7 +568,7 @@ mod tests {
         );
     }
 
-    /// Each four-byte block repeats one byte 128 Ki times.
+    /// Each four-byte zstd block in this test expands to 128 KiB of one repeated byte.
     #[test]
     fn a_decompression_bomb_hits_the_limit() {
         let mut frame = vec![0x28, 0xb5, 0x2f, 0xfd, 0, 0x58];

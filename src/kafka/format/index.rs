@@ -54,7 +54,7 @@ impl AbortedTxn {
     }
 }
 
-/// Decodes a transaction index entry and passes its fields to `fields`.
+/// Decodes a transaction index entry and reports each field's name, position and value to the visitor `fields`.
 pub fn aborted_txn(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
@@ -78,7 +78,7 @@ pub fn aborted_txn(
     })
 }
 
-/// Passes the fields of an offset index entry to `fields`.
+/// Reads an offset index entry and reports each field's name, position and value to the visitor `fields`.
 pub fn offset_entry(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<(), CursorError> {
     let relative = cursor.i32()?;
     fields.field("relativeOffset", 0, 4, || Value::Int(relative.into()));
@@ -87,7 +87,7 @@ pub fn offset_entry(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result
     Ok(())
 }
 
-/// Passes the fields of a time index entry to `fields`.
+/// Reads a time index entry and reports each field's name, position and value to the visitor `fields`.
 pub fn time_entry(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<(), CursorError> {
     let timestamp = cursor.i64()?;
     fields.field("timestamp", 0, 8, || Value::Time(timestamp));

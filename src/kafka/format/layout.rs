@@ -17,7 +17,7 @@ pub(crate) const PARTITION_METADATA: &str = "partition.metadata";
 /// The folder that caches the indexes of tiered segments. It is not a partition.
 pub(crate) const REMOTE_INDEX_CACHE: &str = "remote-log-index-cache";
 
-/// The topic of the KRaft metadata log. The next four names belong to that log's folder.
+/// The topic name of the KRaft metadata log. The next four constants name that log's folder and the files in the folder.
 pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
 pub(crate) const METADATA_DIR: &str = "__cluster_metadata-0";
 pub(crate) const QUORUM_STATE: &str = "quorum-state";
@@ -144,8 +144,8 @@ impl DirSuffix {
     pub const ALL: [Self; 3] = [Self::Delete, Self::Future, Self::Stray];
 }
 
-/// Returns each kind in `names` with its folder suffix, such as `-delete`. A release treats any suffix that it does not know as part of the
-/// partition's name.
+/// Pairs each suffix kind in `names` with its text, such as `-delete`. Callers pass the kinds that their Kafka release knows, because a
+/// release treats any other suffix as part of the partition's name.
 pub(crate) fn known_dir_suffixes(
     names: &[DirSuffix],
 ) -> impl Iterator<Item = (DirSuffix, &'static str)> {
@@ -191,7 +191,8 @@ pub(crate) fn parse_deleted_dir_to_first_dot(name: &str) -> Option<PartitionDirN
     })
 }
 
-/// Classifies a file by its path in the log directory. The result is the id for [`crate::recovery::result::outcome::FileFate::role`].
+/// Returns the kind of a file, such as `"segment"` or `"checkpoint"`, from its path in the log directory. The result is stored in
+/// [`crate::recovery::result::outcome::FileFate::role`].
 pub(crate) fn file_role(path: &StorePath) -> &'static str {
     let name = path.name();
     if path.parent().as_str().is_empty() {

@@ -108,7 +108,8 @@ impl<'a> LegacyMessage<'a> {
             .map(i32::from_be_bytes)
     }
 
-    /// Reads a length-prefixed field. The outer `None` means that Java throws, and the inner one that the field is null.
+    /// Reads a length-prefixed field. Returns `None` if the field extends past the message, where the broker throws, and `Some(None)` if
+    /// the field is null.
     fn length_prefixed(&self, at: usize) -> Option<Option<&'a [u8]>> {
         let Ok(length) = usize::try_from(self.length_at(at)?) else {
             return Some(None);
@@ -117,12 +118,12 @@ impl<'a> LegacyMessage<'a> {
         Some(Some(self.bytes.get(from..from.checked_add(length)?)?))
     }
 
-    /// Returns the key. The outer `None` means that it extends past the message, and the inner one that it is null.
+    /// Returns the key: `None` if the key extends past the end of the message, and `Some(None)` if the key is null.
     pub fn key(&self) -> Option<Option<&'a [u8]>> {
         self.length_prefixed(self.key_position()?)
     }
 
-    /// Returns the value. The outer `None` means that it extends past the message, and the inner one that it is null.
+    /// Returns the value: `None` if the value extends past the end of the message, and `Some(None)` if the value is null.
     pub fn value(&self) -> Option<Option<&'a [u8]>> {
         let at = self.key_position()?;
         let key = usize::try_from(self.length_at(at)?.max(0)).ok()?;
@@ -145,20 +146,22 @@ impl<'a> LegacyMessage<'a> {
     }
 }
 
-/// How a release reads the inner messages of a wrapper.
+/// How a Kafka release reads the messages inside a compressed v0 or v1 message (a wrapper).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WrapperMode {
     /// 0.8: inner offsets are used as stored, and an inner message's codec is ignored.
     AsTheyStand,
-    /// 0.9: like 0.8, but lazily, so the messages before an error are returned.
+    /// Kafka 0.9 uses inner offsets as stored, like 0.8. It decodes one message at a time, so the messages before an error are returned.
     OneByOne,
-    /// 0.10.0.0: v0 is read lazily and each message must have the wrapper's magic; v1 is read as in 0.10.0.1.
+    /// Kafka 0.10.0.0 decodes a v0 wrapper one message at a time, and each inner message must have the wrapper's magic. A v1 wrapper is
+    /// read as in 0.10.0.1.
     OneByOneInV0,
     /// 0.10.0.1: v1 offsets are relative to the wrapper's, and each message must have the wrapper's magic. A broken stream is corruption.
     OfOneMagic,
     /// 0.10.1: like 0.10.0.1, but inner messages may have any magic.
     OfAnyMagic,
-    /// 0.10.2: v1 offsets are relative to the wrapper's. With `up_to_cuts` (up to 0.10.2.1), a truncated stream counts as complete.
+    /// In Kafka 0.10.2, v1 inner offsets are relative to the wrapper's offset. If `up_to_cuts` is set (up to 0.10.2.1), a truncated
+    /// compressed stream counts as complete.
     Relative { up_to_cuts: bool },
     /// From 0.11: like 0.10.2, and the wrapper's magic, codec, value and offset are validated.
     Checked,
@@ -198,7 +201,8 @@ pub fn records(
     }
 }
 
-/// Returns each message's offset and whether a client accepts it. A client verifies each inner checksum, but not the wrapper's.
+/// Returns the offset of each contained message, and whether a client accepts that message. In a compressed message (a wrapper), a client
+/// verifies the checksums of the inner messages only.
 pub fn messages(
     message: LegacyMessage<'_>,
     offset: i64,
@@ -250,7 +254,8 @@ pub fn first_offset(
     }
 }
 
-/// The inner messages of a compressed message (a wrapper), and the error that follows them, in releases that decode lazily.
+/// The messages inside a compressed message (a wrapper). For releases that decode one message at a time, `fault` holds the error that ended
+/// decoding.
 #[derive(Default)]
 struct InnerMessages {
     messages: Vec<(i64, OwnedMessage)>,
@@ -258,8 +263,8 @@ struct InnerMessages {
 }
 
 impl InnerMessages {
-    /// Handles a decode error inside a wrapper. A release that reads lazily keeps the messages before the error; any other rejects them
-    /// all.
+    /// Handles a decode error inside a compressed message. A release that decodes one message at a time (`is_lazy`) keeps the messages
+    /// before the error. Other releases reject all the messages.
     fn partial(
         messages: Vec<(i64, OwnedMessage)>,
         fault: RecordError,
@@ -444,7 +449,7 @@ fn inner_records(
     read
 }
 
-/// Passes the fields of a message, including its offset and size, to `fields` under Kafka's names.
+/// Reads a v0 or v1 message, including its offset and size, and reports each field to the visitor `fields` under Kafka's name.
 pub fn read_fields(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<(), CursorError> {
     let mut at = cursor.pos();
     let mut note = |cursor: &Cursor<'_>, name, value: Value| {

@@ -17,8 +17,8 @@ pub struct MetadataRecord {
     /// The name of the record type, such as `PartitionChangeRecord`.
     pub name: &'static str,
     pub version: i16,
-    /// The fields, or `None` if the value does not match the schema. As in Kafka, a newer version is read with the known fields if they
-    /// fit.
+    /// The record's fields, or `None` if the value does not match the schema. As in Kafka, a record of a newer version is decoded with the
+    /// newest known schema if its bytes fit that schema.
     pub members: Option<Members>,
 }
 
@@ -296,10 +296,11 @@ const CONTROL_TYPES: &[MetadataRecordType] = &[
     ),
 ];
 const FIRST_FLEXIBLE_CONTROL: usize = 2;
-/// The tag of the field with which a repair pads a placeholder batch to the size of the destroyed records. Kafka ignores tags that it does
-/// not know.
+/// The tag of a padding field. A storescope repair overwrites destroyed records with a placeholder batch, and uses this field to pad the
+/// batch to the same size. Kafka ignores tags that it does not know.
 pub(crate) const FILLER_TAG: u8 = 0x53;
-/// The first bytes of a repair's padding field, by which a placeholder batch is recognised later.
+/// The first bytes of the padding field in a placeholder batch, which a storescope repair writes over destroyed records. These bytes
+/// identify the placeholder later.
 pub(crate) const FILLER_MARK: &[u8] = b"lost";
 /// The type name of a snapshot's first record.
 pub const SNAPSHOT_HEADER: &str = "SnapshotHeaderRecord";

@@ -28,7 +28,7 @@ impl QuorumState {
         Some(Self { version, members })
     }
 
-    /// Returns the ids of the controllers. The list is empty in version 1, which keeps them in the log.
+    /// Returns the ids of the controllers. The list is empty for a version 1 file, because the ids are then stored in the metadata log.
     pub(crate) fn voters(&self) -> Vec<i64> {
         let voters = self.members.get("currentVoters").and_then(Value::as_array);
         voters

@@ -84,8 +84,8 @@ impl DecodedRecords {
     }
 }
 
-/// Decodes a batch as `DefaultRecordBatch.iterator` does. An error yields no records of a compressed batch, and the earlier records of an
-/// uncompressed one.
+/// Decodes a batch as `DefaultRecordBatch.iterator` does. After an error, a compressed batch yields no records, and an uncompressed batch
+/// yields the records before the error.
 pub fn records(batch: &[u8], zstd: ZstdTrailingBytes) -> DecodedRecords {
     let read = streamed_records(batch, zstd);
     let attributes = BatchHeader::new(batch).attributes().unwrap_or(0);
@@ -184,7 +184,7 @@ impl<'a> RecordReader<'a> {
         read
     }
 
-    /// Returns the error for running out of bytes. If decompression failed, that is the real cause.
+    /// Returns the error for input that ends too early: the decompression error if decompression failed, or else the message `otherwise`.
     fn end_of_input_error(&self, otherwise: &'static str) -> RecordError {
         match self.unpacked.fault {
             Some(why) if self.is_stream => RecordError::from_decompression(why),
@@ -210,7 +210,8 @@ impl<'a> RecordReader<'a> {
                 .ok_or_else(|| self.end_of_input_error("a record is longer than what is left"))?,
             Err(_) => return Err(RecordError::Invalid("a record length below zero")),
         };
-        // In an uncompressed batch, Kafka reads the fields from the rest of the batch and compares their length afterwards.
+        // In an uncompressed batch, Kafka lets a record's fields run past the record's stated length, and checks that length only
+        // afterwards.
         let from = if self.is_stream { body } else { rest };
         let mut fields = RecordFieldReader { bytes: from, at: 0 };
         let record = fields

@@ -204,7 +204,7 @@ pub fn unsigned_varint(cursor: &mut Cursor<'_>) -> Result<usize, CursorError> {
             return Ok(value);
         }
     }
-    // The varint is too long. Requesting an impossible number of bytes produces the cursor's error.
+    // The varint is longer than five bytes. To return a `CursorError`, request more bytes than any input can have.
     cursor.take(usize::MAX).map(<[u8]>::len)
 }
 

@@ -25,7 +25,7 @@ pub enum BootstrapError {
     Level(i64),
 }
 
-/// The newest `MetadataVersion` level that each release knows. From 4.0, reading `bootstrap.checkpoint` rejects no level.
+/// The newest `metadata.version` level that each release knows. From 4.0, the broker accepts any level in `bootstrap.checkpoint`.
 const NEWEST_LEVELS: &[(&str, i64)] = &[
     ("4.0", i64::MAX),
     ("3.9", 23),
@@ -39,7 +39,8 @@ const NEWEST_LEVELS: &[(&str, i64)] = &[
 /// The level of 3.3-IV0, the oldest with which a cluster can be bootstrapped.
 const FIRST_LEVEL: i64 = 4;
 
-/// Returns the reason why a broker rejects the file, if any. `newest` is the newest level that its release knows.
+/// Returns the reason why a broker rejects `bootstrap.checkpoint`, if any. `newest` is the highest `metadata.version` level that the
+/// broker's release knows.
 pub fn find_error(file: &dyn ReadAt, newest: i64) -> Result<Option<BootstrapError>, ReadError> {
     let path = StorePath::new(layout::BOOTSTRAP);
     let levels = match metadata_version_levels(&mut BatchReader::new(file, &path, 0, file.size())) {

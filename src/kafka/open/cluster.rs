@@ -7,8 +7,8 @@ use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::{Facts, Finding, Location};
 use crate::store::{Store, StorePath};
 
-/// Reports another directory in the input that belongs to a different cluster. A broker that has both does not start. Only the
-/// `meta.properties` files that `is_considered` accepts are considered.
+/// Reports a log directory in the input whose cluster id differs from that of `folder`. A broker that has both directories does not start.
+/// `is_considered` selects the `meta.properties` files to compare.
 pub fn other_cluster_finding(
     input: &Store,
     folder: &StorePath,
@@ -26,8 +26,8 @@ pub fn other_cluster_finding(
     Some(refusal_finding("k-other-cluster", &path, facts))
 }
 
-/// Reports partitions that also exist in another directory of the same broker, which then does not start. This happens when a partition is
-/// recreated while its disk is offline (KAFKA-16234). Replicas on other brokers do not count.
+/// Reports partitions that exist in two log directories of the same broker. The broker does not start with such duplicates. They arise when
+/// a partition is recreated while its disk is offline (KAFKA-16234). Replicas on other brokers do not count.
 pub fn duplicate_partition_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
     let owner = |folder: &StorePath| {
         let path = folder.join(META_PROPERTIES);
@@ -70,8 +70,8 @@ pub fn duplicate_partition_finding(input: &Store, folder: &StorePath) -> Option<
     Some(refusal_finding("k-partition-twice", path, facts))
 }
 
-/// Creates a finding that the broker refuses to start, even though this directory by itself may load. The finding appears in the verdict's
-/// headline.
+/// Creates a finding (a reported problem) saying that the broker refuses to start, even if this log directory alone would load. The finding
+/// appears in the headline of the report.
 pub(super) fn refusal_finding(id: &str, path: &StorePath, facts: Facts) -> Finding {
     Finding::startup_blocker(id, Some(Location::whole(path, 0)), facts)
 }
@@ -83,7 +83,8 @@ pub fn held_lock_finding(store: &Store) -> Option<Finding> {
     is_held.then(|| refusal_finding("k-lock-held", &path, facts! {}))
 }
 
-/// Returns the base offset and size of a partition's newest segment. They show which of two copies is stale, because that one ends earlier.
+/// Returns the base offset and size of a partition's newest segment. If a partition exists twice, the copy with the lower values is the
+/// stale one.
 fn newest_segment(input: &Store, partition: &StorePath) -> (i64, u64) {
     let entries = input.list(partition).unwrap_or_default();
     let logs = entries

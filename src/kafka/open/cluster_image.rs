@@ -36,9 +36,10 @@ pub struct ClusterImage {
     pub(crate) registered: BTreeMap<i64, i64>,
     /// The first producer id that no broker has been given.
     pub(crate) next_producer_id: i64,
-    /// True if a record refers to something that no earlier record created. A controller fails when it replays that record.
+    /// True if a record refers to something, such as a topic, that no earlier record created. A controller fails when it replays that
+    /// record.
     pub(crate) has_dangling_record: bool,
-    /// The number of destroyed records that a repair has replaced with placeholders.
+    /// The number of destroyed metadata records that an earlier storescope repair replaced with placeholder records.
     pub(crate) replaced_records: u64,
 }
 
@@ -65,7 +66,8 @@ const TOPIC_RESOURCE: i64 = 2;
 const BROKER_RESOURCE: i64 = 4;
 
 impl ClusterImage {
-    /// Replays the metadata log. Returns `None` if the log is absent, empty or lacks its beginning; the node then fetches all of it.
+    /// Builds the cluster metadata by replaying the local metadata log. Returns `None` if the log is absent, empty or lacks its beginning.
+    /// A real node then fetches the entire log from the controllers.
     pub fn read(store: &Store) -> Result<Option<Self>, ReadError> {
         Self::replay(store, MetadataReplay::default())
     }
@@ -224,7 +226,8 @@ impl ClusterImage {
     }
 }
 
-/// Returns true for the padded last record of a placeholder batch, which a repair wrote over destroyed records.
+/// Returns true if the record is the padded last record of a placeholder batch. A storescope repair writes such batches over destroyed
+/// records.
 fn is_filler(record: &MetadataRecord) -> bool {
     let last = record.members.as_ref().and_then(|members| members.last());
     matches!(last, Some(("unknown tag", SchemaValue::Bytes(bytes))) if bytes.starts_with(metadata_record::FILLER_MARK))

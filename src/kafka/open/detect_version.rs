@@ -41,7 +41,8 @@ pub fn detect_release(store: &Store) -> Result<DetectedVersion<SupportedRelease>
         );
     }
     let mut detected = DetectedVersion::from_hints(hints);
-    // Prefer the release line that introduced the `metadata.version`, because most clusters run it. Later releases remain candidates.
+    // Most clusters run the Kafka version that introduced their `metadata.version`, so prefer that version's newest patch release. Later
+    // releases remain candidates.
     let newest_patch = line.and_then(|line| {
         SupportedRelease::all_proved()
             .into_iter()

@@ -45,7 +45,7 @@ pub(crate) fn main_directory<'f>(input: &Store, folders: &'f [StorePath]) -> Opt
     let (main_owner, mut names, mut shutdowns) = (owner(main)?, BTreeSet::new(), BTreeSet::new());
     for folder in folders {
         let partitions = partition_folder_names(input, folder);
-        // A directory that holds only the metadata log has no clean shutdown file, so it does not show how the broker stopped.
+        // A directory that holds only the metadata log never has a clean shutdown file, so skip it when comparing how the broker stopped.
         if partitions.iter().any(|name| name != layout::METADATA_DIR) {
             shutdowns.insert(is_clean(folder));
         }
@@ -60,7 +60,8 @@ pub(crate) fn main_directory<'f>(input: &Store, folders: &'f [StorePath]) -> Opt
     (shutdowns.len() <= 1).then_some(main)
 }
 
-/// Returns the store of `main` with the partitions and checkpoint entries of all `folders`.
+/// Merges a broker's log directories into one: the files of `main`, plus the partitions and checkpoint entries of all `folders`. Also
+/// returns a finding that tells the user about the merge.
 pub(crate) fn join(input: &Store, main: &StorePath, folders: &[StorePath]) -> (Store, Finding) {
     let mut store = input.rooted_at(main);
     let directories: Vec<(StorePath, Store)> = folders

@@ -8,7 +8,7 @@ use crate::kafka::startup::log_dir::parse_offset_checkpoint;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
-/// The endings of the files that are only read, or are replaced by a rename.
+/// The name endings of files that need no write permission, because the broker only reads them or replaces them by a rename.
 const READ_ONLY_ENDINGS: [&str; 6] = [
     layout::META_PROPERTIES,
     layout::QUORUM_STATE,
@@ -18,7 +18,8 @@ const READ_ONLY_ENDINGS: [&str; 6] = [
     "partition.metadata",
 ];
 
-/// Returns how a broker uses each path of a log directory. See [`crate::broker::Broker::file_uses`].
+/// Returns a function that tells which access (read, write or none) the broker needs to each path of a log directory. See
+/// [`crate::broker::Broker::file_uses`].
 pub(crate) fn file_uses<'s>(store: &'s Store, policy: &Policy) -> FileUses<'s> {
     let first_recovered = match policy.indexes {
         IndexMapping::Lazy | IndexMapping::LazyOrOnClose => first_recovered_segments(store, policy),
@@ -37,8 +38,8 @@ pub(crate) fn file_uses<'s>(store: &'s Store, policy: &Policy) -> FileUses<'s> {
     })
 }
 
-/// Returns the base offset of the segment that holds each partition's recovery point. Startup does not open the indexes of earlier
-/// segments, except in the internal topics, which the broker reads from their start.
+/// Returns, for each partition, the base offset of the segment that holds the recovery point. Startup does not open the indexes of earlier
+/// segments. Internal topics are left out, because the broker reads them from their first segment.
 fn first_recovered_segments(store: &Store, policy: &Policy) -> BTreeMap<StorePath, i64> {
     let checkpoint = store.get(&StorePath::new(layout::RECOVERY_POINTS));
     let bytes = checkpoint.and_then(|file| read_small_file(&**file).ok());
@@ -49,7 +50,7 @@ fn first_recovered_segments(store: &Store, policy: &Policy) -> BTreeMap<StorePat
         let is_users_log = path.name().ends_with(layout::LOG) && !folder.as_str().starts_with("__");
         (is_users_log && base <= *points.get(folder.as_str())?).then_some((folder, base))
     };
-    // The files are in name order, so the last segment of each partition remains.
+    // The files are in name order, so later matches overwrite earlier ones and the map keeps each partition's last matching segment.
     store
         .files()
         .filter_map(|(path, _)| segment_up_to_point(path))

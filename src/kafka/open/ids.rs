@@ -17,7 +17,7 @@ use base64::alphabet::URL_SAFE;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 use std::collections::BTreeSet;
 
-/// The facts about one log directory that the validation needs.
+/// The inputs for validating the `meta.properties` of one log directory.
 #[derive(Clone, Copy)]
 pub struct LogDirMeta<'d> {
     /// The contents of `meta.properties`, if the file exists.
@@ -98,8 +98,8 @@ pub fn find_error(dirs: &[LogDirMeta<'_>], node: Option<i32>) -> Option<MetaProp
 /// Directory ids below this value are reserved for lost or unknown directories.
 const RESERVED_DIRECTORY_IDS: u128 = 100;
 
-/// Returns a finding if the directory's `meta.properties` stops the broker from starting. The check applies only if something shows that
-/// the broker uses KRaft.
+/// Returns a finding if the directory's `meta.properties` stops the broker from starting. The check runs only for KRaft brokers, which are
+/// recognised by a metadata log, by `process.roles` or by the file's version.
 pub fn finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
     let path = StorePath::new(layout::META_PROPERTIES);
     let has_metadata_log = store.is_dir(&StorePath::new(METADATA_DIR));
@@ -133,9 +133,9 @@ pub fn finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
     Some(refusal_finding(id, &path, facts))
 }
 
-/// Reports another directory in the input whose ids conflict with those of `folder`, so that the broker does not start. A node has exactly
-/// one metadata log, so an input with several logs comes from several nodes and is not checked. A directory of another cluster is reported
-/// by [`cluster::other_cluster_finding`].
+/// Reports a log directory in the input whose ids conflict with those of `folder`. Such a conflict stops the broker from starting. An input
+/// with several metadata logs is not checked, because it comes from several nodes. A differing cluster id is reported by
+/// [`cluster::other_cluster_finding`] instead.
 pub fn conflicting_dir_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
     let marks = [layout::META_PROPERTIES, layout::RECOVERY_POINTS];
     let marked = input
@@ -189,7 +189,8 @@ pub fn conflicting_dir_finding(input: &Store, folder: &StorePath) -> Option<Find
 /// The most directories that are compared. No real broker has more disks.
 const MAX_DIRS: usize = 128;
 
-/// Returns true if the `meta.properties` at `path` is valid. An invalid one only takes its own directory offline, whatever ids it holds.
+/// Returns true if the `meta.properties` at `path` can be parsed. A file that cannot be parsed only takes its own directory offline, and
+/// its ids are not compared with those of other directories.
 pub fn is_readable(store: &Store, path: &StorePath) -> bool {
     let bytes = store
         .get(path)

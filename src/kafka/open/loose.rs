@@ -12,7 +12,8 @@ use crate::store::{ReadAt, ReadWindow, Store, StorePath};
 /// The folder for segments whose partition is not known.
 const UNKNOWN_PARTITION: &str = "unknown-0";
 
-/// Wraps loose segments in a log directory. Returns `None` if no top-level file is a segment, by its name or by its content.
+/// Builds a log directory around segment files that the user provided without one. Returns `None` if no top-level file is recognised as a
+/// segment, by name or by content.
 pub(crate) fn wrap_loose_segments(input: &Store) -> Option<(Store, Vec<Finding>)> {
     if super::is_lone_partition(input) {
         return Some((super::as_log_dir(input), Vec::new()));
@@ -50,7 +51,8 @@ fn partition_from_copy_name(name: &str) -> &str {
 
 /// Returns the segment file name that a broker would give this file, or `None` if the file is not a segment with a valid first batch.
 fn segment_name(name: &str, file: &dyn ReadAt) -> Option<StorePath> {
-    // Metadata snapshots and files that a broker has renamed also begin with a valid batch, so they are excluded by their extension.
+    // Metadata snapshots and `.deleted`, `.cleaned` or `.swap` files also begin with a valid batch, so they are excluded by their
+    // extension.
     let number = name
         .get(..20)
         .filter(|number| number.bytes().all(|byte| byte.is_ascii_digit()));

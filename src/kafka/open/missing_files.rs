@@ -5,8 +5,8 @@ use crate::kafka::format::layout;
 use crate::recovery::{Finding, Severity};
 use crate::store::{Store, StorePath};
 
-/// Returns the top-level files that affect recovery if the input has only partition folders. A real log directory always has top-level
-/// files.
+/// Returns the paths of the clean shutdown file and the recovery point checkpoint if the input has only partition folders. A real log
+/// directory always has top-level files, so these two were probably left out of the copy.
 pub fn missing_top_level_files(store: &Store) -> Vec<StorePath> {
     let has_own_file = store
         .files()

@@ -36,7 +36,7 @@ impl Replicas {
         )
     }
 
-    /// Determines the replication state from a metadata image that is already loaded.
+    /// Determines the replication state from cluster metadata (`image`) that the caller has already read from the metadata log.
     pub fn from_image(
         store: &Store,
         request: &RecoveryOptions,

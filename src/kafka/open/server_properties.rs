@@ -49,8 +49,8 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     let is_brokers = all
         .keys()
         .any(|key| IDENTIFYING_KEYS.contains(&key.as_str()));
-    // Listener settings contain host names, and settings are copied into exported support bundles (capsules). The settings that only
-    // `constraints` checks are therefore kept only if they stop the broker.
+    // The settings that only `constraints` checks include listeners, which contain host names. Kept settings end up in exported support
+    // bundles, so keep these only if they stop the broker.
     let is_violated = constraints::violated(&all).is_some();
     let settings = all.into_iter();
     let settings = settings.filter(|(key, value)| {

@@ -9,18 +9,18 @@ use crate::recovery::replay::trace::{Change, LaneEnd, LaneMove};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
-/// The position of every segment file on the store map.
+/// The position of every segment file in the diagram of the store's files, where all segments are drawn end to end on one byte axis.
 pub(crate) struct SegmentAxis {
     before: StoreMap,
-    /// The index of each segment file on the map, and its start on the axis.
+    /// For each segment file: its index in the diagram's file list, and the byte position at which it starts on the diagram's axis.
     files: BTreeMap<StorePath, (usize, i64)>,
-    /// The index of each partition's lane (its row on the store map).
+    /// The index of each partition's row in the diagram of the store's files.
     lanes: BTreeMap<StorePath, usize>,
     bytes: u64,
 }
 
 impl SegmentAxis {
-    /// Lays out the segments of `store` in path order.
+    /// Places the segment files of `store` end to end on the diagram's byte axis, in path order.
     pub fn new(store: &Store) -> Self {
         let mut axis = Self {
             before: StoreMap::with_log(store.name(), 0),
@@ -60,17 +60,17 @@ impl SegmentAxis {
         self.bytes
     }
 
-    /// Returns the index of a segment file on the map.
+    /// Returns the index of a segment file in the file list of the store diagram.
     pub fn file_index(&self, path: &StorePath) -> Option<usize> {
         self.files.get(path).map(|(no, _)| *no)
     }
 
-    /// Returns the position on the axis at which a segment file starts.
+    /// Returns the byte position at which a segment file starts in the diagram, where all segments are drawn end to end.
     pub fn start_of(&self, path: &StorePath) -> Option<i64> {
         self.files.get(path).map(|(_, start)| *start)
     }
 
-    /// Returns the store map updates that show a segment file being deleted.
+    /// Returns the updates to the store diagram that show a segment file being deleted.
     pub fn deletion_changes(&self, path: &StorePath) -> Vec<Change> {
         self.file_index(path)
             .map(|file| Change::Deleted { file })
@@ -78,7 +78,7 @@ impl SegmentAxis {
             .collect()
     }
 
-    /// Returns the store map updates that show a loaded partition: how many offsets it holds, and where its last segment ends.
+    /// Returns the updates to the store diagram that show a loaded partition: how many offsets it holds, and where its last segment ends.
     pub fn load_changes(&self, log: &PartitionLog) -> Vec<Change> {
         let Some(lane) = self.lanes.get(&log.dir) else {
             return Vec::new();
@@ -98,7 +98,7 @@ impl SegmentAxis {
         }]
     }
 
-    /// Moves the store map out, leaving an empty one.
+    /// Returns the diagram of the store's files as they were before recovery, and leaves an empty diagram in its place.
     pub fn take_map(&mut self) -> StoreMap {
         std::mem::take(&mut self.before)
     }

@@ -97,7 +97,7 @@ impl<'f> BatchReader<'f> {
             true => batch::LOG_OVERHEAD,
         };
         let header_end = self.position.saturating_add(least);
-        // Up to 0.10.1 the last twelve bytes of a file are read as a header, though nothing can follow them.
+        // Releases up to 0.10.1 read a twelve-byte header even if it ends exactly at the end of the file and so has no message body.
         if header_end > self.end || header_end == self.end && !self.read_mode.ends_at_short_length()
         {
             return Ok(None);
@@ -172,8 +172,8 @@ impl<'f> BatchReader<'f> {
             .map_err(|error| error.in_file(self.path.as_str()))
     }
 
-    /// Fails if the bytes after the last batch are the start of a torn batch. The broker truncates them silently; the simulation attaches a
-    /// rule so that the truncation can be explained.
+    /// Fails if the bytes after the last batch are the start of a partly written batch. The broker truncates these bytes silently. The
+    /// simulation returns an error so that the report can explain the truncation.
     pub fn ensure_nothing_is_torn(&mut self) -> StartupResult {
         let left = self.end.saturating_sub(self.position);
         let smallest =
@@ -224,7 +224,7 @@ impl<'f> BatchReader<'f> {
         self.position = position;
     }
 
-    /// Selects the release-specific read mode.
+    /// Makes the reader parse the segment as a particular Kafka release does.
     pub fn with_read_mode(mut self, read_mode: SegmentReadMode) -> Self {
         self.read_mode = read_mode;
         self
@@ -462,7 +462,7 @@ fn truncated_header(path: &StorePath, at: u64) -> RuleFailure {
 }
 
 impl Batch {
-    /// Returns true if a client can read this magic. A broker treats any higher magic as v2.
+    /// Returns true if a client can read the batch's format version (magic). Unlike a client, a broker treats any magic above 2 as v2.
     pub fn has_known_magic(&self) -> bool {
         self.is_message || (0..=2).contains(&self.magic)
     }
@@ -535,8 +535,8 @@ pub(crate) fn record_count(batch: &Batch) -> Option<u64> {
     u64::try_from(batch.header.count().ok()?).ok()
 }
 
-/// Returns an upper bound on the records in `bytes` bytes. Each record stores its own offset, which takes at least one bit under any codec.
-/// A batch that claims more is damaged and must not be enumerated.
+/// Returns an upper bound on the number of records that fit in `bytes` bytes. Each record stores its own offset, which takes at least one
+/// bit under any codec. A batch that claims more records is damaged, so callers must not loop over its stated count.
 pub(crate) fn max_records_in(bytes: u64) -> u64 {
     bytes.saturating_mul(8)
 }

@@ -52,8 +52,8 @@ impl LeaderEpochs {
         Ok(epochs)
     }
 
-    /// Returns the exception for a malformed file, which takes the directory offline. From 3.x, a field that is not a number is fatal
-    /// instead.
+    /// Returns the exception for a malformed `leader-epoch-checkpoint`. The exception normally takes the directory offline. It fails
+    /// startup instead before 1.0, and from 3.1 if a field is not a number.
     fn malformed_file_exception(
         &self,
         broker: &StartupContext<'_>,
@@ -157,8 +157,8 @@ impl LeaderEpochs {
         Ok(())
     }
 
-    /// Rewrites the file and records the step. From 3.8, a background task does the write after loading, so it never happens if startup
-    /// fails.
+    /// Rewrites `leader-epoch-checkpoint` and records a recovery step. From 3.8, a background task writes the file after loading, so the
+    /// file stays unchanged if startup fails.
     fn write_deferred(
         &self,
         broker: &mut StartupContext<'_>,

@@ -280,8 +280,8 @@ impl MappedIndex {
         }
     }
 
-    /// Returns the slot of the last entry whose offset is at or below `target`. This is the broker's exact binary search, so it gives the
-    /// broker's result on an unsorted index too.
+    /// Returns the slot of the last entry whose offset is at or below `target`. The binary search is exactly the broker's, so that even an
+    /// unsorted index gives the same result as in the broker.
     fn find_slot_for_offset(&self, disk: &Overlay, target: i64) -> Result<Option<u64>, ReadError> {
         self.find_slot_by_key(disk, target, |entry| self.offset_of(entry))
     }
@@ -368,7 +368,7 @@ impl MappedIndex {
         self.set_entry_count(disk, kept)
     }
 
-    /// Returns all entries, for the state dump.
+    /// Returns all entries of the index, for the dump of the broker's state after recovery.
     pub fn all_entries(&self, disk: &Overlay) -> Result<Vec<IndexPair>, ReadError> {
         (0..self.entries).map(|no| self.entry(disk, no)).collect()
     }
@@ -537,7 +537,7 @@ impl TxnIndex {
             let txn = aborted_txn(&mut Cursor::whole(entry), &mut ())
                 .map_err(|_| uncaught_exception(&self.path, 0, "an entry that is cut off"))?;
             let version = txn.version_read(self.first_version_byte_only);
-            // Versions above 0 are always rejected, and negative ones from 4.4.
+            // Every release rejects an entry version above 0. Releases from 4.4 also reject a negative version.
             if version > 0 || version < 0 && !self.first_version_byte_only {
                 let at = u64_of(no).saturating_mul(ABORTED_TXN);
                 return Err(BrokerException::Fatal(RuleFailure {

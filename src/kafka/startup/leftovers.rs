@@ -214,7 +214,8 @@ impl LogLoader {
         }
     }
 
-    /// Gives a segment's files the `.deleted` suffix and records a recovery step. Does nothing if `rule` is not enabled for this run.
+    /// Gives a segment's files the `.deleted` suffix and records a recovery step. Does nothing if the simulation has `rule`, the branch of
+    /// the broker's code that deletes the segment, disabled.
     pub(crate) fn mark_deleted(
         &self,
         broker: &mut StartupContext<'_>,

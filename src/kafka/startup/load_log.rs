@@ -53,8 +53,8 @@ pub(crate) struct LogLoader {
     pub epochs: LeaderEpochs,
     /// The segment that caused [`BrokerException::Overflow`], if it is not in `segments` yet.
     overflowed: Option<LogSegment>,
-    /// The cached list of producer snapshots, as the last segment recovery left it. Listing the folder for each of thousands of segments
-    /// would take quadratic time. The cache is dropped whenever other code may delete snapshots.
+    /// The list of producer snapshot files after the last segment recovery. It is cached because listing the folder for each of thousands
+    /// of segments would take quadratic time. The cache is dropped whenever other code may delete snapshots.
     snapshots: Option<ProducerSnapshots>,
     /// The base offsets of the unflushed segments that were recovered.
     pub recovered: Vec<i64>,
@@ -121,8 +121,8 @@ impl PartitionLog {
         Ok(log)
     }
 
-    /// Reproduces `updateFirstUnstableOffset` up to 2.3, which fails unless the first record of the oldest open transaction is in the
-    /// segment that its offset maps to.
+    /// Reproduces `updateFirstUnstableOffset` up to 2.3. `offset` is the first offset of the oldest open transaction. Loading fails if the
+    /// segment that should contain `offset` has no batch at or after it.
     fn ensure_transaction_start_exists(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -143,8 +143,8 @@ impl PartitionLog {
         }))
     }
 
-    /// Returns the offset at which a read of `offset` begins (`convertToOffsetMetadata`). As a side effect, it memory-maps the indexes of
-    /// the segments that it visits.
+    /// Returns the offset at which a fetch of `offset` begins (`convertToOffsetMetadata`). As in the broker, the lookup memory-maps the
+    /// offset index of each segment that it visits.
     fn read_start_offset(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -294,7 +294,8 @@ impl LogLoader {
         layout::offset_from_name(name).map_err(|_| bad_name_exception(&self.dir.join(name)))
     }
 
-    /// Deletes a file of this partition and records a recovery step. Does nothing if `rule` is not enabled for this run.
+    /// Deletes a file of this partition and records a recovery step. Does nothing if the simulation has `rule`, the branch of the broker's
+    /// code that deletes the file, disabled.
     pub fn delete_file(
         &self,
         broker: &mut StartupContext<'_>,
@@ -739,7 +740,8 @@ impl LogLoader {
     }
 }
 
-/// Deletes all indexes of a segment in the releases that recreate the files, so that no old entries remain.
+/// Deletes a segment's three index files before a rebuild, so that no old entries remain. Does nothing after 1.0, where the broker reuses
+/// the files.
 fn delete_bad_indexes(broker: &mut StartupContext<'_>, segment: &mut LogSegment) {
     if broker.policy.indexes == IndexMapping::AtOnceOrRebuilt {
         segment.offset_index.delete(&mut broker.disk);

@@ -136,7 +136,7 @@ impl StartupContext<'_> {
         so_far.saturating_add(1)
     }
 
-    /// Records which steps belong to a partition, and whether loading it failed.
+    /// Records the range of recovery steps that loaded the partition in `dir`, and whether the load failed.
     pub(super) fn record_partition_load(
         &mut self,
         dir: StorePath,
@@ -235,8 +235,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns true if `.kafka_cleanshutdown` exists; its contents are not read. From 2.8 it is deleted before loading, so that a crash
-    /// during loading counts as unclean.
+    /// Returns true if `.kafka_cleanshutdown` exists. The file's contents are not read. From 2.8, this also deletes the file, so that a
+    /// crash during loading counts as an unclean shutdown.
     fn check_clean_shutdown_file(&mut self) -> bool {
         let path = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
         let found = self.disk.find(&path);
@@ -534,7 +534,7 @@ impl StartupContext<'_> {
     }
 }
 
-/// Parses an offset checkpoint. Up to 0.10, a duplicate partition counts once towards the stated number of entries.
+/// Parses an offset checkpoint. Up to 0.10, a partition that is listed twice counts once when the file's entry count is checked.
 pub(crate) fn parse_offset_checkpoint(
     bytes: &[u8],
     policy: &Policy,

@@ -27,8 +27,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The topic id of the metadata log (`Uuid.METADATA_TOPIC_ID`).
 const TOPIC_ID: &str = "AAAAAAAAAAAAAAAAAAAAAQ";
 
-/// The starting state of the metadata log. It ignores the clean shutdown file and the checkpoints, so all its segments are always
-/// recovered.
+/// The state from which the metadata log is loaded. Kafka ignores the clean shutdown file and the checkpoints for this log, so all its
+/// segments are always recovered.
 const ALL_UNFLUSHED: CheckpointedState = CheckpointedState {
     had_clean_shutdown: false,
     recovery_point: 0,
@@ -139,8 +139,8 @@ impl StartupContext<'_> {
         Ok(kept)
     }
 
-    /// Reproduces `truncateToLatestSnapshot`: restarts the log at the end of the snapshot. This is needed if the node crashed just after
-    /// fetching a snapshot, or if recovery truncated the log to before it.
+    /// Reproduces `truncateToLatestSnapshot`: empties the metadata log and restarts it at the snapshot's end offset. A snapshot can be
+    /// ahead of the log if the node crashed just after fetching the snapshot, or if recovery truncated the log.
     fn truncate_to_snapshot(
         &mut self,
         log: &mut PartitionLog,
@@ -260,8 +260,8 @@ fn refusal_exception(rule: &'static Rule, path: &StorePath, mut facts: Facts) ->
     BrokerException::Fatal(RuleFailure { rule, place, facts })
 }
 
-/// Returns the position at which `RecordsSnapshotReader` throws, if any. That reader ignores a torn last batch and does not require the
-/// footer.
+/// Returns the position in a KRaft snapshot file at which Kafka's `RecordsSnapshotReader` throws, if any. That reader ignores a partly
+/// written last batch and does not require the snapshot footer.
 fn first_corrupt_position(file: &dyn ReadAt, path: &StorePath) -> StartupResult<Option<u64>> {
     if (1..HEADER_TO_MAGIC).contains(&file.size()) {
         return Ok(Some(0));

@@ -53,7 +53,8 @@ use load_log::PartitionLog;
 use observations::Observations;
 use std::collections::BTreeMap;
 
-/// The explanation of a broker exception: the rule that threw, the location, and the values for its message.
+/// The details of a simulated broker exception: the branch of the broker's code that threw (`rule`), the file location, and the values for
+/// the error message (`facts`).
 #[derive(Clone, Debug)]
 pub(crate) struct RuleFailure {
     pub(crate) rule: &'static Rule,
@@ -134,7 +135,7 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) disk: Overlay,
     pub(crate) recorder: TraceRecorder,
     server_log: PendingLines<SupportedRelease>,
-    /// True while `server.log` lines are not recorded, which is during the opening of the metadata log.
+    /// True while the metadata log is being opened. No `server.log` lines are recorded during that time.
     is_silent: bool,
     pub(crate) map: SegmentAxis,
     pub(crate) progress: &'s mut dyn FnMut(Progress),
@@ -193,12 +194,12 @@ impl<'s> StartupContext<'s> {
         all.map(|log| (&log.dir, log)).collect()
     }
 
-    /// Returns true if `condition` is true and `rule` is enabled.
+    /// Returns true if the simulated broker takes the recovery branch `rule`: `condition` holds and the branch is enabled.
     pub(crate) fn rule_applies(&self, rule: &'static Rule, condition: bool) -> bool {
         condition && self.has_rule(rule)
     }
 
-    /// Returns true if `rule` is enabled: the release has it, and the caller has not disabled it.
+    /// Returns true if the recovery branch `rule` is enabled: the simulated release has the branch, and the caller has not disabled it.
     pub(crate) fn has_rule(&self, rule: &'static Rule) -> bool {
         self.rules.has(rule)
     }

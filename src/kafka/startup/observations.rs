@@ -6,7 +6,7 @@ use crate::store::{ReadAt, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// The observations of one startup.
+/// What a simulated startup read and did, kept for the later analysis because the broker's final state no longer shows it.
 #[derive(Default)]
 pub(crate) struct Observations {
     /// The `.kafka_cleanshutdown` file, if it existed.
@@ -20,7 +20,7 @@ pub(crate) struct Observations {
     pub expired_producers: BTreeSet<i64>,
 }
 
-/// The loading of one partition: its range of steps and its failure, if any.
+/// The outcome of loading one partition: the numbers of its first and last recovery step, and the failure, if any.
 pub(crate) struct PartitionLoad {
     pub dir: StorePath,
     pub first_step: u32,

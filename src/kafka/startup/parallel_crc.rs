@@ -17,9 +17,10 @@ use std::ops::Range;
 /// A cursor over the batches that worker threads have already verified.
 pub(crate) struct VerifiedBatches {
     stripes: ParallelScan,
-    /// The remaining run of verified batches, which starts at the next batch.
+    /// The consecutive verified batches that have not been returned yet.
     verified: VerifiedRun,
-    /// The range of the worker's output that describes the last returned batch.
+    /// The byte range in `verified.notes` (the worker's output) that holds the header of the last returned batch and any data stored with
+    /// it.
     note: Range<usize>,
     /// The file position of the last returned batch.
     last: Option<u64>,
@@ -82,7 +83,8 @@ impl VerifiedBatches {
         note.filter(|_| self.last == Some(position))
     }
 
-    /// Returns the bytes of the last verified batch if they are exactly this range and the worker copied all of them.
+    /// Returns the worker's copy of the last verified batch, which saves a second read of the file. Returns `None` unless `bytes` is
+    /// exactly that batch's file range and the worker copied the entire batch.
     pub fn cached_bytes(&self, bytes: Range<u64>) -> Option<&[u8]> {
         let note = self.output_at(bytes.start).filter(|_| !self.is_decoded)?;
         (bytes.end == self.verified.start
@@ -96,7 +98,8 @@ impl VerifiedBatches {
     }
 }
 
-/// Returns how many bytes of a batch a worker copies: only the header, or all of a control batch, whose marker recovery has to read.
+/// Returns how many bytes of a batch a worker thread copies to its output. A control batch is copied entirely, because recovery has to read
+/// its transaction marker. For other batches the header is enough.
 fn bytes_to_copy(header: &BatchHeader, size: usize) -> usize {
     match header.attributes().map(|bits| bits & batch::CONTROL) {
         Ok(0) => batch::HEADER,

@@ -376,7 +376,7 @@ impl ProducerState {
         }
     }
 
-    /// Returns the last stable offset once `completed` has ended, for its transaction index entry.
+    /// Returns the last stable offset after the transaction `completed` has ended. An aborted transaction's index entry stores this value.
     pub fn last_stable_offset(
         &self,
         completed: &CompletedTxn,
@@ -569,8 +569,8 @@ impl ProducerState {
         self.map_end = offset;
     }
 
-    /// Writes a snapshot if the state has advanced since the last one (`takeSnapshot`). An existing file is overwritten; from 2.1 it is not
-    /// shortened.
+    /// Writes a producer snapshot if the state has advanced since the last snapshot (`takeSnapshot`). An existing file is overwritten. From
+    /// 2.1, a longer existing file keeps its length.
     pub fn take_snapshot(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         if self.map_end <= self.snap_end || !broker.has_rule(&rules::SNAPSHOT_WRITTEN) {
             return Ok(());
@@ -650,8 +650,8 @@ impl ProducerState {
         spread_hash(hash) & last
     }
 
-    /// Reproduces `removeStraySnapshots`: lists the folder again and deletes the snapshots that are not at a segment's base offset. The
-    /// newest of these is kept if its offset is above every base offset.
+    /// Reproduces `removeStraySnapshots`: lists the folder again and deletes the stray producer snapshots, whose offset is not a segment's
+    /// base offset. The newest stray snapshot is kept if its offset is above every base offset.
     pub fn remove_stray_snapshots(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -687,7 +687,7 @@ fn java_long_hash(id: i64) -> u32 {
     java_int((bits ^ (bits >> 32)).cast_signed()).cast_unsigned()
 }
 
-/// Mixes the upper bits of a hash into the lower ones, as the hash tables do.
+/// Mixes the upper bits of a hash into the lower ones, as the `HashMap` of Java and of Scala 2.13 does.
 const fn spread_hash(hash: u32) -> u32 {
     hash ^ (hash >> 16)
 }

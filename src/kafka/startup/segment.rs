@@ -20,8 +20,8 @@ use crate::store::find::end_of_data;
 use crate::store::overlay::FileNo;
 use std::collections::BTreeMap;
 
-/// The segments of a log, by base offset. They are boxed because most partitions have only one, and a B-tree node reserves space for
-/// eleven.
+/// The segments of a log, by base offset. Boxing saves memory, because a B-tree node reserves space for eleven values and most partitions
+/// have only one segment.
 pub(crate) type Segments = BTreeMap<i64, Box<LogSegment>>;
 
 /// An open segment: its log file and its three indexes.
@@ -40,8 +40,8 @@ pub(crate) struct LogSegment {
     /// The largest timestamp and its offset, or `None` until it is first needed.
     max_timestamp: Option<(i64, i64)>,
     bytes_since_last_index_entry: i64,
-    /// The number of index entries that the last rebuild wrote. If startup rebuilds the indexes twice, this is subtracted so that the
-    /// entries are counted once.
+    /// The number of index entries that the last rebuild wrote. A second rebuild subtracts this number from the total of rebuilt entries,
+    /// so that the segment is counted once.
     rebuilt: u64,
     /// The position that the last recovery reached, and the number of records before it.
     counted: Option<(u64, Option<u64>)>,
@@ -53,7 +53,7 @@ pub(crate) struct SegmentRecovery {
     pub truncated: u64,
 }
 
-/// Totals for a run of valid batches, which is recorded as one step.
+/// Totals for consecutive valid batches, which are reported together as one recovery step.
 #[derive(Default)]
 struct ValidRun {
     from: u64,
@@ -63,7 +63,7 @@ struct ValidRun {
     last: i64,
 }
 
-/// A run of valid batches is recorded as a recovery step each time it reaches this size.
+/// Consecutive valid batches are reported as one recovery step each time they add up to this many bytes.
 const STEP_BYTES: u64 = 64 << 20;
 
 impl LogSegment {
@@ -129,8 +129,8 @@ impl LogSegment {
         self.path.clone()
     }
 
-    /// Returns the number of records before `position`, if recovery ended exactly there. The inner value is `None` if counting needs
-    /// decompression.
+    /// Returns the number of records before `position`, or `None` unless recovery ended exactly there. Returns `Some(None)` if the records
+    /// cannot be counted without decompressing them.
     pub fn record_count_before(&self, position: u64) -> Option<Option<u64>> {
         let counted = self.counted.filter(|(to, _)| *to == position);
         counted.map(|(_, records)| records)
@@ -183,7 +183,7 @@ impl LogSegment {
             Err(BrokerException::Corrupt(found)) if broker.has_rule(found.rule) => {
                 broker.record_failure(found)
             }
-            // The rule that detects this corruption is disabled for this run, so recovery ignores it and all bytes count as valid.
+            // The caller has disabled the check that detects this corruption, so the simulation treats all bytes of the segment as valid.
             Err(BrokerException::Corrupt(_)) => valid = self.size,
             Err(other) => return Err(other),
         }

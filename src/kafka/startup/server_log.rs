@@ -33,7 +33,8 @@ macro_rules! rows {
     };
 }
 
-/// Defines the lines of each rule, as `RULE { Level Since [to Until] "text"; … }`. A rule that logs several lines is listed once for each.
+/// Defines the `server.log` lines that each recovery branch (rule) logs, as `RULE { Level Since [to Until] "text"; … }`. A rule that logs
+/// several lines is listed once per line.
 macro_rules! by_rule {
     ($($rule:ident { $($rows:tt)+ })*) => {
         static LINES_BY_RULE: &[(&Rule, LogLine)] = &[$((&rules::$rule, rows! { $($rows)+ })),*];
@@ -282,14 +283,14 @@ pub(crate) static LOADING_FAILED: LogLine = rows! {
 };
 
 impl StartupContext<'_> {
-    /// Logs a line and attaches it to the previous step.
+    /// Adds a simulated `server.log` line to the recovery step that was recorded last.
     pub(crate) fn log_after_step(&mut self, line: &'static LogLine, facts: Facts) {
         self.log_line(line, facts);
         let printed = self.server_log.take();
         self.recorder.append_to_last_log(printed);
     }
 
-    /// Logs a line, which is attached to the next step.
+    /// Queues a simulated `server.log` line for the next recovery step that is recorded.
     pub(crate) fn log_line(&mut self, line: &'static LogLine, facts: Facts) {
         let release = self.policy.release;
         if let Some(row) = line.row(release).filter(|_| !self.is_silent) {
@@ -298,7 +299,7 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Logs the lines that belong to a rule.
+    /// Queues the `server.log` lines that the broker writes when it takes the recovery branch `rule`.
     pub(super) fn log_rule_lines(&mut self, rule: &'static Rule, facts: &Facts) {
         for (_, line) in LINES_BY_RULE
             .iter()
@@ -309,8 +310,8 @@ impl StartupContext<'_> {
     }
 }
 
-/// Adds the placeholder values that derive from the `path` argument, such as `{dir}`. Only those that `wording` uses are computed, because
-/// startup logs several lines per segment.
+/// Adds values for the log line placeholders that derive from the `path` entry of `facts`, such as `{dir}`. Startup logs several lines per
+/// segment, so only the placeholders in the template `wording` are computed, to save time.
 fn with_path_values(mut facts: Facts, wording: &'static str, release: SupportedRelease) -> Facts {
     let Some(path) = facts.get("path").and_then(Fact::as_text) else {
         return facts;
