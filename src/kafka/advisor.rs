@@ -25,7 +25,7 @@ const METADATA_TRUNCATED: &str = "k-metadata-cut";
 const LOG_SHORT: &str = "k-log-short";
 const RETENTION: &str = "k-retention";
 
-/// Findings that need an action which no repair plan performs, most urgent first.
+/// The ids of findings that require an operator action outside any repair plan, each with that action. The most urgent come first.
 const PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("k-not-migrated", AdvisedAction::Configure),
     (MIXED_OWNERS, AdvisedAction::Configure),
@@ -135,8 +135,8 @@ impl Advisor for KafkaAdvisor {
 
         let mut positions =
             consumer_offsets::consumer_offsets(trial.edited, trial.started, request)?;
-        // If this node is a follower for all affected partitions, it fetches the truncated data again before any group resumes, so no
-        // committed offset or record is lost.
+        // If all affected partitions are followers, this node refetches the truncated data before any group resumes.
+        // No committed offset or record is then lost, so the consumer group results are discarded.
         if lost.is_empty() && !refetched.is_empty() {
             positions.groups.clear();
             positions.findings.clear();
@@ -280,7 +280,7 @@ pub(super) fn scan_losses(
         visit(loss);
     };
     let defects = losses::scan_consumer_view(original, started, &committed, visit, progress)?;
-    // Damage after the log end offset blocks nobody, because no consumer receives it.
+    // Keep only damage in partitions where a consumer gets stuck. Other damage, such as after the log end offset, blocks no consumer.
     damaged.retain(|loss| {
         loss.place
             .as_ref()

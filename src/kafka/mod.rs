@@ -433,7 +433,7 @@ impl broker::Broker for Kafka {
     }
 }
 
-/// Returns the policy of the release that the simulation uses, or `None` if no release can be chosen.
+/// Returns the version-specific recovery behaviour of the requested or detected Kafka release, or `None` if no release can be chosen.
 fn policy(store: &Store, request: &RecoveryOptions) -> Option<Policy> {
     let chosen = Release::choose(request.release.as_deref(), store, detect_release);
     chosen.ok().map(|(release, _)| release.known.policy())

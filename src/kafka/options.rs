@@ -21,7 +21,7 @@ pub(crate) struct Options {
     topics: BTreeMap<String, TopicSettings>,
     /// The value of `offsets.retention.minutes`, if it is set.
     offsets_retention: Option<i64>,
-    /// The values of those [`EXPIRATION_SETTINGS`] that are configured, in milliseconds.
+    /// The configured expiration times for transactional ids and producer ids ([`EXPIRATION_SETTINGS`]), in milliseconds.
     expirations: BTreeMap<&'static str, i64>,
     /// Producers whose last timestamp is at or before this time have expired.
     producers_since: Option<i64>,
@@ -214,7 +214,8 @@ impl Options {
                 let _ = running.set(key, value);
             }
         }
-        // A broker loads its logs before it applies its dynamic configs, so they affect retention only.
+        // Take only the retention settings from the dynamic broker configs, because the broker applies those configs after it has loaded
+        // its logs.
         self.default.retention = running.retention;
         for topic in of_topics.keys().chain(request.topics.keys()) {
             let mut settings = self.default.for_topic(topic);
@@ -281,8 +282,8 @@ pub(super) fn resolve(
     let (mut ignored, mut offsets_retention) = (Vec::new(), None);
     let mut expirations = BTreeMap::new();
     for (key, value) in &request.settings {
-        // Skip lines of `server.properties` that are unused or invalid. An invalid line makes the broker exit and is reported separately,
-        // so the simulation shows how the broker would start without it.
+        // Skip lines of `server.properties` that are unused or invalid, and simulate startup without them.
+        // An invalid line would make the broker exit, which is reported separately.
         let is_used = SETTINGS.contains(&key.as_str());
         if request.is_from_file(key)
             && (!is_used || file::violated_constraint(key, value, request).is_some())

@@ -1,4 +1,4 @@
-//! Turns the arguments into a [`Args`].
+//! Parses and validates the command-line arguments into [`Args`].
 
 use super::clock::now_ms;
 use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS, build_cli};
@@ -26,7 +26,7 @@ pub struct Args {
     pub command: Command,
     pub path: PathBuf,
     pub request: RecoveryOptions,
-    /// The options that another command needs to analyse the same store in the same way, as they were typed.
+    /// The options that select the store and its broker, as typed. They are repeated in the command that the summary suggests next.
     pub store_options: Vec<String>,
     pub verbose: bool,
     pub json: bool,
@@ -40,7 +40,7 @@ pub struct Args {
     pub sh: bool,
     /// With `plan --sh`: the number of the plan to print, counted from 1.
     pub plan: Option<usize>,
-    /// Search all of a large log for losses.
+    /// With `--full`: search the entire log for lost messages, even if the log is very large.
     pub full: bool,
     /// With `plan`: the speed of the broker's disk in MB/s.
     pub speed: u64,
@@ -59,7 +59,7 @@ pub struct Args {
 }
 
 impl Args {
-    /// Returns how much the assessment covers. Every command uses the same scope, so they give the same advice.
+    /// Returns the limits for the search for lost messages and repair plans. All commands share them, so they give the same advice.
     pub fn scope(&self) -> AssessmentScope {
         AssessmentScope {
             whole_log: self.full,
@@ -68,7 +68,8 @@ impl Args {
         }
     }
 
-    /// Returns the options for the simulated startup. Output for programs is kept and compared, so it uses the clock only with `--at`.
+    /// Returns the options for the simulated startup. The startup time is `--at`, or else the current time. JSON and CSV output never uses
+    /// the current time, so that it is reproducible.
     pub fn startup_options(&self) -> RecoveryOptions {
         let now = if self.json || self.csv {
             None
@@ -91,7 +92,7 @@ impl Args {
         self.begin_output(status).write_all_lines(lines)
     }
 
-    /// Prints a result that consists of sentences. They are wrapped on a terminal, and otherwise stay on one line each for `grep`.
+    /// Prints a text result. Lines are wrapped on a terminal. In a pipe or file, each sentence stays on one line for `grep`.
     pub fn print_text(&self, lines: Vec<String>, status: u8) -> ExitCode {
         match terminal::terminal_width().filter(|_| self.output.is_none() && !self.json) {
             Some(width) => {
@@ -110,11 +111,11 @@ impl Args {
 pub struct OpenArgs {
     /// Other nodes of the same broker.
     pub others: Vec<PathBuf>,
-    /// True if no PATH was given, so the page starts with its samples.
+    /// True if no PATH was given, so the web page opens with its built-in sample stores.
     pub is_without_store: bool,
     /// The port to listen on, or 0 for any free port.
     pub port: u16,
-    /// True if this process serves one worker of the page. `open` starts such processes itself.
+    /// True if this is a child process that `open` started to answer the requests of one web worker in the browser.
     pub is_worker: bool,
 }
 
@@ -122,7 +123,7 @@ pub struct OpenArgs {
 #[derive(Default)]
 pub struct RightSide {
     pub path: Option<PathBuf>,
-    /// The options after `--with`, on top of those of the left side.
+    /// The recovery options of the second store or startup: the options before `--with`, overridden by those after it.
     pub request: Option<RecoveryOptions>,
 }
 
@@ -142,7 +143,7 @@ pub fn parse_args() -> Result<ParseResult, String> {
         Ok(matches) => matches,
         Err(error) if !error.use_stderr() => return Ok(ParseResult::Text(error.to_string())),
         Err(error) => {
-            // The message quotes an argument, in which a line break must not start a new line.
+            // The error message quotes an argument. Parse again with control characters escaped, so that an argument cannot add a line.
             let escaped = arguments.iter();
             let escaped = escaped.map(|word| escape_control(&word.to_string_lossy()).into_owned());
             let error = build_cli()
@@ -164,7 +165,7 @@ pub fn parse_args() -> Result<ParseResult, String> {
     ))
 }
 
-/// Moves the command to the front, because options may also come before it. `--version` wins wherever it is.
+/// Moves the subcommand to the front, because the user may type options before it. `--version` anywhere overrides all other arguments.
 fn move_command_to_front(mut arguments: Vec<OsString>) -> Vec<OsString> {
     let takes_value = |word: &str| {
         let mut options = OPTIONS.iter();
@@ -308,7 +309,7 @@ fn store_options(options: &[(&str, &str)]) -> Vec<String> {
     words
 }
 
-/// Returns the store options before `--with`, and those of the second startup if there is one.
+/// Returns the recovery options for both sides of a comparison: those before `--with`, and those after it if `--with` is given.
 fn parse_sides(
     options: &[(&str, &str)],
 ) -> Result<(RecoveryOptions, Option<RecoveryOptions>), String> {

@@ -13,11 +13,11 @@ pub fn exit_status(outcome: &Outcome) -> u8 {
         || ledger.cut_unreadable.bytes > 0
         || counts.queue_entries_cut > 0
         || counts.index_entries_lost > 0
-        // Hazards in the first hour after startup are reported, but they are not faults of the store.
+        // Risks that arise only in the first hour after startup do not affect the exit status, because they are not faults of the store.
         || outcome.hazards().any(|hazard| !hazard.is_later());
     match outcome.end.kind {
         EndKind::Unreadable => EXIT_FAILED,
-        // `load()` returned true, so the process is running and only the rest of startup is blocked.
+        // The broker hangs only after its `load()` has returned true. The process is running, so the status is 1 instead of 2.
         EndKind::Hangs if outcome.end.after_load => 1,
         EndKind::Refused | EndKind::Hangs => 2,
         EndKind::Started => {

@@ -282,7 +282,7 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 27] = [
         Some("N"),
         "The port to listen on [default: any free port]",
     ),
-    // `open` starts itself with this option, once for each worker of the page.
+    // This option is internal: `open` passes it to the child process that it starts for each web worker in the browser.
     ("reader", None, ""),
     (
         "full",
@@ -372,7 +372,7 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
         .help(PATH_HELP)
         .value_parser(value_parser!(PathBuf))
         .required(spec.command != Command::Open);
-    // Options may come between the paths, so a second path is an argument of its own.
+    // Further paths are a separate argument, so that options may come between the first path and the others.
     let others = Arg::new("others")
         .value_name("PATH")
         .help("Another node or store")
@@ -396,7 +396,7 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
         .after_help(spec.details)
 }
 
-/// Every option may be repeated, and keeps the position of each use, because `--with` divides the options into two sides.
+/// Builds a repeatable clap option. The position of each use is kept, because `--with` splits the options between two compared startups.
 fn build_option(name: &'static str, value: Option<&'static str>) -> Arg {
     let short = match name {
         "output" => Some('o'),

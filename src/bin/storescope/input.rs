@@ -18,7 +18,7 @@ pub fn list_input_files(path: &Path, listed: &mut dyn FnMut(usize)) -> Result<St
         disk::open(path, listed).map_err(|error| format!("{}: {error}", path.display()))
     };
     let mut input = files(path)?;
-    // The author of a capsule keeps the table of real names next to it.
+    // A saved analysis (a capsule) has redacted names. Also load the file that maps them to the real names, if it is next to the input.
     let names = alias_table_path(path);
     if path.is_file() && names.is_file() {
         for (name, file) in files(&names)?.files() {
@@ -36,7 +36,7 @@ pub fn read(path: &Path) -> Result<Store, String> {
     }
 }
 
-/// Opens the further paths of a call as replicas of the store.
+/// Opens the paths after the first one on the command line, and attaches them to `opened` as replicas.
 pub fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String> {
     let family = |store: &Store| {
         brokers::broker_for(store, &RecoveryOptions::default())
@@ -118,7 +118,7 @@ pub fn note_ignored_input(args: &Args, outcome: &Outcome) {
     }
 }
 
-/// Returns the path of the file that maps a capsule's aliases to real names: `case.names.json` for `case.zip`.
+/// Returns the path of the file that maps the redacted names in a saved analysis to real names: `case.names.json` for `case.zip`.
 pub fn alias_table_path(capsule: &Path) -> PathBuf {
     capsule.with_extension(NAMES_FILE_SUFFIX.trim_start_matches('.'))
 }

@@ -68,7 +68,7 @@ fn run_command(mut args: Args) -> ExitCode {
         Command::Report => commands::report::run,
         Command::Capsule => |args, opened| commands::capsule::run(args, &opened),
         Command::Compare => commands::compare::run,
-        // This command reads the store only when the page requests it.
+        // `open` does not need an opened store here, because its child processes read the store when the browser asks.
         Command::Open => return open_page(&args),
         Command::Replicas => return commands::replicas::replicas(&args),
     };

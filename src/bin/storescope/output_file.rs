@@ -91,7 +91,7 @@ impl OutputFile {
     }
 }
 
-/// Returns the nearest folder around `place`, by any path that leads to it, for which the predicate is true.
+/// Returns the nearest ancestor folder of `place` that satisfies `is_such`. Every path that leads to `place` is considered.
 fn find_ancestor(place: &Path, is_such: impl Fn(&Path) -> bool) -> Option<PathBuf> {
     let mut above = disk::folders_above(place).ok()?.into_iter();
     above.find(|folder| is_such(folder))
@@ -101,7 +101,8 @@ fn is_store(folder: &Path) -> bool {
     brokers::ALL.is_store(&disk::list_names(folder), &StorePath::new(""))
 }
 
-/// Returns true for a log or queue folder, which may be on a disk of its own. All its files are named by their start offset.
+/// Returns true if every entry of `folder` is named by a 20-digit offset, as in a RocketMQ commit log or consume queue folder.
+/// Such a folder may be on a separate disk, outside its store.
 fn is_log_or_queue_folder(folder: &Path) -> bool {
     let outline = disk::list_names(folder);
     let entries = outline.list(&StorePath::new("")).unwrap_or_default();

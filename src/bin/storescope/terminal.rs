@@ -39,7 +39,7 @@ impl Write for Sink<'_> {
 
 /// Writes a command's result line by line.
 pub struct Output<'f> {
-    /// The first error ends the writing.
+    /// The buffered destination, or the first write error, after which nothing more is written.
     out: io::Result<BufWriter<Sink<'f>>>,
     /// The exit status if the reader closes the pipe early.
     status: u8,

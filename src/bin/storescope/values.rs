@@ -1,4 +1,4 @@
-//! Reads the values of options in the spellings that people copy from other tools.
+//! Parses option values such as times and broker versions, in the various formats that users copy from other tools.
 
 use super::terminal::queue_note;
 use jiff::Timestamp;
@@ -9,7 +9,7 @@ use storescope::broker::BrokerUser;
 use storescope::language::{Language, numbers};
 use storescope::report::consequences::AuthorNotes;
 
-/// Parses a number greater than zero. `takes` is the first half of the error message.
+/// Parses a number greater than zero. `takes` starts the error message, for example "--speed takes MB/s".
 pub fn parse_positive<N: FromStr + Default + PartialOrd>(
     takes: &str,
     text: &str,
@@ -102,8 +102,8 @@ fn to_iso_8601(text: &str) -> String {
     }
 }
 
-/// Rewrites a version as packages, images and `mqadmin` spell it into `rocketmq-4.9.4` or `kafka-3.6.1`. Other text is left for the
-/// library to accept or refuse.
+/// Normalizes a version from a package name, a container image tag or `mqadmin` to the form `rocketmq-4.9.4` or `kafka-3.6.1`.
+/// Unrecognized text is returned unchanged, for the library to validate.
 pub fn normalize_version(text: &str) -> String {
     let lower = text.trim().to_ascii_lowercase();
     if ["confluent", "cp-", "-ccs", "-ce"]

@@ -125,7 +125,7 @@ impl LoadedBroker {
         }
     }
 
-    /// Returns a broker context for reading after startup. `after` is the directory as startup left it.
+    /// Returns a broker context for simulating reads after startup. `after` is the log directory with startup's changes applied.
     pub fn read_context<'s>(
         &'s self,
         original: &'s Store,
@@ -164,8 +164,8 @@ impl FetchedRange {
 struct Consumer {
     position: i64,
     delivered: DeliveredOffsets,
-    /// The last batch that failed to yield a record: its file, its position, and the fetch offset at which it failed. Remembering it avoids
-    /// decoding the batch again for each of its offsets.
+    /// The last batch from which no record could be decoded: its file, its position, and the fetch offset that failed.
+    /// This avoids decoding the batch again for each of its offsets.
     empty: Option<(StorePath, u64, i64)>,
     /// The worker threads that decode the current segment. They are reused from one fetch to the next.
     ahead: Option<(StorePath, Option<VerifiedBatches>)>,
@@ -360,8 +360,8 @@ pub(crate) fn fetch(
 }
 
 impl Consumer {
-    /// Returns the highest fetch offset for which the broker still sends the batch that blocks the consumer. A few damaged bytes can claim
-    /// billions of offsets, so this uses a binary search, which works because a higher offset never yields an earlier batch.
+    /// Returns the highest fetch offset for which the broker still sends the batch that blocks the consumer. A damaged header can claim
+    /// billions of offsets, so this uses a binary search. That works because a higher offset never yields an earlier batch.
     fn last_blocked_offset(
         &self,
         broker: &mut StartupContext<'_>,

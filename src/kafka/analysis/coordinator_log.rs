@@ -10,8 +10,8 @@ use crate::store::{ReadError, Store};
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-/// How much earlier than its transaction's start a record's timestamp may be. A producer stamps a record before it adds the partition to
-/// the transaction, and its clock may differ a little from the broker's.
+/// The tolerance for a record timestamp that precedes the start of its transaction.
+/// A producer sets the timestamp before it registers the partition with the coordinator, and its clock may differ from the broker's.
 const CLOCK_SLACK_MS: i64 = 5000;
 
 /// One transaction as the coordinator knows it.
@@ -65,11 +65,11 @@ impl<'s> CoordinatorLog<'s> {
             .map(Vec::as_slice))
     }
 
-    /// Returns the transaction that a batch with the timestamp `time_ms` belongs to.
+    /// Returns the coordinator's record of the transaction that contains a batch with the timestamp `time_ms`.
     ///
-    /// Two times can identify the transaction. `time_ms` does so only if it falls within the transaction, because producers may set any
-    /// timestamp. `previous_marker_ms`, the broker's timestamp on the producer's last marker before the batch, does so if the coordinator's
-    /// log goes back that far. Returns `None` if the two times lead to different outcomes.
+    /// The transaction is looked up by two times. `time_ms` counts only if it falls within a transaction, because producers may set any
+    /// timestamp. `previous_marker_ms` is the time of the producer's last marker before the batch, and counts only if the coordinator's log
+    /// goes back that far. Returns `None` if the two lookups disagree on commit or abort.
     pub fn find(
         &self,
         producer: i64,

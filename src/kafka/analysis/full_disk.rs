@@ -22,7 +22,7 @@ pub(crate) fn half_written_findings(
     log_starts: Option<&CheckpointOffsets>,
 ) -> Vec<Finding> {
     let mut notes = FindingCollector::default();
-    // Any crash or folder rename can leave a temporary file, so one is significant only if the disk is full.
+    // A leftover temporary file counts as half-written only if the disk is full, because any crash or folder rename can leave one.
     let is_disk_full = store.disk().is_some_and(|disk| disk.percent() >= 99);
     let is_half_written = |path: &StorePath, size: u64| {
         path.as_str().ends_with(TEMP_SUFFIX) && is_disk_full

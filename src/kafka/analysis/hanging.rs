@@ -55,8 +55,8 @@ fn is_hanging(
     after: &CoordinatorLog<'_>,
 ) -> Result<bool, ReadError> {
     let Some(latest) = after.transactions_of(open.producer)?.and_then(<[_]>::last) else {
-        // After startup, this node has no coordinator record of the producer. If it had one before, startup truncated it and the
-        // transaction hangs. Otherwise another node is the coordinator.
+        // The coordinator's log on this node has no record of the producer after startup. If the log had a record before startup,
+        // truncation removed it and the transaction hangs. Otherwise another node is the coordinator.
         return Ok(before.transactions_of(open.producer)?.is_some());
     };
     let own = after.find(open.producer, &log.name, open.last_timestamp, None)?;
@@ -66,7 +66,7 @@ fn is_hanging(
 fn hanging_finding(open: &OpenTransaction, log: &ServedPartition) -> Finding {
     let facts = facts! {
         path = &log.dir,
-        // Text values are printed without digit separators, so they can be pasted into a command.
+        // Pass the numbers as text, so that they are printed without digit separators and can be pasted into a command.
         offset = Fact::word(open.first_offset.to_string()),
         producer = Fact::word(open.producer.to_string()),
     };

@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 #[derive(Default)]
 pub(crate) struct ByteTotals {
     pub ledger: Ledger,
-    /// The byte ranges that hold truncated data, as positions on the store map (all segments laid end to end).
+    /// The byte ranges that hold truncated data, as positions in the concatenation of all segment files.
     pub dirty: Vec<(i64, i64)>,
     pub of_folder: BTreeMap<StorePath, PartitionTotals>,
 }
@@ -28,7 +28,7 @@ pub(crate) struct PartitionTotals {
     pub total: u64,
     /// The size of the segments that recovery validates.
     pub walked: u64,
-    /// The validated data that is kept.
+    /// The bytes and messages that recovery validates and keeps.
     pub kept: Amount,
     pub unread: u64,
     pub readable: Amount,
@@ -66,7 +66,7 @@ pub(crate) fn byte_totals(
     Ok(sums)
 }
 
-/// Adds two amounts. The message count is unknown if it is unknown in either.
+/// Adds two pairs of byte and message counts. The total message count is unknown if either input's count is unknown.
 fn add_amounts(one: Amount, two: Amount) -> Amount {
     Amount {
         bytes: one.bytes.saturating_add(two.bytes),
@@ -77,7 +77,7 @@ fn add_amounts(one: Amount, two: Amount) -> Amount {
     }
 }
 
-/// Returns an amount whose message count is unknown, unless it has no bytes.
+/// Returns an `Amount` of `bytes` with an unknown message count, or with zero messages if `bytes` is 0.
 fn uncounted_amount(bytes: u64) -> Amount {
     Amount {
         bytes,
@@ -209,8 +209,7 @@ impl PartitionTotals {
         from: u64,
     ) -> Result<u64, ReadError> {
         let size = file.size();
-        // Fewer trailing zeros than a batch's 12-byte prefix count as part of the last record, because a record without headers ends in a
-        // zero byte.
+        // Treat fewer than 12 trailing zeros (a batch's prefix) as data, not padding, because a record without headers ends in a zero byte.
         let end = match end_of_data(file, from)? {
             end if size.saturating_sub(end) < LOG_OVERHEAD => size,
             end => end,

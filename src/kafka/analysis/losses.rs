@@ -44,7 +44,7 @@ pub fn losses(
 /// The lowest and the highest committed offset of all groups, by the partition's folder.
 pub(crate) type CommittedRanges = BTreeMap<String, RangeInclusive<i64>>;
 
-/// What consumers notice once the broker is ready, apart from lost records.
+/// The problems that consumers have after startup apart from lost records: getting stuck, and wrong transaction outcomes.
 #[derive(Default)]
 pub(crate) struct ConsumerDefects {
     /// The folders of partitions in which a consumer gets stuck.
@@ -54,7 +54,7 @@ pub(crate) struct ConsumerDefects {
     pub aborted_delivered: u64,
     pub committed_hidden: u64,
     pub transactions_changed: u64,
-    /// One finding for each transaction whose records are hidden.
+    /// One warning for each transaction that the index marks as aborted although it committed or its outcome is unknown.
     pub notes: Vec<Finding>,
 }
 
@@ -106,7 +106,8 @@ impl ConsumerDefects {
     }
 }
 
-/// Works like [`losses`], but also uses committed offsets as evidence and returns all defects.
+/// Passes every lost record to `visit`, using the `committed` offsets as further evidence of what existed.
+/// Unlike [`losses`], this also returns the transactions whose outcome changes.
 pub(crate) fn scan_consumer_view(
     original: &Store,
     started: &RecoveryResult,
@@ -228,7 +229,7 @@ struct LossCollector<'a, 's> {
     served: ServedPartition,
     history: TransactionHistory,
     committed: Option<&'a RangeInclusive<i64>>,
-    /// The offsets that are delivered or already reported as lost. They are tracked because a batch can occur twice in a log.
+    /// The offsets that are delivered or already reported as lost. Tracking them avoids reporting a duplicated batch twice.
     done: OffsetSet,
     stops: OffsetSet,
     visit: &'a mut dyn FnMut(Loss),
@@ -237,7 +238,7 @@ struct LossCollector<'a, 's> {
 impl LossCollector<'_, '_> {
     fn report_runs(&mut self, runs: &[BatchRun]) -> Result<(), ReadError> {
         let end = highest_offset(runs).map_or(0, |last| last.saturating_add(1));
-        // A log start offset after all data is an error, not a deliberate deletion, so those records count as lost.
+        // Ignore a log start offset that is past all data. It is an error and not a deliberate deletion, so the records count as lost.
         let start = Some(self.served.start).filter(|start| *start <= end);
         let from =
             |range: &KnownOffsetRange| start.map_or(range.first, |start| range.first.max(start));
@@ -364,7 +365,8 @@ impl LossCollector<'_, '_> {
                 continue;
             }
             next = offset.saturating_add(1);
-            // The record counts as damaged only if its own batch fails to decode. Otherwise another batch is what blocks the consumer.
+            // A record counts as damaged only if its own batch fails to decode.
+            // A record that is blocked by another batch is unreachable instead.
             let is_broken = read.fault.is_some() && self.stops.contains(offset);
             let fate = match (is_cut, is_broken || moved != 0) {
                 (true, _) => LossFate::Cut,
@@ -382,7 +384,7 @@ impl LossCollector<'_, '_> {
                 ..loss
             });
         }
-        // Report the offsets that could not be decoded, except in a compacted batch, where it is unknown which of them still had a record.
+        // Report the offsets that could not be decoded as lost. Skip a compacted batch, because some of its offsets may have had no record.
         let is_possible = last.abs_diff(first) < max_records_in(batch.size);
         if read.fault.is_some() && !batch.is_compacted() && is_possible {
             let fate = if is_cut {

@@ -50,7 +50,7 @@ pub(crate) fn not_simulated_finding(store: &Store) -> Option<Finding> {
     store.is_dir(&dir).then(|| finding.limiting())
 }
 
-/// Returns true if opening the log has shortened or deleted one of its segments.
+/// Returns true if opening the KRaft metadata log has shortened or deleted one of its segments.
 pub(crate) fn is_truncated(broker: &StartupContext<'_>) -> bool {
     let dir = StorePath::new(layout::METADATA_DIR);
     let entries = broker.store.list(&dir).unwrap_or_default();
@@ -78,12 +78,13 @@ pub(crate) fn truncation_finding(partitions: &[PartitionFate]) -> Option<Finding
     (end < was).then_some(finding)
 }
 
-/// Reports an unsupported `metadata.version`. A node exits when it replays a level that a later release introduced, or that 4.0 dropped.
+/// Reports a `metadata.version` that this release does not support: one introduced by a later release, or one that 4.0 dropped.
+/// The node exits when it replays that version.
 pub(crate) fn unsupported_version_finding(
     image: &ClusterImage,
     release: &Release,
 ) -> Option<Finding> {
-    /// The level of 3.3-IV3, the oldest that 4.0 supports.
+    /// The `metadata.version` feature level of 3.3-IV3, the oldest that Kafka 4.0 supports.
     const OLDEST_SINCE_4: i64 = 7;
     let level = image.version_level?;
     let needs = match release_line_for_metadata_version(level) {
@@ -100,8 +101,8 @@ pub(crate) fn unsupported_version_finding(
     ))
 }
 
-/// Reports missing metadata records. The log still opens, but the node may fail later when it replays the log. That depends on the other
-/// nodes, so the simulation cannot predict it.
+/// Reports a gap in the KRaft metadata log. The log still opens, but the node may fail later when it replays the log. The simulation cannot
+/// predict that failure, because it depends on the other nodes.
 pub(crate) fn incomplete_finding(image: &ClusterImage) -> Option<Finding> {
     let place = image.first_hole.clone()?;
     let facts = facts! { path = &place.file, at = place.offset };
@@ -109,8 +110,8 @@ pub(crate) fn incomplete_finding(image: &ClusterImage) -> Option<Finding> {
     Some(finding.limiting())
 }
 
-/// Returns a finding about the metadata log for the integrity check. It comes from the simulated startup, because checking segments one by
-/// one does not reveal a gap in the log or a failure to open it.
+/// Returns the integrity check's finding for a KRaft metadata log that has a gap or fails to open.
+/// The finding is taken from the simulated startup, because checking segments one by one reveals neither problem.
 pub(crate) fn finding_for_check(outcome: &Outcome) -> Option<Finding> {
     let mut rows = outcome.partitions.iter();
     let Some(rule) = &rows.find(|row| row.name == layout::METADATA_DIR)?.rule else {

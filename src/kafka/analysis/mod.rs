@@ -83,7 +83,7 @@ pub fn recover_without(
     let before_image = chosen.options.clone();
     let mut broker = StartupContext::new(store, &before_image, policy, rules, progress);
     let opens_metadata = metadata::is_simulated(store, request, &release);
-    // A result based on an incomplete file listing would be wrong, so an incomplete listing is an error.
+    // Fail if the store's files could not all be listed, because simulating on a partial listing would give a wrong result.
     let opened = match store.is_listed() {
         Ok(()) if opens_metadata => broker.open_metadata_log(),
         listed => listed.map_err(BrokerException::from),
@@ -471,8 +471,8 @@ fn expired_producers_finding(broker: &StartupContext<'_>) -> Option<Finding> {
     is_any.then(|| Finding::new("k-producers-forgotten", Severity::Info, None, facts))
 }
 
-/// Returns the files to delete to force recovery, if a clean shutdown made startup skip it. Deleting the first set of files forces recovery
-/// from the recovery points, and deleting the second forces it for all segments.
+/// Returns two sets of files whose deletion forces recovery, if a clean shutdown made startup skip it.
+/// Deleting the first set recovers from the recovery points, and deleting the second recovers all segments.
 fn files_that_skip_recovery(trace: &Trace) -> Vec<Vec<StorePath>> {
     let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
     let points = StorePath::new(layout::RECOVERY_POINTS);

@@ -50,7 +50,7 @@ pub(crate) enum OffsetEvidence {
 /// but read again on demand, because a log has millions of them.
 pub(crate) struct BatchRun {
     pub first: KnownOffsetRange,
-    /// The last offset of the run.
+    /// The last offset of the last batch in this sequence of consecutive batches.
     pub last: i64,
     /// The byte range of the batches after the first one.
     others: Range<u64>,
@@ -81,7 +81,7 @@ impl BatchRun {
             && intact.base <= intact.last
     }
 
-    /// Iterates over the run batch by batch, reading the later batches from the file again.
+    /// Yields the offset range of each batch in this sequence. All batches but the first are read from the file again.
     pub fn ranges<'s>(
         &self,
         segments: &'s [InputSegment],
@@ -236,7 +236,7 @@ impl OffsetScanner {
         Ok(())
     }
 
-    /// Advances to `offset`, and records the skipped offsets as a gap if they can be a loss.
+    /// Advances the expected offset to `offset`. Skipped offsets are recorded as a gap if damage or a missing file can explain them.
     fn advance_to(&mut self, offset: i64) {
         let next = self.next.unwrap_or(offset);
         if offset <= next {
@@ -277,8 +277,8 @@ impl OffsetScanner {
         self.runs.push(known.into());
     }
 
-    /// Handles an intact batch with an unexpected base offset. The checksum does not cover that field, so it may be damaged. It is
-    /// considered wrong if it is out of order and the neighbouring batches leave exactly as many offsets unused as the batch has.
+    /// Handles an intact batch with an unexpected base offset, a field that the checksum does not cover.
+    /// An out-of-order batch is assigned the offsets that its neighbours leave unused, if their count matches exactly.
     fn add_unexpected_batch(
         &mut self,
         path: &StorePath,

@@ -59,7 +59,7 @@ struct PartitionFiles<'b, 's> {
     dir: &'b StorePath,
     /// The partition's name in checkpoint files.
     key: String,
-    /// The base offset of the first segment.
+    /// The base offset of the partition's first segment in the input.
     start: i64,
     segments: BTreeSet<i64>,
     indexes: BTreeSet<i64>,
@@ -160,8 +160,9 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         }
     }
 
-    /// Returns the log start offset that the partition had on the broker. Retention moves the start of the first leader epoch to that
-    /// offset. The log start checkpoint can be a minute out of date, so by itself it can only prove that no segment is missing.
+    /// Returns the log start offset that the partition had on the broker, before its files were copied.
+    /// The value comes from the first leader epoch, whose start retention moves to the log start.
+    /// The log start checkpoint can be a minute out of date, so it is used alone only if it shows that no segment is missing.
     fn original_log_start(&self) -> Option<i64> {
         let checkpointed = self.checkpointed_offset(&self.broker.observations.log_starts);
         if checkpointed >= self.start {
@@ -172,7 +173,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
             .store
             .get(&self.dir.join(layout::LEADER_EPOCHS))?;
         let epochs = checkpoint::entries(&read_small_file(&**file).ok()?, epoch_entry).ok()?;
-        // A first epoch that begins after the first segment does not show the log start, because earlier legacy messages have no epoch.
+        // Ignore a first epoch that begins after the first segment. Legacy messages have no epoch, so the log may start earlier.
         let (_, first) = epochs.first().filter(|(_, first)| *first <= self.start)?;
         Some(checkpointed.max(*first))
     }

@@ -138,8 +138,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reads `replication-offset-checkpoint`. The broker reads it not during loading, but when a partition gets its leader.
-    /// Returns `Some(None)` if the file is malformed.
+    /// Returns the high watermarks in `replication-offset-checkpoint`: `None` if the file is absent, and `Some(None)` if it is malformed.
+    /// The broker reads this file only after loading, when a partition gets its leader.
     fn high_watermarks(&self) -> Option<Option<CheckpointOffsets>> {
         let file = self
             .store

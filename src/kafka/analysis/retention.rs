@@ -235,7 +235,7 @@ fn newest_record_timestamp(broker: &mut StartupContext<'_>, segment: &LogSegment
     if !broker.policy.has_time_index() {
         return None;
     }
-    // Reading the timestamp maps the lazily loaded indexes, so this works on a copy of the segment.
+    // Use a copy of the segment, because reading the timestamp opens its lazily loaded indexes and so changes the segment.
     let newest = segment.clone().max_timestamp(broker);
     newest.ok().map(|(time, _)| time).filter(|time| *time >= 0)
 }

@@ -17,7 +17,7 @@ use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Reads an entire file into memory. The cost does not matter, because only tests request the state dump.
+/// Reads an entire file into memory. Memory use does not matter here, because the state dump is meant for tests.
 fn read_all(file: &dyn ReadAt) -> Vec<u8> {
     batches::read_small_file(file).unwrap_or_default()
 }
@@ -27,7 +27,7 @@ fn size_and_crc(file: &dyn ReadAt) -> Value {
     json!([bytes.len(), crc32fast::hash(&bytes)])
 }
 
-/// Describes how a file changed, in the terms of the real brokers' dumps. Returns `None` if it is unchanged.
+/// Returns the label that the test dumps of real brokers use for a file's change, such as "truncated", or `None` if it is unchanged.
 fn describe_change(
     before: Option<&dyn ReadAt>,
     after: Option<&dyn ReadAt>,
@@ -59,7 +59,7 @@ fn describe_change(
     })
 }
 
-/// The files directly in a folder.
+/// The files directly in a folder, by file name.
 type FilesByName = BTreeMap<String, Rc<dyn ReadAt>>;
 
 fn files_of(disk: &Overlay, dir: &StorePath) -> FilesByName {
@@ -131,7 +131,7 @@ fn checkpoint_json(read: &OffsetCheckpoint) -> Value {
     }
 }
 
-/// Returns the value, or an error object if Kafka's own class would throw.
+/// Returns the JSON value, or an `{"error": …}` object if the real broker would throw while computing it.
 fn value_or_error(value: StartupResult<Value>) -> Value {
     match value {
         Ok(value) => value,
@@ -141,7 +141,7 @@ fn value_or_error(value: StartupResult<Value>) -> Value {
 }
 
 impl StartupContext<'_> {
-    /// Returns the state directly after loading.
+    /// Returns the simulated broker's state directly after log loading, as JSON.
     pub(crate) fn state_json(&mut self, end: &StartupEnd) -> Value {
         let result = match (&end.kind, &self.offline) {
             (EndKind::Started, _) => "ok",

@@ -39,8 +39,8 @@ pub(crate) fn find_strays(
     if !(is_kraft_meta(store, &meta) || is_of_zookeeper && preflight::runs_kraft(request)) {
         return BTreeMap::new();
     }
-    // A migration from ZooKeeper uses separate controllers and puts the topics into the broker's copy of the metadata. So no migration has
-    // happened if that copy has no topics or, without a copy, if this node is itself a controller.
+    // Detect a ZooKeeper directory that was never migrated. A migration puts the topics into the metadata log, so that log must have
+    // topics. If there is no metadata log, a controller role rules out a migration, which uses separate controllers.
     let is_not_migrated = is_of_zookeeper
         && image.map_or(preflight::has_role(request, "controller"), |image| {
             image.topic_ids().is_empty()

@@ -44,7 +44,7 @@ pub(crate) struct TransactionSpan {
     pub outcome: TransactionOutcome,
     epoch: i16,
     time_ms: i64,
-    /// The time of the producer's previous marker, if no damage lies in between.
+    /// The timestamp of the producer's last COMMIT or ABORT marker before these batches, if there is no damage in between.
     previous_marker_ms: Option<i64>,
 }
 
@@ -63,13 +63,14 @@ pub(crate) struct MissingMarker {
 /// The transactions of one partition.
 #[derive(Default)]
 pub(crate) struct TransactionHistory {
-    /// The spans, by producer and first offset.
+    /// Each producer's sequences of consecutive transactional batches, keyed by producer id and first offset.
     spans: BTreeMap<(i64, i64), TransactionSpan>,
     pub missing: Vec<MissingMarker>,
 }
 
 impl TransactionHistory {
-    /// Reconstructs the transactions of partition `name`. `segments` are its segments in `store`, and `runs` are their contents.
+    /// Reconstructs the transactions of partition `name`.
+    /// `segments` are its segment files in `store`, and `runs` are the batches and gaps that a scan found in them.
     pub fn read(
         store: &Store,
         name: &PartitionDirName,
@@ -98,7 +99,7 @@ impl TransactionHistory {
         Ok(history)
     }
 
-    /// Returns all spans, ordered by producer and first offset.
+    /// Returns every sequence of consecutive transactional batches, ordered by producer and first offset.
     pub fn spans(&self) -> impl Iterator<Item = &TransactionSpan> {
         self.spans.values()
     }
@@ -122,8 +123,8 @@ impl TransactionHistory {
         (batch.offset <= span.last).then_some(span.outcome)
     }
 
-    /// Determines the outcome of each of a producer's spans and records the missing markers. It works backwards, because a span without a
-    /// marker of its own shares the outcome of the event after it.
+    /// Determines whether each of a producer's batch sequences committed or aborted, and records the missing markers.
+    /// This works backwards, because a sequence that is not directly followed by a marker shares the outcome of the next sequence.
     fn resolve_outcomes(
         &mut self,
         events: &ProducerEvents,
@@ -223,8 +224,8 @@ struct OutcomeEvidence<'e> {
 }
 
 impl OutcomeEvidence<'_> {
-    /// Returns the outcome of a span that is followed by `gaps` or by the end of the log. The flag is true if the span's marker must have
-    /// been written.
+    /// Infers the outcome of transactional batches that are followed by damage (`gaps`) or by the end of the log instead of a marker.
+    /// The returned flag is true if a marker must have been written for them.
     fn outcome(
         &self,
         span: &TransactionSpan,
@@ -299,7 +300,7 @@ enum ProducerEvent {
 
 #[derive(Default)]
 struct ProducerEvents {
-    /// The events in log order, each with the number of gaps before it.
+    /// The producer's batch sequences and markers in log order, each with the number of damaged ranges before it.
     list: Vec<(usize, ProducerEvent)>,
     coordinator_epoch: i32,
 }
@@ -322,7 +323,8 @@ impl TransactionScan {
         let mut scan = Self::default();
         let mut previous: Option<(&InputSegment, u64)> = None;
         let mut reader: Option<BatchReader<'_>> = None;
-        // The number of offsets in the current gap that are known from a damaged batch's header to have held data and not a marker.
+        // Counts the offsets in the current gap that held data according to a damaged batch's header.
+        // Those offsets cannot have held a marker.
         let mut data_offsets = 0u64;
         for range in runs.iter().flat_map(|run| run.ranges(segments, read_mode)) {
             let range = range?;

@@ -291,8 +291,8 @@ impl IntegrityCheck<'_> {
                 .binary_search_by_key(&pos_of(i64::from(position)), |batch| batch.position)
                 .ok()
                 .and_then(|no| batches.get(no));
-            // Up to 0.10, an entry holds the batch's first offset. In later releases it holds the last offset of the append, which may span
-            // several batches.
+            // Up to 0.10, an index entry holds the batch's first offset.
+            // Later releases store the last offset of the append, which may span several batches.
             let is_last = || {
                 batches
                     .binary_search_by_key(&offset, |batch| batch.last)

@@ -67,7 +67,7 @@ pub(super) struct CoordinatorState {
 }
 
 impl CoordinatorState {
-    /// Creates an empty state for this generation of the coordinator.
+    /// Creates an empty state. `by` selects which release's group coordinator is simulated.
     pub fn new(by: CoordinatorPolicy) -> Self {
         Self {
             by,

@@ -23,7 +23,8 @@ fn partition_fact(topic: &str, partition: i32) -> Fact {
     Fact::queue(format!("{topic}-{partition}"))
 }
 
-/// Reports a partition of `__consumer_offsets` that the coordinator fails to load. `before` holds the commits in its files.
+/// Reports a partition of `__consumer_offsets` that the coordinator fails to load.
+/// `before` holds the commits in the partition's intact batches, and is used to count the affected groups.
 pub(super) fn report_load_failure(
     notes: &mut FindingCollector,
     by: CoordinatorPolicy,
@@ -165,7 +166,7 @@ pub(super) fn report_hanging_transactions<'l>(
             queue = partition_fact(&name.topic, name.partition),
             topic = Fact::topic(name.topic.clone()),
             offset = open.first_offset,
-            // Text values are printed without digit separators, so they can be pasted into a command or a search.
+            // Pass the numbers as text, so that they are printed without digit separators and can be pasted into a command or a search.
             partition = Fact::word(name.partition.to_string()),
             start = Fact::word(open.first_offset.to_string()),
             producer = Fact::word(open.producer.to_string()),
@@ -175,7 +176,7 @@ pub(super) fn report_hanging_transactions<'l>(
         let place = Location::whole(&log.dir, 0);
         let id = match name.topic.as_str() {
             layout::GROUPS_TOPIC => {
-                // This transaction holds back offset commits, not messages.
+                // A transaction in `__consumer_offsets` blocks offset commits and not messages, so the message count is omitted.
                 facts.remove("messages");
                 "k-transaction-holds-groups"
             }

@@ -29,7 +29,8 @@ struct CoordinatorSavePoints {
 }
 
 impl CoordinatorSavePoints {
-    /// Advances to `next`, the offset after a batch, in a log that ends at `end`.
+    /// Records that a batch ending before offset `next` was loaded, and saves the coordinator's state if a save is due. `end` is the log
+    /// end offset. Fails if the saved offset does not increase.
     fn record_loaded_batch(&mut self, next: i64, end: i64) -> Result<(), RejectedRecord> {
         if next < end && next.saturating_sub(self.committed) < SAVE_INTERVAL {
             return Ok(());
@@ -52,7 +53,8 @@ pub(super) struct CoordinatorFailure {
     pub why: &'static str,
 }
 
-/// Loads a partition as the coordinator does. A failure discards all groups, except up to 0.10.0, which keeps those read before it.
+/// Loads a `__consumer_offsets` partition as the group coordinator does.
+/// After a failure, releases up to 0.10.0 keep the groups read so far, and later releases discard all groups.
 pub(super) fn load_as_coordinator(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,

@@ -164,7 +164,8 @@ impl OffsetAnalysis<'_> {
         Ok(ends)
     }
 
-    /// Returns a row for each group and partition, comparing the coordinator's state with the commits that existed before truncation.
+    /// Returns the committed offset and resume point of each group in each partition.
+    /// Commits that startup truncates are read from `input_segments` for comparison.
     fn group_rows(
         &mut self,
         input_segments: &[SegmentFile<'_>],

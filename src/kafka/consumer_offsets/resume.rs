@@ -81,7 +81,7 @@ fn epoch_end_offset(log: &ServedPartition, epoch: i32) -> i64 {
     next.map_or(log.end, |(_, start)| *start)
 }
 
-/// Returns the result for a group that has no committed offset.
+/// Returns what a group receives next if it has no committed offset, because it never committed or startup truncated its commit.
 pub(super) fn without_commit(
     log: Option<&ServedPartition>,
     lost_commit: Option<&OffsetCommit>,
@@ -98,7 +98,7 @@ pub(super) fn without_commit(
     }
 }
 
-/// Returns the result for a partition that is not in this directory.
+/// Returns an unknown resume point for a group, because the partition that it consumes is not in this log directory.
 pub(super) fn on_other_broker() -> NextDelivery {
     without_resume_offset("k-elsewhere", facts! {})
 }
@@ -125,12 +125,12 @@ pub(super) fn with_expiry(
     without_resume_offset("k-expires", facts)
 }
 
-/// Returns the result for a group whose coordinator failed to load and answers no requests.
+/// Returns the "not served" resume point for a group whose coordinator failed to load and answers no requests.
 pub(super) fn not_served() -> NextDelivery {
     without_resume_offset("k-not-served", facts! {})
 }
 
-/// Returns the result for a stray partition, which the broker does not serve.
+/// Returns the resume point for a group that consumes a stray partition. There is no offset, because the broker does not serve it.
 pub(super) fn stray_partition() -> NextDelivery {
     without_resume_offset("k-set-aside", facts! {})
 }

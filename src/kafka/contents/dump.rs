@@ -14,7 +14,7 @@ use crate::kafka::startup::batches::{Batch, BatchReader};
 use crate::store::{ReadError, Store};
 use serde_json::{Map, Value as Json, json};
 
-/// Passes one JSON object to `line` for every segment, batch and record, in the format of the real brokers' dumps.
+/// Passes one JSON object to `line` for every segment, batch and record. The format matches the test dumps taken from real brokers.
 pub fn dump(
     store: &Store,
     request: &RecoveryOptions,
@@ -54,7 +54,7 @@ pub fn each_batch(
     Ok(())
 }
 
-/// Returns the segments in the order of the real brokers' dumps.
+/// Returns the segments sorted by partition folder and file name, which is the order of the test dumps taken from real brokers.
 fn segments_by_partition<'s>(store: &'s Store, request: &RecoveryOptions) -> Vec<SegmentFile<'s>> {
     let mut segments = segments(store, request);
     segments.sort_by_key(|segment| (segment.path.parent(), segment.path));
@@ -139,7 +139,7 @@ fn dump_batch(
     Ok(())
 }
 
-/// Emits the fields of a v2 batch. Returns `None` where Kafka's class throws; the fields emitted until then remain.
+/// Passes the header fields of a v2 batch to `put`. Stops and returns `None` at the first field for which Kafka would throw.
 fn describe_v2(
     batch: &Batch,
     bytes: &[u8],

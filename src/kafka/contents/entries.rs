@@ -19,10 +19,11 @@ use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::trace::Snapshot;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 
-/// The columns of a partition's list, which combines the offset and time indexes.
+/// The column names of a partition's index table, which shows the entries of both its offset and time indexes.
 const PARTITION_COLUMNS: [&str; 4] = ["index", "offset", "position", "timestamp"];
 
-/// Describes a list of index entries. `name` is either a partition, for its offset and time indexes in segment order, or one index file.
+/// Returns the columns and entry counts for a table of index entries.
+/// `name` is either one index file, or a partition, whose offset and time indexes are listed in segment order.
 pub fn list(
     store: &Store,
     kind: LaneKind,
@@ -60,7 +61,7 @@ pub fn list(
     })
 }
 
-/// Returns the name of the entry list that shows `path`: the index file itself for `LaneKind::Index`, or its partition for
+/// Returns the name of the index table that shows `path`: the index file's own path for `LaneKind::Index`, or its partition folder for
 /// `LaneKind::Queue`.
 pub fn list_of(kind: LaneKind, path: &StorePath) -> Option<String> {
     let is_log = path.name().ends_with(layout::LOG);
@@ -88,7 +89,7 @@ fn indexes_of(store: &Store, dir: &StorePath) -> Vec<StorePath> {
     found.into_iter().map(|(_, path)| path).collect()
 }
 
-/// Passes the rows of a list to `visit` in order, until it returns false.
+/// Passes each index entry of `list` to `visit` as a table row, in order, until `visit` returns false.
 pub fn for_each_entry(
     store: &Store,
     recovered: &RecoveredLogState,

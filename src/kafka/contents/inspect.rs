@@ -188,7 +188,7 @@ fn text_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
     Ok(tree)
 }
 
-/// Returns the batches within `bytes` of `around`, which is a byte position on the store map (all segments laid end to end).
+/// Returns the batches within `bytes` of `around`, which is a byte position in the concatenation of all segment files.
 pub fn records(
     store: &Store,
     outcome: &Outcome,

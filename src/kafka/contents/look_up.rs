@@ -173,7 +173,7 @@ impl<'s> FetchTracer<'s> {
         Ok(position_of(entry))
     }
 
-    /// Scans batches until one reaches `offset`. Returns false if none does.
+    /// Scans a segment from position `from` for the first batch whose last offset is at least `offset`. Returns false if there is none.
     fn scan_for_offset(
         &mut self,
         number: usize,
@@ -203,7 +203,7 @@ impl<'s> FetchTracer<'s> {
         Ok(true)
     }
 
-    /// Adds steps for the batches that the scan skipped between positions `from` and `to`.
+    /// Adds a step to the fetch trace for each batch that the scan skipped between positions `from` and `to`.
     fn add_skipped_steps(
         &mut self,
         number: usize,
@@ -240,7 +240,7 @@ impl<'s> FetchTracer<'s> {
         Ok(())
     }
 
-    /// Adds steps for the matching batch and for its first record that satisfies `is_wanted`.
+    /// Adds steps to the fetch trace for the matching batch and for its first record that satisfies `is_wanted`.
     fn add_match_steps(
         &mut self,
         number: usize,

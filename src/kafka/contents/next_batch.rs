@@ -146,7 +146,7 @@ struct RangeChecksums<'f> {
     /// The checksum of the bytes from `from` to the end of each block.
     known: Vec<u32>,
     append: fn(u32, &[u8]) -> u32,
-    /// Advances a checksum over a number of zero bytes, without the contribution of the zeros themselves.
+    /// Shifts a CRC past a number of bytes, so that XOR can remove a prefix's contribution from a longer range's CRC.
     shift: fn(u32, usize) -> u32,
     block: Vec<u8>,
 }

@@ -100,7 +100,7 @@ pub fn search(
 /// Builds the rows of one segment.
 struct RowBuilder<'r> {
     path: &'r StorePath,
-    /// The segment's byte position on the store map (all segments laid end to end).
+    /// The segment's byte position in the concatenation of all segment files.
     start: Option<i64>,
     known: &'r RecoveredLogState,
     filter: &'r Filter,
@@ -136,7 +136,7 @@ impl RowBuilder<'_> {
         Ok(self.row(place, RowContent::End(word.to_owned()), Vec::new()))
     }
 
-    /// Passes the matching rows of a batch to `pass`. Returns false once `pass` does.
+    /// Passes each record of a batch that matches the filter to `pass` as a table row. Returns false as soon as `pass` returns false.
     fn emit_batch_rows(
         &self,
         batches: &mut BatchReader<'_>,
@@ -243,7 +243,7 @@ impl TopicPartition {
     }
 }
 
-/// Returns the header fields of a batch that rows display.
+/// Returns the batch header fields that are shown next to each record in the message table.
 pub(crate) fn batch_summary(
     batches: &mut BatchReader<'_>,
     batch: &Batch,

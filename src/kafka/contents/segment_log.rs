@@ -66,7 +66,7 @@ pub(crate) struct SegmentLog<'s> {
     known: &'s RecoveredLogState,
     image: Snapshot,
     pub path: &'s StorePath,
-    /// The segment's byte position on the store map (all segments laid end to end).
+    /// The segment's byte position in the concatenation of all segment files.
     start: Option<i64>,
     batches: BatchReader<'s>,
     current: Option<BatchWithOffsets>,
@@ -172,7 +172,7 @@ impl SegmentLog<'_> {
             } else {
                 format!("{dir} #{}–{}", span.base, span.last)
             },
-            // Store map positions refer to the files before recovery. Any batch that is still there after recovery has been kept.
+            // `known` describes the files before recovery. A batch that is read from the files after recovery has necessarily been kept.
             fate: match self.image {
                 Snapshot::Before => self.known.fate(on_axis),
                 _ => RowFate::Kept,

@@ -124,8 +124,8 @@ pub(crate) fn requested_release(request: &RecoveryOptions) -> release::Supported
     }
 }
 
-/// Returns the next batch. One that exceeds `max.message.bytes` is accepted if its checksum is valid, because the limit may have been
-/// higher when it was written.
+/// Returns the next batch, even one that exceeds `max.message.bytes` if its checksum is valid.
+/// The limit may have been higher when the batch was written.
 pub(crate) fn next_ignoring_size_limit(
     batches: &mut BatchReader<'_>,
 ) -> Result<Option<Batch>, BrokerException> {

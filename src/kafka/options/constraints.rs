@@ -11,7 +11,7 @@ type Settings = BTreeMap<String, String>;
 /// A violated constraint: the configured setting, and what that setting requires.
 type Violation = (&'static str, &'static str);
 
-/// The settings that are read only to check these constraints.
+/// The settings that do not affect recovery and are read only to check that `server.properties` is consistent.
 pub(crate) const KEYS: [&str; 14] = [
     "listeners",
     "advertised.listeners",
@@ -100,7 +100,7 @@ fn numeric_violation(settings: &Settings) -> Option<Violation> {
 }
 
 struct Listener<'s> {
-    /// The name in upper case.
+    /// The listener's name in upper case.
     name: String,
     host: &'s str,
     port: i32,

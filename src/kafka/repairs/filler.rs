@@ -15,7 +15,7 @@ use crate::recovery::edit::{Edit, HexBytes};
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
 
-/// The maximum size of a filler batch. Some releases treat a larger batch as corrupt.
+/// The maximum size of a placeholder batch that overwrites damage. Some releases treat a larger batch as corrupt.
 const MAX_FILLER_BYTES: u64 = 1_000_000;
 /// The size of a message with an empty key and no value.
 pub(super) const MIN_MESSAGE_BYTES: u64 = 26;
@@ -28,7 +28,7 @@ pub(super) struct SegmentHole {
     pub position: u64,
     /// The size in bytes, or `None` at the end of a segment, where any number of bytes can be appended.
     pub size: Option<u64>,
-    /// The offsets that no intact batch has.
+    /// The missing offsets, which no intact batch has and which placeholder batches may use.
     pub offsets: Range<i64>,
 }
 
@@ -58,7 +58,7 @@ pub(super) fn fill_hole(
         .saturating_sub(MARKER_BYTES.saturating_mul(u64_of(placed.len())));
     let mut front = Vec::new();
     for (marker, offset) in placed {
-        // The last marker is padded to cover the remaining bytes if they are too few for a batch or no offset is left for one.
+        // Pad the last marker to cover the rest of the range if no placeholder batch can follow it, for lack of space or of a free offset.
         let is_last = offset.saturating_add(1) == next;
         let absorbs = is_last && (left < HEADER_U64 || next >= hole.offsets.end);
         let padding = if absorbs {
@@ -145,10 +145,10 @@ fn marker_batch(marker: &MissingMarker, offset: i64, size: u64) -> Option<Vec<u8
     })
 }
 
-/// Finds the padding with which `encode` returns a batch of exactly `size` bytes.
+/// Returns a batch of exactly `size` bytes, by calling `encode` with the right amount of padding.
 ///
-/// A varint length grows by a byte at certain values, so padding cannot reach every size. For the sizes that it skips, the first record's
-/// length is written with a redundant byte, which Kafka's varint decoder accepts.
+/// Padding alone cannot reach every size, because a varint length grows by a byte at certain values.
+/// In that case the first record's length gets a redundant byte, which Kafka's varint decoder accepts.
 pub(super) fn encode_padded_to(
     size: u64,
     encode: impl Fn(usize) -> Option<Vec<u8>>,

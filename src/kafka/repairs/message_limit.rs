@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 const TOPIC_LIMIT_KEY: &str = "max.message.bytes";
 const BROKER_LIMIT_KEY: &str = "message.max.bytes";
 
-/// Returns the settings under which recovery accepts every valid message, or `None` if it already does.
+/// Returns a repair that raises the message size limit, so that recovery accepts every valid message. Returns `None` if none is too large.
 pub(super) fn raise_limit(
     store: &Store,
     request: &RecoveryOptions,

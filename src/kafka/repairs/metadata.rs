@@ -160,7 +160,7 @@ fn encode_filler(
     }))
 }
 
-/// Rebuilds, from the partitions' folders, the records that `image` lacks.
+/// Rebuilds the topic, partition and producer id records that the cluster metadata `image` lacks, from the partition folders.
 fn rebuild_lost_records(
     store: &Store,
     read_mode: SegmentReadMode,

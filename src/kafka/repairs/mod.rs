@@ -51,7 +51,7 @@ pub(super) fn repair_for_failed_startup(
     }
     let is_segment =
         layout::file_role(&path) == "segment" && layout::offset_from_name(path.name()).is_ok();
-    // If this startup rebuilt the index itself, the fault is in the segment.
+    // An index that this startup has just rebuilt cannot be the cause of the failure, so in that case the segment is repaired instead.
     let mut built = outcome
         .trace
         .steps
@@ -98,8 +98,8 @@ pub(super) fn repair_for_failed_startup(
     Ok(Some(Repair::new(id, edits)))
 }
 
-/// Deletes the metadata log of a broker-only node, which fetches it again. A controller's log may be the only copy and determines its
-/// votes, so deleting that is never offered.
+/// Returns a repair that deletes the metadata log of a broker-only node, which then fetches the log again.
+/// Returns `None` for a controller, whose log may be the only copy and determines how it votes.
 fn refetch_metadata(request: &RecoveryOptions) -> Option<Repair> {
     let is_broker = request.settings.get("process.roles")?.trim() == "broker";
     let edits = vec![Edit::delete(StorePath::new(layout::METADATA_DIR))];
@@ -111,8 +111,8 @@ pub(super) const FILLER_REPAIR_IDS: [&str; 2] = ["log-mended", "batch-emptied"];
 
 /// Returns the repairs that may save records, the least invasive first.
 ///
-/// None of them creates `.kafka_cleanshutdown`. The broker would trust the zero-padded time indexes of a crash, consider the segments very
-/// old, and delete them within a minute.
+/// No repair creates `.kafka_cleanshutdown`. With that file, the broker would trust the zero-padded time indexes that a crash leaves,
+/// consider the segments very old, and delete them within a minute.
 pub(super) fn available_repairs(
     store: &Store,
     request: &RecoveryOptions,
@@ -205,7 +205,7 @@ fn damage_positions(damaged: &[Loss]) -> BTreeSet<(&StorePath, u64)> {
     places.map(|place| (&place.file, place.offset)).collect()
 }
 
-/// Returns the damaged partitions. A partition is restored as a unit, because another replica has different segment boundaries.
+/// Returns the folders of the damaged partitions. A folder must be restored entirely, because replicas have different segment boundaries.
 pub(super) fn partitions_to_restore(damaged: &[Loss]) -> BTreeSet<StorePath> {
     let places = damaged.iter().filter_map(|loss| loss.place.as_ref());
     places.map(|place| place.file.parent()).collect()
@@ -307,8 +307,8 @@ fn restore_topic_ids(store: &Store, policy: &Policy) -> Result<Option<Repair>, R
     Ok((!edits.is_empty()).then(|| Repair::new("topic-id-back", edits)))
 }
 
-/// Returns an edit that gives a segment its canonical name, without which the broker creates an empty segment in its place. The base offset
-/// comes from the old name or else from the first batch. Returns `None` if that name is taken.
+/// Returns an edit that renames a segment to the 20-digit name that Kafka expects, or `None` if that name is taken. Under any other name,
+/// the broker creates an empty segment in its place. The base offset comes from the old name or the first batch.
 fn canonical_rename(
     store: &Store,
     policy: &Policy,
@@ -327,7 +327,8 @@ fn canonical_rename(
         }))
 }
 
-/// Returns an edit that removes checkpointed log start offsets beyond their log's end, which would make the broker delete the entire log.
+/// Returns an edit that removes each checkpointed log start offset that is past its log's end.
+/// Such an offset would make the broker delete the entire log.
 fn drop_invalid_log_starts(
     store: &Store,
     ends: &BTreeMap<String, i64>,

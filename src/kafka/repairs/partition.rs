@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 
 /// Restores the batches that can be corrected, replaces the others with placeholders, and rewrites the lost transaction markers.
 ///
-/// `appends_markers` allows a marker at the end of an undamaged log. That is safe only if no other replica can supply it.
+/// `appends_markers` allows appending a missing marker to an undamaged log. Set it only if no other replica can supply the marker.
 pub(super) fn repair_partition(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -50,7 +50,7 @@ pub(super) fn repair_partition(
         }
         repaired.edits.extend(edits);
     }
-    // Without its offset index the broker recovers a segment, and so rebuilds the transaction index to match the markers.
+    // Delete the offset index of each changed segment. The broker then recovers the segment and rebuilds its transaction index.
     for segment in changed.into_iter().filter(|_| has_transactions) {
         let index = layout::offset_from_name(segment.name())
             .map(|base| layout::segment_file(dir, base, layout::INDEX, ""));

@@ -45,7 +45,8 @@ pub(super) fn truncate_before_segment(store: &Store, file: &StorePath) -> Option
     )
 }
 
-/// Removes everything from `offset` on. `place` is the segment and the position of that offset, unless its file is missing.
+/// Returns the edits that remove a partition's records from `offset` on.
+/// `place` is the segment file and byte position of that offset, or `None` if the file is missing.
 fn truncation_edits(
     store: &Store,
     dir: &StorePath,
@@ -70,8 +71,7 @@ fn truncation_edits(
     edits
 }
 
-/// Adds the deletion of the clean shutdown file. With that file, the controller would assume that this replica is complete and might elect
-/// it.
+/// Adds deleting the clean shutdown file to `remedy`. Otherwise the controller might elect this truncated replica, assuming it is complete.
 fn with_unclean_shutdown(store: &Store, mut remedy: Repair) -> Option<Repair> {
     if remedy.edits.is_empty() {
         return None;

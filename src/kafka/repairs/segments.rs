@@ -29,7 +29,7 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 /// The result of repairing a partition's segments.
 pub(super) struct SegmentRepairs {
     pub edits: Vec<Edit>,
-    /// The destroyed ranges, and the end of each segment, in log order.
+    /// The ranges into which placeholder batches or markers can be written, in log order: destroyed ranges, and the end of each segment.
     pub holes: Vec<SegmentHole>,
     /// The offsets of the records whose batch is intact again.
     pub restored: OffsetSet,
@@ -39,14 +39,15 @@ pub(super) struct SegmentRepairs {
     pub end: i64,
 }
 
-/// The largest batch in which a single changed byte is corrected. In a longer batch, other damage is too often mistaken for one.
+/// The size of the largest batch in which a single corrupt byte is corrected from the CRC.
+/// In a larger batch, other damage is too often mistaken for a single corrupt byte.
 const MAX_BYTE_CORRECTION_SIZE: usize = 32 << 10;
 const LENGTH: usize = 8;
 const MAGIC: usize = 16;
 const CRC: usize = 17;
 const LAST_OFFSET_DELTA: usize = 23;
 
-/// Returns the edits that restore what can be restored in a partition, and the holes that remain.
+/// Returns the edits that restore a partition's correctable batches, and the destroyed ranges that remain.
 pub(super) fn repair_segments(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -263,8 +264,7 @@ impl SegmentRepairer {
         Ok(())
     }
 
-    /// Corrects a batch whose header claims offsets of the next batch, provided that none of its records has one of them. Returns true if
-    /// the batch was corrected.
+    /// Lowers the last offset in a batch's header if it overlaps the next batch but no actual record does. Returns true if it was lowered.
     fn correct_last_offset(
         &mut self,
         segment: &InputSegment,

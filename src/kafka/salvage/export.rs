@@ -54,7 +54,7 @@ struct ExportedHeader<'r> {
     value: Option<String>,
 }
 
-/// Segments of one partition that are exported together.
+/// A group of one partition's segments to export, with the offsets to select from them.
 struct Source<'s> {
     name: &'s PartitionDirName,
     segments: &'s [InputSegment],
@@ -64,7 +64,7 @@ struct Source<'s> {
     start: i64,
     /// The lowest committed offset of any group.
     committed: Option<i64>,
-    /// An earlier startup has taken these segments out of service.
+    /// True if the broker no longer serves these segments, because an earlier startup truncated them or marked the partition as stray.
     is_out_of_service: bool,
 }
 
@@ -81,7 +81,7 @@ struct Exporter<'e> {
     summary: ExportSummary,
 }
 
-/// See [`crate::broker::salvage::Salvager::export`].
+/// Passes each selected intact record to `line` as one line of JSON. See [`crate::broker::salvage::Salvager::export`].
 pub(super) fn export(
     store: &Store,
     started: &RecoveryResult,
@@ -250,7 +250,7 @@ impl Exporter<'_> {
                 });
             }
             let Some(reader) = &mut reader else { continue };
-            // No checksum covers a base offset, so the neighbours of a batch may have corrected it.
+            // Shift the record offsets if the scan corrected the batch's base offset from its neighbours. No checksum protects that field.
             let shift = if batch.is_v2() {
                 range.first.wrapping_sub(batch.offset)
             } else {

@@ -27,7 +27,8 @@ struct PartitionCopy {
     info: LogInfo,
 }
 
-/// Returns the partitions of a log directory. One that the metadata assigns to this node and that has no folder is an empty copy.
+/// Returns this node's copy of each partition, for comparison with other replicas.
+/// A partition that is assigned to this node but has no folder counts as an empty copy.
 pub(super) fn of_directory(
     store: &Store,
     request: &RecoveryOptions,
@@ -77,7 +78,7 @@ pub(super) fn of_directory(
     Ok(copies)
 }
 
-/// Reads an offset checkpoint. One that is missing or corrupt has no entries.
+/// Returns the offsets in the checkpoint file `name`, by partition. A missing or corrupt file gives an empty map.
 fn offsets_in(store: &Store, name: &str) -> BTreeMap<String, i64> {
     let bytes = store
         .get(&StorePath::new(name))
@@ -104,7 +105,8 @@ impl LogCopy for PartitionCopy {
         ))
     }
 
-    /// The indexes of each changed segment are deleted, so that startup rebuilds them, the transaction index included.
+    /// Returns the edits that copy the batches missing in `gap` from the replica `source`.
+    /// The indexes of each changed segment are deleted, so that startup rebuilds them, including the transaction index.
     fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
         let mut writes: Vec<(&InputSegment, u64, Vec<u8>)> = Vec::new();
         for entry in &gap.entries {
@@ -191,7 +193,7 @@ fn to_log_item(range: KnownOffsetRange) -> LogItem {
         hash: u64::from(crc.unwrap_or(0)) | batch.size.wrapping_shl(32),
         epoch: epoch.into(),
         time_ms: header.max_timestamp().unwrap_or(0),
-        // A leader gives every batch its epoch. A repair writes only empty batches and markers, with none.
+        // Recognize a placeholder batch from a repair: it is empty or a marker, and lacks the leader epoch that every real batch has.
         is_filler: epoch < 0 && (records == 0 || batch.is_control()),
         place: Location::before(path, batch.position, batch.size),
     })

@@ -29,7 +29,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Record timestamps come from the producer's clock, which may be ahead of the broker's by this much.
 const CLOCK_SKEW_MS: i64 = 5000;
-/// Finding the time of an epoch costs a lookup in the log, so only the latest ones are dated.
+/// The number of newest leader epochs whose start time is looked up. It is limited because each lookup reads the log.
 const MAX_DATED_EPOCHS: usize = 4;
 
 /// The leader epochs of a partition with their start offsets, oldest first.
@@ -56,7 +56,7 @@ impl LeaderEpochs {
     }
 }
 
-/// The highest committed offset past a truncation and the time of that commit, by the offset of the truncation and the group.
+/// Maps a truncation offset and a group to that group's highest committed offset past the truncation, and the time of that commit.
 type LostCommits = BTreeMap<(i64, String), (i64, i64)>;
 
 /// An offset commit of one group.
@@ -68,7 +68,7 @@ struct Commit {
     /// The epoch of the last consumed record, or -1 if the client did not send it.
     leader_epoch: i64,
     time_ms: i64,
-    /// The coordinator has restarted or moved since.
+    /// True if the group coordinator has restarted or moved to another broker since this commit.
     is_from_earlier_coordinator: bool,
 }
 
@@ -199,7 +199,7 @@ impl<'l, 's> BatchTimes<'l, 's> {
     }
 }
 
-/// Returns the start offset and the first timestamp of the latest epochs, oldest first.
+/// Returns the start offset and the first batch's timestamp for each of the newest leader epochs, oldest first.
 fn epoch_times(
     store: &Store,
     logs: &mut SegmentLogs<'_>,
@@ -215,7 +215,8 @@ fn epoch_times(
     Ok(times)
 }
 
-/// Returns the first offset below a committed offset whose record was written after that commit.
+/// Returns the lowest offset below `committed` whose record is newer than the commit, which shows that the offset was reused after a
+/// truncation.
 fn rewritten_from(
     store: &Store,
     logs: &mut SegmentLogs<'_>,
@@ -227,7 +228,7 @@ fn rewritten_from(
     let (mut low, mut high) = (batches.bases.first().copied().unwrap_or(0), committed);
     while low < high {
         let middle = low.midpoint(high);
-        // An offset past the end of the log counts as newer.
+        // Treat an offset past the end of the log as newer than the commit, so that the binary search moves to lower offsets.
         match batches.at(middle)?.is_none_or(is_newer) {
             true => high = middle,
             false => low = middle.saturating_add(1),

@@ -126,7 +126,7 @@ const MAX_RECORDS: u32 = 1000;
 /// The timestamp to use if the segment has no record yet: 2026-01-01.
 const FIRST_TIME: i64 = 1_767_225_600_000;
 
-/// Returns the edit that records the partition as flushed up to `end`.
+/// Returns the edit that sets the partition's recovery point to `end` in the checkpoint file, which marks the log as flushed up to there.
 fn advance_recovery_point(
     store: &Store,
     message: &LabMessage,

@@ -1,4 +1,5 @@
-//! The `capsule` command saves the analysis in one small `.zip` or `.html` file. The real names of its aliases go to a second file.
+//! The `capsule` command saves a store's analysis in one small, shareable `.zip` or `.html` file, called a capsule.
+//! Topic and group names are replaced by aliases, and the real names are written to a second file.
 
 use crate::args::Args;
 use crate::clock::now_ms;
@@ -14,7 +15,7 @@ use storescope::capsule::pack::pack;
 use storescope::recovery::result::outcome::EndKind;
 use storescope::what_if::evidence::collect_evidence_in_scope;
 
-/// Returns the single-file page, with an empty slot for a capsule. `build.rs` builds it.
+/// Returns the web page as one HTML file, into which a saved analysis (a capsule) can be embedded. `build.rs` builds the file.
 #[cfg(feature = "page")]
 pub fn standalone_page() -> Result<&'static str, String> {
     Ok(include_str!(concat!(env!("OUT_DIR"), "/alone.html")))
@@ -34,7 +35,7 @@ pub fn standalone_page() -> Result<&'static str, String> {
     }
 }
 
-/// Analyses the store and writes the capsule to the `-o` file.
+/// Analyses the store and saves the analysis as one shareable `.zip` or `.html` file (a capsule) at the `-o` path.
 pub fn run(args: &Args, opened: &OpenedStore) -> ExitCode {
     let Some(output) = &args.output else {
         return usage_error("capsule needs -o FILE.zip or FILE.html");

@@ -32,7 +32,7 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
         .splice(0..0, opened.findings.clone());
     let mut scope = args.scope();
     scope.all_losses = true;
-    // The check itself reports what could not be read.
+    // An error from `advise` is not printed, because the integrity check already reports unreadable files.
     let plans = with_read_progress(|progress| {
         advise(store, &mut recovered, request, scope, &mut drop, progress)
     });

@@ -70,7 +70,7 @@ fn recover_both_sides(args: &Args, left: OpenedStore) -> Result<ComparedSides, S
     };
     let right = open_store(path, &mut request)?;
     report_unreadable(&right);
-    // A capsule holds the result of recovery, but usually not the log itself.
+    // A saved analysis (a capsule) usually omits the log files, so the logs are compared only if both inputs include them.
     let has_log = |opened: &OpenedStore| {
         opened
             .capsule
@@ -104,7 +104,7 @@ fn recover_side(opened: &OpenedStore, request: &RecoveryOptions) -> Result<Outco
     };
     let recovered = what_if.recover(&opened.store, &mut |_| {});
     let mut recovered = recovered.map_err(|bad| bad.to_string())?;
-    // The comparison is still useful without the count.
+    // If counting the lost messages fails, print the error and continue, because the rest of the comparison is still useful.
     if let Err(error) = record_losses(&opened.store, &mut recovered, request) {
         terminal::print_error(&error.to_string());
     }

@@ -34,7 +34,7 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
     }
 }
 
-/// Notes on standard error where the dump leaves a file that has more data, as the broker's own reader does.
+/// Warns on standard error when the dump stops at damage in a file that has more data. The broker's own reader stops there too.
 struct DamageReporter<'s> {
     store: &'s Store,
     /// The Kafka segment whose lines are being printed.

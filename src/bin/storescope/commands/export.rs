@@ -48,7 +48,7 @@ pub fn export(args: &Args, opened: &OpenedStore, started: &RecoveryResult) -> Ex
     let summary = match summary {
         Ok(summary) => summary,
         Err(error) => {
-            // This removes an incomplete output file.
+            // Dropping the writer deletes the incomplete output file.
             drop(answer);
             return fail(&error.to_string());
         }

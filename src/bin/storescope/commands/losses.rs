@@ -37,7 +37,7 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
     let mut show = |loss: Loss| match lines {
         Some(_) if args.excel => output.write_line(&spreadsheet_row(&loss)),
         Some(lines) => output.write_line(&lines.row(&loss)),
-        // Messages that retention deleted are not losses. Only JSON and CSV list them, marked by their fate.
+        // Messages that retention deleted are not losses, so the text output omits them. JSON and CSV list them with that reason.
         None if !loss.fate.is_loss() => {}
         None => output.write_line(&line(&loss)),
     };

@@ -61,7 +61,7 @@ pub fn compare_nodes(args: &Args, other: &Path) -> ExitCode {
         Ok(pair) => pair,
         Err(error) => return fail(&error),
     };
-    // Saved JSON has no messages, so only two stores can be compared by content.
+    // The saved output of `offsets --json` holds no messages, so message content is compared only if both paths are stores.
     let stores = replicas::open_nodes(args).ok();
     let content = stores.and_then(|stores| replicas::compare(args, &stores).ok());
     let differing = content
@@ -77,7 +77,7 @@ pub fn compare_nodes(args: &Args, other: &Path) -> ExitCode {
         let [left, right] = [&args.path, other].map(|path| path.display().to_string());
         let mut lines = nodes::lines(&pair, [&left, &right], args.language);
         if let Some(content) = differing {
-            // The conclusions from the end offsets would contradict those from the content.
+            // Replace the conclusions drawn from the end offsets with the comparison of message content, because the two would contradict.
             let conclusions = nodes::sentences(&pair, [&left, &right], args.language).len();
             lines.splice(..conclusions, replicas::lines(args, content));
         }

@@ -27,7 +27,7 @@ use storescope::what_if::SimulationError;
 use storescope::what_if::assessment::{AssessmentScope, assess};
 use storescope::what_if::plans::{ScriptTarget, script_target};
 
-/// Prints the plans as text or JSON, or one plan as a shell script.
+/// Prints the repair plans as text or JSON, or one plan as a shell script.
 pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> ExitCode {
     if args.json && args.sh {
         return usage_error("give either --json or --sh");
@@ -87,7 +87,7 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
     let copied = target.map(|target| written_bytes(target.files));
     let (outcome, language) = (&recovered.outcome, args.language);
     let result = summary(outcome, Some(&plans), &[], language);
-    // The fix is left out for a repair, because the numbered plans below describe it.
+    // If the advice is to repair, omit the summary's suggested fix, because the numbered plans printed below describe the repair.
     let fix = result
         .fix
         .filter(|_| advice.action != AdvisedAction::Repair);
@@ -169,7 +169,8 @@ fn written_bytes(store: &Store) -> u64 {
     sizes.sum()
 }
 
-/// Numbers the plans as `--plan` does. `copied` is the size of the copy that a script would make, if there is a script.
+/// Returns the repair plans as text, numbered as `--plan` expects.
+/// `copied` is the number of bytes that the repair script would copy, or `None` if there is no script.
 fn plan_lines(
     args: &Args,
     plans: &[Plan],
@@ -254,7 +255,7 @@ fn print_script(
     args.print(script.text.lines(), 0)
 }
 
-/// Explains why no script can be written, if that is so. A script must find every file by its path under the store's folder.
+/// Returns the reason why no repair script can be written, or `None` if one can. A script needs every file of the store on disk.
 fn why_no_script(args: &Args, opened: &OpenedStore, target: &ScriptTarget<'_>) -> Option<String> {
     let folder = store_folder(args, opened, target)?;
     let mut files = target.files.files().map(|(path, _)| path.as_str());

@@ -16,7 +16,7 @@ use storescope::what_if::{self, assessment::advise};
 
 /// Simulates the next startup and prints its summary, or the full outcome with `--verbose` or `--json`.
 pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
-    // Scanning a large log takes a while, so print what is known without the scan first.
+    // Scanning a large log is slow, so first print the preview, which needs no scan.
     let preview = args
         .verbose
         .then(|| brokers::preview_startup(&opened.store, &args.request));
@@ -64,7 +64,8 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
     args.print_text(lines, status)
 }
 
-/// Writes the count of losses and the advice into the outcome. Returns the plans, or `None` if the files could not be read for them.
+/// Simulates the repair plans, and stores the count of lost messages and the advice in `recovered`.
+/// Returns the plans, or `None` after a read error.
 fn assess_plans(
     args: &Args,
     opened: &OpenedStore,

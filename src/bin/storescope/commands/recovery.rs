@@ -14,13 +14,13 @@ use storescope::recovery::result::outcome::{EndKind, Outcome};
 use storescope::view_model::summary::summary;
 use storescope::view_model::text;
 
-/// Simulates recovery, notes what limits the result, and then runs a command that builds on it.
+/// Simulates recovery, queues a note for anything that makes the result incomplete, and then runs `command` on the result.
 pub fn with_recovery(
     args: &Args,
     opened: &OpenedStore,
     command: impl FnOnce(&Args, &OpenedStore, &RecoveryResult) -> ExitCode,
 ) -> ExitCode {
-    // `offsets` prints the startup time, but passes one to the simulation only if `--at` gives it.
+    // `offsets` passes a startup time to the simulation only if `--at` gives one. Other commands may use the current time.
     let request = if matches!(args.command, Command::Offsets) {
         args.request.clone()
     } else {
@@ -46,7 +46,7 @@ pub fn with_recovery(
         return ExitCode::from(EXIT_FAILED);
     }
     note_ignored_input(args, outcome);
-    // The text of `plan` starts with the summary, which says all of this.
+    // Skip these notes for the text output of `plan`, because its summary already reports a failed startup or an incomplete result.
     if args.command != Command::Plan || args.json || args.sh {
         if outcome.end.fails() {
             text::verdict_lines(outcome, language)
@@ -64,7 +64,8 @@ pub fn with_recovery(
     command(args, opened, &recovered)
 }
 
-/// Describes the severe hazards. No loss count includes them and no plan repairs them, so `losses` and `plan` print them too.
+/// Returns one line for each error-level risk of starting the broker.
+/// `losses` and `plan` print these lines separately, because the loss counts and the repair plans do not cover those risks.
 pub fn severe_hazard_lines(outcome: &Outcome, language: Language) -> impl Iterator<Item = String> {
     let gravest = outcome.hazards();
     let gravest = gravest.filter(|finding| finding.severity == Severity::Error);

@@ -38,7 +38,7 @@ pub fn replicas(args: &Args) -> ExitCode {
     }
 }
 
-/// Opens each path as one node. A single path is searched for several.
+/// Opens each path as the store of one node. If only one path is given, it is searched for the stores of several nodes.
 pub fn open_nodes(args: &Args) -> Result<Vec<Node>, String> {
     if args.open.others.is_empty() {
         let files = input::read(&args.path)?;

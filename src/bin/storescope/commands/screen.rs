@@ -18,7 +18,8 @@ const MAX_LINES: usize = 30;
 const MAX_COLUMNS: usize = 100;
 const LABEL_COLUMNS: usize = 10;
 
-/// Returns the lines of the summary. `is_capsule` is true if the input is a capsule, for which no repair script can be written.
+/// Returns the lines of the summary.
+/// `is_capsule` is true if the input is a saved analysis instead of a store, so that no repair script can be offered.
 pub fn summary_lines(
     args: &Args,
     outcome: &Outcome,
@@ -74,7 +75,7 @@ struct SummaryScreen {
 }
 
 impl SummaryScreen {
-    /// Wraps a text in the column after the labels.
+    /// Returns `text` wrapped into lines, with the translated `label` in the left column of the first line.
     fn labelled(&self, label: Option<&'static str>, text: &str) -> Vec<String> {
         let label = label.map_or("", |key| self.language.text(key));
         wrap::wrap_after_label(&wrap::pad_to_width(label, LABEL_COLUMNS), text, self.width)
@@ -185,7 +186,7 @@ impl SummaryScreen {
             _ if has_options => ("screen.next.plan", "plan", &[]),
             _ => ("screen.next.again", "recover", &[]),
         };
-        // A stream cannot be read a second time.
+        // The suggested command shows a placeholder instead of a pipe's path, because a pipe cannot be read a second time.
         let path = match crate::stream::is_stream(&args.path) {
             true => "STORE".into(),
             false => args.path.to_string_lossy(),
@@ -200,7 +201,7 @@ impl SummaryScreen {
         let mut lines = self.labelled(Some("screen.next"), self.language.text(key));
         lines.extend(self.shell_lines(words));
         if key == "screen.next.script" {
-            // The script knows where a directory is, but not where an archive will be unpacked.
+            // The repair script has a store directory's path built in. For an archive, the user must pass the path of the unpacked store.
             let store = if args.path.is_dir() {
                 ""
             } else {
@@ -211,7 +212,7 @@ impl SummaryScreen {
         lines
     }
 
-    /// Continues a long command with a backslash, so that it can still be pasted.
+    /// Joins the words of a shell command into lines that fit the width. Continued lines end in a backslash, so the command can be pasted.
     fn shell_lines(&self, words: impl Iterator<Item = String>) -> Vec<String> {
         let mut lines = Vec::new();
         let mut line = " ".to_owned();

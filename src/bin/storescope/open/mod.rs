@@ -42,7 +42,7 @@ pub fn run(args: &Args) -> ExitCode {
         .chain(&args.open.others)
         .map(|path| path.canonicalize().unwrap_or_else(|_| path.clone()))
         .collect();
-    // Report a store that cannot be opened on the terminal, before any page connects.
+    // Open each store once now, so that an error appears in the terminal before a browser connects.
     for node in &nodes {
         if let Err(error) = input::open_store(node, &mut args.request.clone()) {
             return usage_error(&error);
@@ -71,8 +71,8 @@ pub fn run(args: &Args) -> ExitCode {
     }
 }
 
-/// Returns the page's name for each store. A suffix keeps the names apart from those of dropped folders.
-/// Folders with the same name are prefixed with as many parent folders as it takes to distinguish them.
+/// Returns the name under which the web page shows each store. A suffix distinguishes served stores from folders that the user drops onto
+/// the page. Stores with the same folder name are prefixed with parent folders until they differ.
 fn node_names(nodes: &[PathBuf]) -> Vec<String> {
     let deepest = nodes.iter().map(|node| node.components().count()).max();
     let names = |parts: usize| {

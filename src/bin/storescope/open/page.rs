@@ -4,7 +4,7 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use std::collections::BTreeMap;
 
-/// The server replaces two scripts with wrappers, which load the real scripts under this prefix.
+/// The URL prefix under which the unmodified `boot.js` and `worker.js` are served. Their usual URLs serve wrappers that load them.
 const ORIGINAL_PREFIX: &str = "original-";
 
 /// The files of the page, ready to be served.
@@ -24,7 +24,8 @@ pub struct StaticFile<'p> {
 }
 
 impl PageFiles {
-    /// Prepares the files. `nodes` names the served stores; the page sees each one as a dropped file of that name.
+    /// Prepares the page's files for serving.
+    /// `nodes` names the served stores, which the page opens as if the user had dropped them onto it.
     pub fn new(html: &'static str, nodes: &[String]) -> Self {
         let nodes = serde_json::Value::from(nodes);
         Self {

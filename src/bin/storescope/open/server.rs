@@ -136,7 +136,7 @@ async fn serve_file(
         .unwrap_or_default()
 }
 
-/// The size limit of a WebSocket message. It exceeds the largest requests: a pasted server log, or the page itself for a capsule.
+/// The size limit of a WebSocket message. It must exceed the largest requests, which carry a pasted server log or the page's own HTML.
 const MAX_MESSAGE_BYTES: usize = 1 << 30;
 
 async fn upgrade_worker_socket(
@@ -167,7 +167,7 @@ fn own_executable() -> PathBuf {
     env::current_exe().unwrap_or_else(|_| env::args_os().next().unwrap_or_default().into())
 }
 
-/// Proxies and tunnels commonly close a connection that has been idle for a minute.
+/// The interval between WebSocket pings. It is under a minute, because proxies and tunnels commonly close a connection idle for that long.
 const PING_INTERVAL: Duration = Duration::from_secs(20);
 
 /// Keeps an idle socket open. Returns when the socket is closed.

@@ -1,5 +1,5 @@
-// Stands where the page looks for its worker, while `storescope open` serves it. The stores on the host (NODES) are read there, each by a process
-// of its own behind a socket; what somebody drops is read here, by the page's worker as it is (ORIGINAL).
+// Replaces the page's web worker while `storescope open` serves the page. Requests for a served store (NODES) go over a WebSocket to a
+// process on the host. Files that the user drops onto the page are read in the browser by the unmodified worker (ORIGINAL).
 let reader;
 self.onmessage = ({ data }) => {
   if (data.message.startsWith('{"Open":')) {
@@ -13,7 +13,7 @@ self.onmessage = ({ data }) => {
 function here() {
   const worker = new Worker(ORIGINAL, { name: self.name });
   worker.onmessage = ({ data }) => self.postMessage(data);
-  // The page knows by the browser's own words where memory is refused.
+  // Forward the browser's error message unchanged, because the page detects an out-of-memory error by its text.
   worker.onerror = (event) => {
     event.preventDefault();
     self.reportError(new Error(event.message));
@@ -40,7 +40,7 @@ function died(why) {
   self.postMessage({ message: JSON.stringify({ Died: { why } }) });
 }
 
-// frame.rs packs the same way: the message behind its length, and then what goes beside it.
+// Encodes a frame as frame.rs does: the length of the JSON message, the message, and then the attached text.
 function pack({ message, text = "" }) {
   const bytes = new TextEncoder().encode(message);
   return new Blob([new Uint32Array([bytes.length]), bytes, text]);

@@ -43,7 +43,7 @@ fn read_frame(from: &mut impl Read) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Listing progress is reported once per this many files.
+/// While a store's files are listed, a progress message is sent to the page after each batch of this many files.
 const FILES_PER_PROGRESS_REPORT: usize = 2000;
 
 /// Gives the request handler access to the local disk and to standard output.
@@ -91,7 +91,7 @@ fn write_response(response: &Response, file: Option<DownloadBuffer>) {
         out.flush()
     });
     if posted.is_err() {
-        // The page and the server that started this process are gone.
+        // Exit quietly, because a failed write means that the server which started this process is gone.
         std::process::exit(0);
     }
 }
