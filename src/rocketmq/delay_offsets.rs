@@ -25,7 +25,7 @@ use std::collections::BTreeMap;
 /// so a crash cannot explain a much larger difference.
 const TOLERANCE_MS: i64 = 60_000;
 
-/// Adds a finding to the outcome for each level whose offset is wrong.
+/// Adds a finding to the recovery outcome for each delay level whose offset in `delayOffset.json` is wrong.
 pub(super) fn add_findings(
     original: &Store,
     started: &mut RecoveryResult,
@@ -39,7 +39,7 @@ pub(super) fn add_findings(
     let stored = config::delay_offsets(original, release.known)?;
     let offset = |queue: i32| stored.get(&queue).copied().unwrap_or(0);
     let last_write = outcome.map.clock.last().map(|(_, time)| *time);
-    // Truncation removes deliveries and shortens queues, so the file cannot be judged until the log is repaired.
+    // Truncation removes delivered messages and shortens queues, so `delayOffset.json` cannot be checked until the log is repaired.
     let is_truncated =
         outcome.ledger.cut_readable.bytes > 0 || outcome.counts.queue_entries_cut > 0;
     let queues = running
@@ -114,8 +114,8 @@ fn is_implausible(
         || due_after_last_write(offset.max(ends.min_offset))?.saturating_add(TOLERANCE_MS) < 0)
 }
 
-/// Scans the log, and sets each queue in `correct_offsets` to the offset after its last delivered message, or to its first message if none
-/// was delivered. A queue without a message in the log keeps `None`.
+/// Derives the correct offset of each delay queue in `correct_offsets` from the log. That is the offset after the queue's last delivered
+/// message, or its first offset if none was delivered. A queue without a message in the log keeps `None`.
 fn scan_deliveries(
     original: &Store,
     correct_offsets: &mut BTreeMap<i32, Option<i64>>,

@@ -157,7 +157,7 @@ impl broker::Broker for RocketMq {
             None,
             progress,
         )?;
-        // A read error in these additional analyses must not discard the verdict.
+        // Ignore read errors in these additional analyses, so that the result of the startup is still reported.
         let _ = timer::simulate_recovery(store, &mut recovered, request, &release);
         let _ = redelivery::add_findings(store, &mut recovered, &release);
         let is_slave =

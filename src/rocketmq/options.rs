@@ -65,22 +65,22 @@ pub struct Options {
     pub timer: TimerOptions,
     /// The release whose behaviour is simulated.
     pub release: SupportedRelease,
-    /// The id of a rule to disable, so that a test can see what depends on it.
+    /// The id of one branch of the recovery logic to disable, so that a test can see what depends on that branch.
     pub without_rule: Option<String>,
 }
 
 /// Settings for writing consume queues both to files and to RocksDB. All except `enable` exist since 5.4.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DoubleWriteOptions {
-    /// `rocksdbCQDoubleWriteEnable`, or `None` if the user did not set it. It cannot be inferred, because a database next to queue files
-    /// may be left over from another `storeType`.
+    /// `rocksdbCQDoubleWriteEnable`, or `None` if the user did not set it. The files do not reveal this setting, because a RocksDB database
+    /// next to queue files may be left over from another `storeType`.
     pub enable: Option<bool>,
     /// `combineCQPreferCQType`: consumers read queue entries from RocksDB.
     pub prefers_rocksdb: bool,
     /// `combineCQMaxExtraSearchCommitLogFiles`: how many extra log files recovery may scan for the RocksDB copy.
     pub extra_files: i32,
-    /// True if a setting makes RocksDB something other than a full copy of the files: the primary store, the only store, or a store for
-    /// some topics.
+    /// True if RocksDB is not configured as a full copy of the queue files. It is then the primary store, the only store, or a store for
+    /// some topics only.
     pub is_no_copy: bool,
 }
 
@@ -95,8 +95,8 @@ pub struct CompactionOptions {
 impl CompactionOptions {
     /// Returns the sizes of a compaction log file and of its queue file, as the broker derives them from the two settings.
     ///
-    /// The log size is the nearest multiple of the queue size, and at least five times that size. An exact multiple is raised to the next
-    /// one.
+    /// The log size is rounded to the nearest multiple of the queue file size, and is at least five times that size. A log size that is
+    /// already an exact multiple is raised to the next multiple.
     pub fn file_sizes(&self) -> (i32, i32) {
         let units = (self.cq_mapped_file_size / 46).saturating_mul(46);
         let times = self.mapped_file_size.checked_div(units).unwrap_or(0);
@@ -224,7 +224,7 @@ pub const DOUBLE_WRITE: &str = "rocksdbCQDoubleWriteEnable";
 /// The setting that selects whether consumers read queues from files or from RocksDB.
 pub const PREFERRED_QUEUES: &str = "combineCQPreferCQType";
 
-/// Settings that matter only with extension files or with double write.
+/// Settings that matter only with `ConsumeQueueExt` files, or when queues are written both to files and to RocksDB.
 pub const QUEUE_SETTINGS: [&str; 7] = [
     EXTENSION_SIZE,
     PREFERRED_QUEUES,
@@ -260,7 +260,7 @@ pub const PORTS: [&str; 2] = ["listenPort", "haListenPort"];
 
 pub(crate) const NAME_SERVERS: &str = "namesrvAddr";
 
-/// Settings that say whether a node has other replicas. They affect the advice and not the startup.
+/// Settings that show whether a node has other replicas. They affect the repair advice, but not the simulated startup.
 pub(crate) const ROLE: [&str; 3] = ["brokerRole", "brokerId", "dLegerPeers"];
 
 /// Settings for compacted topics, which are loaded after the consume queues.
@@ -278,7 +278,7 @@ pub const TIMER: [&str; 4] = [
     "mappedFileSizeTimerLog",
 ];
 
-/// Settings that change how the broker treats its store but are not simulated. If one is enabled, a warning says that the verdict may be
+/// Settings that change how the broker treats its store but are not simulated. If one is enabled, a warning says that the prediction may be
 /// incomplete.
 pub const UNSIMULATED_SETTINGS: [&str; 8] = [
     "enableCalcFilterBitMap",
@@ -292,7 +292,7 @@ pub const UNSIMULATED_SETTINGS: [&str; 8] = [
 ];
 
 impl Options {
-    /// Returns the rules of the decision table that apply with these options.
+    /// Returns the branches of the broker's recovery logic that exist in the selected release, except the one that a test has disabled.
     pub fn rules(&self) -> ActiveRules<'_> {
         ActiveRules::of(self.release).without(self.without_rule.as_deref())
     }
@@ -307,7 +307,7 @@ impl Options {
         self.double_write.enable == Some(true) && !self.has_rocksdb_queues()
     }
 
-    /// Returns true if double write is enabled in a form that storescope simulates for this release.
+    /// Returns true if queues are written both to files and to RocksDB, in a configuration that storescope can simulate for this release.
     pub fn simulates_double_write(&self) -> bool {
         self.writes_twice()
             && !self.double_write.is_no_copy

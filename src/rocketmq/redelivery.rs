@@ -35,7 +35,8 @@ pub(crate) const MASTER_ONLY_FINDINGS: [&str; 6] = [
     "hazard-delivery-time",
 ];
 
-/// The maximum number of messages that are read from one queue. A crash leaves only a few seconds' worth to be processed again.
+/// The maximum number of messages that are read from one queue. This is enough, because after a crash the broker reprocesses only the last
+/// few seconds of messages.
 const MAX_STAGED_MESSAGES: i64 = 200_000;
 
 /// Adds a finding to the outcome for each kind of message that will be delivered twice.
@@ -197,8 +198,8 @@ impl QueueReader<'_> {
         Ok(staged)
     }
 
-    /// Returns a finding that counts the staged messages that will be delivered twice, because their real queue already has a copy or
-    /// because they are staged more than once.
+    /// Returns a finding that counts the delayed or half messages in `staged` that will be delivered twice. A message counts if its
+    /// destination queue already has a copy, or if `staged` contains it more than once.
     fn find_duplicates(
         &mut self,
         id: &str,
@@ -238,7 +239,7 @@ impl QueueReader<'_> {
         Ok(Some(finding))
     }
 
-    /// Returns the keys in `wanted` that a queue has stored since the given time.
+    /// Returns the `UNIQ_KEY`s in `wanted` whose messages were stored in the given queue at or after the time `since`.
     fn find_keys_stored_since(
         &mut self,
         topic: &str,

@@ -32,10 +32,10 @@ use super::rules;
 use crate::recovery::result::outcome::{BrokerInfo, LogUnit};
 use crate::recovery::versions::release::{self, RuleSetVersions};
 
-/// A RocketMQ version such as `4.9.3`, together with the supported release whose rules are used for it.
+/// A RocketMQ version such as `4.9.3`, together with the supported release whose recovery behaviour is simulated for it.
 pub type Release = release::Release<SupportedRelease>;
 
-/// The releases with distinct recovery rules, oldest first.
+/// The RocketMQ releases that differ in their recovery behaviour, oldest first.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize,
 )]
@@ -95,7 +95,7 @@ pub enum NormalDispatch {
 pub enum TruncationOrder {
     LogThenQueues,
     QueuesThenLog,
-    /// The end of the queues is recomputed first, so it includes the messages that the scan dispatched.
+    /// The queues are truncated before the log. Their end is recomputed first, to include the messages that the scan dispatched.
     QueuesMeasuredAgainThenLog,
 }
 
@@ -184,7 +184,7 @@ pub struct Policy {
     pub delay_levels: DelayLevelsLoadPhase,
     pub min_offset: MinOffsetSearch,
     pub confirm_offset: ConfirmOffset,
-    /// In controller mode, messages after `confirmOffset` keep their queue offsets. Older releases give those offsets to new messages.
+    /// If true, in controller mode the messages after `confirmOffset` keep their queue offsets. Otherwise new messages reuse those offsets.
     pub counts_waiting: bool,
     /// The number of 8-byte checkpoint fields that the release reads and writes.
     pub checkpoint_longs: usize,

@@ -27,16 +27,16 @@ use crate::recovery::{Finding, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Findings about missing log data, each with the action to take before startup. A follower needs no action, because it fetches the data
-/// again from another replica.
+/// Pairs the id of each finding about missing log data with the action to take before startup. A follower needs no action, because it
+/// fetches the data again from another replica.
 const MISSING_DATA_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("hazard-queues-destroyed", AdvisedAction::Restore),
     ("log-hole", AdvisedAction::Restore),
     ("dledger-short", AdvisedAction::Restore),
 ];
 
-/// Findings about the node's own files that a repair plan cannot fix, each with the action that the operator should take. The most urgent
-/// comes first.
+/// Pairs the id of each finding about the node's own files with the action that the operator must take, because a repair plan cannot fix
+/// the problem. The most urgent comes first.
 const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     (MIXED_OWNERS, AdvisedAction::Configure),
     (UNSAVED_STATE, AdvisedAction::Configure),
@@ -47,8 +47,8 @@ const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("positions-disk-was-full", AdvisedAction::Configure),
 ];
 
-/// Findings about consumers that a repair plan cannot fix, each with the action that the operator should take. Most concern files in
-/// `config/`, so they do not apply to a slave, which copies those files from its master.
+/// Pairs the id of each finding about consumers with the action that the operator must take, because a repair plan cannot fix the problem.
+/// The list does not apply to a slave: most findings concern files in `config/`, which a slave copies from its master.
 const CONSUMER_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("positions-unread-goes", AdvisedAction::Configure),
     ("positions-none", AdvisedAction::Restore),
@@ -127,8 +127,8 @@ impl Advisor for RocketMqAdvisor {
         let replication = replication::replication_role(edited, request, &options);
         let is_slave = replication::is_fixed_slave(edited, request, &options);
         let outcome = &started.outcome;
-        // Only a master delivers messages from the staging topics (delay, timer, transaction). A follower that fetches lost messages again
-        // also refills its queues, so its consumers are not reset.
+        // Only a master delivers delayed, timer and transactional messages. A follower that fetches lost messages again also refills its
+        // queues, so its consumers are not reset.
         let delivers = !is_slave && (replication != Replication::Follower || count.refetched == 0);
         let truncates =
             outcome.ledger.cut_readable.bytes > 0 || outcome.ledger.cut_unreadable.bytes > 0;
@@ -208,8 +208,8 @@ impl Advisor for RocketMqAdvisor {
         })
     }
 
-    /// Sets each path explicitly, because `broker.conf` can place it outside the root folder. Up to 4.9.3 the commit log path does not
-    /// follow `storePathRootDir` even by default.
+    /// Returns the path settings for a broker that runs on this store. Each path is explicit, because `broker.conf` can place it outside
+    /// the root folder. Up to 4.9.3 the commit log path does not follow `storePathRootDir` even by default.
     fn path_settings(&self, store: &Store, request: &RecoveryOptions) -> Vec<(String, StorePath)> {
         let ([epochs, _], [identity, _]) = (layout::EPOCHS, layout::IDENTITY);
         let mut paths = vec![
@@ -276,7 +276,7 @@ pub(super) fn annotated_losses(
 pub(super) struct LowestOffsets<'t>(BTreeMap<&'t str, BTreeMap<i32, i64>>);
 
 impl<'t> LowestOffsets<'t> {
-    /// Collects the offsets from the broker's tables.
+    /// Collects the lowest committed offset of each queue from the broker's consumer offset table.
     pub fn new(tables: &'t ConfigTables) -> Self {
         let mut topics: BTreeMap<&str, BTreeMap<i32, i64>> = BTreeMap::new();
         for ((_, topic), offsets) in tables

@@ -14,7 +14,8 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Returns the commit log files before the first one that startup modifies or that has a message without a queue entry.
+/// Returns the old commit log files in which startup loses nothing. The list ends before the first file that startup modifies or that has
+/// a message without a queue entry.
 pub(super) fn unaffected_log_files(
     original: &Store,
     started: &RecoveryResult,

@@ -25,7 +25,7 @@ impl StartupContext<'_> {
         })
     }
 
-    /// Returns what recovery does to every file, including those that it creates. `dirty` lists the log ranges that hold truncated data.
+    /// Returns what recovery does to every file, including new files. `dirty` lists the commit log ranges that hold truncated data.
     pub(crate) fn file_fates(
         &self,
         layout: &Layout,

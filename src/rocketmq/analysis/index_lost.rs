@@ -12,7 +12,8 @@ use std::collections::HashMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-/// The number of entries of deleted index files that are looked up in the remaining files at a time. One file can have twenty million.
+/// The batch size for looking up entries of deleted index files in the remaining files. It limits memory use, because one file can have
+/// twenty million entries.
 const BATCH_SIZE: usize = 1 << 20;
 
 /// The number of lost index entries, and the time range of their messages.
@@ -112,8 +113,8 @@ impl RemainingIndexFile {
     }
 }
 
-/// A batch of entries from deleted index files, to be looked up in the remaining files. It maps key hash and log offset to the number of
-/// occurrences and the store time.
+/// A batch of entries from deleted index files, to be looked up in the remaining files. The map's key is (key hash, log offset), and its
+/// value is (number of occurrences, store time).
 #[derive(Default)]
 struct EntrySearchBatch {
     entries: HashMap<(i32, i64), (u64, i64)>,

@@ -63,7 +63,8 @@ pub(crate) fn classify_log(
             Some(scanned) if !load_failed => {
                 let good = scanned.kept_bytes(log_end);
                 let (messages, has_blank) = match good < scanned.good {
-                    // In controller mode the broker truncated the log again when it became master, so the scan's count is too high.
+                    // In controller mode the broker truncated the log again on becoming master. The scan counted the removed messages too,
+                    // so recount.
                     true => (count_intact_before(&**file, start, good)?, false),
                     false => (scanned.messages, scanned.blank),
                 };
@@ -141,9 +142,9 @@ fn count_intact_before(file: &dyn ReadAt, start: i64, end: u64) -> Result<u64, R
     Ok(messages)
 }
 
-/// Returns the position from which to classify the bytes that follow the blank record at `at`. For a real blank, which reaches the end of
-/// its file, this is `at` itself. A record that only looks like a blank may be followed by messages, so for it this is the position of the
-/// next possible message.
+/// Returns the position at which to continue scanning after the blank record (end-of-file marker) at `at`. A real blank reaches the end of
+/// its file, and the result is then `at`. Messages may follow a false blank, so the result is then the position of the next possible
+/// message.
 fn resume_after_blank(file: &dyn ReadAt, start: i64, at: u64) -> Result<u64, ReadError> {
     let mut window = ReadWindow::scan(file);
     let bytes = window.bytes_at(at, 8)?;
@@ -275,7 +276,7 @@ enum RecordClass {
     Nothing,
 }
 
-/// Returns the run of intact messages that the parallel scan found at the position `at`, if there is one.
+/// Returns the count and length of the consecutive intact messages that worker threads found at the file position `at`, if any.
 fn intact_run_from_parallel_scan(
     stripes: &mut ParallelScan,
     at: u64,

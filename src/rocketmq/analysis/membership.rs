@@ -49,8 +49,8 @@ fn epoch_finding(broker: &StartupContext<'_>) -> Result<Option<Finding>, ReadErr
         let finding = (end > 0).then(|| warning("member-epochs-none", facts! {}));
         return Ok(finding);
     };
-    // The last epoch may begin at or after the end of the log. That needs no warning if messages are waiting for dispatch, because the
-    // broker then removes such epochs itself.
+    // The last epoch may begin at or after the end of the log. No warning is needed if messages are waiting for dispatch, because the
+    // broker then removes that epoch itself.
     let waited = broker.observations.waited_from;
     let waits = waited.is_some_and(|(from, end)| from < end);
     if start >= end && !waits {

@@ -44,7 +44,7 @@ use std::rc::Rc;
 
 /// Simulates the broker's startup on a store, and returns the complete result.
 ///
-/// `with_state` adds a dump of the broker's state. `without_rule` disables one rule of the decision table, to show what depends on it.
+/// `with_state` adds a dump of the broker's state. `without_rule` disables one branch of the recovery logic, to show what depends on it.
 pub fn simulate_startup(
     store: &Store,
     request: &RecoveryOptions,
@@ -90,7 +90,7 @@ pub fn simulate_startup(
             StartupError::Unreadable(error).into_startup_end(after_load),
         ),
     };
-    // The verdict is still reported if the index files cannot be read again.
+    // Ignore a read error in the index files, so that the result of the startup is still reported.
     let index_lost = index_lost::count_lost_entries(&broker).unwrap_or_default();
     let counts = EntryCounts {
         queue_entries_rebuilt: broker.queues.rebuilt_count(),
@@ -105,7 +105,7 @@ pub fn simulate_startup(
     findings.extend(without_peers);
     if broker.supported_dledger_dir().is_some() {
         findings.retain(|finding| finding.id != "beside-dledger");
-        // 5.2 is simulated with the rules of 5.3.0, but it recovers a DLedger log differently after a crash.
+        // Warn about 5.2: it is simulated like 5.3.0, but the real 5.2 recovers a DLedger log differently after a crash.
         let is_5_2 = release.is_since("5.2.0") && !release.is_since("5.3.0");
         if is_5_2 && broker.observations.last_exit_ok == Some(false) {
             findings
@@ -200,7 +200,7 @@ pub fn preview_from_listing(
     Ok(Preview::of(&trace, None, false))
 }
 
-/// Repeats a startup to record what it does with each message in one range, for playback. It keeps about `limit` of these sub-steps.
+/// Repeats a startup to record how it handles each message in `range`, so that the page can replay it. About `limit` events are kept.
 pub fn record_sub_steps(
     store: &Store,
     request: &RecoveryOptions,
@@ -214,7 +214,7 @@ pub fn record_sub_steps(
     chosen.options.release = release.known;
     let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
     broker.moments = Some(SubStepRecorder::new(range, limit));
-    // The result is ignored, because the caller already knows how the startup ends and asks only for a range that the startup reaches.
+    // The result is ignored: the caller already knows how the startup ends, and needs only the recorded events.
     let _ = broker
         .load()
         .and_then(|()| broker.prepare_load_snapshot())

@@ -69,8 +69,8 @@ impl<'b, 's> PartialLog<'b, 's> {
             return vec![self.missing_files_finding("partial-unread", all)];
         }
         let mut limit = self.cause_of_missing_files().limit(&self.dir);
-        // A lock file suggests that the entire store was provided, so lower the severity. Queue files that outlive their log files are then
-        // explained by a broker that stopped in the middle of retention.
+        // A `lock` file suggests that the user provided the entire store, so lower the severity. The log files are then probably missing
+        // because the broker stopped during retention, before it deleted the matching queue files.
         if self.broker.store.get(&layout::lock_file()).is_some() {
             limit.severity = Severity::Info;
         }
@@ -86,8 +86,8 @@ impl<'b, 's> PartialLog<'b, 's> {
         let to_queues = self.count_missing_files_from(self.broker.observations.queues_max);
         let exactly = |files| ("partial-scanned", files);
         let at_most = |files| ("partial-searched", files);
-        // After a clean shutdown the broker falls back to the oldest file without testing it. If older files existed it would test this
-        // file, and if the test passed, the scan would still begin here.
+        // After a clean shutdown the broker starts its scan at the oldest file without testing that file. If older files existed, the
+        // broker would test it. Work out whether it would pass, because the older files would then not be read.
         let first_would_match = scan.mode == Some(RecoveryMode::Normal)
             && to_queues == 0
             && scan.files.first().is_some_and(|file| file.messages > 0)
@@ -158,9 +158,9 @@ impl<'b, 's> PartialLog<'b, 's> {
         Finding::new(id, Severity::Info, Some(Location::missing(&path)), facts)
     }
 
-    /// Decides whether retention can explain the missing log files. Retention also deletes every queue or index file that points only into
-    /// deleted log files, except the last one. So if the second file of a queue or of the index begins before the log, retention is not the
-    /// cause.
+    /// Decides whether retention can explain the missing log files. Retention also deletes the queue and index files that point only into
+    /// deleted log files, except the last file of each. Retention is therefore ruled out if the second file of a queue or of the index
+    /// points before the start of the log.
     fn cause_of_missing_files(&self) -> AbsenceCause {
         let map = &self.broker.map.before;
         let index = map.lanes.iter().filter(|lane| lane.kind == LaneKind::Index);

@@ -104,8 +104,8 @@ impl<'r> LogFileAges<'r> {
         Ok(expired)
     }
 
-    /// Counts the expired files by message timestamps instead of modification times. If copying the store has reset the modification times,
-    /// this is the number that would expire on the broker's own host.
+    /// Counts the expired files by message timestamps instead of modification times. Copying a store can reset the modification times, so
+    /// this is the better estimate for the broker's own host.
     fn count_expired_by_messages(&self, at: i64) -> usize {
         // An unreadable file does not count as expired.
         let is_old =
@@ -183,7 +183,8 @@ fn simulate_retention(
     }
     let first_kept = running.memory.log.files.get(expired);
     let written = simulation.ages.last_write_time(expired)?;
-    // Do not report a modification time in the future if the last file is just as new: the given startup time is then simply in the past.
+    // Warn about a modification time in the future, which blocks retention. If the last log file is just as new, the requested startup time
+    // is simply in the past, so compare with that file's time instead.
     let last = simulation
         .ages
         .modification_time(running.memory.log.files.len().saturating_sub(1));

@@ -18,8 +18,8 @@ use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::store::{ReadError, ReadWindow, StorePath};
 use serde_json::{Map, Value, json};
 
-/// Sorts log lines as the dumps of real brokers do: by thread, and by name for lines about a folder's entries, because listing order is
-/// undefined.
+/// Sorts log lines as the dumps of real brokers do. Lines are grouped by thread. Lines about a folder's entries are sorted by name, because
+/// the listing order is undefined.
 fn sort_log_lines(lines: Vec<String>) -> Vec<String> {
     let (mut lines, reput): (Vec<_>, Vec<_>) = lines
         .into_iter()
@@ -41,8 +41,8 @@ fn sort_log_lines(lines: Vec<String>) -> Vec<String> {
     lines
 }
 
-/// Renumbers the `<new-N>` placeholders of new files in the order in which the log lines mention them, as the dumps of real brokers do.
-/// This differs from the order of creation, because the log never mentions a file that is exactly full when a message arrives.
+/// Renumbers the `<new-N>` placeholders for new file names in order of first mention in the log lines, as the dumps of real brokers do. The
+/// order of creation can differ, because the log never mentions a file that is exactly full when a message arrives.
 fn renumber_new_files(lines: &mut [String]) {
     let mut named: Vec<String> = Vec::new();
     for line in lines {
@@ -204,7 +204,7 @@ impl StartupContext<'_> {
             .last_exit_ok
             .map(|ok| if ok { "normal" } else { "abnormal" });
         let start = scan.visited.first();
-        // The broker logs this position only in abnormal recovery, and 4.4 never does.
+        // The broker logs the buffer position at which its scan ended only in abnormal recovery, and 4.4 never logs it.
         let end = lines::END_ABNORMALLY.row(self.options.release);
         let logs_end_position = scan.mode == Some(RecoveryMode::Abnormal)
             && end.is_some_and(|row| row.text.contains("{position}"));

@@ -18,7 +18,7 @@ pub(super) fn merge_findings(notes: FindingCollector, outcome: &Outcome) -> Vec<
             finding.decisive = true;
         }
     }
-    // Add the recovery's own findings only after the linking, because they already name their step.
+    // Append the findings of the recovery after the loop above, because they are already linked to their recovery steps.
     let from_recovery = outcome.findings.iter();
     let from_recovery = from_recovery.filter(|finding| !finding.is_later());
     let from_recovery = from_recovery.filter(|finding| {
@@ -58,7 +58,8 @@ fn blocking_file_finding(outcome: &Outcome) -> Option<Finding> {
     ))
 }
 
-/// Returns the first step that made a decision from the finding's bytes, or that truncated or rebuilt its queue or index file.
+/// Returns the first recovery step that the problem in `finding` affects. That step either decides on the bytes that the finding points to,
+/// or truncates or rebuilds the finding's queue or index file.
 fn dependent_step(finding: &Finding, outcome: &Outcome) -> Option<StepReference> {
     let place = finding.place.as_ref()?;
     let lane = outcome

@@ -27,7 +27,7 @@ pub(super) struct IndexChecker<'s> {
     last_offset: i64,
     /// The offset of the first log file. `expired` counts the current file's entries that point before it.
     log_start: i64,
-    /// The end of the last log file. After the scan it is the end of the last message.
+    /// The offset at which the last log file ends. After the log scan, this becomes the end of the last message.
     log_end: i64,
     expired: u64,
     /// The number of messages after the last entry, which are not indexed yet.
@@ -53,8 +53,8 @@ impl IndexFile<'_> {
         Location::before(&self.path, self.entry_at(number), ENTRY)
     }
 
-    /// Returns one more than the number of the last entry that is not all zeros. It replaces the header's count if that count is
-    /// impossible.
+    /// Returns one more than the number of the last entry that is not all zeros. The check uses this value if the entry count in the header
+    /// is impossible.
     fn end_of_written_entries(&self) -> Result<i64, ReadError> {
         let front = self.entry_at(1);
         let mut end = self.entry_at(self.end).min(self.data.size());
@@ -200,8 +200,8 @@ impl<'s> IndexChecker<'s> {
         }
     }
 
-    /// Returns true if `entry` has a higher log offset than the entry after it, although its two neighbours are in order. Skipping such an
-    /// entry keeps one corrupt offset from making all later entries look wrong.
+    /// Returns true if `entry` has a higher log offset than the next entry, while the previous and next entries are in order. The check
+    /// skips such an entry, so that one corrupt offset does not make all later entries look wrong.
     fn is_outlier(&mut self, entry: IndexEntry) -> Result<bool, ReadError> {
         let Some(file) = self.files.get(self.current) else {
             return Ok(false);
@@ -369,7 +369,7 @@ impl<'s> IndexChecker<'s> {
         Ok(())
     }
 
-    /// Reports an entry that points at or before the message `current` but does not belong to it.
+    /// Reports an index entry that matches no message. The entry points at or before `current`, the message that the log scan has reached.
     fn report_unmatched_entry(
         &mut self,
         entry: IndexEntry,
@@ -377,7 +377,8 @@ impl<'s> IndexChecker<'s> {
         notes: &mut FindingCollector,
     ) {
         if entry.phy_offset >= 0 && entry.phy_offset < self.log_start {
-            // This is normal after retention, which deletes an index file only when all of its messages are gone.
+            // An entry that points before the log is normal, because retention deletes an index file only when all of its messages are
+            // gone.
             self.expired = self.expired.saturating_add(1);
             return;
         }

@@ -279,8 +279,8 @@ impl LogChecker<'_, '_> {
         Ok(())
     }
 
-    /// Reports an intact record that directly follows the last message, but stores another offset and has no queue entry. It is left
-    /// over from before an earlier truncation, and a recovery that reaches it accepts it as valid.
+    /// Reports a leftover of an earlier truncation that directly follows the last message. The record is intact, but has a wrong
+    /// `physicalOffset` and no queue entry. Recovery accepts it as a valid message.
     fn report_adjacent_stale_record(&mut self, message: &LogMessage<'_>) {
         self.notes.add(
             "stale-in-line",
@@ -321,8 +321,8 @@ impl LogChecker<'_, '_> {
         data: &dyn ReadAt,
     ) -> Result<(), ReadError> {
         let offset = file.start.wrapping_add(long_of(invalid.from));
-        // The range is a harmless leftover of an earlier truncation if the shutdown was clean and all queue entries point before it. A file
-        // of the wrong size is damaged anyway, so it is excluded.
+        // The invalid range is a harmless leftover of an earlier truncation if the shutdown was clean and no queue entry points that far.
+        // This does not hold for a file of the wrong size, which is damaged in any case.
         let has_full_size =
             long_of(size) == i64::from(self.context.options.mapped_file_size_commit_log);
         let is_leftover = self.context.stopped_cleanly
@@ -527,8 +527,8 @@ fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
             ("record-part", facts! { part = *name, len = *len })
         }
         RejectReason::DelayLevel { text } => ("record-delay", facts! { length = text.len() }),
-        // These reasons do not occur here: the first two come from checks that only recovery enables, and `check_file` handles zeros
-        // itself.
+        // These three reasons cannot occur here. The first two come from checks that only recovery enables, and `check_file` handles
+        // unwritten bytes before it calls this function.
         RejectReason::DupInfo { .. }
         | RejectReason::OffsetField { .. }
         | RejectReason::NothingWritten => ("log-zeros", Facts::new()),

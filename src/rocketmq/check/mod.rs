@@ -61,7 +61,7 @@ struct CheckContext<'s> {
     store: &'s Store,
     options: Options,
     delays: DelayLevels,
-    /// True if there is no `abort` file. An inconsistency then cannot come from a crash, so it existed while the broker was running.
+    /// True if there is no `abort` file. A crash then cannot explain an inconsistency, which must have existed while the broker ran.
     stopped_cleanly: bool,
     progress: Progress,
     on_progress: &'s mut dyn FnMut(Progress),
@@ -79,7 +79,8 @@ impl CheckContext<'_> {
     }
 }
 
-/// Checks the entire store. `outcome` is a recovery of the same store, which supplies its own findings and the steps to link to.
+/// Checks the entire store for damage. `outcome` is a simulated recovery of the same store. Its findings are included in the report, and
+/// each problem is linked to the recovery step that it affects.
 pub fn validate(
     store: &Store,
     request: &RecoveryOptions,

@@ -166,7 +166,7 @@ impl<'s> QueueChecker<'s> {
         self.queues.get_mut(at)
     }
 
-    /// Looks up a message's queue entry. If it matches, it is recorded and its tags code is checked.
+    /// Returns whether a message's queue entry points to the message. A matching entry is marked as matched, and its tags code is checked.
     pub fn match_entry(
         &mut self,
         store: &Store,
@@ -187,8 +187,8 @@ impl<'s> QueueChecker<'s> {
         let Some(unit) = queue.unit(number, queue_count)? else {
             return Ok(QueuedStatus::No);
         };
-        // Also accept an entry that points to the offset stored in the record, but only if the entry is not matched yet. Otherwise a stale
-        // copy would match the entry of its original.
+        // Also accept an entry that points to the record's stored `physicalOffset` instead of its real offset. The entry must be unmatched
+        // so far, or a leftover copy of a message would match the entry of the original.
         let by_field = unit.offset == message.request.commit_log_offset
             && queue.matched.last().is_none_or(|(_, to)| *to <= number);
         let points_to_message =
@@ -197,8 +197,8 @@ impl<'s> QueueChecker<'s> {
             return Ok(QueuedStatus::No);
         }
         queue.mark_matched(number);
-        // This message has an entry, so the queue is not lagging. Entries that were missing before it are a gap, which is reported with the
-        // unmatched entries.
+        // This message has an entry, so the queue is not lagging. Earlier missing entries are a gap in the queue, and are reported after
+        // the log scan.
         queue.lag = None;
         queue.check_tags_code(store, message, number, unit, notes)?;
         Ok(QueuedStatus::Yes)
@@ -226,7 +226,7 @@ impl<'s> QueueChecker<'s> {
                 message.place(),
                 facts! { queue = message.queue(), offset = message.offset },
             );
-            // Add an empty queue, so that it is reported only once.
+            // Register the missing queue as an empty one, so that its later messages do not repeat the finding.
             let at = self.queues.len();
             self.by_topic
                 .entry(key.topic.clone())

@@ -56,7 +56,8 @@ impl BroadcastClient {
     }
 }
 
-/// Reports groups with several client ids. A client reads only the folder of its own id, so it loses its offsets if the id changes.
+/// Reports broadcasting groups that have offset files under several client ids. A client reads only the folder of its current id, so a
+/// change of id loses its offsets.
 pub fn report_changing_client_ids(clients: &[BroadcastClient], notes: &mut FindingCollector) {
     let mut groups: BTreeMap<&str, Vec<&BroadcastClient>> = BTreeMap::new();
     for client in clients {

@@ -35,7 +35,7 @@ pub fn replica_state(
     })
 }
 
-/// Reports unconfirmed messages whose queue offsets new messages may reuse.
+/// Reports the messages that other replicas have not confirmed, if this release may assign their queue offsets to new messages.
 pub fn report_unconfirmed(
     original: &Store,
     running: &RunningBroker<'_>,

@@ -17,13 +17,13 @@ use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::store::{ReadError, Store};
 
-/// The findings that count redelivered delayed messages, the most precise first.
+/// The ids of the findings that count redelivered delayed messages, the most precise first.
 const DELAYED_REDELIVERY_FINDINGS: [&str; 3] = [
     "hazard-delayed-twice",
     "positions-delayed-twice",
     "hazard-delivered-again",
 ];
-/// The findings that count redelivered timer and transactional messages.
+/// The ids of the findings that count redelivered timer and transactional messages.
 const OTHER_REDELIVERY_FINDINGS: [&str; 2] = ["hazard-timer-twice", "hazard-committed-twice"];
 
 /// Counts the redelivered messages. `original` is the input store, and `started` is the recovery of its copy `edited`.
@@ -78,7 +78,7 @@ fn redelivered_to_caught_up_consumer(
     };
     let recovered = RecoveredLogState::of(&started.outcome);
     let mut messages = 0u64;
-    // Only the broker reads the schedule and timer queues, and it has its own offsets for them.
+    // Skip the schedule and timer queues: no consumer reads them, and the broker tracks its own progress in them separately.
     for queue in running
         .queues()
         .filter(|queue| ![SCHEDULE_TOPIC, TIMER_TOPIC].contains(&&*queue.topic))

@@ -19,13 +19,13 @@ use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
-/// The longest dispatch lag that a crash explains: it loses at most the last minute of the queue files
+/// The longest dispatch lag that a crash can explain. A crash loses at most the last minute of writes to the queue files
 /// (`flushConsumeQueueThoroughInterval`).
 const MINUTE_MS: i64 = 60_000;
 /// If every consumer lags by more than this, the committed offsets are reported as out of date.
 const MAX_NORMAL_LAG_MS: i64 = 10 * MINUTE_MS;
 
-/// Sets the findings of `offsets` to the incidents that the offsets, the queues and the files in `config/` show.
+/// Diagnoses consumer problems from the committed offsets, the queues and the files in `config/`, and stores them in `offsets.findings`.
 pub fn find_incidents(
     original: &Store,
     outcome: &Outcome,
@@ -61,7 +61,8 @@ pub fn find_incidents(
         report_out_of_range_offsets(running, &offsets.groups, &place, &mut notes)?;
     }
     let mut findings = notes.finish();
-    // If there is a finding about the backup, leave out the general one about the damaged offsets file, which has less detail.
+    // The finding that the broker uses the backup of the offsets file has more detail than the general finding about that damaged file, so
+    // drop the general one if both exist.
     let is_reported = findings
         .iter()
         .any(|finding| finding.id == "positions-backup");
@@ -375,7 +376,7 @@ fn stalled_dispatch_finding(
     };
     let messages = waited.iter().map(|(_, span)| span.messages);
     let messages = messages.fold(0u64, u64::saturating_add);
-    // With double write, queues in RocksDB do not imply that `storeType` was changed.
+    // Queues in RocksDB suggest that `storeType` was changed, unless the broker writes its queues both to files and to RocksDB.
     let twice = outcome.options.settings.get(DOUBLE_WRITE) == Some(&Fact::word("true"));
     Ok((until.saturating_sub(since) > MINUTE_MS).then(|| {
         let facts = facts! { messages = messages, queues = long_len(waited.len()), since = since, until = until };

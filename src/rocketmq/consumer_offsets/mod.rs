@@ -49,11 +49,12 @@ use retention::GroupRetention;
 use std::collections::BTreeSet;
 use tables::ConfigTables;
 
-/// The maximum number of listed queues that have neither a file nor a committed offset. A topic's configuration can claim any number.
+/// The maximum number of listed queues that have neither a file nor a committed offset. The limit is needed because a topic's configuration
+/// can claim any number of queues.
 const MAX_EMPTY_QUEUES: usize = 100_000;
 
-/// Returns the queues, the consumer offsets and their findings after the recovery `started` of the input store `original`. If the store
-/// does not load, only the offset files are listed.
+/// Returns the queue ranges, the consumer offsets and the findings about them. `started` is the recovery of the input store `original`. If
+/// the store does not load, only the offset files are listed.
 pub fn analyse_offsets(
     original: &Store,
     started: &RecoveryResult,

@@ -119,8 +119,8 @@ const IN_MEMORY_PERCENT: i64 = 40;
 /// The least memory that a broker's machine is assumed to have.
 const MIN_MEMORY_BYTES: i64 = 1 << 30;
 
-/// Returns where a group without a committed offset starts. The broker tells it to start at 0 if it considers the queue's first message to
-/// be in memory. Otherwise the client's `consumeFromWhere` decides.
+/// Returns where a group without a committed offset starts. The group starts at 0 if the broker considers the queue's first message to be
+/// in memory. Otherwise the client's `consumeFromWhere` decides.
 fn resume_without_offset(
     running: &RunningBroker<'_>,
     release: &Release,

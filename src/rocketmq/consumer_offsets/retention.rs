@@ -137,7 +137,7 @@ impl<'r> GroupRetention<'r> {
         Ok(())
     }
 
-    /// Fills in the remaining retention time of each row, and reports the files that have already expired at startup.
+    /// Records in each group's progress row how long its next message is retained. Also reports the log files that have expired at startup.
     pub fn annotate(
         &mut self,
         offsets: &mut ConsumerOffsets,

@@ -22,7 +22,8 @@ use crate::rocketmq::options::Options;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
-/// Returns the entry list of the queue or index file with this name. The list is empty if there is no such queue or file.
+/// Describes the table of entries of the named queue or index file: its columns, and the files that hold the rows. The table is empty if
+/// there is no such queue or file.
 pub fn entry_list(
     store: &Store,
     recovered: &RecoveredLogState,
@@ -50,7 +51,7 @@ pub fn entry_list(
     })
 }
 
-/// Returns the kind and the name of the entry list that a file belongs to.
+/// Returns whether a file belongs to a queue or to the index, and the name of that queue or index file.
 pub fn list_of(store: &Store, path: &StorePath) -> Option<(LaneKind, String)> {
     match Layout::of(store).role(path) {
         FileRole::Queue { queue, .. } => Some((LaneKind::Queue, queue.label())),
@@ -120,7 +121,7 @@ fn index_extents(store: &Store, options: &Options, name: &str) -> Result<Vec<Ent
     }])
 }
 
-/// Visits the rows of a list in order, until `visit` returns false.
+/// Visits the entries of a queue or index file as table rows, in order, until `visit` returns false.
 pub fn for_each_row(
     store: &Store,
     recovered: &RecoveredLogState,

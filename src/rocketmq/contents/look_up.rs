@@ -458,8 +458,8 @@ impl<'s> QueueReader<'s> {
         entries::unit_row(&mut cursor, number, &place, self.queue, log, recovered).map(Some)
     }
 
-    /// Returns the queue's minimum offset, which is that of the first entry that points into the log, and its maximum offset
-    /// (`getMinOffsetInQueue`, `getMaxOffsetInQueue`).
+    /// Returns the queue's minimum and maximum offsets (`getMinOffsetInQueue`, `getMaxOffsetInQueue`). The minimum is the offset of the
+    /// first entry whose message is still in the log.
     fn offset_range(&self, min_log_offset: Option<i64>) -> Result<(i64, i64), ReadError> {
         let (Some(first), Some(last)) = (self.list.first(), self.list.last()) else {
             return Ok((0, 0));

@@ -33,7 +33,7 @@ use std::rc::Rc;
 /// One item that the scan of a file yields.
 enum DumpItem<'w> {
     Message(DecodedMessage<'w>),
-    /// The end of a file's scan. It holds the reason, named as in the dumps of real brokers, and the values of the fields found there.
+    /// The scan of a file has ended. The fields are the reason, named as in the dumps of real brokers, and the header values found there.
     End(&'static str, Vec<(&'static str, i64)>),
 }
 
@@ -265,8 +265,8 @@ fn message_id(host: Host<'_>, physical_offset: i64) -> String {
     bytes.map(|byte| format!("{byte:02X}")).collect()
 }
 
-/// Searches from the position `from` for rows that match a filter, until about `budget` bytes are read or `hit` returns false. `hit`
-/// receives the row's position, the number of log bytes before it, and the row.
+/// Searches the log from the position `from` for messages that match `filter`. The search stops after about `budget` bytes, or when `hit`
+/// returns false. `hit` receives each match's position, the number of log bytes before it, and its table row.
 pub fn search(
     BrowseContext {
         store,

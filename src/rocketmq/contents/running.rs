@@ -67,7 +67,7 @@ pub(crate) struct RunningBroker<'r> {
     pub disk: &'r Overlay,
     /// False if startup hangs, so that the broker never opens its port.
     pub serves: bool,
-    /// True up to 4.9.3, which resets a consumer that is past the end of a queue to 0 if the queue begins there.
+    /// True for releases up to 4.9.3. They reset a consumer that is past the end of a queue to offset 0, if the queue still begins at 0.
     pub resets_overflow_to_zero: bool,
 }
 
@@ -79,7 +79,7 @@ pub(crate) struct PullResult {
     pub first_reset: Option<OffsetReset>,
 }
 
-/// The point at which a consumer's pulls end.
+/// The outcome of a consumer's repeated pulls: a message, a wait for new messages, or an endless loop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PullEnd {
     /// The consumer receives the message at this queue offset first.

@@ -78,8 +78,8 @@ pub(crate) fn intended_setting(key: &str) -> Option<&'static str> {
     Some(setting)
 }
 
-/// The prefixes of the settings that size a thread pool in `BrokerController` (`…ThreadPoolNums`). `POOL_QUEUES` has those that size a
-/// pool's queue (`…PoolQueueCapacity`).
+/// The name prefixes of the `BrokerController` settings for thread pool sizes (`…ThreadPoolNums`). `POOL_QUEUES` has the prefixes of the
+/// settings for the pools' queue sizes (`…PoolQueueCapacity`).
 const POOL_THREADS: &str = "sendMessage pullMessage litePullMessage putMessageFuture ackMessage processReplyMessage queryMessage \
     adminBroker clientManage consumerManage heartbeat endTransaction loadBalanceProcessor";
 const POOL_QUEUES: &str = "sendThread putThread pullThread litePullThread ackThread replyThread queryThread adminBrokerThread \
@@ -103,8 +103,8 @@ pub(crate) fn old_spelling(setting: &str, release: &Release) -> Option<&'static 
     (!release.is_since(RENAMED_IN)).then_some(old)
 }
 
-/// Returns `request` with its version set to the detected `release`, if it has a settings file but names no version. The file is then
-/// interpreted as that version would interpret it.
+/// Returns `request` with its version set to the detected `release`, so that `broker.conf` is interpreted as that release would do. The
+/// request is unchanged if it already names a version or has no settings file.
 pub(crate) fn with_detected_release<'a>(
     request: &'a RecoveryOptions,
     release: &Release,
@@ -153,12 +153,13 @@ pub(crate) fn resolve(request: &RecoveryOptions, inferred: &Options) -> Effectiv
                 reader.read_line(setting, value)
             }
             Some(setting) => unknown.push((key, setting, value)),
-            // These lines set nothing. The request contains them only so that another check can report that they stop the broker.
+            // Skip a malformed line or an invalid thread pool size. Such a line sets nothing, and a separate check reports that it stops
+            // the broker.
             None if request.is_from_file(key)
                 && (is_malformed(value) || is_empty_pool(key, value)) => {}
             None => {
-                // If both spellings are given, the old one sorts first and wins. This is intended, because a repair plan for an old version
-                // uses the old spelling.
+                // If both spellings of a setting are given, the old one sorts first and wins. The old one must win, because a repair plan
+                // for an old broker version uses it.
                 let renamed = RENAMED_SETTINGS.iter().find(|(old, _)| old == key);
                 let key = renamed.map_or(key.as_str(), |(_, new)| new);
                 given
@@ -216,7 +217,8 @@ impl SettingsReader<'_> {
             _ => java::parse_int(value).map(i64::from),
         };
         match parsed {
-            // The broker raises a non-positive ratio or timer precision to its minimum. Store 1, which is clamped in the same way later.
+            // The broker raises a non-positive ratio or timer precision to the allowed minimum. Store 1 here, which later code raises to
+            // the same minimum.
             Some(..=0) if setting.ends_with("Ratio") || setting == "timerPrecisionMs" => {
                 self.set(setting, &1);
             }
@@ -249,8 +251,8 @@ impl SettingsReader<'_> {
         self.set(setting, &value);
     }
 
-    /// Handles a line whose key this version does not recognise. If the files have the size that it gives, the line was effective when the
-    /// store was written, and this version uses the default instead.
+    /// Handles a `broker.conf` line whose key this broker version does not recognise. If the line gives the size that the store's files
+    /// have, an earlier broker honoured it. This version will use the default size instead.
     fn read_unknown_key(&mut self, key: &str, setting: &'static str, value: &str) {
         let default = numeric_setting(&Options::default(), setting);
         let on_disk = numeric_setting(self.inferred, setting).filter(|size| Some(*size) != default);

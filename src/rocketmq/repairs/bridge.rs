@@ -34,16 +34,18 @@ struct DamagedRange {
     is_readable: bool,
 }
 
-/// The id that the repair has if it writes fillers or blank records. A repair that only restores records has the id `commit-log-restored`.
+/// The id of a repair that overwrites damage with placeholder or blank records, so that the recovery scan can pass it. A repair that only
+/// restores records has the id `commit-log-restored`.
 pub(crate) const BRIDGE: &str = "bridge";
-/// The maximum size of a filler. The broker may not have enough memory for a larger record.
+/// The maximum size of a placeholder record that overwrites damage. The broker may not have enough memory to read a larger record.
 const MAX_FILLER_SIZE: i64 = 4 << 20;
-/// The number of bytes to reserve for the body of a filler in the op topic. They always fit, because a filler leaves out properties of the
-/// original record that took at least this much space.
+/// The body size of a placeholder for a destroyed transaction op record. The body always fits, because the placeholder omits properties
+/// that took at least this much space in the original.
 const OP_BODY_BYTES: i64 = 32;
 
-/// Builds the repair that lets the scan pass all damage. `lost` lists the messages whose bytes are damaged. `with_property_crc` is true
-/// if the broker requires a property checksum in every record. An op record can list up to `offsets_per_op` half messages.
+/// Builds the repair that lets the recovery scan pass all damage, by restoring records or overwriting them with placeholders. `lost` lists
+/// the messages whose bytes are damaged. `with_property_crc` is true if the broker requires a property checksum in every record. An op
+/// record can list up to `offsets_per_op` half messages.
 pub(super) fn bridge_damage(
     store: &Store,
     lost: &[Loss],
@@ -111,7 +113,8 @@ pub(super) fn bridge_damage(
     Ok(repair)
 }
 
-/// Returns the edits that correct intact messages with a wrong queue or queue offset, which rebuilding the queues would trust.
+/// Returns the edits that correct intact messages that store a wrong queue or queue offset. Without the edits, rebuilding the queues would
+/// put these messages in the wrong place.
 fn correct_misplaced_records(
     store: &Store,
     with_property_crc: bool,
@@ -181,7 +184,7 @@ fn find_damaged_ranges(
         let after = files.partition_point(|(start, _)| *start <= offset);
         files.get(after.checked_sub(1)?)
     };
-    // Only the first `confirmed` ranges are returned: each is followed by an intact record or contains a restorable one.
+    // Only the first `confirmed` ranges need a repair. Each of them is followed by an intact record or contains a restorable record.
     let (mut damaged_ranges, mut confirmed) = (Vec::<DamagedRange>::new(), 0);
     let mut store_timestamp = 0;
     records::scan_log(store, RecordDetail::Bytes, &mut |item| {
@@ -252,7 +255,7 @@ fn is_unroutable(record: &Record<'_>) -> bool {
             .any(is_in)
 }
 
-/// Writes the edits that bridge one damaged range.
+/// Builds the edits that replace one damaged range of the log with restored or placeholder records.
 struct BridgeBuilder<'h, 'l> {
     damage: &'h DamagedRange,
     file_end: i64,
@@ -265,7 +268,7 @@ struct BridgeBuilder<'h, 'l> {
 }
 
 impl BridgeBuilder<'_, '_> {
-    /// Returns the size of the shortest filler.
+    /// Returns the size of the shortest valid placeholder record.
     fn min_filler_size(&self) -> i64 {
         filler::min_filler_size("", self.with_property_crc)
     }
@@ -309,8 +312,8 @@ impl BridgeBuilder<'_, '_> {
         gap == 0 || gap >= self.min_filler_size()
     }
 
-    /// Writes the shortest possible filler for each lost message of unknown location that may have been in `from..to`. Returns the log
-    /// offset at which the fillers end.
+    /// Writes a minimal placeholder record for each lost message whose log offset is unknown but may be in `from..to`. Returns the log
+    /// offset at which the placeholders end.
     fn write_unplaced_fillers(&mut self, from: i64, to: i64) -> Result<i64, ReadError> {
         let mut at = from;
         let mut later = Vec::new();
@@ -339,7 +342,8 @@ impl BridgeBuilder<'_, '_> {
         Ok(at)
     }
 
-    /// Fills a damaged range that no queue entry points into, so the locations of its messages are unknown.
+    /// Covers a damaged range with restored or placeholder records. No queue entry points into the range, so its message boundaries are
+    /// unknown.
     fn fill_range(&mut self, from: i64, to: i64) -> Result<(), ReadError> {
         let mut at = self.write_unplaced_fillers(from, to)?;
         while at < to {
@@ -366,7 +370,7 @@ impl BridgeBuilder<'_, '_> {
         }
     }
 
-    /// Restores the record at `at` if possible, and otherwise writes a filler of the same size.
+    /// Restores the record at the log offset `at` if possible. Otherwise it writes a placeholder record of the same size.
     fn restore_or_fill(
         &mut self,
         at: i64,

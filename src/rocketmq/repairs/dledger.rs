@@ -15,7 +15,7 @@ pub fn required_repair(store: &Store, folder: &StorePath, end: &StartupEnd) -> O
     let rule = end.rule.as_deref()?;
     let index = folder.join(dledger::INDEX);
     if [rules::DLEDGER_NAME.id, rules::DLEDGER_CHECKPOINT.id].contains(&rule) {
-        // Delete a misnamed data file only if it is empty or a copy, because it may otherwise be the only file with its entries.
+        // Delete a misnamed data file only if it is empty or a copy. Any other data file may hold the only copy of its log entries.
         let proper = path.parent().join(path.name().split('.').next()?);
         let is_copy = proper != path && store.get(&proper).is_some();
         let is_empty = store.get(&path).is_some_and(|file| file.size() == 0);

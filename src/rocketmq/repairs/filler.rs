@@ -23,26 +23,26 @@ use crate::rocketmq::format::topics;
 
 /// The `sysFlag` of a rolled-back transaction (`MessageSysFlag.TRANSACTION_ROLLBACK_TYPE`).
 const ROLLED_BACK: i32 = 3 << 2;
-/// The number of bytes at the start of the old body that a filler overwrites. If the old record had IPv6 hosts, they are the rest of its
-/// header. Overwriting them also keeps applications from parsing the old body.
+/// The number of bytes at the start of the old body that a placeholder record overwrites. With IPv6 hosts, the old header extends into
+/// these bytes. Overwriting them also keeps applications from parsing the old body.
 const OVERWRITTEN_BODY_BYTES: usize = 24;
-/// The message property by which an application can recognise a filler. It is left out if the filler is too small for it.
+/// The message property by which an application can recognise a placeholder for a destroyed message. It is omitted if it does not fit.
 const FILLER_PROPERTY: &str = "STORESCOPE_FILLER\u{1}true\u{2}";
 
-/// Describes one filler record. [`Filler::patch`] turns it into the bytes to write.
+/// Describes a placeholder record that a repair writes over a destroyed message. [`Filler::patch`] turns it into the bytes to write.
 pub(super) struct Filler<'m> {
     /// The commit log offset.
     pub offset: i64,
     pub size: i64,
     pub store_timestamp: i64,
-    /// The message that the filler replaces, or `None` for space that belongs to no known message.
+    /// The lost message that this placeholder record replaces, or `None` for space that belongs to no known message.
     pub message: Option<&'m Loss>,
-    /// For a record of the op topic, the half messages that it marks as decided.
+    /// For a transaction op record, the queue offsets of the half messages that it marks as committed or rolled back.
     pub decided: &'m [i64],
     pub with_property_crc: bool,
 }
 
-/// The bytes to write at both ends of a record to turn it into a filler. The rest of the body stays as it is on disk.
+/// The bytes to write at both ends of a destroyed record to turn it into a valid placeholder. The rest of the body stays as it is on disk.
 pub(super) struct FillerPatch {
     /// The bytes at the start of the record.
     pub front: Vec<u8>,
@@ -50,7 +50,7 @@ pub(super) struct FillerPatch {
     pub back: Vec<u8>,
 }
 
-/// Returns the size of the shortest filler that keeps the queue offset of a message in `topic`.
+/// Returns the size of the shortest placeholder record that can take the queue offset of a destroyed message in `topic`.
 pub(super) fn min_filler_size(topic: &str, with_property_crc: bool) -> i64 {
     let crc = if with_property_crc {
         PROPERTY_CRC_LEN
@@ -84,7 +84,7 @@ fn required_properties(topic: &str) -> String {
 }
 
 impl Filler<'_> {
-    /// Returns the bytes that turn `old`, the current contents of the filler's range, into the filler.
+    /// Returns the bytes to write over `old`, the damaged contents of the range, so that the range becomes this placeholder record.
     pub fn patch(&self, old: &[u8]) -> FillerPatch {
         let fits =
             |message: &&Loss| self.size >= min_filler_size(&message.topic, self.with_property_crc);
@@ -185,8 +185,8 @@ fn encode_short(len: usize) -> [u8; 2] {
     i16::try_from(len).unwrap_or(0).to_be_bytes()
 }
 
-/// Returns an op record body of exactly `len` bytes. It lists as many of the offsets as fit, padded with leading zeros. If none fits, it
-/// lists -1, which the broker skips as already handled.
+/// Returns a transaction op record body of exactly `len` bytes. The body lists as many of the half message offsets in `decided` as fit,
+/// padded with leading zeros. If none fits, the body is -1, which the broker skips as already handled.
 fn op_body(decided: &[i64], len: usize) -> Vec<u8> {
     let mut list = String::new();
     for offset in decided {

@@ -16,7 +16,7 @@ pub(super) struct UnplacedMessages<'l> {
 
 #[derive(Default)]
 struct QueueGaps<'l> {
-    /// The lost messages for which the scan has not yet seen a later message of the same queue, by queue offset.
+    /// The lost messages of this queue, by queue offset, until the log scan finds a later message of the same queue.
     open: BTreeMap<i64, &'l Loss>,
     /// The commit log offset of the last record that was seen.
     last: i64,
@@ -38,8 +38,8 @@ impl<'l> UnplacedMessages<'l> {
         Self { queues }
     }
 
-    /// Narrows down where the lost messages of this message's queue can have been. Must be called in log order for every message whose
-    /// commit log offset is known.
+    /// Uses a message with a known log offset to narrow the log range in which the earlier lost messages of its queue were stored. Must be
+    /// called in log order for every such message.
     pub fn observe(&mut self, topic: &[u8], queue_id: i32, queue_offset: i64, offset: i64) {
         let Some(gaps) = self
             .queues

@@ -20,7 +20,7 @@ use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
 use crate::store::{ReadAt, ReadError, Store, find};
 
-/// The maximum total size of rebuilt queue files that a plan may contain. Including the files saves the operator from changing
+/// The maximum total size of the rebuilt queue files that a repair plan may embed. With embedded files, the operator need not change
 /// `commitLogRecoverMaxNum`.
 const MAX_EMBEDDED_BYTES: u64 = 1 << 20;
 
@@ -83,8 +83,8 @@ pub(super) fn rebuild_queues(
     })
 }
 
-/// Returns the edits that create all queue files of `store`, or `None` if they are too large for a plan. Leading blank entries are
-/// replaced by those of the input store `original`, which point to the fillers.
+/// Returns the edits that create all queue files of `store`, or `None` if the files are too large to embed in a repair plan. Leading blank
+/// entries are replaced by the entries of the input store `original`, which point to the placeholders for destroyed messages.
 fn queue_file_edits(store: &Store, original: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
     let mut edits = Vec::new();
     let mut left = MAX_EMBEDDED_BYTES;

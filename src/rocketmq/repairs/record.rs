@@ -114,8 +114,8 @@ pub(super) fn restore_record(
     .then_some(record)
 }
 
-/// Restores a record and sets its topic, queue id and queue offset. These cannot be derived from the record, so the caller takes them
-/// from a queue entry that points to it or from a gap in the queue.
+/// Restores a record and sets its topic, queue id and queue offset. The record's bytes cannot confirm these three values, so the caller
+/// takes them from a queue entry or from a gap in the queue offsets.
 pub(super) fn restore_into_queue(
     record: &[u8],
     offset: i64,
@@ -197,8 +197,8 @@ struct TopicField {
 }
 
 impl TopicField {
-    /// Finds the topic length without using the stored one: it is the length after which a properties length follows that fills the rest of
-    /// the record exactly.
+    /// Finds the topic length without trusting the stored value. It tries each length until the properties length after the topic exactly
+    /// fills the rest of the record.
     fn from_properties_length(rest: &[u8]) -> Option<Self> {
         Self::try_each_length_width(rest, |text, _| {
             let longest = text.iter().take_while(|byte| is_topic(&[**byte])).count();

@@ -87,7 +87,8 @@ pub fn required_repair(
         if store.is_dir(&path) {
             return repair("folder-away", vec![Edit::delete(path)]);
         }
-        // The file that stopped startup is not in the input, so recovery itself created it, for a message with an invalid queue offset.
+        // The file that stopped startup is not in the input. Recovery must have created it while dispatching a message with an invalid
+        // queue offset.
         let edits = correct_negative_queue_offsets(store, options.force_verify_prop_crc)?;
         return match edits.is_empty() {
             true => Ok(None),

@@ -62,10 +62,10 @@ struct ExportedMessage<'m> {
     body: String,
 }
 
-/// The intact user messages that a startup loses, as ranges of the log so that a truncated tail takes little memory.
+/// The intact user messages that a startup loses. They are stored as log ranges, so that a long truncated tail takes little memory.
 #[derive(Default)]
 struct LostRanges {
-    /// The end of each range, and whether a replica sends its messages again, by the range's start.
+    /// Maps the start offset of each range to its end offset and to whether another replica will send its messages again.
     ranges: BTreeMap<i64, (i64, bool)>,
     destroyed: u64,
 }
@@ -90,7 +90,7 @@ impl LostRanges {
         }
     }
 
-    /// Returns `None` if the record at `offset` is not lost, and otherwise whether it is fetched again.
+    /// Returns whether another replica will send the lost record at `offset` again, or `None` if that record is not lost.
     fn is_refetched(&self, offset: i64) -> Option<bool> {
         let (_, (end, is_refetched)) = self.ranges.range(..=offset).next_back()?;
         (offset < *end).then_some(*is_refetched)
@@ -112,9 +112,9 @@ struct Exporter<'e> {
     staged: StagedMessages,
     lost: LostRanges,
     survivors_from: i64,
-    /// The key hashes of the repeated messages that have been exported.
+    /// The `UNIQ_KEY` hashes of the messages that the log has more than once and that have already been exported.
     exported: HashSet<u64>,
-    /// The key hashes of the repeated messages that consumers can still receive.
+    /// The `UNIQ_KEY` hashes of the messages that the log has more than once and that consumers can still receive.
     served: HashSet<u64>,
     summary: ExportSummary,
 }
@@ -176,7 +176,7 @@ pub(super) fn export(
     Ok(exporter.summary)
 }
 
-/// How a record relates to the message that its producer sent.
+/// The destination and the delivery state of a record, which may be a delayed, timer or half message in one of the broker's own topics.
 struct StoredForm<'r> {
     stored_topic: Cow<'r, str>,
     /// The topic to which the broker delivers this record. It may be a retry topic.
@@ -184,7 +184,7 @@ struct StoredForm<'r> {
     is_staged: bool,
     deliver_at: Option<i64>,
     is_open: bool,
-    /// The broker has delivered this staged record, and the delivered copy is destroyed.
+    /// True if this delayed, timer or half message was delivered to its real topic, and the delivered copy is destroyed.
     has_destroyed_copy: bool,
 }
 
@@ -199,7 +199,7 @@ impl Exporter<'_> {
             || form.has_destroyed_copy;
         let is_selected = is_lost || !self.selection.only_lost;
         if let Some(key) = key_hash(record).filter(|key| self.staged.repeated.contains(key)) {
-            // A lost retry is still owed to its group, even if the original is not lost.
+            // Export a lost retry message even if the original survives, because the consumer group is still waiting for the retry.
             let is_retry = topics::is_retry(&form.real_topic);
             let is_duplicate = match is_selected {
                 true => !is_retry && self.served.contains(&key) || !self.exported.insert(key),
@@ -225,7 +225,8 @@ impl Exporter<'_> {
         Ok(())
     }
 
-    /// Returns `None` for the broker's own records, and for a staged record that has a later form or was rolled back.
+    /// Returns the destination and delivery state of a record, or `None` if it must not be exported. That applies to the broker's own
+    /// records, and to a delayed, timer or half message that has a later copy or was rolled back.
     fn stored_form<'r>(&self, record: &Record<'r>) -> Result<Option<StoredForm<'r>>, ReadError> {
         let stored_topic = message::decode_text(record.topic.unwrap_or_default());
         let is_staged = topics::is_staging(&stored_topic);
@@ -276,7 +277,7 @@ impl Exporter<'_> {
             .destroyed
             .iter()
             .any(|range| range.end > record.offset);
-        // Recovery rebuilds the key index, so after a restart only the delivery state shows that a copy existed.
+        // Recovery rebuilds the key index. After a restart, only the broker's delivery progress shows that a delivered copy once existed.
         form.has_destroyed_copy = is_before_damage
             && was_due
             && (was_delivered || self.is_indexed_in_damage(record, &form.real_topic)?);
@@ -284,9 +285,9 @@ impl Exporter<'_> {
         Ok(Some(form))
     }
 
-    /// Returns true if the key index has the message under its real topic, at a later offset that is now destroyed.
+    /// Returns true if the key index lists a later copy of the message under its real topic, at an offset that is now destroyed.
     ///
-    /// An op record does not say whether a transaction was committed, so this is the only proof that it was.
+    /// An op record does not distinguish commit from rollback, so this index entry is the only proof that a transaction was committed.
     fn is_indexed_in_damage(
         &self,
         record: &Record<'_>,
@@ -319,7 +320,8 @@ impl Exporter<'_> {
             .any(|entry| is_destroyed(entry.log_offset)))
     }
 
-    /// Returns the topic that a producer sent to. A retry of a POP consumer has it only at the end of its own topic's name.
+    /// Returns the topic that the producer sent the message to. For a POP retry, that topic is found only as a suffix of the retry topic's
+    /// name.
     fn original_topic<'r>(&'r self, record: &Record<'r>, real_topic: &'r str) -> Cow<'r, str> {
         if !topics::is_retry(real_topic) {
             return Cow::Borrowed(real_topic);
@@ -350,7 +352,8 @@ impl Exporter<'_> {
             .is_staged
             .then(|| property(record, "REAL_QID")?.parse().ok())
             .flatten();
-        // The committed offsets have moved on since a survivor's queue offset was assigned again.
+        // Ignore committed offsets for a record that an earlier startup truncated, because its queue offset may now belong to a new
+        // message.
         let committed = self
             .committed
             .get(&form.stored_topic, header.queue_id)

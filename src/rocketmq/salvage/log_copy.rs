@@ -22,7 +22,7 @@ pub(super) struct CommitLogCopy {
     store: Store,
     files: Vec<(i64, StorePath)>,
     info: LogInfo,
-    /// The epochs of a node in a controller's group.
+    /// The epochs from this node's epoch file, which exists only in controller mode.
     epochs: Epochs,
     /// Records from this offset on were truncated earlier, and are no longer part of the log.
     survivors_from: i64,
@@ -95,7 +95,8 @@ impl LogCopy for CommitLogCopy {
         Ok(Box::new(files.flatten()))
     }
 
-    /// Copies the whole range between the neighbours, so that blank records and DLedger's headers are restored too.
+    /// Returns the edits that fill a gap in this log from the replica `source`. All bytes between the intact messages on either side are
+    /// copied, so that blank records and DLedger's headers are restored too.
     fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
         let Some((first, last)) = gap.entries.first().zip(gap.entries.last()) else {
             return Ok(None);
@@ -161,7 +162,7 @@ impl FileReader<'_> {
             if left < 8 || offset >= self.log.survivors_from {
                 return Ok(None);
             }
-            // After a read error the file must end, or the error would repeat for ever.
+            // Move to the end of the file first, so that a read error below ends the iteration instead of repeating forever.
             self.position = size;
             if let Some(record) =
                 records::read_record_at(&mut self.window, self.path, self.start, offset)?

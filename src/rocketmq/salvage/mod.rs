@@ -54,7 +54,7 @@ impl Salvager for RocketMqSalvager {
             let number = |name| facts.get(name).and_then(Fact::as_number);
             let (end, offset) = number("end").zip(number("offset"))?;
             let facts = facts! { offset = offset, bytes = end.saturating_sub(offset), time = facts.get("time")?.clone() };
-            // Every healthy startup writes this line with two equal offsets.
+            // Report only a real truncation: every healthy startup also logs this line, but with two equal offsets.
             (end > offset).then(|| Finding::new(LOGGED, Severity::Warning, None, facts))
         };
         let lines = server_log::matching_lines(server_log, "truncate dirty", &[LINE]);

@@ -17,12 +17,12 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::hash::BuildHasher;
 use std::ops::Range;
 
-/// The result of a first pass over the log.
+/// What a first pass over the log finds out about delayed, timer, transactional and retried messages, so that each is exported only once.
 #[derive(Default)]
 pub(super) struct StagedMessages {
-    /// The staged records without a later form, by log offset.
+    /// The delayed, timer and half messages that have no later copy in the log, by log offset.
     pub last_forms: BTreeMap<i64, Decision>,
-    /// The key hashes of the messages that are stored under a real or retry topic more than once.
+    /// The `UNIQ_KEY` hashes of the messages that are stored under a real or retry topic more than once.
     pub repeated: HashSet<u64, FixedState>,
     /// The ranges of the log in which messages are destroyed.
     pub destroyed: Vec<Range<i64>>,
@@ -30,7 +30,7 @@ pub(super) struct StagedMessages {
     pub last_write_ms: i64,
 }
 
-/// What the op topic says about a staged record.
+/// Whether a transaction op record has ended a message that waits in one of the broker's own topics.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Decision {
     /// The message is delayed, or its transaction is open.
@@ -48,20 +48,20 @@ fn hash(key: &[u8]) -> u64 {
     FixedState::default().hash_one(key)
 }
 
-/// The state of the first pass.
+/// The state of the log scan that matches delayed, timer and half messages with their later copies.
 #[derive(Default)]
 struct Scan {
     result: StagedMessages,
-    /// The log offset of the latest staged record of each message that has no final form yet.
+    /// The log offset of the latest record of each undelivered delayed, timer or half message, by `UNIQ_KEY` hash.
     waiting: HashMap<u64, i64, FixedState>,
     /// The log offset of each undecided half message, by its queue offset.
     halves: BTreeMap<i64, i64>,
-    /// The key hashes of the staged messages that have a final form.
+    /// The `UNIQ_KEY` hashes of the delayed, timer and half messages that were delivered to their real topic.
     delivered: HashSet<u64, FixedState>,
 }
 
 impl StagedMessages {
-    /// Reads the whole log without its bodies.
+    /// Scans the entire log, without message bodies, to match delayed, timer and half messages with their later copies.
     pub fn scan(
         store: &Store,
         truncation: Option<&Truncation>,
@@ -78,7 +78,8 @@ impl StagedMessages {
                     if is_intact(&record) && !message::is_repair_filler(record.stored.sys_flag) =>
                 {
                     meter.add(&record);
-                    // The op records among the survivors refer to the queue offsets from before the restart.
+                    // The records from here on were truncated by an earlier startup. Their op records use the queue offsets from before
+                    // that restart, so forget the half messages that were written after it.
                     if let Some(truncation) =
                         truncation.filter(|truncation| truncation.survivors_from == record.offset)
                     {
@@ -107,7 +108,7 @@ impl Scan {
         }
         let is_staged = topics::is_staging(&topic);
         if let Some(recalled) = property_value(record.properties, "TIMER_DEL_UNIQKEY") {
-            // Since 5.3.2 the key has the topic and a plus sign in front.
+            // Since 5.3.2 the key of a recalled timer message is prefixed with its topic and a plus sign.
             let key = recalled
                 .rsplit(|byte| *byte == b'+')
                 .next()
@@ -145,7 +146,7 @@ impl Scan {
         Ok(())
     }
 
-    /// Forgets the staged form of a message. Returns true if it had one.
+    /// Drops the pending delayed, timer or half record with this `UNIQ_KEY` hash. Returns true if there was one.
     fn supersede(&mut self, key: u64) -> bool {
         let offset = self.waiting.remove(&key);
         offset.is_some_and(|offset| self.result.last_forms.remove(&offset).is_some())

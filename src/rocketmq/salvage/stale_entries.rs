@@ -14,9 +14,9 @@ use crate::rocketmq::format::layout::QueueKey;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::collections::{BTreeMap, VecDeque};
 
-/// No broker restarts faster.
+/// The shortest pause between two messages that can be a broker restart.
 const MIN_RESTART_MS: i64 = 2000;
-/// A badly damaged queue has any number of entries that are out of order.
+/// Limits the queue entries that are examined, because a badly damaged queue can have any number of entries out of order.
 const MAX_SUSPECTS: usize = 1000;
 
 /// A consume queue entry with its location.
@@ -31,7 +31,7 @@ struct QueueEntry<'s> {
 
 type QueueFile = (StorePath, QueueKey, i64);
 
-/// Reports the stale entries that a known truncation has left.
+/// Reports the queue entries that survived an earlier log truncation and now point into new messages.
 pub(super) fn after(store: &Store, truncation: &Truncation) -> Result<Option<Finding>, ReadError> {
     let files = queue_files(store);
     let (mut first, mut count) = (None, 0u64);
@@ -48,13 +48,13 @@ pub(super) fn after(store: &Store, truncation: &Truncation) -> Result<Option<Fin
     Ok(first.map(|first| finding(&first, count)))
 }
 
-/// Infers a truncation from stale entries, after new messages have overwritten all that was truncated.
+/// Infers an earlier log truncation from leftover queue entries, for a log in which new messages have overwritten all truncated records.
 pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError> {
     let files = queue_files(store);
     let mut suspects = find_suspect_entries(store, &files)?;
     suspects.sort_by_key(|entry| entry.log_offset);
     suspects.dedup_by_key(|entry| entry.log_offset);
-    // One entry that points to the wrong place is more likely to be corrupt.
+    // Require at least two wrong entries, because a single one is more likely to be corruption than a trace of a truncation.
     let [first, _, ..] = suspects.as_slice() else {
         return Ok(Vec::new());
     };
@@ -100,8 +100,8 @@ pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError>
     ])
 }
 
-/// Returns entries that do not point to their own message. It tests only entries that are out of order, and the first two
-/// of a run of such wrong entries at the end of a queue.
+/// Returns queue entries that do not point to their own message. To save reads, it tests only entries that are out of order, and the first
+/// two of the wrong entries at the end of each queue.
 fn find_suspect_entries<'s>(
     store: &Store,
     files: &'s [QueueFile],
@@ -132,7 +132,7 @@ fn find_suspect_entries<'s>(
     Ok(suspects)
 }
 
-/// Returns the index from which all entries point elsewhere, which is the number of entries if the last one is right.
+/// Returns the index of the first of the trailing entries that point to a wrong message, or `entries.len()` if the last entry is right.
 fn wrong_tail_start(
     store: &Store,
     log_files: &[(i64, StorePath)],

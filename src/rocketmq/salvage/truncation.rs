@@ -35,7 +35,7 @@ pub(super) struct Truncation {
     queues: PerQueue<QueueHistory>,
 }
 
-/// The queue offsets that the records of one queue have in each part of the file.
+/// The queue offsets of one queue's records in three parts of a truncated log file: kept, written after the restart, and truncated.
 #[derive(Default)]
 struct QueueHistory {
     last_kept: Option<i64>,
@@ -63,18 +63,18 @@ impl<T: Default> PerQueue<T> {
     }
 }
 
-/// The place at which store times step back.
+/// The log position at which store times jump backwards, because old truncated records follow newer messages.
 struct Seam {
     offset: i64,
-    /// The store time just before the step.
+    /// The store time of the messages just before the backward jump.
     before_ms: i64,
     newest_survivor_ms: i64,
-    /// Invalid bytes or a break in a queue's offsets show that it is not the clock that stepped back.
+    /// True if invalid bytes or a break in a queue's offsets show that a truncation caused the jump in time, and not a clock correction.
     is_confirmed: bool,
 }
 
 impl Truncation {
-    /// Returns the latest truncation that has left survivors, if there is one.
+    /// Returns the latest earlier truncation whose truncated records are not all overwritten yet, if there is one.
     pub fn find(store: &Store) -> Result<Option<Self>, ReadError> {
         // The broker allocates the next file in advance, so the last one may hold only zeros.
         for (start, _) in records::commit_log_files(store).into_iter().rev().take(2) {
@@ -179,7 +179,7 @@ impl Truncation {
 }
 
 impl QueueHistory {
-    /// Counts the messages between the last kept one and the first survivor.
+    /// Counts this queue's truncated messages that new data has overwritten: those between the last kept and the first still readable one.
     fn overwritten_count(&self) -> Option<i64> {
         let first_truncated = self.last_kept?.saturating_add(1);
         Some(
@@ -191,18 +191,18 @@ impl QueueHistory {
         )
     }
 
-    /// Returns the offsets of new messages that truncated messages had before.
+    /// Returns the queue offsets that were assigned twice: first to truncated messages, and then to new ones.
     fn reused_offsets(&self) -> Option<RangeInclusive<i64>> {
         let (new, truncated) = self.new.as_ref().zip(self.truncated.as_ref())?;
         Some(*new.start()..=*new.end().min(truncated.end())).filter(|offsets| !offsets.is_empty())
     }
 }
 
-/// Scans the log from the file at `start` on. Returns whether it has any record, and where its survivors start.
+/// Scans the log from the file at the offset `start`. Returns whether it found any record, and where truncated records follow newer ones.
 fn find_seam(store: &Store, start: i64) -> Result<(bool, Option<Seam>), ReadError> {
     let mut seam: Option<Seam> = None;
     let mut last_offsets = PerQueue::<Option<i64>>::default();
-    // Two records are compared, because no checksum protects a single store time.
+    // Compare each store time with the two previous ones, because no checksum covers a store time and a single one may be corrupt.
     let mut last_times = [None, None];
     each_record(store, start, &mut |record, time, follows_damage| {
         let offset = record.stored.queue_offset;
@@ -234,7 +234,8 @@ fn find_seam(store: &Store, start: i64) -> Result<(bool, Option<Seam>), ReadErro
     ))
 }
 
-/// Visits each intact record that is at its own offset, with its store time and whether invalid bytes precede it.
+/// Visits each intact record that has a correct `physicalOffset`. `visit` also receives the store time, and whether invalid bytes precede
+/// the record.
 pub(super) fn each_record(
     store: &Store,
     start: i64,

@@ -30,7 +30,8 @@ use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::store::ReadError;
 use unqueued::{RecoveredQueues, UnqueuedMessages};
 
-/// Returns the hazards of a startup whose `load()` succeeded. Those of the existing `load_findings` that are hazards are marked in place.
+/// Returns the findings about harm that startup causes silently (hazards), after a successful `load()`. Existing `load_findings` that
+/// describe such harm are marked in place.
 pub(crate) fn find_hazards(
     broker: &StartupContext<'_>,
     end: &StartupEnd,
@@ -62,7 +63,7 @@ pub(crate) fn find_hazards(
     Ok(collector.findings)
 }
 
-/// Marks as hazards the problems that `load()` tolerated in DLedger's log and in compacted topics.
+/// Marks the problems that `load()` tolerated in DLedger's log and in compacted topics as hazards (harm that startup causes silently).
 fn mark_dledger_and_compaction_hazards(load_findings: &mut [Finding]) {
     for finding in load_findings {
         let rule = match finding.id.as_str() {
@@ -77,14 +78,15 @@ fn mark_dledger_and_compaction_hazards(load_findings: &mut [Finding]) {
     }
 }
 
-/// Collects the hazards of one startup. Most methods check for one kind of hazard.
+/// Collects the hazards of one startup: harm that the broker causes silently. Most methods check for one kind of harm.
 struct HazardCollector<'b, 's> {
     broker: &'b StartupContext<'s>,
     findings: Vec<Finding>,
 }
 
 impl HazardCollector<'_, '_> {
-    /// Adds a hazard, and links it to the recovery step that causes it: the last step of the first rule in `causes` that was applied.
+    /// Adds a finding about silent harm, and links it to the recovery step that causes the harm. `causes` lists the recovery branches that
+    /// may be responsible. The link goes to the last step of the first listed branch that ran.
     fn report(
         &mut self,
         id: &str,
@@ -140,7 +142,7 @@ impl HazardCollector<'_, '_> {
         let (EndKind::Hangs, Some(rule)) = (end.kind, rule) else {
             return;
         };
-        // A DLedger node that seems to hang is only waiting to become master, and the verdict already explains that.
+        // A DLedger node that seems to hang is only waiting to become master. The startup result already says so, so no finding is needed.
         if self.broker.dledger.is_some() {
             return;
         }
@@ -213,8 +215,8 @@ impl HazardCollector<'_, '_> {
         self.report("hazard-front", &causes, all_releases(), None, facts);
     }
 
-    /// Reports queue entries whose messages DLedger truncated. Such entries will point into the new messages that are written at those
-    /// offsets.
+    /// Reports queue entries whose messages DLedger truncated. These entries will point into the new messages that overwrite the truncated
+    /// part of the log.
     fn report_queues_ahead_of_dledger(&mut self) {
         let (ahead, end) = (
             self.broker.queues.max_physic_offset(),
@@ -253,7 +255,8 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Marks gaps between log files as hazards. The broker scans the files in name order and does not check that they are contiguous.
+    /// Marks the findings about gaps between log files as silent harm. The broker scans the files in name order and does not check that
+    /// they are contiguous.
     fn mark_log_gaps(&mut self, load_findings: &mut [Finding]) {
         let step = self.last_step(&rules::SCAN_NEXT_FILE);
         let depends_on = step.map(|step| StepReference {
@@ -272,8 +275,8 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Reports intact records whose `physicalOffset` is not their real offset. Most are leftovers of an earlier truncation, which the
-    /// broker accepts because it does not check that field.
+    /// Reports intact records whose `physicalOffset` is not their real offset. Most are leftovers of an earlier truncation. The broker
+    /// accepts them because it does not check `physicalOffset`.
     fn report_stale_records(&mut self) {
         let affected = &self.broker.scan.misplaced;
         if affected.messages > 0 {
@@ -352,8 +355,8 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Reports phantom entries: queue entries that point to no message. They remain because the broker keeps the first entry of a queue's
-    /// last file without checking its size, even if it is all zeros.
+    /// Reports queue entries that point to no message. They remain because the broker never checks the size field of the first entry in a
+    /// queue's last file, and so keeps even an all-zero entry.
     fn report_phantom_entries(&mut self) -> Result<(), ReadError> {
         let mut queues = RecoveredQueues::new(self.broker);
         let (mut units, mut first) = (0u64, None);

@@ -30,7 +30,7 @@ pub enum UnqueuedReason {
     LeftOut,
     /// The message follows the last queued message, and this release dispatches nothing after a clean shutdown.
     LagStays,
-    /// Another queue reaches further into the log, and dispatch resumes only after the furthest queue.
+    /// Another queue points to a later commit log offset. Dispatch resumes only from that offset, so it skips this message.
     OtherQueueAhead,
     /// The message was dispatched, but the queue rejected it as a duplicate or because another entry has its slot.
     Refused,
@@ -38,7 +38,7 @@ pub enum UnqueuedReason {
     HeldBack,
     /// Dispatch hangs before it reaches the message.
     NotReached,
-    /// The message is in its queue, but not at the queue offset that it stores.
+    /// The message is in its queue, but not at the queue offset that is stored in the message's header.
     Misplaced,
     /// The message's queue will assign the same queue offset to the next new message.
     OffsetAgain,
@@ -62,7 +62,7 @@ impl UnqueuedReason {
         }
     }
 
-    /// Returns the recovery rules that can leave a message unqueued for this reason, the most likely first.
+    /// Returns the branches of the broker's recovery code that can leave a message out of its queue for this reason, the most likely first.
     pub fn rules(self) -> Vec<&'static Rule> {
         match self {
             Self::LeftOut => vec![&rules::SCAN_BEHIND_QUEUES, &rules::REPUT_FROM_CONFIRM],
@@ -166,7 +166,8 @@ pub fn find_unqueued(
     };
     let mut queues = RecoveredQueues::new(broker);
     let scanned = first.from..to;
-    // DLedger's recovery scan decodes no messages, so it has no digest of the expected queue entries, and this shortcut does not apply.
+    // Stop early if the queues have exactly the entries that the scan expects. DLedger's recovery scan decodes no messages, so with DLedger
+    // the expected entries are unknown.
     if broker.dledger.is_none() && queues.entries_pointing_into(&scanned)? == scan.to_be_queued {
         return Ok(unqueued);
     }
@@ -266,7 +267,8 @@ fn for_each_scanned_message(
                     at = end;
                     continue;
                 }
-                // The recovery scan accepted these bytes, so they can fail the check here only if that scan ran with a rule disabled.
+                // The recovery scan accepted these bytes. They can fail here only if that scan was simulated with one of its checks
+                // disabled.
                 Ok(_) => break,
             };
             let length = pos_of(i64::from(request.msg_size));
@@ -303,7 +305,7 @@ pub struct RecoveredQueues<'b, 's> {
     broker: &'b StartupContext<'s>,
     /// For each queue, the file that was read last.
     windows: HashMap<usize, (usize, ReadWindow<'b>)>,
-    /// For each queue, the last observed difference between an entry's number and its message's queue offset.
+    /// For each queue, the last observed difference between an entry's position in the queue and the queue offset stored in its message.
     shifts: HashMap<usize, i64>,
 }
 
@@ -317,7 +319,7 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
         }
     }
 
-    /// Returns a digest of the queue entries that point into a range of the log.
+    /// Returns an order-independent hash of the queue entries that point into a range of the commit log.
     fn entries_pointing_into(&mut self, log: &Range<i64>) -> Result<QueueEntryDigest, ReadError> {
         let mut digest = QueueEntryDigest::default();
         for no in 0..self.broker.queues.len() {

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-/// The log ranges that hold no record.
+/// The ranges of the commit log that are corrupt or missing, and so hold no readable record.
 #[derive(Default)]
 pub struct CorruptRanges {
     /// The ranges in log order, each with the total length of the ranges before it.

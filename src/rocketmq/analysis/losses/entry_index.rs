@@ -18,9 +18,9 @@ pub struct EntryIndex<'s> {
     ascending_runs: Vec<AscendingRun>,
     /// The file that was read last.
     window: Option<(usize, ReadWindow<'s>)>,
-    /// The number after the last entry that was found. A caller that follows the log usually wants that entry next.
+    /// The number of the entry after the one that was found last. A caller that reads the log in order usually wants this entry next.
     next_expected: i64,
-    /// The highest log offset at which an entry's message ends.
+    /// The highest commit log offset at which the message of any indexed queue entry ends.
     pub furthest: i64,
     queue_count: usize,
 }
@@ -126,7 +126,7 @@ impl<'s> EntryIndex<'s> {
         first..end
     }
 
-    /// Returns the numbers of the indexed entries, as one range for each ascending run.
+    /// Returns the numbers of the indexed queue entries, split into ranges within which the entries' log offsets ascend.
     pub fn runs(&self) -> impl Iterator<Item = Range<i64>> {
         self.ascending_runs.iter().map(|run| run.numbers.clone())
     }
@@ -139,7 +139,7 @@ impl<'s> EntryIndex<'s> {
                 continue;
             };
             let numbers = run.numbers.clone();
-            // The same entry may be asked for twice.
+            // Before searching, try the entry after the last hit, and then the last hit itself, because a caller may repeat a lookup.
             for likely in [self.next_expected, self.next_expected.saturating_sub(1)] {
                 if numbers.contains(&likely) && self.points_to(likely, offset)? {
                     return Ok(Some(self.remember_hit(likely)));
@@ -153,7 +153,8 @@ impl<'s> EntryIndex<'s> {
         Ok(None)
     }
 
-    /// Returns the number of the first entry in an ascending run that points to `offset` or further, or else the end of the run.
+    /// Finds by binary search the first entry in `numbers` that points to the log offset `offset` or later. Returns the end of `numbers` if
+    /// there is none. The entries' log offsets must ascend.
     fn first_from(&mut self, mut numbers: Range<i64>, offset: i64) -> Result<i64, ReadError> {
         while numbers.start < numbers.end {
             // A damaged file name can make the entry numbers negative. `midpoint` would then round up, and the loop would never end.
@@ -167,8 +168,8 @@ impl<'s> EntryIndex<'s> {
         Ok(numbers.start)
     }
 
-    /// Drops the entries that point before a log offset from the index. The last such entry of each run stays, because it shows which
-    /// queue offset comes next.
+    /// Drops the entries that point before the log offset `offset`. The last of them in each ascending range is kept, because that entry
+    /// shows which queue offset comes next.
     pub fn forget_before(&mut self, offset: i64) -> Result<(), ReadError> {
         let mut runs = std::mem::take(&mut self.ascending_runs);
         for run in runs.iter_mut().filter(|run| run.first < offset) {

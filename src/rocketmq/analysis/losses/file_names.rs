@@ -7,8 +7,8 @@ use crate::recovery::edit::Edit;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
-/// Returns the edits that rename each misnamed log file to the offset that its messages store. A file is renamed only if the new name is
-/// free and makes it adjacent to another file.
+/// Returns the edits that give each misnamed log file the start offset stored in its messages. A file is renamed only if the new name is
+/// free and makes the file adjacent to another log file.
 pub(crate) fn rename_misnamed_files(store: &Store) -> Result<Vec<Edit>, ReadError> {
     let layout = Layout::of(store);
     let log: Vec<(Option<i64>, i64, &StorePath)> = layout
@@ -28,7 +28,7 @@ pub(crate) fn rename_misnamed_files(store: &Store) -> Result<Vec<Edit>, ReadErro
     };
     let mut edits = Vec::new();
     for (named, length, path) in &log {
-        // If the name already makes the file adjacent to another one, it is right, and the file need not be read.
+        // A name that makes the file adjacent to another log file is correct, so the file need not be read.
         if named.is_some_and(|start| is_adjacent(start, *length)) {
             continue;
         }

@@ -12,9 +12,10 @@ use foldhash::fast::FixedState;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::hash::BuildHasher;
 
-/// Assigns a kind to each lost record and passes it to a visitor.
+/// Classifies each lost record as a user message, broker bookkeeping or a rolled-back transaction, and passes it to a visitor.
 pub(super) struct LossClassifier<'v> {
-    /// Lost messages of staging topics that are not classified yet, by `UNIQ_KEY`. The flag is true if the real topic is a retry topic.
+    /// Lost delayed, timer and half messages that are not classified yet, by `UNIQ_KEY`. The flag is true if the message's destination is a
+    /// retry topic.
     staged: BTreeMap<String, (Loss, bool)>,
     /// The `UNIQ_KEY` of each lost half message, by its queue offset.
     halves: BTreeMap<i64, String>,
@@ -30,7 +31,7 @@ pub(super) struct LossClassifier<'v> {
 }
 
 impl<'v> LossClassifier<'v> {
-    /// Creates a classifier. `delivered` has the broker's delay offsets by queue id.
+    /// Creates a classifier. `delivered` has the offset up to which each delay queue was delivered, by queue id.
     pub fn new(delivered: BTreeMap<i32, i64>, visit: &'v mut dyn FnMut(Loss)) -> Self {
         Self {
             staged: BTreeMap::new(),
@@ -42,13 +43,13 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Returns true if a lost half message was seen whose op record may still follow.
+    /// Returns true if a lost half message is still waiting for the op record that commits it or rolls it back.
     pub fn waits_for_decisions(&self) -> bool {
         !self.halves.is_empty()
     }
 
-    /// Reports a pending staged message as internal if `record` is a later form of it. Must be called for every record in log order, before
-    /// [`Self::add`] is called for that record.
+    /// If `record` is a later copy of a lost delayed, timer or half message, reports the lost original as internal rather than as a user
+    /// message. Must be called for every record in log order, before [`Self::add`] is called for that record.
     pub fn observe(&mut self, record: &Record<'_>) {
         if self.staged.is_empty() {
             return;
@@ -59,8 +60,8 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Processes the body of an op record, which lists the half messages of decided transactions. The broker stores a committed message
-    /// before its op record, so a listed half message that is still pending here was rolled back.
+    /// Processes the body of an op record, which lists the half messages of finished transactions. The broker stores the committed copy
+    /// before the op record. A listed half message whose copy has not been seen was therefore rolled back.
     pub fn observe_decisions(&mut self, body: &[u8]) {
         for offset in topics::decided_offsets(body) {
             self.decided.insert(offset);
@@ -71,8 +72,8 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Classifies and reports a lost message, or keeps it pending if it is in a staging topic. `properties` are empty if its record is
-    /// destroyed.
+    /// Classifies and reports a lost message. A delayed, timer or half message is held back, because a later copy may follow in the log.
+    /// `properties` are empty if the record is destroyed.
     pub fn add(&mut self, loss: Loss, properties: &[u8]) {
         if !topics::is_staging(&loss.topic) {
             return match topics::is_internal(&loss.topic) {
@@ -116,8 +117,8 @@ impl<'v> LossClassifier<'v> {
             .insert(key, (loss, topics::is_retry(&real_topic)));
     }
 
-    /// Reports the lost messages of staging topics that have no later form in the log. They had not been delivered, so they count as user
-    /// messages.
+    /// Reports the lost delayed, timer and half messages that have no later copy in the log. They had not been delivered, so they count as
+    /// user messages.
     pub fn end_of_log(&mut self) {
         let mut pending: Vec<_> = std::mem::take(&mut self.staged).into_values().collect();
         pending.sort_by_key(|(loss, _)| loss.physical_offset);
@@ -144,8 +145,8 @@ impl<'v> LossClassifier<'v> {
     }
 
     fn emit(&mut self, loss: Loss, kind: LossKind) {
-        // Leave out intact non-user records of the transaction and schedule topics, because nobody needs them any more. A destroyed one is
-        // reported, because a repair must write a filler record in its place.
+        // Do not report an intact bookkeeping record of the transaction and schedule topics, because nobody needs it any more. Do report a
+        // destroyed one, because a repair must write a placeholder record in its place.
         let is_spent = [topics::HALF, topics::OP, topics::SCHEDULE].contains(&loss.topic.as_str());
         if kind == LossKind::User || !is_spent || !loss.readable {
             (self.visit)(loss.with_kind(kind));

@@ -66,13 +66,13 @@ pub fn losses(
 /// What is wrong with the queues once the broker is ready, apart from lost messages.
 #[derive(Default)]
 pub(crate) struct QueueDefects {
-    /// Entries that point to something that cannot be decoded.
+    /// The number of queue entries that point to bytes that a consumer cannot decode.
     pub blocking: u64,
-    /// The number of `blocking` entries that are in the half and op topics, which the broker's transaction check reads.
+    /// The number of undecodable entries that are in the half and op topics, which the broker's transaction check reads.
     pub blocking_transactions: u64,
-    /// Entries of user topics that point to a filler: a record that a repair wrote in place of a destroyed message.
+    /// The number of entries of user topics that point to a placeholder record, which a repair wrote in place of a destroyed message.
     pub fillers: u64,
-    /// User messages whose queue offset recovery has changed.
+    /// The number of user messages whose queue offset changes during recovery.
     pub shifted: u64,
     pub internal_shifted: u64,
 }
@@ -105,7 +105,7 @@ pub(crate) fn scan_losses(
         ready.insert(path.clone(), units.clone());
     }
     let original = &original;
-    // Report locations under the file names of the input, not the corrected ones.
+    // The scan runs on a copy in which misnamed log files are renamed. Report each loss under the file's original name.
     let visit = &mut |mut loss: Loss| {
         if let Some(place) = &mut loss.place {
             let named = renamed.iter().find_map(|edit| match edit {
@@ -189,7 +189,8 @@ pub(crate) fn scan_losses(
     Ok(finder.defects)
 }
 
-/// An intact record whose stored queue or queue offset contradicts the other evidence. Rebuilding the queues would use the wrong value.
+/// An intact record whose stored queue or queue offset contradicts the queue entries or the neighbouring records. Rebuilding the queues
+/// would use the wrong value.
 pub struct MisplacedRecord {
     pub place: Location,
     /// The commit log offset.
@@ -198,8 +199,8 @@ pub struct MisplacedRecord {
     pub queue_offset: i64,
 }
 
-/// Returns the misplaced records whose neighbours in the queue are correct. If a neighbour also has an unexpected queue offset, the records
-/// are right and the queue's entries have shifted.
+/// Returns the intact records that store a wrong queue or queue offset. A record is left out if its neighbour in the queue looks wrong too,
+/// because then the records are right and the queue's entries have shifted.
 pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
     let none_ready = Store::new(original.name());
     let mut queues = open_queues(original, &none_ready, &BTreeMap::new(), 0)?;
@@ -308,8 +309,8 @@ struct LossFinder<'a, 's> {
     corrupt: CorruptRanges,
     served: RecoveredLog<'s>,
     special_queues: SpecialQueues,
-    /// The size of one log file. A queue entry may point this far past the known log, because the last file may be lost. An entry that
-    /// points further is itself corrupt.
+    /// How far a queue entry may point past the known end of the log. This is the size of one log file, because the last file may be lost.
+    /// An entry that points further is itself corrupt.
     max_overshoot: i64,
     /// The log offsets of the messages that the timer wheel never delivers.
     undelivered: Option<&'a BTreeSet<i64>>,
@@ -358,8 +359,8 @@ impl<'s> LossFinder<'_, 's> {
             {
                 queue.verify_entry(number, record.size)?;
             }
-            // Committed offsets refer to entry numbers in the input queue, so the message has shifted only if its entry number has changed
-            // too.
+            // Consumers commit positions in the input queue. A message therefore counts as shifted only if its position in the recovered
+            // queue differs both from its queue offset and from its position in the input queue.
             if number.is_some_and(|number| number != offset)
                 && queue.original.number_of(record.offset)? != number
             {
@@ -425,8 +426,8 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Reports the lost messages of a queue that have no record in the log. They are in the gaps before, between and after the runs of
-    /// messages that have a record.
+    /// Reports the lost messages of a queue that have no record in the log. It searches the gaps in queue offsets before, between and after
+    /// the messages that do have a record.
     fn report_missing_records(
         &mut self,
         queue: &mut QueueEvidence<'s>,
@@ -447,8 +448,8 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Reports as lost the entries of the input queue that are between two runs of messages and point to a part of the log without a
-    /// record.
+    /// Reports a lost message for each entry of the input queue that points to a corrupt or deleted part of the log. Only the entries
+    /// between the surviving messages `before` and `next` are examined.
     fn report_orphaned_entries(
         &mut self,
         queue: &mut QueueEvidence<'s>,
@@ -517,8 +518,8 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Counts the recovered entries that point to undecodable bytes or to a filler record. `begins` is the first queue offset that the
-    /// broker serves.
+    /// Counts the recovered queue entries that point to undecodable bytes or to a placeholder record written by a repair. `begins` is the
+    /// first queue offset that the broker serves.
     fn count_defective_entries(
         &mut self,
         queue: &mut QueueEvidence<'s>,
@@ -562,7 +563,7 @@ impl<'s> LossFinder<'_, 's> {
         let Some((last, end)) = last_known else {
             return Ok(());
         };
-        // If the corrupt ranges are too small to hold that many messages, nothing is missing: the gap comes from a corrupt queue offset.
+        // If the corrupt ranges are too small to hold the skipped queue offsets, no message is missing: the stored queue offset is corrupt.
         let capacity =
             self.corrupt.bytes_between(end.max(self.log_start), place) / records::MIN_RECORD_SIZE;
         let missing = last.saturating_add(1)..offset;

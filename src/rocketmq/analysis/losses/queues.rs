@@ -37,7 +37,7 @@ pub struct QueueEvidence<'s> {
     verified: Vec<Range<i64>>,
 }
 
-/// A run of messages with consecutive queue offsets.
+/// A sequence of messages of one queue that have consecutive queue offsets.
 #[derive(Clone, Debug)]
 pub struct MessageRun {
     pub offsets: Range<i64>,
@@ -49,7 +49,8 @@ pub struct MessageRun {
     pub end: i64,
 }
 
-/// The two highest log offsets that different queues reach. They give the highest offset of all queues except any chosen one.
+/// The highest commit log offset that any queue points to, and the highest among the other queues. Together they give the highest offset
+/// with any one queue excluded.
 pub struct FurthestOffsets {
     queue: Option<usize>,
     end: i64,
@@ -83,7 +84,7 @@ impl<'s> QueueResolver<'s> {
         self.input_queues = self.queues.len();
     }
 
-    /// Applies [`EntryIndex::forget_before`] to every queue.
+    /// Drops the entries that point before the log offset `offset` from every queue; see [`EntryIndex::forget_before`].
     pub fn forget_entries_before(&mut self, offset: i64) -> Result<(), ReadError> {
         self.queues.iter_mut().try_for_each(|queue| {
             queue.original.forget_before(offset)?;
@@ -193,7 +194,8 @@ impl<'s> QueueResolver<'s> {
         let unit = self.entry_pointing_to(record, &topic, claimed)?;
         let is_valid_queue =
             !topic.is_empty() && (claimed.is_some() || is_queue_id(stored.queue_id));
-        // A corrupt entry of another queue can point anywhere, so trust a record that is the next one of its own queue.
+        // A corrupt entry of another queue can point to this record by accident. Ignore such an entry if the record has the next offset of
+        // the queue that its header names.
         let is_next = claimed.is_some() && next == Some(offset);
         let is_convincing = |no: usize, agree: u32| agree >= 2 && (!is_next || claimed == Some(no));
         if let Some((_, no, offset)) = unit.filter(|(agree, no, _)| is_convincing(*no, *agree)) {
@@ -228,8 +230,8 @@ impl<'s> QueueResolver<'s> {
         Ok(next.map(|next| (self.index_or_create(&topic, stored.queue_id), next)))
     }
 
-    /// Finds the input entry that points to a record. Of several, it picks the one that agrees with most of the record's topic, queue id
-    /// and queue offset. Returns the number of agreeing fields, the index of the queue and the queue offset.
+    /// Finds the entry of the input queues that points to a record. If several do, the entry that best matches the record's topic, queue id
+    /// and queue offset wins. Returns the number of matching fields, the index of the queue and the queue offset.
     fn entry_pointing_to(
         &mut self,
         record: &Record<'_>,
@@ -254,9 +256,9 @@ impl<'s> QueueResolver<'s> {
         Ok(best)
     }
 
-    /// Returns the queue in which this record would be the next message, or `None` if no single queue fits best. The queue offset must
-    /// match, and so must the topic or, if no queue has that topic, the queue id. If the topic is unreadable, the queue offset may skip as
-    /// many messages as the corrupt ranges can hold.
+    /// Returns the queue in which this record would be the next message, or `None` if no single queue fits best. The queue offset and the
+    /// topic must match. If no queue has the record's topic, the queue id must match instead. If the topic is unreadable, the queue offset
+    /// may skip as many messages as the corrupt ranges can hold.
     fn queue_expecting_record(
         &self,
         record: &Record<'_>,
@@ -292,7 +294,8 @@ impl<'s> QueueResolver<'s> {
 }
 
 impl QueueEvidence<'_> {
-    /// If an input entry points to the record, returns how many of topic, queue id and queue offset agree, and the entry's queue offset.
+    /// Looks for this queue's input entry that points to the record. Returns how many of the record's topic, queue id and queue offset
+    /// match that entry, and the entry's queue offset.
     fn entry_agreement(
         &mut self,
         record: &Record<'_>,
@@ -327,7 +330,7 @@ impl QueueEvidence<'_> {
         Ok(())
     }
 
-    /// Returns the numbers of the recovered entries that are not verified.
+    /// Returns the numbers of the recovered queue entries that are not yet known to point to a valid message of the right size.
     pub fn unverified_entries(&mut self) -> Vec<Range<i64>> {
         self.verified.sort_unstable_by_key(|run| run.start);
         let mut others = Vec::new();
@@ -344,8 +347,8 @@ impl QueueEvidence<'_> {
         others
     }
 
-    /// Returns the queue offset of the last identified message minus the number of its entry. They differ if an earlier recovery skipped
-    /// a message, which shifts all later entries down by one.
+    /// Returns the queue offset of the last identified message minus the position of its entry in the queue. The two differ if an earlier
+    /// recovery skipped a message, because all later entries then move down by one.
     fn offset_shift(&mut self) -> Result<i64, ReadError> {
         let Some(last) = self.runs.last().cloned() else {
             return Ok(0);
@@ -355,7 +358,8 @@ impl QueueEvidence<'_> {
         Ok(number.map_or(0, |number| offset.saturating_sub(number)))
     }
 
-    /// Returns the numbers of the input entries between two runs of messages, and the amount to add to get their queue offsets.
+    /// Returns the numbers of the input queue's entries between the surviving messages `before` and `next`. Also returns the amount to add
+    /// to an entry number to get its queue offset.
     pub fn numbers_between(
         &mut self,
         before: Option<&MessageRun>,

@@ -78,7 +78,7 @@ impl Record<'_> {
         self.topic == Some(topic.as_bytes())
     }
 
-    /// Returns true if zeros have replaced the properties by which an application finds the message or the broker routes it.
+    /// Returns true if zeros have overwritten a property that identifies or routes the message, such as `KEYS` or `REAL_TOPIC`.
     ///
     /// The body checksum does not cover the properties, so recovery accepts such a record.
     pub(crate) fn has_zeroed_key_properties(&self) -> bool {
@@ -206,8 +206,8 @@ fn scan_file(
         (needs == RecordDetail::Fields).then(|| ParallelScan::start(&**file, IntactRecordScanner));
     let mut stripes = stripes.flatten();
     while at.saturating_add(8) <= size {
-        // Do not use the parallel scan right after a corrupt range. A record there must store its real offset, and the workers do not check
-        // that.
+        // Do not use the workers' results right after a corrupt range. A record there is accepted only if its `physicalOffset` field is
+        // correct, and the workers do not check that field.
         if let Some(stripes) = stripes.as_mut().filter(|_| corrupt_from.is_none())
             && let ScanOffer::Stretch(intact_run) = stripes.offer_at(at)
         {
@@ -326,8 +326,8 @@ fn probe_record<'w>(
     })
 }
 
-/// Returns true if the size field is plausible although the field lengths do not add up to it. `is_expected` is true if the previous
-/// record ends here and this one stores its real offset.
+/// Returns true if a record's size field is plausible although the field lengths do not add up to that size. `is_expected` is true if the
+/// record directly follows the previous one and has a correct `physicalOffset`.
 fn is_plausible_size(
     bytes: &[u8],
     left: u64,
@@ -344,8 +344,8 @@ fn is_plausible_size(
         MessageVersion::is_message(frame.magic) || frame.magic == message::BLANK_MAGIC
     };
     let is_nothing = |frame: Frame| frame.magic == 0 && frame.total_size == 0;
-    // The size field must be corrupt if the other fields, including the properties, are intact and end exactly where another record or
-    // unwritten space begins.
+    // The size field must be the corrupt one if the other fields end exactly where another record or unwritten space begins. In the case of
+    // unwritten space, the body and the properties must also be intact.
     let ends_elsewhere = sum.and_then(frame_at).is_some_and(|frame| {
         begins(frame) || (is_nothing(frame) && record.has_intact_body && is_text(record.properties))
     });

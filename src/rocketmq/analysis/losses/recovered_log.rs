@@ -20,7 +20,7 @@ struct RecoveredFile<'s> {
     path: StorePath,
     start: i64,
     data: &'s dyn ReadAt,
-    /// True if neither an edit nor recovery has written to the file.
+    /// True if neither a repair nor recovery has written to the file.
     is_unmodified: bool,
 }
 
@@ -89,7 +89,7 @@ impl<'s> RecoveredLog<'s> {
         }
     }
 
-    /// Returns true if an edit has restored the message with this queue and queue offset at the log offset `offset`.
+    /// Returns true if a repair has restored the message with this queue and queue offset at the log offset `offset`.
     pub fn has_restored_message(
         &mut self,
         queue: &QueueKey,
@@ -129,7 +129,7 @@ impl<'s> RecoveredLog<'s> {
                 .get(*which)
                 .is_some_and(|file| pos_of(offset.saturating_sub(file.start)) < file.data.size())
         };
-        // Files overlap if one has the wrong name. The broker uses the first.
+        // Log files overlap if one has the wrong name. The broker then uses the first file that contains the offset.
         (0..after).rev().take_while(holds).last()
     }
 

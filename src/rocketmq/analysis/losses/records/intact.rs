@@ -11,7 +11,7 @@ use crate::store::StorePath;
 use crate::store::stripes::{ScanBuffer, ScanProgress, StripeScanner, VerifiedRun};
 use bytemuck::{Pod, Zeroable};
 
-/// Scans one stripe (section) of a log file on a worker thread, and stops at the first record that is not fully intact.
+/// Scans one part of a log file on a worker thread, and stops at the first record that is not fully intact.
 pub(crate) struct IntactRecordScanner;
 
 /// The fixed-size summary that a worker outputs for one record. The record's topic and properties follow it in the output.
@@ -78,7 +78,7 @@ fn summarize_record(record: &[u8], notes: &mut Vec<u8>) -> Option<()> {
     })
 }
 
-/// Decodes the summaries of a scanned run into records. `start` is the log offset of the file.
+/// Turns the record summaries that a worker thread produced back into records. `start` is the log offset of the file.
 pub(super) fn decode_summaries<'n>(
     run: &'n VerifiedRun,
     path: &StorePath,
