@@ -1,7 +1,7 @@
 //! The format of a lesson: a TOML file in a store's folder, with a story and a multiple-choice question about that store.
 //!
-//! The file does not contain the correct answer. It points to a value in the outcome, which the simulated recovery computes for these
-//! files and this release. A lesson therefore cannot teach something that the broker does not do.
+//! The file does not contain the correct answer. Instead it points to a value that the simulated recovery computes for the store's files
+//! and the broker release. A lesson therefore cannot teach something that the broker does not do.
 
 use crate::language::Language;
 use crate::recovery::edit::Edit;
@@ -30,7 +30,7 @@ pub struct Lesson {
     pub choices: Vec<AnswerChoice>,
     /// The explanation of the answer.
     pub why: LocalizedText,
-    /// The rule of the recovery step that decides the answer.
+    /// The ID of the recovery rule (one decision in the broker's code) that decides the answer.
     pub rule: Option<String>,
     /// A common misconception, and what is wrong with it.
     pub claim: Option<LocalizedText>,
@@ -74,7 +74,7 @@ impl LocalizedText {
     }
 }
 
-/// The prefix of an answer pointer that refers to the consumer offsets.
+/// A lesson's `answer` is a JSON pointer. With this prefix, it points into the consumer offsets report instead of the recovery result.
 pub const CONSUMER_OFFSETS_PREFIX: &str = "/positions";
 
 impl Lesson {

@@ -8,7 +8,7 @@ pub fn is_control_or_bidi(c: char) -> bool {
         || matches!(c, '\u{61c}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
 
-/// Escapes each control or bidirectional character in the form `\u001b`. Applied to JSON, this does not change the value.
+/// Escapes each control or bidirectional character in the form `\u001b`. Escaped JSON text still parses to the same value.
 pub fn escape_control(text: &str) -> Cow<'_, str> {
     escape_control_except(text, |_| false)
 }

@@ -1,4 +1,4 @@
-//! The texts that the page loads on demand: the English ones that the landing screen does not need, and all Chinese ones.
+//! The texts that the page loads on demand: the English ones that the page's start screen does not need, and all Chinese ones.
 //!
 //! The page fetches them so that a first visit does not wait for them, and fetches Chinese only if the user selects it. Native programs
 //! have them compiled in. A third-party broker implementation adds its own texts with [`load_json`], as the page does.
@@ -7,7 +7,7 @@ use super::{CHINESE, Language, MORE_ENGLISH, Texts};
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-/// The compiled-in English and Chinese texts, once they have been enabled.
+/// The English and Chinese texts that are built into the program. The cell is empty until they are enabled.
 static COMPILED_IN: OnceLock<(Texts, Texts)> = OnceLock::new();
 static FETCHED_ENGLISH: OnceLock<Texts> = OnceLock::new();
 static FETCHED_CHINESE: OnceLock<Texts> = OnceLock::new();
@@ -19,7 +19,7 @@ fn fetched_cell(language: Language) -> &'static OnceLock<Texts> {
     }
 }
 
-/// Returns the tables of on-demand texts that are available for a language.
+/// Returns a language's text tables that are not needed at first load: the compiled-in table if enabled, then the fetched one if loaded.
 pub(super) fn available_tables(language: Language) -> impl Iterator<Item = Texts> {
     // Native programs always use the compiled-in texts. `cfg!` is a constant, so the linker can remove those texts from a WebAssembly
     // module that never enables them.

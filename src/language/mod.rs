@@ -53,7 +53,7 @@ impl Language {
         }
     }
 
-    /// Returns the language that the language switch changes to.
+    /// Returns the other of the two languages, for the page's language button.
     pub fn other(self) -> Self {
         match self {
             Self::English => Self::Chinese,
@@ -93,7 +93,7 @@ impl Language {
         }
     }
 
-    /// Returns the text for a key with its slots filled. If there is no such text, returns the key itself.
+    /// Returns the text for a key, with its placeholders filled from `facts`. If there is no such text, returns the key itself.
     pub fn sentence(self, key: &str, facts: &Facts) -> Sentence {
         match self.find(key) {
             Some(template) => sentence::fill(template, facts, self),
@@ -106,7 +106,7 @@ impl Language {
         self.sentence(&format!("finding.{}", finding.id), &finding.facts)
     }
 
-    /// Returns the filled text for a key without styles, for attributes, logs and JSON.
+    /// Returns the text for a key with its placeholders filled and without styles, for attributes, logs and JSON.
     pub fn plain(self, key: &str, facts: &Facts) -> String {
         self.sentence(key, facts).to_string()
     }

@@ -12,7 +12,7 @@
 //! | `{n:plural is\|are}` | the singular or plural form without the number |
 //! | `{path:file}` | the short name of a file, `…134217728`, with the path as the title |
 //!
-//! A slot that has no fact is shown as its name in braces, so that users and tests notice it.
+//! A slot (placeholder) that has no value is shown as its name in braces, so that users and tests notice it.
 
 use super::{Language, numbers};
 use crate::recovery::replay::fact::{Fact, FactValue, Facts};
@@ -101,7 +101,7 @@ impl fmt::Display for Sentence {
     }
 }
 
-/// Fills a template's slots.
+/// Replaces a template's placeholders, such as `{n:bytes}`, with the named values in `facts`.
 pub fn fill(template: &str, facts: &Facts, language: Language) -> Sentence {
     let mut sentence = Sentence::default();
     let mut style = TextStyle::Plain;
@@ -136,7 +136,7 @@ pub fn fill(template: &str, facts: &Facts, language: Language) -> Sentence {
     sentence
 }
 
-/// Returns the names of a template's slots, in order.
+/// Returns the names of a template's placeholders, in order: `n` for `{n:bytes}`.
 pub fn slots(template: &str) -> Vec<&str> {
     let slot = |token| match token {
         TemplateToken::Slot { name, .. } => Some(name),
@@ -145,7 +145,7 @@ pub fn slots(template: &str) -> Vec<&str> {
     tokenize(template).into_iter().filter_map(slot).collect()
 }
 
-/// Returns the slot formats that a template uses but that do not exist.
+/// Returns the unsupported formats in a template's placeholders, such as `byte` in `{n:byte}`.
 pub fn unknown_formats(template: &str) -> Vec<&str> {
     let unknown = |token| match token {
         TemplateToken::Slot { format, .. } => {
@@ -241,7 +241,7 @@ fn plural_form(number: i64, forms: &str) -> &str {
     }
 }
 
-/// Returns the short name of a file, and its path as the title: `…134217728` for a commit log file, `TopicA/0 …005980` for a queue file.
+/// Returns the short name of a file, and its path for a tooltip: `…134217728` for a commit log file, `TopicA/0 …005980` for a queue file.
 fn short_file_name(path: &str) -> (String, Option<String>) {
     let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
     let (number, _) = name.split_once('.').unwrap_or((name, ""));

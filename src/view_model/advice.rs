@@ -14,7 +14,7 @@ pub fn advice(outcome: &Outcome, plans: Option<&[Plan]>) -> Advice {
     }
 }
 
-/// Returns what to do and the conditions for it, as one paragraph.
+/// Returns the advice to the operator as one paragraph: the headline, the fix, and the conditions under which the advice holds.
 pub fn sentence(outcome: &Outcome, plans: Option<&[Plan]>, language: Language) -> Sentence {
     let summary = summary(outcome, plans, &[], language);
     let rest = summary.fix.into_iter().chain(summary.conditions);

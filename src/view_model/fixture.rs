@@ -20,7 +20,7 @@ static BROKER_INFO: BrokerInfo = BrokerInfo {
 
 /// The offset at which the log is truncated.
 pub const TRUNCATION_OFFSET: i64 = 3000;
-/// The index in the store map of the queue `Order/1`, which is ahead of the log.
+/// The index of the queue `Order/1` in `StoreMap::lanes`. That queue has an entry that points past the end of the valid log.
 pub const ORDER_1: usize = 2;
 /// The step that stops the scan.
 pub const STEP_STOP: u32 = 10;
@@ -40,7 +40,7 @@ fn step(number: u32, phase: Phase, rule: &str, facts: Facts, changes: Vec<Change
     }
 }
 
-/// Returns the kind that a rule has in the broker's rule table.
+/// Returns the step kind for a recovery rule's ID, as the real broker implementations define it.
 fn rule_kind(rule: &str) -> StepKind {
     match rule {
         "queue.end-set" | "reput.caught-up" | "scan.accepted" | "scan.next-file" => {
@@ -64,7 +64,7 @@ fn rule_kind(rule: &str) -> StepKind {
     }
 }
 
-/// Returns a trace with one step for each rule, all in one phase and without facts.
+/// Returns a recovery trace with one step for each rule ID. All steps are in the load phase and carry no values.
 pub fn trace_of_rules(rules: &[&str]) -> Trace {
     let steps = (1..)
         .zip(rules)
@@ -89,7 +89,7 @@ fn lane(kind: LaneKind, name: &str) -> Lane {
     }
 }
 
-/// Returns the outcome that the module documentation describes.
+/// Returns a synthetic RocketMQ recovery result, in which a corrupt message at offset 3000 truncates the log.
 pub fn crashed_outcome() -> Outcome {
     let log_file = |start: i64, size| MapFile {
         path: StorePath::new(&format!("commitlog/{start:020}")),

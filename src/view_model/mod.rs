@@ -47,7 +47,7 @@ pub enum Tone {
     Lost,
     /// Recovery rebuilds the data.
     Rebuilt,
-    /// The range holds filler, or was never written.
+    /// The range holds end-of-file padding, or was never written.
     Blank,
     /// The item needs the user's attention.
     Warn,

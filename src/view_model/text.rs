@@ -15,14 +15,15 @@ use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::{Fact, Finding, Outcome, Severity};
 
-/// Fills in the English sentences of the result and of the findings, so that a reader of the JSON needs no table of texts.
+/// Stores the English text in the outcome's result and findings, so that a reader of the JSON output does not have to look up text keys.
 pub fn fill_sentences(outcome: &mut Outcome) {
     let amounts = amounts(outcome, &final_store_state(outcome));
     outcome.end.sentence = plain_text(&headline(outcome, &amounts, Language::English));
     fill_finding_sentences(&mut outcome.findings);
 }
 
-/// Returns the outcome's JSON. For an edited store, it starts with the member `edited`, which holds the notice.
+/// Returns the outcome's JSON. For an edited store, the JSON starts with the member `edited`, a notice that the result is not for the
+/// original files.
 pub fn outcome_json(outcome: &Outcome) -> String {
     let json = outcome.to_json();
     match (

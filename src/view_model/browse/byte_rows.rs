@@ -51,7 +51,7 @@ pub fn rows_of_width(row: u64, start: u64, bytes: &[u8], tree: Option<&FieldTree
     rows
 }
 
-/// Returns the localized name of the structure that the fields belong to, such as `message`.
+/// Returns the localized name of the on-disk structure that `tree` decodes, such as `message`.
 pub fn structure_name(tree: &FieldTree, language: Language) -> String {
     let word = tree.title.to_lowercase().replace(' ', "-");
     let text = language.find(&format!("bytes.is.{word}"));
@@ -142,7 +142,7 @@ pub fn tone(value: &Value) -> Tone {
     }
 }
 
-/// Formats a field's value. `differs` formats a mismatch from the stored and the computed checksum.
+/// Formats a field's value. For a checksum mismatch, calls `differs` with the stored and the computed checksum.
 pub fn format_value(value: &Value, differs: &impl Fn(&str, &str) -> String) -> String {
     match value {
         Value::Int(number) => numbers::grouped(*number),

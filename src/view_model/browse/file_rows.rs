@@ -20,7 +20,7 @@ pub struct FileDetail<'o> {
     pub tone: Tone,
     /// The key (`file.delete.<…>`) of the text that explains, in general, what is lost if a file of this kind is deleted.
     pub delete: Option<String>,
-    /// The sets of files whose deletion can be simulated: this file, and all files with the same role.
+    /// The sets of files whose deletion can be simulated: this file, and all files of the same kind, such as all consume queue files.
     pub without: Vec<Vec<StorePath>>,
 }
 
@@ -54,8 +54,8 @@ pub fn input_paths(outcome: &Outcome) -> Vec<&StorePath> {
     there.map(|file| &file.path).collect()
 }
 
-/// Returns the files around the selected one that the file menu lists.
-/// The list is limited, because a browser needs a second to lay out 30,000 entries.
+/// Returns up to 400 files around the selected one, for the file menu. The list is limited, because a browser needs a second to lay out
+/// 30,000 entries.
 pub fn menu_window<'f, 'p>(
     files: &'f [&'p StorePath],
     chosen: Option<&StorePath>,
@@ -104,7 +104,8 @@ pub fn steps_affecting(outcome: &Outcome, path: &StorePath) -> Vec<Step> {
     matching.into_iter().take(MAX_ITEMS).cloned().collect()
 }
 
-/// Returns a file's index in the store map. Input files come first, followed by created files in the order of their steps.
+/// Returns the index by which recovery steps refer to a file. Input files come first, followed by created files in the order of their
+/// steps.
 fn file_number(outcome: &Outcome, path: &StorePath) -> Option<usize> {
     let there = outcome.map.files.iter().position(|file| file.path == *path);
     there.or_else(|| {
@@ -163,8 +164,8 @@ fn deletable_sets(outcome: &Outcome, fate: &FileFate) -> Vec<Vec<StorePath>> {
     sets
 }
 
-/// Returns whether a file belongs to the log, a queue or an index, which decides the view that shows it. A file that recovery creates takes
-/// the kind of an input file with the same role.
+/// Returns whether a file belongs to the log, a queue or an index. The page uses this to choose a view for the file. A file that recovery
+/// creates is classified like an input file with the same `role`, such as `consumeQueue`.
 pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
     let on_map = |path: &StorePath| {
         let file = outcome.map.files.iter().find(|file| file.path == *path)?;
@@ -187,8 +188,8 @@ pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
     })
 }
 
-/// Returns [`LaneKind::Index`] for the roles of Kafka's index files.
-/// The store map does not list these files, so their kind is taken from the role.
+/// Returns [`LaneKind::Index`] if `role`, a file's type, names one of Kafka's index files. `Outcome::map` does not list those files, so
+/// their kind cannot be looked up there.
 pub fn lane_of_role(role: &str) -> Option<LaneKind> {
     matches!(role, "index" | "timeIndex" | "txnIndex").then_some(LaneKind::Index)
 }

@@ -13,8 +13,8 @@ pub struct BrowsableList<'o> {
     pub rebuilt: i64,
 }
 
-/// Returns the queues or the index files, depending on `kind`. They come from the store map or, if it has none of that kind (as for Kafka's
-/// indexes), from the list of files.
+/// Returns the queues or the index files, depending on `kind`. They come from `last`, the state after recovery. If `last` has none of that
+/// kind, as with Kafka's indexes, they come from the outcome's list of files.
 pub fn browsable_lists<'o>(
     outcome: &'o Outcome,
     last: &'o MapState,

@@ -20,7 +20,8 @@ pub struct ListRoute {
     pub time: String,
 }
 
-/// The ID in URLs of each snapshot of the store. A snapshot's label is the text with the key `image.<id>`.
+/// The ID in URLs of each snapshot, which is the store's contents at one stage of recovery. A snapshot's label is the text with the key
+/// `image.<id>`.
 pub const SNAPSHOT_IDS: [(&str, Snapshot); 3] = [
     ("before", Snapshot::Before),
     ("load", Snapshot::AfterLoad),

@@ -60,7 +60,8 @@ pub fn has_terms(text: &str, terms: &[String]) -> bool {
     })
 }
 
-/// Adds terms to the filter `text`, or removes them if it has them all. An added term replaces any other term for the same field.
+/// Adds terms to the filter `text`, or removes them if `text` already contains them all. An added term replaces any other term for the same
+/// field.
 pub fn toggle_terms(text: &str, terms: &[String]) -> String {
     let name = |word: &str| word.split_once(':').map(|(name, _)| name.to_owned());
     let others = message_filter::split_terms(text)

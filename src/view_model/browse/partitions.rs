@@ -74,8 +74,8 @@ pub fn sentence(partition: &PartitionFate, language: Language) -> Sentence {
     language.sentence(key, &facts)
 }
 
-/// Returns the step that decides a partition's verdict. For a truncation, that is the check that failed or else the truncation itself.
-/// For a rebuild, it is the decision to rebuild. Otherwise it is the partition's last step.
+/// Returns the number of the recovery step that decides what happens to a partition. For a truncated partition, this is the failed check,
+/// or else the truncation itself. For a rebuilt partition, this is the decision to rebuild. For any other, this is its last step.
 pub fn deciding_step(outcome: &Outcome, partition: &PartitionFate) -> Option<u32> {
     let (first, last) = partition.steps?;
     let takes_away = |step: &&Step| {
@@ -100,7 +100,7 @@ pub fn deciding_step(outcome: &Outcome, partition: &PartitionFate) -> Option<u32
     Some(found.map_or(last, |step| step.number))
 }
 
-/// Returns the range that a partition's segments occupy on the byte axis of the store map, which lays all partitions end to end.
+/// Returns the byte range of a partition's segments in the store diagram, whose axis lays all partitions end to end.
 pub fn map_range(outcome: &Outcome, partition: &PartitionFate) -> Option<(i64, i64)> {
     let own = |file: &&MapFile| file.path.parent().as_str() == partition.name;
     let files = outcome.map.files.iter().filter(own);

@@ -19,7 +19,7 @@ pub fn key_for_broker(broker: &BrokerUsed, key: &str, language: Language) -> Str
     }
 }
 
-/// Returns the text for a key in the terms of the outcome's broker. The text must have no slots.
+/// Returns the text for a key in the terms of the outcome's broker. The text must have no placeholders.
 pub fn broker_text(outcome: &Outcome, key: &str, language: Language) -> &'static str {
     language
         .find(&broker_key(outcome, key, language))

@@ -62,7 +62,8 @@ impl Glossary {
         fragments
     }
 
-    /// Returns the text key of the first glossary term in `text`. This is meant for labels that consist of one term.
+    /// Returns the text key of the first glossary term in `text`. Use it for short labels, such as column headings, that consist of one
+    /// term.
     pub fn in_label(&self, text: &str) -> Option<&'static str> {
         self.find_first_term(text, &[]).map(|(_, _, _, key)| key)
     }

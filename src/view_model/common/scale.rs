@@ -102,8 +102,8 @@ impl Scale {
         })
     }
 
-    /// Returns the x coordinate and width of a range, kept inside the scale. It is at least `least` pixels wide, so that a lost kilobyte is
-    /// visible on an axis of a terabyte.
+    /// Returns the x coordinate and width of a range, kept inside the scale. The result is at least `least` pixels wide, so that a lost
+    /// kilobyte is visible on an axis of a terabyte.
     pub fn pixel_extent(&self, from: i64, to: i64, least: f64) -> (f64, f64) {
         let (left, right) = (self.x(from), self.x(to));
         let width = (right - left).max(least);
@@ -226,7 +226,7 @@ fn tick_offsets(segment: &Segment, starts: &[i64]) -> Vec<i64> {
     round.filter(|at| range.contains(at)).collect()
 }
 
-/// With fewer file starts than this in view, the ticks are at round offsets instead.
+/// Axis ticks are placed at the start offsets of files only if at least this many are in view. Otherwise ticks are at round offsets.
 const MIN_FILE_TICKS: usize = 3;
 
 /// Returns an interval of 1, 2 or 5 times a power of ten that divides `length` into about `steps` parts.

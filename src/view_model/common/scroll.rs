@@ -19,7 +19,7 @@ pub struct VisibleRows {
 
 impl VisibleRows {
     /// Extends the range by the rows that the next `frames` frames will need at the current scroll speed. `previous_first` is the first row
-    /// of the previous frame. A jump says nothing about the scroll speed, so it adds no rows.
+    /// of the previous frame. No rows are added after a long jump, because a jump does not show the scroll speed.
     fn with_prefetch(self, previous_first: u64, frames: u64) -> Self {
         let by = self.first.abs_diff(previous_first);
         let ahead = if by <= self.count.saturating_mul(3) {
@@ -110,8 +110,8 @@ pub fn scroll_top_for(row: u64, rows: u64, row_height: f64, height: f64) -> f64 
     ((row as f64 - on_screen / 3.0).max(0.0) / last).min(1.0) * (MAX_TABLE_HEIGHT - height)
 }
 
-/// Reduces a mouse wheel movement in a table that exceeds the maximum height. There one pixel stands for several rows, so the full movement
-/// would skip rows. Returns `None` for any other table.
+/// Reduces a mouse wheel movement in a table that exceeds the maximum height. In such a table one pixel stands for several rows, so an
+/// unreduced movement would skip rows. Returns `None` for any other table.
 pub fn scaled_wheel_delta(rows: u64, row_height: f64, pixels: f64) -> Option<f64> {
     let tall = to_float(long_of(rows)) * row_height;
     (tall > MAX_TABLE_HEIGHT).then(|| {
@@ -137,7 +137,8 @@ pub struct RowCache<R> {
     is_waiting: bool,
     /// The first row of the previously rendered range.
     previous_first: u64,
-    /// The signed sum of all scroll jumps, in rows. `key` subtracts it, so that the rows after a jump reuse the existing DOM elements.
+    /// The signed sum of all scroll jumps, in rows. The method `key` subtracts this sum from a row's number, so that the rows shown after a
+    /// jump get the same keys as before and reuse the existing DOM elements.
     rows_jumped: u64,
 }
 

@@ -23,7 +23,8 @@ pub enum StepRow {
 }
 
 impl StepRow {
-    /// Returns the step that selecting this row selects. A collapsed group selects its last step, to show the state after the group.
+    /// Returns the number of the recovery step that a click on this row selects. A collapsed group selects its last step, to show the state
+    /// after the group.
     pub fn selected_step(&self) -> u32 {
         match self {
             Self::Step { number } => *number,
@@ -85,8 +86,8 @@ pub fn extend_window(window: &Range<usize>, by: isize, rows: usize) -> Range<usi
 
 /// The minimum number of consecutive steps that the list collapses into a group.
 const MIN_GROUP_STEPS: usize = 3;
-/// The maximum number of different rules in a collapsed group.
-/// The recovery of consume queues, for example, repeats three steps for each queue.
+/// The maximum number of different recovery rules among the steps that the list collapses into one row. The recovery of consume queues, for
+/// example, repeats three steps for each queue.
 const MAX_GROUP_RULES: usize = 4;
 
 /// Consecutive repetitive steps that the list collapses into one row.
@@ -94,12 +95,12 @@ const MAX_GROUP_RULES: usize = 4;
 pub struct StepGroup {
     pub first: u32,
     pub last: u32,
-    /// True if all steps have the same rule, and false if a few rules alternate.
+    /// True if all steps of the group apply the same recovery rule, and false if a few rules alternate.
     pub is_one_rule: bool,
 }
 
-/// Finds the runs of repetitive steps to collapse, in order and without overlap.
-/// The step `deciding`, which decides the verdict, is never part of a group.
+/// Finds the sequences of repetitive recovery steps that the list collapses into one row each, in order and without overlap. The step
+/// `deciding`, which decides the verdict, is never part of a group.
 pub fn find_groups(trace: &Trace, deciding: u32) -> Vec<StepGroup> {
     let mut output = Vec::new();
     let mut rest = trace.steps.as_slice();
@@ -120,7 +121,8 @@ pub fn find_groups(trace: &Trace, deciding: u32) -> Vec<StepGroup> {
     output
 }
 
-/// Returns how many of the first steps form a group: either one rule repeats, or a few routine rules alternate.
+/// Returns how many steps at the start of `steps` can be collapsed into one row. They must all apply the same recovery rule, or alternate
+/// between a few rules that only observe, accept or choose.
 fn group_length(steps: &[Step], deciding: u32) -> usize {
     let Some(first) = steps.first() else { return 0 };
     let mut rules: Vec<&str> = Vec::new();
@@ -140,7 +142,8 @@ fn group_length(steps: &[Step], deciding: u32) -> usize {
             break;
         }
         len = len.saturating_add(1);
-        // A group with several rules must have at least three steps per rule. Fewer steps are easier to read one by one.
+        // A group that mixes recovery rules is only collapsed if it has at least three steps per rule. Fewer steps are easier to read one
+        // by one.
         let least = if rules.len() == 1 {
             MIN_GROUP_STEPS
         } else {
@@ -249,8 +252,8 @@ pub fn describe_known_bug(outcome: &Outcome, rule: &str, language: Language) -> 
     Some(language.sentence("rule.fault", &facts))
 }
 
-/// Describes a rule that applied many times within one step. The trace keeps only the count, so there are no values for a text's slots. The
-/// result is the text `tally.<id>`, or the rule's own text if that has no slots, or else the rule's ID.
+/// Describes a recovery rule that applied many times within one step. Only the count was recorded, so a text with placeholders cannot be
+/// filled. Returns the first of the texts `tally.<id>` and `rule.<id>` that has no placeholders, or else the rule's ID.
 pub fn tally_sentence(rule: &str, language: Language) -> Sentence {
     let keys = [format!("tally.{rule}"), format!("rule.{rule}")];
     let slotless = keys

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 /// The releases that wrote the stores, in the order of the columns.
 pub const RELEASES: [&str; 2] = ["rocketmq-4.9.3", "kafka-3.9.2"];
 
-/// The fault that both brokers suffer.
+/// The fault that is applied to both a RocketMQ and a Kafka store, to compare how the two brokers recover.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FaultScenario {
     /// The power failed while the last purchase order was being written.
@@ -90,7 +90,7 @@ impl DesignQuestion {
         }
     }
 
-    /// Returns the question with this number in a URL, counting from 1. `None` means that all questions are shown as answered.
+    /// Returns the question that a URL selects by its number, counting from 1. For `None`, the page shows the answers to all questions.
     pub fn from_number(number: Option<u32>) -> Option<Self> {
         let at = usize::try_from(number?.checked_sub(1)?).ok()?;
         Self::ALL.get(at).copied()
@@ -110,12 +110,12 @@ pub struct DesignAnswer {
 #[derive(Clone, Debug, PartialEq)]
 pub struct DesignRecovery {
     pub outcome: Outcome,
-    /// The number of the first purchase order that recovery read.
+    /// The offset of the first message that recovery read. Each message in the sample store is one purchase order.
     read_from: i64,
-    /// The number (offset) that the next purchase order will get after recovery.
+    /// The offset that the next message will get after recovery.
     next: i64,
     lost: BTreeMap<i64, LossFate>,
-    /// The number of lost purchase orders that are still intact on disk.
+    /// The number of lost messages that are still intact on disk.
     lost_but_intact: usize,
 }
 
@@ -143,13 +143,13 @@ impl DesignRecovery {
         }
     }
 
-    /// Returns the number of purchase orders that were sent to the broker.
+    /// Returns the number of messages (the sample's purchase orders) that were sent to the broker.
     pub fn sent(&self) -> i64 {
         let last = self.lost.keys().next_back();
         last.map_or(self.next, |last| self.next.max(last.saturating_add(1)))
     }
 
-    /// Returns how many purchase orders are not yet shown as lost when the page has answered the questions up to `by`.
+    /// Returns how many messages the page shows as surviving at the question `by`. The page reveals the losses one question at a time.
     pub fn surviving(&self, by: DesignQuestion) -> i64 {
         let lost = self
             .lost
@@ -159,7 +159,8 @@ impl DesignRecovery {
         self.sent().saturating_sub(lost)
     }
 
-    /// Returns the colours of all purchase orders, run-length encoded, when the page has answered the questions up to `by`.
+    /// Returns the colour of each message as (colour, count) pairs. The page explains recovery one question at a time, and `by` is the
+    /// current one.
     pub fn row(&self, by: DesignQuestion) -> Vec<(Tone, u32)> {
         let mut row: Vec<(Tone, u32)> = Vec::new();
         for order in 0..self.sent() {
@@ -191,7 +192,7 @@ impl DesignRecovery {
         let mut steps: Vec<&Step> = Vec::new();
         for step in &self.outcome.trace.steps {
             if language.find(&key(step)).is_some() {
-                // If a rule applies several times, only its last step is described.
+                // If several steps apply the same recovery rule, only the last of them is described.
                 steps.retain(|earlier| earlier.rule != step.rule);
                 steps.push(step);
             }
@@ -205,7 +206,8 @@ impl DesignRecovery {
         })
     }
 
-    /// Returns the values for the slots of an answer's text: those of all steps up to `step`, and the totals of the recovery.
+    /// Returns the values for the placeholders in an answer's text: the values recorded by all steps up to `step`, and the totals of the
+    /// recovery.
     fn facts_up_to(&self, step: &Step) -> Facts {
         let with = |fates: fn(LossFate) -> bool| {
             let fates = self.lost.values().filter(|fate| fates(**fate));
@@ -238,7 +240,8 @@ impl DesignRecovery {
     }
 }
 
-/// Returns the question at which the page first shows a loss. A loss other than truncation only becomes visible when consumers read.
+/// Returns the question of the RocketMQ and Kafka comparison whose answer first shows this kind of loss. A loss other than truncation only
+/// becomes visible when consumers read.
 fn revealing_question(fate: LossFate) -> DesignQuestion {
     match fate {
         LossFate::Cut => DesignQuestion::Cut,

@@ -7,7 +7,8 @@ use crate::language::{Language, Sentence};
 use crate::recovery::{Fact, Facts};
 use crate::view_model::results::consumer_offsets;
 
-/// The suffix for the name of a store that `storescope open` serves. It distinguishes that store from a local folder of the same name.
+/// The suffix for the name of a store that `storescope open` serves. The suffix distinguishes a served store from a local folder of the
+/// same name.
 pub const SERVED_STORE_SUFFIX: &str = " (storescope open)";
 
 /// Describes the cost of continuing with each node, and then gives the advice. `names` are the display names of the two nodes.
@@ -90,7 +91,7 @@ fn describe_takeover_cost(
     sentence
 }
 
-/// Describes what the other node's log loses when it becomes a follower, or why it cannot become one.
+/// Describes what the second node in `names` loses from its log by following the first node, or why it cannot follow.
 fn describe_follower(
     follower: FollowerAction,
     names: (&str, &str),
@@ -130,7 +131,7 @@ fn advise_takeover(
     if pair.forked() > 0 || pair.left.lost > 0 && pair.right.lost > 0 {
         return say("nodes.both-written", (left, right));
     }
-    // Prefer a node that has everything that the other has. Otherwise choose the one with the longer log.
+    // Prefer a node that has all the messages and consumer offsets of the other node. Otherwise choose the one with the longer log.
     let stores = sides.iter().filter(|(one, ..)| !one.is_file);
     if let Some((_, _, names)) = stores.clone().find(|(one, ..)| one.has_all()) {
         return say("nodes.take", *names);

@@ -21,7 +21,7 @@ pub struct ReleaseChip {
     pub text: Sentence,
     pub tone: Tone,
     pub is_same: bool,
-    /// The version that a click on the chip compares with the shown one, such as `4.9.3`.
+    /// A version such as `4.9.3`. A click on the label compares this version's recovery with the recovery that is shown.
     pub release: String,
 }
 
@@ -36,8 +36,8 @@ pub struct ReleaseOption {
     pub what: String,
 }
 
-/// Returns the releases that the user can choose from, if the user gave no release and the result depends on it. The assumed release is the
-/// newest that fits the files, so no newer one is offered.
+/// Returns the releases that the user can choose from, or none if the user already gave a release or the result does not depend on the
+/// release. No release newer than the assumed one is offered, because the assumed release is the newest that fits the files.
 pub fn release_options(
     outcome: &Outcome,
     release_groups: &[Vec<String>],
@@ -73,13 +73,14 @@ pub fn release_options(
     if differs { choices } else { Vec::new() }
 }
 
-/// Returns true if a difference justifies asking the user for the release. A difference in how much of a healthy log is read does not.
+/// Returns true if a difference justifies asking the user for the release. A difference only in how much of a healthy log is read is too
+/// minor to ask about.
 fn justifies_prompt(differs: &VerdictPart) -> bool {
     const READ_TOTALS: [&str; 4] = ["blank", "kept", "unread", "unwritten"];
     !matches!(differs, VerdictPart::Ledger { part, .. } if READ_TOTALS.contains(&part.as_str()))
 }
 
-/// Returns true if the outcome was simulated with the rules of one of `releases`.
+/// Returns true if the outcome was simulated with the recovery logic of one of `releases`.
 pub fn uses_rules_of(outcome: &Outcome, releases: &[String]) -> bool {
     let broker = &outcome.broker;
     releases.contains(broker.rules_of.as_ref().unwrap_or(&broker.release))
@@ -208,7 +209,7 @@ mod tests {
         }]
     }
 
-    /// Returns the chips for a recovery with 4.9.3, given the differences of the three other groups of releases.
+    /// Returns the release labels (chips) for a recovery with 4.9.3, given the differences of the three other groups of releases.
     fn chip_texts(differs: [&[VerdictPart]; 3]) -> Vec<(String, String)> {
         let mut outcome = fixture::crashed_outcome();
         "4.9.3".clone_into(&mut outcome.broker.release);
@@ -235,7 +236,7 @@ mod tests {
         assert_eq!(chip_texts([&[], &[], &[]]), [(same, "5.1.4".to_owned())]);
     }
 
-    /// Returns the text of a chip up to its description of the difference.
+    /// Returns the start of a release label's text, before the description of the difference.
     fn chip_prefix(releases: &str) -> String {
         let facts = crate::facts! { releases = releases.to_owned(), what = String::new() };
         Language::English

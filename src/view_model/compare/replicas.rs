@@ -16,7 +16,8 @@ pub struct ReplicaAdvice {
     pub headline: Sentence,
     /// What to do, in this order.
     pub steps: Vec<Sentence>,
-    /// The node that should lead, if it is the same for every log that differs.
+    /// The index of the node that should become the leader. `None` unless all logs that differ between the replicas have the same best
+    /// leader.
     pub leader: Option<usize>,
 }
 
@@ -146,7 +147,8 @@ impl AdviceWriter<'_> {
         )
     }
 
-    /// Fills a text. For Kafka nodes it uses the variant `<key>.partitions`, if that exists.
+    /// Returns the localized text for `key`, filled with `facts`. For Kafka nodes, the text `<key>.partitions` is used instead if it
+    /// exists.
     fn broker_sentence(&self, key: &str, facts: &Facts) -> Sentence {
         let variant = format!("{key}.partitions");
         let has_variant = self.comparison.has_partitions && self.language.find(&variant).is_some();
@@ -194,7 +196,7 @@ impl AdviceWriter<'_> {
         steps
     }
 
-    /// Returns one step for each node that would lose messages by following the leader. The step says to export those messages.
+    /// Returns one instruction for each node that would lose messages by following the leader: export those messages first.
     fn export_steps(&self, log: &ComparedLog) -> Vec<Sentence> {
         let forks = log
             .nodes

@@ -14,7 +14,7 @@ use crate::view_model::common::steps;
 use crate::view_model::results::verdict::{self, Amounts};
 use serde::{Deserialize, Serialize};
 
-/// One compared value, with its label and its text on each side.
+/// One value that is compared between two recoveries: its label, and its text for the left and the right recovery.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ComparedValue {
     pub label: String,
@@ -151,7 +151,8 @@ fn amount_text(amount: Amount, language: Language) -> String {
     language.plain(key, &facts)
 }
 
-/// Describes the other releases that fit the files: one sentence for all with the same verdict, and one for each group that differs.
+/// Describes how other broker releases that could have written the store would recover it. One sentence lists the releases with the same
+/// verdict, and each group of releases with a different verdict gets its own sentence.
 pub fn describe_other_releases(outcome: &Outcome, language: Language) -> Vec<Sentence> {
     let (same, other): (Vec<_>, Vec<_>) = outcome
         .candidates
@@ -232,7 +233,7 @@ fn describe_difference(differs: &VerdictPart, language: Language) -> String {
 pub struct DivergentStep {
     pub left: Option<Step>,
     pub right: Option<Step>,
-    /// The rule of the left step, or else that of the right step.
+    /// The recovery rule that the left step applies, with its source reference. Without a left step, this is the right step's rule.
     pub rule: Option<RuleCitation>,
 }
 
@@ -252,7 +253,8 @@ pub fn divergent_steps<'o>(
             StepAlignment::Left { left } => (ours(left), None),
             StepAlignment::Right { right } => (None, theirs(right)),
         };
-        // Skip a pair of steps whose texts are equal. If their difference matters, it shows in later steps.
+        // Skip a pair of steps that would read the same to the user. If the two differ in a way that matters, later steps will differ
+        // visibly.
         let words = |step: &Option<Step>| {
             step.as_ref()
                 .map(|step| steps::sentence(step, Language::English))
@@ -364,7 +366,7 @@ pub fn terminal_lines(
     lines
 }
 
-/// Describes the range of releases in which a rule applies.
+/// Describes the range of broker releases in which a recovery rule applies.
 pub fn describe_rule_releases(rule: &RuleCitation, family: &str, language: Language) -> String {
     let until = rule.until.clone().unwrap_or_default();
     let facts = facts! { family = family.to_owned(), since = Fact::word(rule.since.clone()), until = Fact::word(until) };
@@ -376,7 +378,7 @@ pub fn describe_rule_releases(rule: &RuleCitation, family: &str, language: Langu
     language.plain(key, &facts)
 }
 
-/// Returns a short citation of a rule: its range of releases and its method in the broker's source.
+/// Returns a short citation of a recovery rule: its range of releases and its method in the broker's source.
 fn rule_citation(rule: &RuleCitation) -> String {
     let until = rule.until.as_ref();
     let until = until.map_or(String::new(), |until| format!(" to {until}"));

@@ -9,8 +9,8 @@ use crate::view_model::common::scale::MAX_BREAKS;
 use crate::view_model::layout::timeline::{self, TimelineLayout};
 use std::cmp::Reverse;
 
-/// A gap shorter than this only becomes an axis break if it is [`SMALL_GAP_FACTOR`] times as long as the data that recovery works on. Small
-/// stores therefore keep a linear axis.
+/// The size from which a gap (a part of the log that recovery does not touch) counts as large. A smaller gap is only compressed on the axis
+/// if it is over [`SMALL_GAP_FACTOR`] times as long as the data that recovery touches. Small stores therefore keep a linear axis.
 const LARGE_GAP_BYTES: i64 = 1 << 20;
 const SMALL_GAP_FACTOR: i64 = 10;
 

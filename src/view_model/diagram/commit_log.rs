@@ -155,8 +155,8 @@ pub(super) fn index_row(timeline: &Timeline, track: &Track) -> Option<Element> {
     Some(group("index", [name]).with_children(bars))
 }
 
-/// Chooses the range for the magnified view: the first run of adjacent losses if it is too narrow to read, or else the first range of
-/// destroyed data if that is too narrow.
+/// Chooses a lost range to magnify because it is too narrow to read. The first candidate is the first sequence of adjacent losses, and the
+/// second is the first range of destroyed data. Returns `None` if neither is too narrow.
 fn choose_close_up(
     input: &DiagramInput<'_>,
     log: &Track,

@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 pub struct DiagramData {
     pub(super) losses: LossMap,
     pub(super) axis: CollapsedAxis,
-    /// The RocketMQ topics or Kafka partitions that are not collapsed into the row for internal ones, the most affected first.
+    /// The user's RocketMQ topics or Kafka partitions, the most affected first. Damaged internal Kafka partitions are included.
     pub(super) user: Vec<TopicOrPartition>,
     pub(super) internal: Vec<TopicOrPartition>,
 }
@@ -25,7 +25,7 @@ pub struct DiagramData {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct TopicOrPartition {
     pub name: String,
-    /// The indices of a topic's queues in the store map's list of lanes (rows).
+    /// The indices of a topic's queues in `MapState::lanes`, which lists the log, the queues and the index files.
     pub lanes: Vec<usize>,
     /// The index of a partition in the outcome. It is `None` if only the lost records show that the partition existed.
     pub partition: Option<usize>,
@@ -109,8 +109,8 @@ impl DiagramData {
         }
     }
 
-    /// Returns the range of offsets that recovery works on, if the axis has breaks that compress the rest.
-    /// Zooming in starts from this range.
+    /// Returns the range of log offsets that recovery verifies, truncates or loses. Zooming in starts from this range. Returns `None` if no
+    /// part of the axis is compressed.
     pub fn active_range(&self) -> Option<(i64, i64)> {
         self.axis.active.filter(|_| !self.axis.breaks.is_empty())
     }

@@ -114,7 +114,7 @@ fn draw_break(input: &DiagramInput<'_>, track: &Track, segment: &Segment) -> Ele
 }
 
 /// Draws a vertical line at processOffset down to `bottom`, labelled with its value. If recovery has not set processOffset yet, the line is
-/// dotted and its label names the step that will.
+/// dotted and its label names the step that will set the offset.
 pub(super) fn process_offset_line(
     input: &DiagramInput<'_>,
     timeline: &Timeline,

@@ -45,7 +45,8 @@ pub(super) fn paint_over(spans: &mut Vec<PaintedRange>, top: PaintedRange) {
 
 /// Returns the commit log ranges of the lost messages in one diagram row, in drawing order.
 ///
-/// A message that is only known from a gap in its queue has no log offset. It is drawn where the log has losses of the same class.
+/// A message that is only known from a gap in its queue has no log offset. Such a message is drawn where the log has losses of the same
+/// kind.
 pub(super) fn loss_ranges(
     input: &DiagramInput<'_>,
     losses: &RowLosses,
@@ -96,8 +97,8 @@ fn estimated_loss_range(input: &DiagramInput<'_>, class: LossClass) -> (i64, i64
     likely.unwrap_or((end, end.saturating_add(1)))
 }
 
-/// Returns the losses that are painted on the commit log itself. Undelivered messages are scattered among others that are fine,
-/// so they only appear in the rows of their topics.
+/// Returns the losses that are painted on the commit log itself. Messages that consumers will not receive are left out, because they are
+/// scattered among healthy ones. They appear only in their topics' rows.
 pub(super) fn log_losses(input: &DiagramInput<'_>) -> impl Iterator<Item = PaintedRange> + use<> {
     let ranges = loss_ranges(input, &input.data.losses.log).into_iter();
     let ranges = ranges.filter(|(class, _)| *class != LossClass::Undelivered);
@@ -117,7 +118,8 @@ pub(super) fn painted_log_ranges(input: &DiagramInput<'_>, scale: &Scale) -> Vec
     let mut spans: Vec<PaintedRange> = Vec::new();
     for piece in pieces {
         let paint = Paint::from_tone(piece.tone);
-        // The filler at the end of a file is too narrow to see, and would only split the label of its neighbours.
+        // Merge the padding at the end of a file into the previous range if it is too narrow to see, so that it does not split a labelled
+        // bar.
         let is_invisible = paint == Paint::Unused && scale.x(piece.to) - scale.x(piece.from) < 1.0;
         match spans.last_mut() {
             Some(last) if last.to == piece.from && (last.paint == paint || is_invisible) => {
@@ -172,12 +174,12 @@ impl Track {
         self.left + self.scale.x(offset)
     }
 
-    /// Returns the x coordinate of the track's right end.
+    /// Returns the x coordinate of the row's right end.
     pub fn right(&self) -> f64 {
         self.left + self.scale.width
     }
 
-    /// Returns the same track at another vertical position.
+    /// Returns a row with the same horizontal scale at another vertical position.
     pub fn at_row(self, y: f64, height: f64) -> Self {
         Self {
             band: Band { y, height },
@@ -195,7 +197,7 @@ impl Track {
         (self.left + x, width)
     }
 
-    /// Draws one span.
+    /// Draws one range of offsets as a filled rectangle in this row.
     pub fn bar(&self, span: &PaintedRange) -> Element {
         span.paint.bar(self.extent(span), self.band)
     }
@@ -245,7 +247,7 @@ pub(super) struct CloseUp {
 impl CloseUp {
     pub const HEIGHT: f64 = 54.0;
 
-    /// Returns a scale on which the range takes about three fifths of the width.
+    /// Returns a scale on which the magnified range takes about three fifths of the width.
     pub fn scale(&self, width: f64) -> Scale {
         let (from, to) = self.range;
         let margin = (to.saturating_sub(from) / 3).max(1);

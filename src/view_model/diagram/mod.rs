@@ -43,7 +43,7 @@ pub struct Diagram {
 }
 
 impl Diagram {
-    /// Returns the fills that need a legend entry: those that the diagram uses but does not already explain with a label.
+    /// Returns the fill patterns that need a legend entry, because the diagram uses them without a label.
     pub fn paints(&self) -> Vec<Paint> {
         let has = |attribute: &str, paint: &Paint| {
             let mut all = self.elements.iter().flat_map(Element::descendants);
@@ -68,7 +68,7 @@ pub struct DiagramInput<'s> {
 /// A group of rows that a diagram collapses into one expandable row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fold {
-    /// The user topics or partitions that do not fit.
+    /// The user topics or partitions that exceed the diagram's row limit.
     More,
     Internal,
 }
@@ -102,7 +102,7 @@ impl OpenFolds {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Command {
     Toggle(Fold),
-    /// Pins or unpins the queue with this name.
+    /// Pins the queue with this name to the top of the diagram, or unpins it.
     Pin(String),
     /// Shows the queues of a topic, or the steps of a partition.
     Open(String),

@@ -45,7 +45,8 @@ impl Paint {
         }
     }
 
-    /// Returns the fill for queue or index entries. Existing entries get no hatching, so that the hatching only ever means unread log data.
+    /// Returns the fill for queue or index entries. Entries that were already on disk get a plain fill, because their usual hatching is
+    /// reserved for log data that recovery skips.
     pub(super) fn from_entry_tone(tone: Tone) -> Self {
         match tone {
             Tone::Trusted => Self::Entries,

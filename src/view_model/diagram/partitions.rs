@@ -32,12 +32,12 @@ struct Partition<'p> {
     losses: Option<&'p RowLosses>,
 }
 
-/// Returns the value in the files, or the one that recovery computes if the files have none.
+/// Returns the offset that is stored on disk before recovery. If none is stored, returns the offset that recovery computes.
 fn stored_or_recovered(offset: BeforeAfter) -> Option<i64> {
     offset.before.or(offset.after)
 }
 
-/// Returns the value after recovery, or the one in the files if recovery does not reach the partition.
+/// Returns the offset after recovery. If recovery does not reach the partition, returns the offset that is stored on disk.
 fn recovered_or_stored(offset: BeforeAfter) -> Option<i64> {
     offset.after.or(offset.before)
 }
@@ -72,7 +72,7 @@ impl<'p> Partition<'p> {
         steps.is_some_and(|(first, last)| (first..=last).contains(&step))
     }
 
-    /// Returns a range for the torn bytes at the end of the log, if no record is known to be in them. The axis counts record offsets, so
+    /// Returns a range for the torn bytes at the end of the log, if those bytes hold no known record. The axis counts record offsets, so
     /// the range is one offset long.
     fn torn_tail(&self) -> Option<PaintedRange> {
         let (fate, end) = (self.fate?, self.end()?);
@@ -175,7 +175,7 @@ impl<'p> Partition<'p> {
         let (base, path) = bases
             .filter(|(base, _)| *base <= offset)
             .max_by_key(|(base, _)| *base)?;
-        // A lost offset without any bytes on disk may belong to a missing segment, so the preceding segment is not named for it.
+        // If a lost record has no bytes on disk, its own segment may be missing. Naming the preceding segment would then be wrong.
         let has_bytes = self.losses.is_some_and(|losses| losses.file.is_some())
             || self.fate.is_some_and(|fate| fate.cut_bytes() > 0);
         (base == offset || has_bytes).then(|| path.name().to_owned())
@@ -206,7 +206,7 @@ impl CheckpointOffset {
         })
     }
 
-    /// Draws a triangle that points at the band: from below for the recovery point, and from above for the high watermark.
+    /// Draws a triangle that points at the partition's row: from below for the recovery point, and from above for the high watermark.
     fn draw_marker(self, x: f64, band: Band) -> Element {
         match self {
             Self::RecoveryPoint => path(
@@ -468,7 +468,7 @@ fn folded_row(
     spans.iter().map(bar).collect()
 }
 
-/// Magnifies the first run of losses of a partition, and names its segment.
+/// Draws a magnified view of a partition's first lost offsets, with the name of the segment file that holds them.
 fn draw_close_up(
     input: &DiagramInput<'_>,
     partition: &Partition<'_>,

@@ -34,7 +34,7 @@ impl<'d> DiagramRow<'d> {
             members: std::slice::from_ref(member),
             fold: None,
         };
-        // If the rows do not all fit, the collapsed group takes the last place, so it always holds at least two rows.
+        // If the rows do not all fit, the last row is used for the collapsed group. The group therefore always has at least two members.
         let shown = if data.user.len() > capacity {
             capacity.saturating_sub(1)
         } else {
@@ -74,8 +74,8 @@ impl<'d> DiagramRow<'d> {
             .plain(&key, &facts! { n = self.members.len() })
     }
 
-    /// Draws the row's label in a column that is `capacity` pixels wide. The label of a group is always a button, and that of a topic or
-    /// partition is one if `can_open` is true.
+    /// Draws the row's label in a column that is `capacity` pixels wide. A group's label is always a button. The label of a topic or
+    /// partition is a button only if `can_open` is true.
     pub fn draw_label(
         &self,
         input: &DiagramInput<'_>,
@@ -210,7 +210,8 @@ impl<'d> DiagramRow<'d> {
             let own = own.map(|lane_range| (lane_range.from, lane_range.to, lane_range.entries));
             let (from, to, entries) =
                 own.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1), a.2.saturating_add(b.2)))?;
-            // Draw a truncation from processOffset on. A queue's last kept entry may be far earlier, but nothing in between is truncated.
+            // Start the bar of truncated entries at processOffset, the end of the valid log. The queue's last kept entry may point far
+            // earlier, but no entry that points before processOffset is truncated.
             let from = if how == LaneMove::Cut {
                 from.max(end).min(to)
             } else {

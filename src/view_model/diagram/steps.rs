@@ -16,7 +16,7 @@ use crate::view_model::layout::step_changes;
 use crate::view_model::layout::timeline::{self, MapSelection, Timeline, TimelineOptions};
 use crate::view_model::results::consumer_offsets::ResumePoints;
 
-/// The width of the column of names. The controls above the diagram line up with it.
+/// The width of the column of names. The page aligns the controls above the diagram with this column.
 pub const NAMES_WIDTH: f64 = 150.0;
 /// The y coordinate and the height of the log's row, so that a view can draw an overlay on it.
 pub const LOG_ROW: (f64, f64) = (LOG_BAND.y, LOG_BAND.height);
@@ -42,12 +42,13 @@ pub struct StepView<'v> {
     pub window: Option<(i64, i64)>,
     /// The queues that may get a row, in order.
     pub queues: &'v [(usize, String)],
-    /// The user's filter and pins. `None` draws a compact diagram without controls.
+    /// The user's queue filter, sort order and pinned queues. `None` draws a compact diagram without controls.
     pub choice: Option<&'v LaneFilter>,
     pub folds: OpenFolds,
     /// The offsets at which consumer groups resume.
     pub readers: Option<&'v ResumePoints>,
-    /// Whether processOffset is drawn before the step that sets it. This is false in a lesson that asks the user to predict that offset.
+    /// True if the line for processOffset is already drawn at steps before recovery sets that offset. This is false in a lesson that asks
+    /// the user to predict that offset.
     pub previews_process_offset: bool,
 }
 
@@ -144,8 +145,8 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diagra
     }
 }
 
-/// Returns axis ticks for Kafka, in bytes from the first visible segment. The store map lays all partitions end to end, so its own offsets
-/// would mean nothing to the user.
+/// Returns axis ticks for Kafka, in bytes from the first visible segment. The diagram's internal offsets run through all partitions laid
+/// end to end, so they would mean nothing to the user.
 fn ticks_in_segments(input: &DiagramInput<'_>, shown: &Scale) -> Vec<AxisTick> {
     let segments = input.ground.log.between(shown.from, shown.to);
     let origin = segments.first().map_or(0, |segment| segment.from);
@@ -348,7 +349,7 @@ fn queue_rows(
     (elements, y)
 }
 
-/// Draws the name of a queue. In a diagram with controls, it is the button that pins the queue.
+/// Draws the name of a queue. In an interactive diagram, the name is a button that pins the queue to the top.
 fn queue_name(
     row: &LaneRow,
     choice: Option<&LaneFilter>,

@@ -92,7 +92,7 @@ impl Band {
         self.y + self.height
     }
 
-    /// Returns the baseline that centres one line of text in the band.
+    /// Returns the baseline that vertically centres one line of text in the row.
     pub fn baseline(self) -> f64 {
         self.y + self.height / 2.0 + 4.0
     }
@@ -144,7 +144,7 @@ pub(super) fn centred_text(
     text(class, x, y, content).with("text-anchor", "middle")
 }
 
-/// Estimates the width of a label in pixels. It errs on the wide side.
+/// Estimates the width of a label in pixels. The estimate tends to be too wide rather than too narrow.
 pub(super) fn text_width(text: &str) -> f64 {
     text.chars().map(letter_width).sum()
 }

@@ -1,4 +1,4 @@
-//! The filter, sort order and pins for the queue rows of the store map. They are written as one line, so that they fit in a URL:
+//! The filter, sort order and pins for the queue rows of the store diagram. They are written as one line, so that they fit in a URL:
 //! `Order sort:name pin:TopicA/0`. Plain words filter by name. A pinned queue is always shown, at the top.
 
 use crate::recovery::replay::map::MapState;
@@ -28,7 +28,7 @@ impl LaneSort {
         Self::Name,
     ];
 
-    /// Returns the order's ID. Its label is the text `sort.<id>`.
+    /// Returns the sort order's ID. Its label is the text `sort.<id>`.
     pub fn id(self) -> &'static str {
         match self {
             Self::Most => "most",
@@ -39,13 +39,13 @@ impl LaneSort {
         }
     }
 
-    /// Returns the order with this ID.
+    /// Returns the sort order with this ID.
     pub fn from_id(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|sort| sort.id() == word)
     }
 }
 
-/// The user's filter, sort order and pins for the queue rows.
+/// The user's name filter, sort order and pinned (always shown) queues for the queue rows of the diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LaneFilter {
     pub words: Vec<String>,

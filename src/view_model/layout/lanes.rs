@@ -6,7 +6,7 @@ use crate::recovery::replay::trace::LaneMove;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::{Bar, Tone};
 
-/// A highlighted range on the store map, in pixels.
+/// A highlighted range in the store diagram, in pixels.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Highlight {
     pub x: f64,
@@ -16,7 +16,7 @@ pub struct Highlight {
 /// The row of one queue.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LaneRow {
-    /// The queue's index in the store map's list of lanes.
+    /// The queue's index in `MapState::lanes`, which lists the log, the queues and the index files.
     pub lane: usize,
     pub name: String,
     pub bars: Vec<Bar>,
@@ -31,8 +31,8 @@ pub struct LaneRow {
     pub spot: Option<Highlight>,
 }
 
-/// Returns the queues' indices in the store map: truncated queues first, then rebuilt, then lagging, and empty ones last. Ties are sorted
-/// by name. The order is based on the final state, so that rows do not move while the user steps through recovery.
+/// Returns the queues' indices in `last.lanes`: truncated queues first, then rebuilt, then lagging, and empty ones last. Ties are sorted by
+/// name. The order is based on the final state, so that rows do not move while the user steps through recovery.
 pub fn queues_by_impact(last: &MapState) -> Vec<usize> {
     let mut queues: Vec<(usize, &LaneState)> = last
         .lanes
@@ -76,8 +76,8 @@ pub fn queue_row(
     }
 }
 
-/// Returns processOffset, or 0 if it is not set yet.
-/// A queue's truncated range is drawn from this offset, because no entry that points before it is truncated.
+/// Returns processOffset, or 0 if it is not set yet. The bar for a queue's truncated entries starts at processOffset, because recovery
+/// keeps all entries that point to earlier offsets.
 fn log_end(now: &MapState) -> i64 {
     log_bars::process_offset(now).unwrap_or(0)
 }

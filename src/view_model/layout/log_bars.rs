@@ -1,4 +1,5 @@
-//! Lays out the log's row of the store map at one step. It shows which parts of each file recovery has verified, skipped and truncated.
+//! Lays out the log's row of the store diagram at one recovery step. The row shows which parts of each file recovery has verified, skipped
+//! and truncated.
 
 use crate::decode::num::long_of;
 use crate::recovery::replay::map::{FileState, LaneKind, MapState};
@@ -127,10 +128,10 @@ fn write_position(now: &FileState) -> i64 {
     now.file.start.saturating_add(long_of(wrote))
 }
 
-/// The box of one log file on the store map, or of several narrow files together.
+/// The box of one log file in the store diagram, or of several narrow files together.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FileBox {
-    /// The index of the box's first file in the store map's list of files.
+    /// The index of the box's first file in `MapState::files`.
     pub file: usize,
     pub count: usize,
     pub x: f64,
@@ -156,7 +157,7 @@ const MIN_BAR_WIDTH: f64 = 3.0;
 pub struct FileExtent {
     pub from: i64,
     pub to: i64,
-    /// The file's index in the store map.
+    /// The file's index in `MapState::files`.
     file: usize,
 }
 
@@ -314,7 +315,7 @@ fn region_bars(pieces: &[LogRegion], scale: &Scale) -> impl Iterator<Item = (Log
         .filter_map(move |region| {
             let least = if small(&region) { MIN_BAR_WIDTH } else { 0.0 };
             let (x, width) = scale.pixel_extent(region.from, region.to, least);
-            // Keep the bar of a single-coloured file however narrow it is, because many such files together fill a pixel.
+            // Drop bars that are too narrow to see, unless the bar is the file's only one. Many such tiny files together can fill a pixel.
             let counts = width > 0.05 || pieces.len() == 1;
             let is_seen = region.from < scale.to && region.to > scale.from && counts;
             let (tone, title) = (region.tone, String::new());

@@ -1,4 +1,5 @@
-//! Lays out the magnifier, which shows the records around one log offset. On the store map itself they would share a single pixel.
+//! Lays out the magnifier, which shows the records around one log offset. In the diagram of the entire log, those records would share a
+//! single pixel.
 
 use crate::broker::{LogRecordSpan, RecordKind};
 use crate::decode::num::{long_len, long_of};
@@ -112,7 +113,8 @@ pub fn magnified_boxes(
     laid_out
 }
 
-/// Returns the relative width of a record. Zeros and filler only mark the end of the data, so they are as wide as a short record.
+/// Returns the relative width of a record. Zeros and end-of-file padding hold no data, so they get the width of a short record whatever
+/// their size.
 fn relative_width(record: &LogRecordSpan) -> f64 {
     match record.kind {
         RecordKind::Blank | RecordKind::Zeros => 16.0,
@@ -147,7 +149,8 @@ fn distribute_width(weights: &[f64], min_widths: &[f64], available: f64) -> Vec<
         .collect()
 }
 
-/// Returns the colour of a record. A message is verified once recovery has read it, and lost once recovery has set the log end before it.
+/// Returns the colour of a record. A message is shown as verified once recovery has read it. It is shown as lost once recovery has
+/// truncated the log at or before its offset.
 pub(crate) fn record_tone(record: &LogRecordSpan, scan_state: &ScanState<'_>) -> Tone {
     let is_after_end = scan_state.end.is_some_and(|end| record.log_offset >= end);
     match record.kind {

@@ -1,4 +1,4 @@
-//! The store map as a table, with the exact numbers of every file, queue, index and named offset at one recovery step.
+//! The store diagram as a table, with the exact numbers of every file, queue, index and named offset at one recovery step.
 
 pub use super::timeline::MAX_TABLE_ROWS;
 
@@ -44,7 +44,8 @@ pub struct MarkLine {
     pub value: Option<i64>,
 }
 
-/// The table for one step: the first files and the first lanes (queues and indexes) with their total counts, and all named offsets.
+/// The store's state at one recovery step as a table. It lists a limited number of files, queues and indexes with their total counts, and
+/// all named offsets such as processOffset.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MapTable {
     pub all_files: usize,
@@ -69,7 +70,8 @@ pub fn table(
     let lanes = now.lanes.iter().enumerate();
     MapTable {
         all_files: now.files.len(),
-        // Subtract the log's lane, because the table lists the log by its files instead.
+        // `lanes` has one item for the log besides the queues and indexes. Do not count that item, because the table lists the log as
+        // files.
         all_lanes: now.lanes.len().saturating_sub(1),
         files: now
             .files

@@ -1,11 +1,12 @@
-//! Lays out the progress strip above the store map. It has one section for each phase of startup, and phases with more steps are wider.
+//! Lays out the progress bar (strip) above the store diagram. The bar has one section for each phase of startup, and phases with more steps
+//! are wider.
 
 use crate::recovery::Trace;
 use crate::recovery::replay::rule::Phase;
 use crate::view_model::common::scale::{to_float, to_int};
 use serde::{Deserialize, Serialize};
 
-/// The section of the strip for one phase, with its position in pixels.
+/// The section of the progress bar for one phase of startup, with its position in pixels.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PhaseSection {
     pub phase: Phase,
@@ -21,7 +22,7 @@ const GAP: f64 = 2.0;
 
 /// The minimum width in pixels at which a section can be seen and clicked.
 const MIN_SECTION_WIDTH: f64 = 8.0;
-/// The greatest width in pixels that a strip can have on any screen.
+/// The greatest width in pixels that the progress bar can have on any screen.
 const MAX_STRIP_WIDTH: f64 = 8192.0;
 
 /// Returns the sections in the order of the steps, without positions. A phase that is entered twice gets two sections.
@@ -42,7 +43,7 @@ pub fn phases(trace: &Trace) -> Vec<PhaseSection> {
     merge_to_fit(&all_sections, MAX_STRIP_WIDTH)
 }
 
-/// Positions the sections from [`phases`] on a strip that is `width` pixels wide.
+/// Positions the sections from [`phases`] on a progress bar that is `width` pixels wide.
 pub fn lay_out_sections(phases: &[PhaseSection], width: f64) -> Vec<PhaseSection> {
     let mut all_sections = merge_to_fit(phases, width);
     let weights: Vec<f64> = all_sections.iter().map(relative_width).collect();
@@ -60,8 +61,8 @@ pub fn lay_out_sections(phases: &[PhaseSection], width: f64) -> Vec<PhaseSection
     all_sections
 }
 
-/// Merges adjacent sections until they fit in `width`. This is needed because each of thousands of partitions can have its own phases. A
-/// merged section takes the phase of its longest part.
+/// Merges adjacent sections until they fit in `width`. There can be thousands of sections, because each Kafka partition can go through its
+/// own phases. A merged section takes the phase of its longest part.
 fn merge_to_fit(all_sections: &[PhaseSection], width: f64) -> Vec<PhaseSection> {
     let max_sections = usize::try_from(to_int(width / MIN_SECTION_WIDTH))
         .unwrap_or(1)
@@ -90,7 +91,7 @@ fn relative_width(section: &PhaseSection) -> f64 {
     1.6 + extra + steps.ln()
 }
 
-/// Returns the x coordinate of a step on the strip.
+/// Returns the x coordinate of a recovery step on the progress bar.
 pub fn step_x(sections: &[PhaseSection], number: u32) -> f64 {
     let section = sections
         .iter()
@@ -102,7 +103,7 @@ pub fn step_x(sections: &[PhaseSection], number: u32) -> f64 {
     })
 }
 
-/// Returns the step at an x coordinate of the strip.
+/// Returns the recovery step at an x coordinate of the progress bar.
 pub fn step_at(sections: &[PhaseSection], x: f64) -> Option<u32> {
     let section = sections
         .iter()

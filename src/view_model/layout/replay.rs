@@ -7,7 +7,7 @@ use crate::store::StorePath;
 use foldhash::HashMap;
 use std::collections::BTreeMap;
 
-/// The distance between two cached states, counted in steps plus their changes.
+/// The amount of replay work between two cached states. Each recovery step counts as one, and so does each change that a step makes.
 const CACHE_INTERVAL: usize = 512;
 
 /// A cache of the store's state at regular intervals of the recovery trace.
@@ -19,7 +19,7 @@ pub struct ReplayCache {
     pub last: MapState,
     /// The number of the last step that has been replayed.
     replayed_to: u32,
-    /// The index of each file in the store map.
+    /// The index of each file in `last.files`.
     file_indices: HashMap<StorePath, usize>,
 }
 
@@ -31,7 +31,8 @@ impl ReplayCache {
         replay
     }
 
-    /// Replays the steps that were added since the last call. The worker sends an outcome in chunks, with the store map before the steps.
+    /// Replays the steps that were added since the last call. The web worker sends an outcome in chunks: first the initial state of the
+    /// files and queues, then the steps.
     pub fn catch_up(&mut self, outcome: &Outcome) {
         let known = self.last.files.len();
         if self.replayed_to == 0 {
@@ -69,7 +70,7 @@ impl ReplayCache {
         now
     }
 
-    /// Returns the state of a file after the last step, if the file is on the store map.
+    /// Returns the state of a file after the last step, or `None` if the replayed state does not track the file.
     pub fn file(&self, path: &StorePath) -> Option<&FileState> {
         self.last.files.get(*self.file_indices.get(path)?)
     }

@@ -10,8 +10,9 @@ use crate::recovery::{Change, Fact, Location, Outcome, Step, Trace};
 use crate::view_model::browse::partitions;
 use crate::view_model::common::steps::{self, StepRow};
 
-/// Returns the step that decides the verdict. That is the step at which startup fails or hangs, or else the one that stops the scan or
-/// truncates the worst partition. For a healthy log, it is the end of the scan or the decision not to scan.
+/// Returns the step that decides the verdict. If startup fails or hangs, this is the step where it does. If the log is damaged, this is the
+/// step that stops the scan or truncates the worst partition. If the log is healthy, this is the end of the scan or the decision not to
+/// scan.
 pub fn deciding_step(outcome: &Outcome) -> u32 {
     let all = &outcome.trace.steps;
     if outcome.end.kind != EndKind::Started
@@ -105,7 +106,8 @@ pub fn step_location(outcome: &Outcome, number: u32) -> Option<&Location> {
     steps::step(&outcome.trace, number)?.place.as_ref()
 }
 
-/// Returns the log offset that the magnifier shows for a step. If the step has no offset, that of the step `deciding` is used.
+/// Returns the log offset on which the magnified view of records is centred for a step. If the step has no offset, the offset of the step
+/// `deciding`, which decides the verdict, is used.
 pub fn focus_offset(
     outcome: &Outcome,
     replay: &ReplayCache,
@@ -129,7 +131,8 @@ pub fn log_offset_of(replay: &ReplayCache, place: Option<&Location>) -> Option<i
     (replay.last.kind_of(now) == Some(LaneKind::Log)).then(|| now.file.start.saturating_add(offset))
 }
 
-/// Returns the log offset that a step tried to read in a missing file. It comes from the step, because the store map lacks that file.
+/// Returns the log offset that a step tried to read in a missing file. The offset is taken from the step's own values, because a missing
+/// file has no known start offset.
 fn missing_file_offset(step: &Step) -> Option<i64> {
     let is_missing = step
         .place

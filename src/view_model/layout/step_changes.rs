@@ -1,4 +1,4 @@
-//! Compares the store map before and after a step, so that a view can highlight and count what the step changed.
+//! Compares the state of the store before and after a step, so that a view can highlight and count what the step changed.
 
 use crate::decode::num::long_of;
 use crate::recovery::replay::map::{LaneState, MapState};

@@ -1,5 +1,5 @@
-//! Lays out the store map at one recovery step: the log by offset, the queues and the index below it on the same axis, and vertical lines
-//! such as processOffset across all rows.
+//! Lays out the store diagram (the store map) at one recovery step: the log by offset, the queues and the index below it on the same axis,
+//! and vertical lines such as processOffset across all rows.
 
 pub use super::lanes::Highlight;
 pub use super::log_bars::process_offset;
@@ -21,7 +21,7 @@ use crate::view_model::{Bar, Tone};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 
-/// The maximum number of files, and of queues and indexes, in the table form of the store map.
+/// The maximum number of files, and of queues and indexes, in the table that accompanies the store diagram.
 pub const MAX_TABLE_ROWS: usize = 300;
 
 /// The layout data that all steps share. It is computed once per recovery.
@@ -31,18 +31,19 @@ pub struct TimelineLayout {
     pub from: i64,
     /// The last log offset of the axis.
     pub to: i64,
-    /// Each queue's index in the store map and its name, the most affected queue first.
+    /// Each queue's index in `MapState::lanes` and its name, the most affected queue first.
     pub queues: Vec<(usize, String)>,
     /// The value that recovery gives processOffset, and the number of the step that sets it.
     pub cut: Option<(i64, u32)>,
-    /// What recovery does to each file that the table shows, by the file's index in the store map.
+    /// What recovery does to each file that the table shows, by the file's index in `MapState::files`.
     pub fates: Vec<Option<Fate>>,
     pub(crate) log: LogLayout,
-    /// The positions of the key index's lanes (rows) in the store map's list of lanes.
+    /// The positions of the index files in `MapState::lanes`, which lists the log, the queues and the index files.
     index_lanes: Vec<usize>,
-    /// The positions of the index files in the store map's list of files.
+    /// The positions of the index files in `MapState::files`.
     index_files: Vec<usize>,
-    /// The known pairs of log offset and store time, without those at which time goes backwards. This allows a binary search by time.
+    /// The known pairs of log offset and store time, in order. Pairs at which the time goes backwards are left out, so that the list can be
+    /// binary-searched by time.
     rising: Vec<(i64, i64)>,
 }
 
@@ -130,7 +131,7 @@ pub struct MarkerLine {
     pub value: i64,
 }
 
-/// The layout of the store map at one step.
+/// The layout of the store diagram (the log, queues and index on one offset axis) at one recovery step.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Timeline {
     pub scale: Scale,
@@ -147,7 +148,7 @@ pub struct Timeline {
     /// The checkpoint's timestamps, each at the offset that was being written at that time.
     pub times: Vec<MarkerLine>,
     pub spot: Option<Highlight>,
-    /// The index of the lane (the log, a queue or an index) that the selected step concerns.
+    /// The log, queue or index file that the selected step concerns, as an index into `MapState::lanes`.
     pub lane: Option<usize>,
     /// The ranges of the log that the selected step read.
     pub changed: Vec<Highlight>,
@@ -156,18 +157,18 @@ pub struct Timeline {
     pub words: RowLabels,
 }
 
-/// The labels of the store map's rows, in the broker's own terms.
+/// The labels of the store diagram's rows, in the broker's own terms.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RowLabels {
     pub axis: &'static str,
     pub log: &'static str,
     pub queues: &'static str,
     pub no_queues: &'static str,
-    /// The label of the time axis, or `None` if this broker's store map has no time axis.
+    /// The label of the time axis, or `None` if this broker's diagram has no time axis.
     pub clock: Option<&'static str>,
-    /// The label of the index row, or `None` if this broker's store map has no index row.
+    /// The label of the index row, or `None` if this broker's diagram has no index row.
     pub index: Option<&'static str>,
-    /// The text key of the store map's description for screen readers.
+    /// The text key of the diagram's description for screen readers.
     summary: String,
 }
 
@@ -194,7 +195,8 @@ pub struct ClockTick {
     pub time_ms: i64,
 }
 
-/// The position of the selected bytes on the store map: their lane (row), and their log offsets if they are in the log.
+/// The position of the selected bytes in the store diagram: the log, queue or index that holds them, and their range if they are in the
+/// log.
 #[derive(Clone, Copy, Default)]
 pub struct MapSelection {
     lane: Option<usize>,
@@ -202,7 +204,7 @@ pub struct MapSelection {
 }
 
 impl MapSelection {
-    /// Finds a location on the store map. Without a location, nothing is selected.
+    /// Finds the diagram position of a location in a file. Without a location, nothing is selected.
     pub fn new(replay: &ReplayCache, place: Option<&Location>) -> Self {
         let Some(place) = place else {
             return Self::default();
@@ -218,7 +220,7 @@ impl MapSelection {
 /// The maximum number of file start offsets that are considered as axis ticks.
 const MAX_TICK_CANDIDATES: usize = 1000;
 
-/// The inputs for laying out the store map at one step.
+/// The inputs for laying out the store diagram at one recovery step.
 pub struct TimelineOptions<'w> {
     pub outcome: &'w Outcome,
     pub ground: &'w TimelineLayout,
@@ -236,15 +238,15 @@ pub struct TimelineOptions<'w> {
     pub language: Language,
 }
 
-/// Lays out the store map on a linear scale.
+/// Lays out the store diagram (the log, queues and index) on a linear offset axis.
 pub fn timeline(options: &TimelineOptions<'_>) -> Timeline {
     let layout = options.ground;
     let (from, to) = options.window.unwrap_or((layout.from, layout.to));
     timeline_on_scale(options, Scale::new(from, to, options.width), None)
 }
 
-/// Lays out the store map on `scale`. `later` is one more pair of log offset and store time. It extends the time axis if it is after the
-/// last message that recovery read.
+/// Lays out the store diagram on `scale`. `later` is the log offset and store time of one more message. If that message comes after the
+/// last one that recovery read, the time axis is extended to include it.
 pub(crate) fn timeline_on_scale(
     options: &TimelineOptions<'_>,
     scale: Scale,
@@ -534,7 +536,7 @@ fn lane_tooltip(language: Language, lane: &LaneState, tone: Tone, entries: i64) 
     language.plain(key, &facts)
 }
 
-/// Describes the store map for screen readers. The map's table has the exact numbers.
+/// Describes the store diagram briefly for screen readers. The exact numbers are in the table that accompanies the diagram.
 pub fn accessible_description(
     timeline: &Timeline,
     number: u32,

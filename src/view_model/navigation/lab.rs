@@ -21,14 +21,15 @@ use crate::view_model::common::broker_terms;
 use crate::view_model::compare::side_by_side::{self, ComparedValue, Comparison};
 
 impl Route {
-    /// Returns this route with one more action applied. This clears the redo list.
+    /// Returns this navigation state with one more crash lab action (a simulated fault or write) applied. This clears the redo list.
     pub fn with_action(&self, action: LabAction) -> Self {
         let mut actions = self.asked.actions.clone();
         actions.push(action);
         self.with_actions(actions, Vec::new())
     }
 
-    /// Returns this route with the store emptied. Settings that were inferred from the files become explicit, because the files are gone.
+    /// Returns this navigation state with a crash lab action that empties the store. Settings that were inferred from the files are set
+    /// explicitly, because an empty store has no files to infer them from.
     pub fn emptied(&self, outcome: &Outcome) -> Self {
         let mut route = self.with_action(LabAction::Empty);
         let is_inferred =
@@ -39,7 +40,7 @@ impl Route {
         route
     }
 
-    /// Returns this route with the last action undone, or `None` if there is no action.
+    /// Returns this navigation state with the last crash lab action undone, or `None` if there is no action.
     pub fn undone(&self) -> Option<Self> {
         let mut actions = self.asked.actions.clone();
         let mut undone = self.undone.clone();
@@ -47,7 +48,7 @@ impl Route {
         Some(self.with_actions(actions, undone))
     }
 
-    /// Returns this route with the last undone action applied again, or `None` if there is none.
+    /// Returns this navigation state with the last undone crash lab action applied again, or `None` if there is none.
     pub fn redone(&self) -> Option<Self> {
         let mut actions = self.asked.actions.clone();
         let mut undone = self.undone.clone();
@@ -55,7 +56,7 @@ impl Route {
         Some(self.with_actions(actions, undone))
     }
 
-    /// Returns this route without the action at index `number`. The later actions still apply.
+    /// Returns this navigation state without the crash lab action at index `number`. The later actions still apply.
     pub fn without_action(&self, number: usize) -> Self {
         let mut actions = self.asked.actions.clone();
         if number < actions.len() {
@@ -64,7 +65,7 @@ impl Route {
         self.with_actions(actions, self.undone.clone())
     }
 
-    /// Returns this route with all actions undone and available for redo.
+    /// Returns this navigation state with all crash lab actions undone and available for redo.
     pub fn all_undone(&self) -> Self {
         let last_first = self.asked.actions.iter().rev().cloned();
         let undone = self.undone.iter().cloned().chain(last_first).collect();
@@ -83,7 +84,7 @@ impl Route {
     }
 }
 
-/// Describes an action in one sentence.
+/// Describes a crash lab action (a simulated fault or write) in one sentence.
 pub fn describe_action(outcome: &Outcome, action: &LabAction, language: Language) -> Sentence {
     let Some(file) = action.file() else {
         return describe_simulated_writes(outcome, action, language);
@@ -215,7 +216,7 @@ pub fn default_message(outcome: &Outcome) -> LabMessage {
     }
 }
 
-/// Returns the most serious differences that the lab actions cause, each with the earlier value on the left.
+/// Returns the most serious changes that the simulated faults cause in the recovery result, each with the earlier value on the left.
 /// Differences in how much of the log is read are ignored.
 pub fn main_differences(before: &Comparison, language: Language) -> Vec<ComparedValue> {
     const MAX_ROWS: usize = 5;
@@ -224,7 +225,7 @@ pub fn main_differences(before: &Comparison, language: Language) -> Vec<Compared
     differs.retain(|differs| side_by_side::importance_rank(differs) <= MAX_RANK);
     differs.sort_by_key(|differs| side_by_side::importance_rank(differs));
     let swap_sides = |differs: &VerdictPart| {
-        // The comparison has the current recovery on the left, so the sides are swapped.
+        // The comparison has the current recovery on the left. Swap the sides, so that the earlier value is shown first.
         let ComparedValue { label, left, right } = side_by_side::compared_value(differs, language);
         ComparedValue {
             label,
@@ -235,7 +236,7 @@ pub fn main_differences(before: &Comparison, language: Language) -> Vec<Compared
     differs.into_iter().take(MAX_ROWS).map(swap_sides).collect()
 }
 
-/// Returns the log offsets at which actions damaged the log, for marks on the store map.
+/// Returns the log offsets at which simulated faults damaged the log, so that the store diagram can mark them.
 pub fn damaged_offsets(outcome: &Outcome, actions: &[LabAction]) -> Vec<i64> {
     let at = |action: &LabAction| match action {
         LabAction::Cut { file, at }
@@ -274,14 +275,16 @@ pub fn describe_location(
     }
 }
 
-/// An action that the lab offers. The text `lab.do.<id>` labels its button, and `lab.do.<id>.why` names the real fault that it simulates.
+/// A simulated fault that the crash lab offers as a button. The text `lab.do.<id>` labels its button, and `lab.do.<id>.why` names the real
+/// fault that it simulates.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LabOffer {
     pub id: &'static str,
     pub action: LabAction,
 }
 
-/// Returns the actions that are possible at a location. `fields` are the fields of the record there, if they are known.
+/// Returns the faults that the crash lab can simulate at a location in a file. `fields` are the fields of the record there, if they are
+/// known.
 pub fn offers_at(outcome: &Outcome, place: &Location, fields: Option<&FieldTree>) -> Vec<LabOffer> {
     let file = || place.file.clone();
     let at = place.offset;

@@ -58,7 +58,8 @@ const BUTTONS: [(&str, &str); 5] = [
 /// The most entries that a search returns.
 const MAX_ENTRIES: usize = 40;
 
-/// The number of steps that are rendered and searched in one batch. Searching a million at once would block the page for many seconds.
+/// The number of recovery steps whose texts are generated and searched in one batch. Searching a million at once would block the page for
+/// many seconds.
 const STEPS_PER_BATCH: u32 = 500;
 
 /// An incremental search, with the likeliest entries first. An empty query lists the views and commands.
@@ -70,7 +71,8 @@ pub struct PaletteSearch {
 }
 
 impl PaletteSearch {
-    /// Starts a search and runs its first batch of steps. Later matches are appended, so that no entry moves while the user is choosing.
+    /// Starts a search, and searches the first batch of recovery steps. Later matches are appended, so that no entry moves while the user
+    /// is choosing.
     pub fn begin(query: &str, outcome: &Outcome, views: &[View], language: Language) -> Self {
         let query = query.trim();
         let words: Vec<String> = query.split_whitespace().map(str::to_lowercase).collect();

@@ -16,8 +16,8 @@ use std::collections::BTreeMap;
 
 /// A view of a recovered store.
 ///
-/// A link without a view opens [`View::Recovery`], so that links from earlier releases keep their meaning. A store that the user has just
-/// opened starts in [`View::Result`].
+/// A link without a view opens [`View::Recovery`], so that links made with earlier storescope releases keep their meaning. A store that the
+/// user has just opened starts in [`View::Result`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum View {
     #[default]
@@ -113,15 +113,17 @@ impl View {
 pub enum StoreSource {
     /// One of the sample stores that are served with the page.
     Sample(String),
-    /// The user's own files, by their display name. They have no URL, so a link to them only opens once the user provides them again.
+    /// The user's own files, by their display name. Local files have no URL, so a link to such a store works only after the user selects
+    /// the files again.
     Own(String),
-    /// A capsule, by its URL relative to the page, or embedded in the link as `data:` followed by base64.
+    /// A capsule, which is a small .zip file with the analysis of a store. The value is a URL relative to the page, or `data:` followed by
+    /// the file in base64.
     Capsule(String),
 }
 
-/// The longest capsule that a link can embed, in base64 characters. That is 9 KiB of data.
+/// The maximum size of a capsule (a .zip file with a store's analysis) that a link can embed, in base64 characters. That is 9 KiB of data.
 pub const MAX_INLINE_CAPSULE: usize = 12 << 10;
-/// The prefix of a capsule that is embedded in the link.
+/// The prefix of a capsule (a .zip file with a store's analysis) that is embedded in the link as base64.
 pub const INLINE_PREFIX: &str = "data:";
 
 impl StoreSource {
@@ -138,9 +140,10 @@ impl StoreSource {
 /// The complete navigation state of the page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Route {
-    /// The store. It is `None` on the landing screen and in the comparison of designs.
+    /// The store. It is `None` on the start screen and on the page that compares the designs of RocketMQ and Kafka.
     pub source: Option<StoreSource>,
-    /// If set, the page shows the comparison of RocketMQ and Kafka for this fault instead of a store. `step` then numbers a question.
+    /// If set, the page shows the comparison of RocketMQ and Kafka for this fault instead of a store. `step` is then the number of the
+    /// selected question in that comparison.
     pub designs: Option<FaultScenario>,
     /// The requested release and settings, and the selected store if the input has several.
     pub asked: RecoveryOptions,
@@ -149,13 +152,13 @@ pub struct Route {
     pub step: Option<u32>,
     /// For a step that scans many messages, the log offset up to which the scan is shown. `None` means the end of the step.
     pub inside: Option<i64>,
-    /// The range of log offsets that the store map shows. `None` shows the entire log.
+    /// The range of log offsets that the store diagram shows. `None` shows the entire log.
     pub zoom: Option<(i64, i64)>,
     /// The selected message, queue entry or file, whose bytes are shown.
     pub place: Option<Location>,
     /// The filter of each view, as the user typed it.
     pub filters: BTreeMap<View, String>,
-    /// The lab actions that were undone. Redo takes them from the end of the list.
+    /// The crash lab actions (simulated faults and writes) that were undone. Redo takes them from the end of the list.
     pub undone: Vec<LabAction>,
 }
 
@@ -322,7 +325,7 @@ impl Route {
         }
     }
 
-    /// Returns the URL fragment without its `#`. It is empty for the landing screen.
+    /// Returns the URL fragment without its `#`. It is empty for the start screen, where no store is open.
     pub fn fragment(&self) -> String {
         let mut pairs: Vec<(String, String)> = Vec::new();
         let mut add = |key: &str, value: String| pairs.push((key.to_owned(), value));
@@ -444,8 +447,8 @@ fn is_valid_sample_name(name: &str) -> bool {
             .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
 }
 
-/// Formats a location as `commitlog/00000000000000000000@4096,301`. The snapshot is appended unless it is the store before recovery.
-/// `@4096~5,301` means the sixth record inside the compressed data at 4096.
+/// Formats a location as `commitlog/00000000000000000000@4096,301`. A suffix such as `,reput` names the stage of recovery, unless the
+/// location refers to the files before recovery. `@4096~5,301` means the sixth record inside the compressed data at 4096.
 fn format_location(place: &Location) -> String {
     let image = match place.image {
         Snapshot::Before => "",

@@ -4,7 +4,8 @@
 use super::route::StoreSource;
 use crate::recovery::Trace;
 
-/// Each sample's name, with the rule ID of the recovery step that its story points to. The page offers the samples in this order.
+/// Each sample store's name, with the rule ID of the recovery step that the sample's explanation (its story) points to. The page offers the
+/// samples in this order.
 pub const STORIES: [(&str, &str); 13] = [
     ("torn-tail", "check.body-crc"),
     ("flipped-byte", "start.first-file"),
@@ -21,12 +22,12 @@ pub const STORIES: [(&str, &str); 13] = [
     ("kafka-partitions", "k.check-overhead"),
 ];
 
-/// Returns true if the store is a sample that has a story.
+/// Returns true if the store is a built-in sample that comes with an explanation (a story).
 pub fn has_story(source: &StoreSource) -> bool {
     matches!(source, StoreSource::Sample(sample) if STORIES.iter().any(|(id, _)| id == sample))
 }
 
-/// Returns the number of the step that a sample's story points to.
+/// Returns the number of the recovery step that a sample store's explanation tells the user to watch.
 pub fn step_to_watch(sample: &str, trace: &Trace) -> Option<u32> {
     let (_, rule) = STORIES.iter().find(|(id, _)| *id == sample)?;
     let step = trace.steps.iter().find(|step| step.rule == *rule)?;

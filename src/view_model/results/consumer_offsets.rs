@@ -33,7 +33,8 @@ pub struct ConsumerIncident<'p> {
     pub findings: Vec<&'p Finding>,
 }
 
-/// Groups the findings that have a title into incidents, in the order of the findings. Returns the incidents and the remaining findings.
+/// Groups the findings by their localized title, and keeps their order. Returns the groups (incidents), and the findings that have no
+/// title.
 pub fn incidents(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
@@ -55,7 +56,7 @@ pub fn incidents(
     (incidents, others)
 }
 
-/// Returns a short label for each incident with a warning or an error, which should be handled before consumers connect.
+/// Returns a short label for each group of consumer findings that has a warning or an error. These need action before consumers connect.
 pub fn serious_incident_labels(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
@@ -119,7 +120,7 @@ pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_
     groups
 }
 
-/// Says what to do before consumers connect, if a finding requires an action. That can be the case even if recovery loses nothing.
+/// Says what to do before consumers connect, if a finding requires an action. An action may be needed even if recovery loses nothing.
 pub fn describe_next_step(
     consumer_offsets: &ConsumerOffsets,
     language: Language,

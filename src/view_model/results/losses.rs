@@ -21,7 +21,7 @@ pub fn fate_label(fate: LossFate, language: Language) -> &'static str {
     }
 }
 
-/// Explains why a message is lost, and what shows that it existed.
+/// Explains why a message is lost, and names the evidence that the message existed.
 pub fn explain_loss(loss: &Loss, broker: &BrokerUsed, language: Language) -> String {
     let why = format!("loss.why.{}", loss.fate.as_str());
     let evidence = format!("loss.by.{}", loss.evidence.as_str());
@@ -144,7 +144,8 @@ pub(crate) fn describe_torn_tail(count: &LossCount, language: Language) -> Sente
     language.sentence("losses.torn", &facts! { bytes = count.torn_bytes })
 }
 
-/// Summarizes the losses for the verdict. If no message is lost, it mentions truncated records that no consumer would have received.
+/// Summarizes the losses for the verdict. If recovery truncates records but no consumer would have received them, the summary reports the
+/// truncated bytes instead.
 pub fn headline(
     count: &LossCount,
     amounts: &Amounts,

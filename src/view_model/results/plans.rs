@@ -196,7 +196,8 @@ fn describe_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
     sentences
 }
 
-/// Returns a sentence saying that a plan starts faster, if it loses as many messages as the best plan but reads fewer bytes.
+/// Says that the broker starts faster with `plan`. Returns `None` unless `plan` reads fewer bytes than the best plan and loses equally many
+/// messages.
 pub fn describe_faster_startup(
     plan: &Plan,
     plans: &[Plan],
@@ -334,7 +335,8 @@ pub fn describe_costs(plan: &Plan, language: Language) -> Vec<Sentence> {
         .collect()
 }
 
-/// Describes the plan that reads least, if it reads clearly less than the unchanged store and loses no more.
+/// Describes the plan with which recovery reads the fewest bytes, among those that lose no more messages than starting the store unchanged.
+/// Returns `None` if that plan saves less than 10% of the reading.
 pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sentence> {
     let as_it_is = &plans.iter().find(|plan| plan.is_unrepaired())?.expect;
     let loses_no_more = |expect: &ExpectedResult| {

@@ -58,13 +58,15 @@ pub struct StatTile {
     pub tone: Tone,
 }
 
-/// The data that a verdict needs from the trace and the store map. Once it is computed, a verdict is quick to render in any language.
+/// The data for a verdict that takes a pass over all recovery steps and files. With this data, a verdict is quick to render in any
+/// language.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct VerdictData {
     pub amounts: Amounts,
     /// The number of the step that decides the verdict.
     pub deciding: u32,
-    /// The numbers of the deciding step and of the first step of each rule, in order.
+    /// The numbers of the steps that may get a label, in order: the step that decides the verdict, and the first step that applies each
+    /// recovery rule.
     notable: Vec<u32>,
 }
 
@@ -188,8 +190,8 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
         }
         _ => language.sentence(&broker_key(outcome, key, language), &cut),
     };
-    // Something other than the log can prevent startup, such as one of two input folders of the same broker. In that case report the
-    // obstacle, and also how startup would go without it.
+    // Something other than the log can prevent startup, such as one of two input folders of the same broker. In that case, report the
+    // obstacle and also what startup would do once the obstacle is removed.
     let starts = match outcome.hazards().find(|hazard| hazard.blocks_startup()) {
         Some(refused) => {
             let own = format!("starts.{}", refused.id);
@@ -214,7 +216,7 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
         .then(describe_limits(outcome, language))
 }
 
-/// Describes the first two hazards, which are costs of the startup that the broker does not report.
+/// Describes the first two hazards. A hazard is a harmful effect of startup that the broker itself does not report.
 fn describe_hazards(outcome: &Outcome, language: Language) -> Sentence {
     let of_start = outcome.hazards().filter(|hazard| !hazard.blocks_startup());
     let described = of_start.filter_map(|hazard| {
@@ -283,7 +285,8 @@ fn verdict_reasons(outcome: &Outcome, basis: &VerdictData, language: Language) -
             output.push(language.sentence(key, &facts! { n = n }));
         }
     };
-    // Without a log, recovery removes all queues. The text says that the queues were ahead of the log, which would then be wrong.
+    // The text `verdict.queue-cut` says that the queues were ahead of the log. Skip it if there is no log, because recovery then removes
+    // all queues for a different reason.
     if amounts.total > 0 {
         add("verdict.queue-cut", counts.queue_entries_cut);
     }
@@ -308,7 +311,7 @@ pub(crate) fn restore_advice(outcome: &Outcome, language: Language) -> Option<Se
     })
 }
 
-/// Says which older files to copy before following any advice, if the input may contain only the newest files.
+/// If the input may contain only the newest log files, tells the user which older files to copy before following any advice.
 pub(crate) fn older_files_advice(outcome: &Outcome, language: Language) -> Sentence {
     let advice = partial_log::partial_log_finding(outcome)
         .map(|relevant| language.sentence("next.older-files", &relevant.facts));
@@ -320,8 +323,8 @@ pub fn discards_intact_messages(outcome: &Outcome) -> bool {
     outcome.end.is_loaded() && outcome.losses.is_some_and(|losses| losses.readable > 0)
 }
 
-/// Says what to do when there is no repair plan to follow.
-/// It never advises starting the broker, because that advice requires the plans to have been assessed.
+/// Says what to do when there is no repair plan to follow. The text never advises starting the broker, because that is only known to be
+/// safe after the repair plans have been assessed.
 pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sentence {
     let missing = restore_advice(outcome, language);
     if let (Some(restore), EndKind::Started | EndKind::Hangs) = (missing, outcome.end.kind) {
@@ -343,7 +346,8 @@ pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sen
 }
 
 /// Returns the short reason labels (chips) of the verdict. First come those for an assumed release, for parts that were not simulated, and
-/// for hazards. Then follow, in step order, one for each rule that has a short text and one for the step that ends the scan or the startup.
+/// for harmful effects of startup (hazards). The rest are in step order: one for each recovery rule that has a short text, and one for the
+/// step that ends the scan or the startup.
 fn reason_chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> Vec<ReasonChip> {
     let mut output = Vec::new();
     if outcome.broker.found != "asked" {
@@ -382,7 +386,7 @@ fn reason_chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> V
         } else {
             Tone::Plain
         };
-        // The scan of a healthy log also stops somewhere. That gets a chip, but is not shown as damage.
+        // The scan of a healthy log also has a last step. That step gets a label with the end offset, but is not coloured as damage.
         let is_end = decides && tone == Tone::Plain && step.phase == Phase::Scan;
         let text = match (language.find(&key), basis.amounts.process_offset) {
             (_, Some(offset)) if is_end => {
@@ -401,7 +405,8 @@ fn reason_chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> V
     output
 }
 
-/// Returns the numbers next to the verdict. There are none if recovery could not be simulated, because zeros would look like a result.
+/// Returns the labelled numbers that are shown next to the verdict. There are none if recovery could not be simulated, because zeros would
+/// look like a result.
 fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<StatTile> {
     if outcome.end.kind == EndKind::Unreadable && outcome.end.rule.is_some() {
         return Vec::new();
@@ -460,7 +465,7 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
             Tone::Lost,
         ),
     ]);
-    // Leave out the tiles about consume queues if the store has none.
+    // Leave out the numbers about consume queues if the store has none.
     let has_queues = outcome.files.iter().any(|file| file.role == "consumeQueue");
     let of_queues = ["queue-cut", "queue-rebuilt", "index-lost"];
     if !has_queues

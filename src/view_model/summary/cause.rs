@@ -143,7 +143,7 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<Cause> {
     )
 }
 
-/// Returns the part of "The broker will not start: REASON" after the colon. The headline already has the first part.
+/// Returns REASON from a template such as "The broker will not start: REASON". The summary's headline already says that startup fails.
 fn text_after_colon(template: &str) -> &str {
     let colons = [":** ", ": ", "：**", "："].into_iter();
     let splits = colons.filter_map(|colon| template.split_once(colon));
@@ -363,7 +363,7 @@ fn scan_stop_step(outcome: &Outcome) -> Option<&Step> {
     let truncates = ledger.cut_readable.bytes > 0 || ledger.cut_unreadable.bytes > 0;
     let step = steps::step(&outcome.trace, selection::deciding_step(outcome));
     let invalid = step.filter(|step| step.phase == Phase::Scan && step.kind == StepKind::Reject);
-    // Every healthy log ends in zeros, so the step that finds zeros is not marked as a rejection and must be found by its rule.
+    // Every healthy log ends in zeros, so the step that finds zeros does not have the kind `Reject`. Find that step by its rule ID instead.
     let zeros = || {
         outcome
             .trace
@@ -390,7 +390,7 @@ fn explain_truncation(context: &SummaryContext<'_>, step: &Step, others: usize) 
     join_sentences([what, then]).map(Cause::from)
 }
 
-/// Explains what is wrong if the advice is due to something other than lost messages.
+/// Explains a problem other than lost messages or a truncation. The explanation comes from a finding, or else from the advised repair.
 fn explain_other_problem(context: &SummaryContext<'_>) -> Option<Cause> {
     let outcome = context.outcome;
     let is_serious = |finding: &&Finding| finding.severity < Severity::Info;
@@ -421,7 +421,7 @@ fn explain_other_problem(context: &SummaryContext<'_>) -> Option<Cause> {
     }
 }
 
-/// Names the damaged file and offset, which it infers from the first edit of the advised repair.
+/// Names the damaged file and offset. Both are inferred from the first edit of the advised repair.
 fn explain_by_repair(context: &SummaryContext<'_>) -> Option<Cause> {
     let (key, place) = match context.advised_plan()?.steps().next()? {
         Edit::Write { path, offset, .. } => {

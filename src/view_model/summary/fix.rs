@@ -14,11 +14,11 @@ use crate::view_model::results::verdict::{
     advice_without_plans, describe_limits, older_files_advice,
 };
 
-/// The IDs of notes that say when to choose a plan, such as "if this node is a slave". They are shown with that plan only, and not as
-/// conditions of the advice.
+/// The IDs of notes that say when to choose a plan, such as "if this node is a slave". Such a note is shown only next to its plan, and not
+/// among the summary's conditions.
 const OTHER_PLAN_NOTES: [&str; 2] = ["plan-if-slave", "plan-if-follower"];
-/// The IDs of findings that a repair really fixes, so no restore is advised for them.
-/// If a plan leaves one unfixed, that finding becomes the plan's prerequisite.
+/// The IDs of findings that a repair can fix, so the summary does not advise restoring from a backup for them. If a plan leaves such a
+/// finding unfixed, the plan lists it as a prerequisite instead.
 const REPAIRABLE_FINDINGS: [&str; 4] = [
     "k-metadata-cut",
     "k-not-here",
@@ -78,7 +78,7 @@ fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
         _ => vec![context.text("fix.repair")],
     };
     let saved = plans::messages_saved(context.plans).unwrap_or(0);
-    // If the user edited the store, the messages that the edit destroyed are lost with every plan, but the plans do not count them.
+    // If the user edited the store, no plan can save the messages that the edit destroyed. The plans do not count those, so add them here.
     let lost = plan.expect.user_lost().unwrap_or(0);
     let lost = lost.max(context.user_lost().saturating_sub(saved));
     let key = match (saved, lost) {
@@ -155,8 +155,8 @@ fn describe_prerequisite(first: &Prerequisite, language: Language) -> Sentence {
     }
 }
 
-/// Returns a caveat about the broker version, but only if that version was not tested, or if another version that fits the files changes
-/// the advice or the losses.
+/// Returns a caveat about the broker version in two cases: the version was not tested, or another version that could have written the files
+/// gives different advice or losses.
 fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
     let broker = &context.outcome.broker;
     let release = Fact::word(format!("{} {}", broker.family, broker.release));

@@ -91,7 +91,7 @@ fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
         0 => expect.permanently_lost().unwrap_or(0),
         _ => 0,
     };
-    // Lost messages only rank first as the reason not to start if the advised plan would save some of them.
+    // The headline names lost messages before other problems only if the advised repair or restore would save some of those messages.
     let is_reason =
         context.action == AdvisedAction::Restore || plans::messages_saved(context.plans).is_some();
     let consequences = [

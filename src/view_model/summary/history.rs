@@ -17,8 +17,8 @@ pub(super) struct EarlierTruncation<'r> {
     pub fix: Option<Sentence>,
 }
 
-/// Describes a truncation by an earlier startup. Returns `None` if there was none, or if the next startup has a more urgent problem, in
-/// which case the earlier truncation is only listed as a warning.
+/// Describes a truncation by an earlier startup. Returns `None` if there was none. Also returns `None` if the next startup has a more
+/// urgent problem. The earlier truncation is then only listed as a warning.
 pub(super) fn earlier_truncation<'r>(
     context: &SummaryContext<'r>,
 ) -> Option<EarlierTruncation<'r>> {

@@ -23,8 +23,8 @@ use crate::recovery::{Facts, Finding, Outcome};
 #[derive(Clone, Debug, PartialEq)]
 pub struct Summary {
     pub action: AdvisedAction,
-    /// The colour of the headline. `Lost` means do not start. `Warn` means start with losses or only on a condition, or that there is no
-    /// advice. `Trusted` means start without losses, but take a precaution. `Verified` means start.
+    /// The colour of the headline. `Lost` means do not start. `Warn` means one of: start with losses, start only on a condition, or no
+    /// advice is possible. `Trusted` means start without losses, but take a precaution. `Verified` means start.
     pub tone: Tone,
     /// The advised action and its consequence, in one line.
     pub headline: Sentence,
@@ -71,8 +71,8 @@ pub struct Warning {
     pub finding: Finding,
 }
 
-/// Builds the summary. `plans` are ordered best first, and are `None` if the store has not been assessed. `hazards` are findings about the
-/// first hour after startup that the outcome does not hold.
+/// Builds the summary. `plans` are ordered best first, and are `None` if the store has not been assessed. `hazards` are additional
+/// findings, not in `outcome`, about what can go wrong in the first hour after startup.
 pub fn summary(
     outcome: &Outcome,
     plans: Option<&[Plan]>,
@@ -170,13 +170,14 @@ impl<'r> SummaryContext<'r> {
         }
     }
 
-    /// Fills the text with this key. If the text has a variant in the broker's own terms, that variant is used.
+    /// Returns the localized text for `key`, filled with `facts`. If the text has a variant in the broker's own terms, that variant is
+    /// used.
     fn sentence(&self, key: &str, facts: &Facts) -> Sentence {
         let key = broker_key(self.outcome, key, self.language);
         self.language.sentence(&key, facts)
     }
 
-    /// Fills a text whose only slot, if it has any, is the count `n`.
+    /// Returns the localized text for `key`, with `n` as the value of its only placeholder.
     fn count_sentence(&self, key: &str, n: u64) -> Sentence {
         self.sentence(key, &facts! { n = n })
     }
@@ -185,7 +186,7 @@ impl<'r> SummaryContext<'r> {
         self.sentence(key, &facts! {})
     }
 
-    /// Fills the text with the key `<prefix>.<finding ID>`, or returns `None` if there is no such text.
+    /// Returns the localized text `<prefix>.<finding ID>`, filled with the finding's values, or `None` if there is no such text.
     fn finding_text(&self, prefix: &str, finding: &Finding) -> Option<Sentence> {
         let key = format!("{prefix}.{}", finding.id);
         self.language.find(&key)?;

@@ -26,8 +26,8 @@ pub(super) fn option_rows(context: &SummaryContext<'_>) -> Vec<OptionRow> {
             label,
             lost: plan.expect.user_lost().filter(|_| plan.is_served()),
             redelivered: plan.expect.delivered_twice.filter(|_| plan.is_served()),
-            // Starting unchanged can be the best plan although the advice is to restore a file or change a setting first.
-            // That plan is then not marked as advised.
+            // The first plan is the best one. If it is to start the store unchanged, mark it as advised only if the advice really is to
+            // start. The advice may instead be to restore a file or change a setting first.
             is_advised: index == 0
                 && context.advised_plan().is_some()
                 && (!plan.is_unrepaired() || context.action == AdvisedAction::Start),
@@ -69,7 +69,8 @@ pub(super) fn impact_counts(context: &SummaryContext<'_>) -> Vec<(Sentence, u64)
     let effects = effects.unwrap_or_default();
     let is_lossy = losses.user() > losses.user_refetched();
     let if_lossy = |count| if is_lossy { count } else { 0 };
-    // If no lost message is known to be consumed, the files may simply lack committed offsets. No count of unconsumed ones is shown then.
+    // Show the number of unconsumed lost messages only if some lost message is known to be consumed. Otherwise the store may simply lack
+    // committed offsets, and the number would mislead.
     let unconsumed = match losses.consumed {
         0 => 0,
         consumed => losses.user().saturating_sub(consumed),

@@ -10,7 +10,8 @@ pub(super) fn warnings(
     hazards: &[Finding],
     explained: &[String],
 ) -> Vec<Warning> {
-    // Include the plan's prerequisite, which can warn about retention even if the outcome has no startup time and so no such finding.
+    // Include the finding that the plan lists as its prerequisite, which can warn about retention. The outcome itself has no retention
+    // finding unless a startup time was given.
     let prerequisite = context.advised_plan().or(context.unrepaired).into_iter();
     let prerequisite = prerequisite.filter_map(|plan| Some(&plan.prerequisite.as_ref()?.finding));
     let findings = context
