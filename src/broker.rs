@@ -63,7 +63,8 @@ pub trait Broker: Sync {
         None
     }
 
-    /// Returns one store made of all `folders`, if [`Self::open`] on `main` does not already include the others.
+    /// Joins all `folders` into one store, with a finding that reports the join. Returns `None` if [`Self::open`] on `main` already
+    /// includes the other folders.
     fn join(
         &self,
         _input: &Store,
@@ -83,7 +84,7 @@ pub trait Broker: Sync {
         (input.rooted_at(folder), Vec::new())
     }
 
-    /// Returns the names of the settings that affect the result of [`Broker::open`].
+    /// Returns the names of the broker settings that change which files [`Broker::open`] includes in the store, or under which paths.
     fn opened_by(&self) -> &'static [&'static str] {
         &[]
     }
@@ -113,7 +114,7 @@ pub trait Broker: Sync {
         None
     }
 
-    /// Returns the paths that every store has and that this one lacks.
+    /// Returns the paths of the files and folders that every store of this broker should have, but that are missing from `store`.
     fn missing(&self, _store: &Store) -> Vec<StorePath> {
         Vec::new()
     }
@@ -144,12 +145,14 @@ pub trait Broker: Sync {
         Ok(Preview::default())
     }
 
-    /// Returns a preview from the file listing. Only the top-level files of the store have content yet; all others appear empty.
+    /// Returns an early preview of the startup from file names and sizes. Only the store's top-level files can be read yet; all others
+    /// appear empty.
     fn glance(&self, _listed: &Store, _request: &RecoveryOptions) -> Result<Preview, BadRequest> {
         Ok(Preview::default())
     }
 
-    /// Repeats the startup to record about `limit` per-message sub-steps within one run of messages.
+    /// Repeats the simulated startup to record its progress message by message within `range` of the log, for playback. About `limit`
+    /// positions are recorded.
     fn moments(
         &self,
         _store: &Store,
@@ -174,7 +177,7 @@ pub trait Broker: Sync {
     // Analyse: work out the damage, and the effect of a startup on applications.
 
     /// Reads the entire store and reports all damage, including damage that startup does not look for. `outcome` is the result of a
-    /// startup, and is used to mark the findings that affect it.
+    /// simulated startup, and is used to flag the findings that affect that startup.
     fn check(
         &self,
         store: &Store,
@@ -185,8 +188,9 @@ pub trait Broker: Sync {
 
     /// Passes to `visit` every message that consumers will no longer receive as it was stored.
     ///
-    /// `original` is the unmodified store, and `started` is the startup on it or on an edited copy. Returns the number of locations at
-    /// which a consumer's decoder fails or resumes at the wrong byte, and so skips the rest of what it pulled.
+    /// `original` is the unmodified store, and `started` is the simulated startup on that store or on an edited copy. Returns the number of
+    /// locations at which a consumer's decoder fails or resumes at the wrong byte. At such a location the consumer skips the rest of what
+    /// it pulled.
     fn losses(
         &self,
         _original: &Store,
@@ -215,7 +219,8 @@ pub trait Broker: Sync {
         ))
     }
 
-    /// Works out where each consumer group resumes after startup. `original` is the unmodified store, and `started` is the startup on it.
+    /// Works out where each consumer group resumes after startup. `original` is the unmodified store, and `started` is the result of
+    /// simulating a startup on that store.
     fn positions(
         &self,
         _original: &Store,
@@ -233,7 +238,8 @@ pub trait Broker: Sync {
         None
     }
 
-    /// Counts the messages that consumers receive again after a startup on an edited copy. Returns `None` if their offsets are unknown.
+    /// Counts the messages that consumers receive a second time after a startup on an edited copy of the store. Returns `None` if the
+    /// consumer offsets are unknown.
     fn delivered_twice(
         &self,
         _original: &Store,
@@ -287,7 +293,7 @@ pub trait Broker: Sync {
         Ok(Vec::new())
     }
 
-    /// Returns the files that contain the `damaged` messages, and that a replica or a backup may have intact.
+    /// Returns the files to restore from a replica or a backup: those that contain the `damaged` messages.
     fn to_put_back(
         &self,
         _store: &Store,
@@ -297,7 +303,7 @@ pub trait Broker: Sync {
         BTreeSet::new()
     }
 
-    // Simulate: write messages and inject faults for the crash lab.
+    // Fault injection: simulate writes and faults on a copy of a store.
 
     /// Returns the edits that make the store empty. A preallocated first file keeps its size.
     fn emptied(&self, _store: &Store) -> Vec<Edit> {
@@ -316,8 +322,8 @@ pub trait Broker: Sync {
         Ok(None)
     }
 
-    /// Returns the byte ranges that a power failure may lose: everything written from the log record at `place` onwards, except what the
-    /// store records as flushed.
+    /// Returns the unflushed byte ranges, which a power failure may lose. They cover everything written from the log record at `place`
+    /// onwards, except the data that the store records as flushed.
     fn unforced(
         &self,
         _store: &Store,
@@ -358,8 +364,8 @@ pub trait Broker: Sync {
         ))
     }
 
-    /// Scans the log from `from`, and calls `hit` for each row that matches `filter`, with its position and the number of log bytes before
-    /// it. The scan stops after about `budget` bytes, or when `hit` returns false.
+    /// Scans the log from `from`, and calls `hit` for each message that matches `filter`. `hit` also gets the message's position and the
+    /// number of log bytes before it. The scan stops after about `budget` bytes, or when `hit` returns false.
     fn search(
         &self,
         contents: BrowseContext<'_>,
@@ -428,7 +434,8 @@ pub trait Broker: Sync {
         None
     }
 
-    /// Checks each entry of `list` against its message or batch, and passes it to `visit` until `visit` returns false.
+    /// Checks each queue or index entry of `list` against the message or batch that it points to. Passes each checked entry to `visit`,
+    /// until `visit` returns false.
     fn each_entry(
         &self,
         _contents: BrowseContext<'_>,

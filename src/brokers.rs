@@ -47,9 +47,9 @@ pub struct OpenedStore {
     pub conf: Option<BrokerConf>,
     /// The end of the broker's server log, if it was provided.
     pub own_log: Option<String>,
-    /// The lesson that was provided with the store, or the error from parsing it.
+    /// The tutorial (lesson file) that was provided with the store, or the error from parsing it.
     pub lesson: Option<Result<Lesson, String>>,
-    /// The description of the capsule, if the input was one.
+    /// The manifest of the saved analysis (capsule), if the input was one.
     pub capsule: Option<Manifest>,
 }
 
@@ -79,7 +79,8 @@ impl Brokers {
         family.map_or_else(|| self.detect(store, &StorePath::new("")), |broker| *broker)
     }
 
-    /// Returns the broker that recognises the store if `requested` does not. Simulating the wrong broker gives no meaningful result.
+    /// Detects a mismatch between the requested broker and the store's files. Returns the broker that recognises the store, or `None` if
+    /// `requested` recognises it or no broker does.
     fn actual_broker(self, requested: &dyn Broker, store: &Store) -> Option<&'static dyn Broker> {
         let root = StorePath::new("");
         if requested.recognises(store, &root) {
@@ -106,8 +107,8 @@ impl Brokers {
         }
     }
 
-    /// Finds the store in the input, which may be the store's folder, a folder above it, an archive or loose files. Of several stores, it
-    /// opens the one that the options name, or else the first. `progress` reports how much of an archive has been read.
+    /// Finds and opens the store in the input, which may be the store's folder, a folder above it, an archive or loose files. If there are
+    /// several stores, it opens the one named in the options, or else the first. `progress` reports how much of an archive has been read.
     pub fn open(
         self,
         input: Store,
@@ -141,7 +142,7 @@ impl Brokers {
                 None => "conf-used",
             };
             findings.push(Finding::new(id, Severity::Info, None, facts));
-            // The broker's settings are no part of its store.
+            // Remove the configuration file from the input, so that it is not treated as a file of the store.
             input.remove(&conf.file);
         }
         let server_log = self.read_server_log(&input, &folders);
@@ -182,7 +183,8 @@ impl Brokers {
         Ok((opened, cache))
     }
 
-    /// Finds the configuration file in the store's folder, or else in the nearest folder above it, so that each node can have its own.
+    /// Finds the broker's configuration file in the store's folder, or else in the nearest folder above it. If the input has several nodes,
+    /// each therefore gets its own configuration.
     fn nearest_conf(
         self,
         input: &Store,
@@ -213,7 +215,8 @@ impl Brokers {
         })
     }
 
-    /// Returns the log of the broker that wrote the first store, or else that of any broker.
+    /// Returns the text of the server log among the input files. The log file name of the first store's broker is tried first, then those
+    /// of the other brokers.
     fn read_server_log(self, input: &Store, folders: &[StorePath]) -> Option<String> {
         let likeliest = folders.first().map(|folder| self.detect(input, folder));
         let mut brokers = likeliest.iter().chain(self.0);
@@ -340,7 +343,7 @@ impl Brokers {
     }
 }
 
-/// Returns the store in a capsule, with the findings from when the original store was opened.
+/// Returns the store in a saved analysis (capsule), with the findings that were recorded when the original store was opened.
 fn from_capsule(
     capsule: Result<Capsule, ReadError>,
     input: &Store,
@@ -363,7 +366,7 @@ fn from_capsule(
     }
 }
 
-/// Removes the lesson file from the input, because it is not part of the store, and parses it.
+/// Parses the tutorial (lesson file) among the input files. The file is removed from the input, because it is not part of the store.
 fn take_lesson(input: &mut Store) -> Option<Result<Lesson, String>> {
     let (path, file) = input
         .files()
@@ -403,7 +406,7 @@ pub fn open(input: Store) -> OpenedStore {
     opened.unwrap_or_else(|_| OpenedStore::new(Store::new(&name), Vec::new()))
 }
 
-/// Returns true if both options give the same store after opening and editing, so that it need not be opened again.
+/// Returns true if both sets of options select the same files and apply the same edits. An opened store can then be reused.
 pub fn opens_same_store(request: &RecoveryOptions, other: &RecoveryOptions) -> bool {
     finds_same_files(request, other)
         && request.user == other.user

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 /// Predicts what applications will receive after a startup. For a broker without an advisor, the recommended action is "unknown".
 pub trait Advisor {
-    /// Returns the log files that need not be searched for losses, because this startup serves them unchanged.
+    /// Returns the log files that this startup leaves unchanged and still serves. The search for lost messages can skip them.
     fn unaffected_files(
         &self,
         original: &Store,
@@ -25,8 +25,8 @@ pub trait Advisor {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<StartupImpact, ReadError>;
 
-    /// Returns every path setting that must be changed to start the broker on a copy of the store, with its path relative to the copy's
-    /// root.
+    /// Returns the broker's path settings, such as `log.dirs`, that must be changed to start it on a copy of the store. Each setting comes
+    /// with its path relative to the copy's root.
     fn path_settings(&self, store: &Store, request: &RecoveryOptions) -> Vec<(String, StorePath)>;
 }
 
@@ -56,7 +56,7 @@ pub struct StartupImpact {
     pub prerequisite: Option<Prerequisite>,
     /// Settings that keep retention from deleting files soon after startup.
     pub retention: Vec<(String, String)>,
-    /// True if another replica probably has the lost messages but will not send them by itself, so that restoring its files is the better
-    /// advice.
+    /// True if restoring files from another replica is the better advice. That replica probably has the lost messages, but will not send
+    /// them to this node automatically.
     pub prefers_restore: bool,
 }

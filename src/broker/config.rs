@@ -6,13 +6,13 @@ use crate::store::{ReadAt, StorePath};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The settings from a broker's configuration file, or from a capsule.
+/// The settings from a broker's configuration file, or from a capsule (a saved analysis).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BrokerConf {
     pub file: StorePath,
     /// The settings that affect the simulation, under the broker's own names.
     pub settings: BTreeMap<String, String>,
-    /// Topic-level settings. Like `release` and `at`, they come only from a capsule.
+    /// Topic-level settings. Like `release` and `at`, they come only from a saved analysis and never from a broker's configuration file.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub topics: BTreeMap<String, BTreeMap<String, String>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -14,12 +14,13 @@ pub enum FileUse {
     Read,
     /// Startup fails unless the broker may read and write the file or folder.
     Written,
-    /// Startup fails unless the broker may list this folder. New files are created in it later.
+    /// Startup fails unless the broker may list this folder. The running broker also needs write permission, to create files in it.
     Extended,
-    /// The broker takes this folder to be empty if it may not list it. New files are created in it later.
+    /// If the broker may not list this folder, it treats the folder as empty. The running broker also needs write permission, to create
+    /// files in it.
     Scanned,
     /// The broker starts even without access to the path, but then cannot load or save its state.
     Saved,
-    /// Startup succeeds without access to the file. The broker then skips it, or fails when it first needs it.
+    /// Startup succeeds without access to the file. The broker either skips the file, or fails later when the file is first needed.
     Optional,
 }

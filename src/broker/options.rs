@@ -25,7 +25,7 @@ pub struct RecoveryOptions {
     /// Edits to make on a copy before startup. The caller applies them with [`crate::recovery::edit::apply`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub edits: Vec<Edit>,
-    /// Crash lab actions that follow the edits. The caller applies them with [`crate::what_if::lab::apply_actions`].
+    /// Simulated writes and faults to apply after `edits`. The caller applies them with [`crate::what_if::lab::apply_actions`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub actions: Vec<LabAction>,
     /// The keys of `settings` that come from the broker's settings file, or `None` without such a file. An invalid value from the file is
@@ -50,8 +50,8 @@ impl RecoveryOptions {
             .is_some_and(|keys| keys.contains(key))
     }
 
-    /// Returns these options with the settings from the broker's configuration file added, except those that are already set. A broker
-    /// reads only one file, so a second file's settings are ignored.
+    /// Returns these options plus the settings from the broker's configuration file. Settings that are already set keep their values. If a
+    /// configuration file was applied before, the settings of this one are ignored, because a broker reads only one file.
     pub fn with_config(&self, conf: Option<&BrokerConf>) -> Self {
         let mut asked = self.clone();
         let Some(conf) = conf else {

@@ -14,8 +14,8 @@ pub struct RecoveryResult {
     pub outcome: Outcome,
     /// The stages that were reached, in order.
     pub stages: Vec<Stage>,
-    /// The broker's in-memory state after startup, which its loss analysis uses. It includes what the files do not show, such as how much
-    /// of a preallocated index is in use.
+    /// The simulated broker's in-memory state after startup, kept for finding lost messages. It includes information that is not in the
+    /// files, such as how much of a preallocated index is in use.
     pub memory: Rc<dyn Any>,
 }
 
@@ -53,7 +53,7 @@ impl<'s> BrowseContext<'s> {
     }
 }
 
-/// A record, filler or other byte range of a log file, as the magnifier view shows it.
+/// A record, padding or other byte range of a log file, for the view that zooms in on individual records.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LogRecordSpan {

@@ -68,13 +68,14 @@ pub type LogItems<'l> = Box<dyn Iterator<Item = Result<LogItem, ReadError>> + 'l
 
 /// One node's copy of a replicated log.
 pub trait LogCopy {
-    /// Returns what is known about the copy without reading it.
+    /// Returns the start offset and the replication properties of this copy of the log, without reading its entries.
     fn info(&self) -> LogInfo;
 
     /// Reads the copy from its start, past any damage.
     fn items(&self) -> Result<LogItems<'_>, ReadError>;
 
-    /// Returns the edits that write the entries of a gap into this copy, or `None` if they do not fit. `source` holds those entries.
+    /// Returns the edits that write the missing entries of `gap` into this copy of the log, or `None` if they do not fit. `source` is the
+    /// other node's store, from which the entries are read.
     fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError>;
 }
 
@@ -85,9 +86,9 @@ pub struct LogInfo {
     pub start: i64,
     /// The offset up to which the log may be compacted. Each node compacts independently, so healthy copies may differ before this offset.
     pub compacted_to: i64,
-    /// The nodes elect their leader, and a follower truncates entries of an epoch that the leader does not share.
+    /// True if the nodes elect the leader of this log. A follower then truncates its entries from any epoch that the leader does not share.
     pub is_elected: bool,
-    /// A follower fetches only if the leader still has the offset at which the follower's log ends.
+    /// True if a follower can replicate only while the leader's log still contains the follower's end offset.
     pub needs_overlap: bool,
     /// True if this node is configured as the master.
     pub is_master: bool,
@@ -112,11 +113,11 @@ pub struct LogEntry {
     pub offset: i64,
     /// The offset at which the next entry can start.
     pub end: i64,
-    /// The number of messages in it, which is zero for a transaction marker.
+    /// The number of messages in this entry. It is zero for a transaction marker.
     pub messages: u64,
     /// A hash of the entry's content, by which the copies on different nodes are compared.
     pub hash: u64,
-    /// The leader epoch or term in which it was written, or 0 if the log has none.
+    /// The leader epoch or term in which the entry was written, or 0 if the log has no epochs.
     pub epoch: i64,
     pub time_ms: i64,
     /// True if this is a placeholder that a repair wrote over destroyed entries.
@@ -129,8 +130,8 @@ pub struct LogEntry {
 pub struct LogGap {
     /// The last entry before the gap, in the copy that lacks the entries.
     pub previous: Option<LogEntry>,
-    /// The first entry after the gap, in the same copy.
+    /// The first entry after the gap, in the copy that lacks the entries.
     pub next: Option<LogEntry>,
-    /// The entries, with their places in the other copy.
+    /// The missing entries, with their file locations on the node that has them.
     pub entries: Vec<LogEntry>,
 }

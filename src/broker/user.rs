@@ -9,7 +9,7 @@ use std::str::FromStr;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BrokerUser {
     pub uid: u32,
-    /// Without a group, that of the files which this user owns is assumed, or else the user's own number.
+    /// The group id. If it is `None`, the group of the files that this user owns is assumed. If the user owns no files, `uid` is used.
     pub gid: Option<u32>,
 }
 

@@ -10,10 +10,10 @@ use std::rc::Rc;
 /// The maximum nesting depth of archives, such as a .tar.gz inside a support ticket's .zip.
 const MAX_DEPTH: usize = 4;
 
-/// A folder with more archives than this in its subfolders is not one incident.
+/// The maximum number of archives in subfolders to expand. An input with more is unlikely to come from one incident, so none is expanded.
 const MAX_NESTED: usize = 8;
 
-/// The size limit for a saved page. The page itself takes a few MiB, and an embedded capsule a few more.
+/// The size limit for reading a saved copy of storescope's HTML page. The page takes a few MiB, and its embedded analysis a few more.
 const MAX_PAGE_BYTES: u64 = 64 << 20;
 
 /// Expands the archives at the top level of the input. If an archive is the only file, its contents replace it; otherwise each archive
@@ -48,7 +48,7 @@ pub(super) fn expand_archives(
     (alone, findings)
 }
 
-/// Replaces each saved HTML page that embeds a capsule with that capsule.
+/// Replaces each HTML file that embeds a saved analysis (capsule) with the .zip file of that analysis.
 fn extract_embedded_capsules(input: Store) -> Store {
     let of_page = |path: &StorePath, file: &Rc<dyn ReadAt>| {
         let name = path.as_str().strip_suffix(".html")?;
@@ -101,7 +101,7 @@ fn expand_into_folders(
     };
     let mut opened = input;
     if !(at_top.is_empty() && nested.is_empty() || has_store(&opened)) {
-        // The owners of the archives are not those of the files in them.
+        // Forget the recorded file owners and permissions. They describe the archives, and not the store's files inside them.
         opened.accesses = Default::default();
     }
     unpack(&mut opened, at_top);
@@ -229,13 +229,13 @@ fn refusal_finding(path: &StorePath, size: u64, refused: &ArchiveError) -> Findi
     )
 }
 
-/// Returns findings for the paths that could not be listed or opened. Only a path that the broker reads affects the verdict, because
+/// Returns findings for the paths that could not be listed or opened. Paths that the broker does not read are only informational, because
 /// most disks have an unreadable `lost+found`.
 pub(super) fn report_unlisted(
     store: &mut Store,
     is_read: impl Fn(&StorePath) -> bool,
 ) -> Vec<Finding> {
-    // The root is marked as unlisted if an archive is truncated, and the archive already has a finding for that.
+    // Skip the root path. It counts as unlisted when an archive is truncated, and another finding already reports that truncation.
     let places = store
         .unlisted()
         .filter(|(path, _)| !path.as_str().is_empty());

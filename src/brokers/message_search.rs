@@ -70,7 +70,7 @@ impl MessageSearch {
         let Some(from) = self.read.next else {
             return Ok(());
         };
-        // A checksum costs a pass over the body, so it is verified only if the filter depends on it.
+        // Verifying a checksum reads the entire message body, so do it only if the filter selects invalid messages.
         let recovered_log = recovered_log.with_sums(self.filter.only == Some(RowCategory::Wrong));
         let (marks, rows) = (&mut self.checkpoints, &mut self.rows);
         let mut last = marks.last().map_or((0, 0), |mark| (mark.row, mark.bytes));
@@ -101,7 +101,7 @@ impl MessageSearch {
         Ok(())
     }
 
-    /// Returns the number of the row that contains the byte at `place`, if the search has found it yet.
+    /// Returns the row number of the search result that contains the byte at `place`, or `None` if the search has not found such a row.
     pub fn row_of(
         &self,
         store: &Store,

@@ -6,11 +6,11 @@ use crate::recovery::{Fact, Finding, Outcome, Severity};
 use crate::store::{Store, StorePath};
 use std::rc::Rc;
 
-/// The largest log that is recovered a second time to find out what a missing file would change.
+/// The size limit of a log for which recovery is simulated a second time, to see how a missing shutdown marker file changes the result.
 const MAX_RERUN_BYTES: u64 = 256 << 20;
 
-/// Adds a finding if parts of the store are missing from the input. If the file that records how the broker stopped is among them, it
-/// also recovers again with that file, and reports whether the result changes.
+/// Adds a finding if parts of the store are missing from the input. If the shutdown marker file is missing, recovery is simulated again
+/// with that file added, and a second finding says whether the result changes.
 pub(super) fn report_missing_parts(
     broker: &dyn Broker,
     store: &Store,
@@ -43,7 +43,7 @@ pub(super) fn report_missing_parts(
         } else {
             let mut with_stop = store.clone();
             with_stop.insert(stop.clone(), Rc::new(Vec::new()));
-            // The added file must not change which version is assumed.
+            // Pin the broker version, because the added marker file could change the version that is inferred from the files.
             let request = RecoveryOptions {
                 release: Some(outcome.broker.release_option(&outcome.broker.release)),
                 ..request.clone()

@@ -6,11 +6,12 @@ use crate::recovery::Progress;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Repairs look at no more replicas than this.
+/// The maximum number of other nodes whose files are used as sources for a repair.
 const MAX_REPLICAS: usize = 8;
 
 impl Brokers {
-    /// Opens each node of an input, with the name of its folder. The result is empty if the input holds only one node.
+    /// Opens the store of each broker node in the input, and returns it with the node's folder name. The result is empty if the input holds
+    /// only one node.
     pub fn open_nodes(
         self,
         input: Store,
@@ -63,7 +64,7 @@ impl Brokers {
     }
 }
 
-/// Returns one folder for each node: the folders directly below the deepest one that contains all stores.
+/// Returns one folder for each broker node. These are the direct subfolders of the stores' deepest common ancestor.
 fn node_folders(stores: &[StorePath]) -> BTreeSet<StorePath> {
     let Some(first) = stores.first().filter(|_| stores.len() > 1) else {
         return BTreeSet::new();

@@ -58,8 +58,8 @@ pub fn preview_startup(store: &Store, request: &RecoveryOptions) -> Option<Previ
     preview.flatten().filter(|result| !result.steps.is_empty())
 }
 
-/// Returns a preview from the file listing; see [`crate::broker::Broker::glance`].
-/// Returns `None` if the listing shows no store, or if edits apply.
+/// Returns an early preview of the startup from file names and sizes; see [`crate::broker::Broker::glance`]. Returns `None` if the files
+/// are not a store, or if the options include edits.
 pub fn preview_from_listing(input: Store, request: &RecoveryOptions) -> Option<Preview> {
     let opened = ALL.open(input, request, &mut |_| {}).ok()?;
     let (listed, request) = (&opened.store, request.with_config(opened.conf.as_ref()));
@@ -162,7 +162,8 @@ pub fn record_retention(original: &Store, started: &mut RecoveryResult, request:
 
 /// Predicts what retention deletes in the first hour after a startup at `at`, in Unix milliseconds.
 ///
-/// Returns `None` if the broker does not start or does not simulate retention, or if the store is a capsule without the files.
+/// Returns `None` if the broker does not start, if its retention is not simulated, or if the input is a saved analysis without the store's
+/// files.
 pub fn first_hour_retention(
     original: &Store,
     started: &RecoveryResult,
@@ -172,7 +173,7 @@ pub fn first_hour_retention(
     let runs = started.outcome.end.is_loaded() && Evidence::stored_for(original, request).is_none();
     match runs.then(|| broker_for(original, request).clean_up(original, started, request, at))? {
         Err(error) if error.is_unsupported() => None,
-        // The verdict on the startup remains valid if the files cannot be read again.
+        // On a read error, return an empty forecast, because the result of the startup itself is still valid.
         result => Some(result.unwrap_or_default()),
     }
 }
@@ -208,7 +209,8 @@ pub fn parse_consumer_offsets(file: &StorePath, text: &str) -> Option<ConsumerOf
     })
 }
 
-/// Reads the entire store and reports all damage. It first simulates a startup, to mark the findings that affect it and to count losses.
+/// Reads the entire store and reports all damage. A startup is simulated first, to flag the findings that affect startup and to count the
+/// lost messages.
 pub fn check(
     store: &Store,
     request: &RecoveryOptions,
@@ -217,7 +219,7 @@ pub fn check(
     let recovered = recover(store, request, false, progress)?;
     let checked = check_recovered(store, request, &recovered.outcome, progress)?;
     Ok(CheckReport {
-        // If the log cannot be read to its end, the check already has a finding about that.
+        // A read error can be ignored here, because the check has already reported it.
         losses: losses(store, &recovered, request, &mut drop, progress).unwrap_or_default(),
         ..checked
     })
@@ -237,7 +239,7 @@ pub fn check_recovered(
     }
     let broker = broker_for(store, request);
     let mut checked = broker.check(store, request, outcome, progress)?;
-    // If a file cannot be read, the check has already said so.
+    // Skip the search for earlier truncations if a file cannot be read. The check has already reported that error.
     if let Some(salvager) = broker.salvager().filter(|_| checked.unread.is_none()) {
         let mut findings = salvager
             .earlier_truncations(store, request)

@@ -14,8 +14,8 @@ use std::iter::successors;
 
 const ROOT: u32 = 0;
 
-/// Returns a finding if the broker lacks a permission that it needs. `store` was opened from `folder` of the input. Unless the
-/// user is named, a store that is entirely read-only is taken to be a copy for analysis, and only gets a note.
+/// Returns a finding if the broker's user lacks a file permission that the broker needs. `store` was opened from `folder` of the input. If
+/// the options name no user, an entirely read-only store is treated as a copy made for analysis, and gets only a note.
 pub(super) fn check_ownership(
     broker: &dyn Broker,
     input: &Store,
@@ -98,7 +98,7 @@ struct Permissions<'s> {
 impl Permissions<'_> {
     fn may(&self, path: &StorePath, allows: fn(Ownership, u32, u32) -> bool) -> bool {
         match (self.access)(path) {
-            // If root owns every file, the owners of the folders say nothing.
+            // If the broker's user appears to be root, the real user is unknown. Check each path against its own owner instead.
             own if self.uid == ROOT => allows(own, own.uid, own.gid),
             own => allows(own, self.uid, self.gid),
         }
@@ -112,7 +112,7 @@ impl Permissions<'_> {
         self.may(path, Ownership::allows)
     }
 
-    /// Returns true if the broker does not see `path`, because it cannot list a folder above it and takes that folder to be empty.
+    /// Returns true if the broker does not see `path`. That happens when it may not list a parent folder and treats that folder as empty.
     fn is_hidden(&self, path: &StorePath) -> bool {
         let hides = |(depth, folder): (usize, StorePath)| {
             let is_open = match depth {
@@ -132,7 +132,8 @@ impl Permissions<'_> {
             FileUse::Written => {
                 !(self.may_write(path) && self.may_read(&path.parent()) || self.is_hidden(path))
             }
-            // An unreadable file is replaced by its backup, and a file in a closed folder counts as missing.
+            // The broker reads the `.bak` file if the main file is unreadable, and fails if both are. Files in an unreadable folder just
+            // count as missing.
             FileUse::Saved => {
                 let backup = StorePath::new(&format!("{}.bak", path.as_str()));
                 let has_bad_backup = self.store.get(&backup).is_some() && !self.may_read(&backup);
@@ -149,7 +150,7 @@ impl Permissions<'_> {
     }
 }
 
-/// Yields a path and then each folder above it, up to the store's own.
+/// Yields a path and then each of its parent folders, up to the store's root.
 fn with_folders_above(path: &StorePath) -> impl Iterator<Item = StorePath> + use<> {
     let parent = |path: &StorePath| (!path.as_str().is_empty()).then(|| path.parent());
     successors(Some(path.clone()), parent)

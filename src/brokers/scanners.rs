@@ -9,7 +9,7 @@ use crate::store::stripes::StripeScanner;
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
 
-/// Rebuilds a stripe scanner that another worker serialized with [`StripeScanner::in_words`].
+/// Rebuilds the scanner with which a worker validates its part of a file, from the text that [`StripeScanner::in_words`] produced.
 pub fn deserialize_scanner(serialized: &str) -> Option<Arc<dyn StripeScanner>> {
     let plain: [Arc<dyn StripeScanner>; 4] = [
         Arc::new(IntactRecordScanner),

@@ -7,7 +7,7 @@ use crate::store::{ReadAt, Store, StorePath};
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-/// The last startup is near the end, so older lines are left out.
+/// The maximum number of bytes to read from the end of the server log. The last startup is near the end, so older lines are not needed.
 const MAX_BYTES: u64 = 32 << 20;
 
 /// Returns the end of the log, oldest lines first. `name` is the name of the current file, such as `server.log`.
@@ -17,7 +17,7 @@ pub(super) fn read_server_log(input: &Store, name: &str) -> Option<String> {
         .filter_map(|(path, file)| Some((rotation_age(path.name(), name)?, path, file)))
         .collect();
     files.sort_by_key(|(age, ..)| age.clone());
-    // Several brokers may have been packed together. RocketMQ rotates into a subdirectory.
+    // Keep only one broker's logs, because the input may hold several. RocketMQ moves its rotated logs into the subdirectory `otherdays`.
     let folder = files.first()?.1.parent();
     files.retain(|(_, path, _)| {
         path.parent() == folder || path.parent() == folder.join("otherdays")
@@ -27,7 +27,7 @@ pub(super) fn read_server_log(input: &Store, name: &str) -> Option<String> {
         if left == 0 {
             break;
         }
-        // The log only confirms the result, so a file that cannot be read is left out.
+        // Skip a file that cannot be read. The server log is optional, and only serves to confirm the simulated result.
         if let Some(file) = decompress_if_gzip(path, file) {
             texts.extend(read_tail(&*file, left));
             left = left.saturating_sub(file.size());

@@ -104,7 +104,8 @@ pub struct ReplicaState {
 }
 
 impl ReplicaState {
-    /// Returns the epochs that this node sends to its slaves as master. The new `epoch` is the last one, if it can be recorded.
+    /// Returns the epochs that this node sends to its slaves once it is master. The new `epoch` is appended, unless its number or its start
+    /// (`log_end`) is not higher than the previous epoch's.
     pub fn as_master(&self, log_end: i64, epoch: i32) -> Epochs {
         let mut epochs = self.epochs.clone();
         // A new master first dispatches its unconfirmed messages, and in doing so removes the epochs that start at the end of the log.
@@ -154,8 +155,8 @@ pub struct GroupProgress {
     /// The log offset of the next message that the group receives.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_offset: Option<i64>,
-    /// How long retention keeps the group's unread messages. It is `None` if there are none, if they are in the active file, or if no
-    /// startup time was given.
+    /// How long retention keeps the group's unread messages. It is `None` if the group has no unread messages, if they are in the log file
+    /// that is still being written, or if no startup time was given.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kept: Option<RetentionDeadline>,
     pub next: NextDelivery,
@@ -177,7 +178,8 @@ pub struct RetentionDeadline {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NextDelivery {
-    /// The queue offset of the first message. It is `None` if the files do not determine it, and `why` then says what it depends on.
+    /// The queue offset of the first message that the group receives. If the files do not determine the offset, it is `None` and `why` says
+    /// what it depends on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offset: Option<i64>,
     /// Why the group resumes at that offset. Its text key is `next.<id>`.

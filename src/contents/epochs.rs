@@ -52,8 +52,8 @@ impl Epochs {
         is_next
     }
 
-    /// Returns the offset up to which this log, which ends at `end`, agrees with a master's (`findConsistentPoint`). Returns `None` if no
-    /// epoch starts at the same offset on both.
+    /// Returns the offset up to which this node's log agrees with the master's log (`findConsistentPoint`). The logs end at `end` and
+    /// `master_end`. Returns `None` if no epoch starts at the same offset in both logs.
     pub fn consistent_point(&self, end: i64, master: &Self, master_end: i64) -> Option<i64> {
         let mut newest_first = self.0.iter().rev();
         newest_first.find_map(|(epoch, start)| {
@@ -65,7 +65,7 @@ impl Epochs {
         })
     }
 
-    /// Returns the end offset of an epoch. The last epoch ends at `log_end`, unless it starts after that.
+    /// Returns the end offset of an epoch. The last epoch ends at `log_end`, or at `i64::MAX` if the epoch starts after `log_end`.
     fn end_of(&self, epoch: i32, log_end: i64) -> i64 {
         let mut later = self.0.range(epoch..);
         let start = later.next().map_or(i64::MAX, |(_, start)| *start);

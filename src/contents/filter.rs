@@ -74,7 +74,7 @@ pub enum RowCategory {
     Kept,
     Cut,
     Wrong,
-    /// Rows that are not messages, such as the filler at the end of a file.
+    /// Rows that are not messages, such as the padding at the end of a log file.
     Ends,
     /// Records of a transaction.
     Transactional,
@@ -82,7 +82,7 @@ pub enum RowCategory {
     Control,
 }
 
-/// The complete key, value and headers of a record. Its row holds only their first bytes.
+/// The complete key, value and headers of a Kafka record, for filtering. The record's table row holds only their first bytes.
 #[derive(Clone, Copy)]
 pub struct RecordBytes<'r> {
     pub key: Option<&'r [u8]>,
@@ -91,7 +91,8 @@ pub struct RecordBytes<'r> {
 }
 
 impl Filter {
-    /// Returns true if a row that is not a Kafka record matches. `property` looks up a property of the message by name.
+    /// Returns true if the table row of a RocketMQ message or an end marker matches the filter. `property` looks up a property of the
+    /// message by name.
     pub fn matches_row<'p>(
         &self,
         row: &MessageRow,
@@ -231,7 +232,7 @@ impl Filter {
         }
     }
 
-    /// Returns true if a row that is not a message matches, which requires that no condition on message fields is set.
+    /// Returns true if a row without a message, such as the end of a file, matches. Any condition on a message field excludes such rows.
     fn matches_end_marker(&self, row: &MessageRow) -> bool {
         let of_messages = Self {
             only: None,

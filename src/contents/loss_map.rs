@@ -117,13 +117,13 @@ pub struct LossMap {
     pub rows: BTreeMap<String, RowLosses>,
     /// The losses of all queues together, by commit log offset. Kafka partitions have no common offsets, so they are not counted here.
     pub log: RowLosses,
-    /// The log offset and store time of the last lost message. The time axis needs it, because recovery reads no timestamps after the
-    /// truncation point.
+    /// The log offset and store time of the last lost message. The diagram's time axis needs this sample, because recovery reads no
+    /// timestamps after the truncation point.
     pub last_time: Option<(i64, i64)>,
 }
 
 impl LossMap {
-    /// Adds a loss to its row. Messages that retention deleted are ignored.
+    /// Adds a lost message to the diagram row of its topic or partition. Messages that retention deleted are ignored.
     pub fn add(&mut self, loss: &Loss) {
         let Some(class) = LossClass::from_loss(loss) else {
             return;

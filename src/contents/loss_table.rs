@@ -18,14 +18,14 @@ use std::ops::Range;
 pub struct LossFilter {
     /// The conditions on topic, queue, offset, keys, tag and time.
     pub message: Filter,
-    /// `None` selects all losses, and excludes the messages that retention deleted.
+    /// Selects only the messages that are lost for this reason. `None` selects every reason except deletion by retention.
     pub fate: Option<LossFate>,
     /// Selects only messages that are intact in the input files.
     pub readable: bool,
 }
 
 impl LossFilter {
-    /// Returns the part of a run of losses that matches.
+    /// Narrows a range of consecutive lost messages to those that match the filter. Returns `None` if none matches.
     fn matching_part(&self, run: Loss) -> Option<Loss> {
         let run = match &self.message.queue_offset {
             Some(offsets) => {
@@ -43,7 +43,7 @@ impl LossFilter {
         self.matches(&run).then_some(run)
     }
 
-    /// Returns true if the loss matches. For a run, only its first message is tested.
+    /// Returns true if the loss matches the filter. If the loss covers several consecutive messages, only the first is tested.
     pub fn matches(&self, loss: &Loss) -> bool {
         let fate = self
             .fate
@@ -91,7 +91,7 @@ pub struct LostOffsets {
     pub lost: u64,
 }
 
-/// Returns the time range in which a lost message was stored. If its timestamp is unknown, the range is that between its neighbours in
+/// Returns the time range in which a lost message was stored. A message without a timestamp is dated by the samples before and after it in
 /// `clock`, a list of log offsets with their store times.
 fn store_time_range(loss: &Loss, clock: &[(i64, i64)]) -> Option<(i64, i64)> {
     if let Some(time) = loss.store_timestamp {

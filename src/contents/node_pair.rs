@@ -53,8 +53,8 @@ pub enum FollowerAction {
         offset: i64,
         bytes: i64,
     },
-    /// Like `Cuts`, but only while the master has stored nothing new. After that the slave keeps its own messages up to `kept_to`, although
-    /// the master has different ones, because no epoch distinguishes them.
+    /// Like `Cuts`, but only if the slave connects before the master stores a new message. Otherwise the slave keeps its own messages up to
+    /// `kept_to`. The master has different messages there, but no epoch reveals the difference.
     CutsAtOnce {
         offset: i64,
         bytes: i64,
@@ -167,7 +167,7 @@ impl NodePairComparison {
                 of.knows_queues().then_some(known)
             };
             let (left_end, right_end) = (end(left, &left_ends), end(right, &right_ends));
-            // A consumer offset file has no queues of its own, so it is checked against the other node's queues.
+            // If a node was given only as a consumer offset file, its queue ends are unknown. Use the other node's queue end instead.
             let or_other = |own: Option<i64>, other| own.or(other).unwrap_or(i64::MAX);
             let [of_left, of_right] = &mut groups;
             of_left.add_queue_offsets(&group, ours, theirs, or_other(left_end, right_end));
@@ -206,8 +206,8 @@ impl NodePairComparison {
         if ours.max_offset == theirs.max_offset && !is_forked {
             return;
         }
-        // Count only the messages that the node with the longer queue still has. Those that its retention has deleted are no reason to
-        // prefer it.
+        // Count only the extra messages that the node with the longer queue still has. Messages that its retention has already deleted
+        // cannot be saved by choosing that node.
         let only = |of: LogEnds, other: LogEnds| {
             let from = other.max_offset.max(of.min_offset);
             pos_of(of.max_offset.saturating_sub(from))
@@ -271,7 +271,7 @@ struct GroupLag {
 impl GroupLag {
     fn add_queue_offsets(&mut self, group: &str, here: Option<i64>, there: Option<i64>, end: i64) {
         match (here, there) {
-            // Offsets after the end of this node's queue cannot be redelivered.
+            // Limit the count to the end of this node's queue, because this node has no later messages to redeliver.
             (Some(here), Some(there)) if here < there.min(end) => {
                 self.back.insert(group.to_owned());
                 let again = there.min(end).saturating_sub(here);

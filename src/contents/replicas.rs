@@ -50,7 +50,7 @@ pub struct ComparedCopy {
     pub end: Option<i64>,
     /// The offset at which the copy ends once the node has started, or `None` if it does not start.
     pub end_after_startup: Option<i64>,
-    /// The number of messages, at or after this copy's start offset, that another node has and this one lacks.
+    /// The number of messages that another node has and this node lacks. Only messages at or after this copy's start offset count.
     pub missing: u64,
     /// Messages before this copy's start that another node still has.
     pub older: u64,

@@ -7,9 +7,9 @@ use crate::facts;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The id of the finding that the operating system user who runs the broker lacks write permission on some files of the store.
+/// The id of the finding that the broker's operating system user lacks a file permission that startup needs.
 pub(crate) const MIXED_OWNERS: &str = "owners-mixed";
-/// The id of the finding that the broker starts, but lacks a permission that it needs afterwards.
+/// The id of the finding that the broker starts, but lacks a file permission that it needs later, for example to save its state.
 pub(crate) const UNSAVED_STATE: &str = "owners-unsaved";
 
 /// How serious a finding is. The most serious sorts first.
@@ -38,10 +38,10 @@ pub struct Finding {
     /// True if the finding concerns something that is not simulated, so that the predicted result is incomplete.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub limits: bool,
-    /// Present if the finding is a hazard: harm that a startup does without logging it.
+    /// Present if the finding describes harm that a startup does without logging it (a hazard).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hazard: Option<Hazard>,
-    /// The recovery step that the finding affects or in which the hazard occurs, if it is known.
+    /// The recovery step that the finding affects, or in which the reported harm occurs. It is `None` if the step is not known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub depends_on: Option<StepReference>,
 }
@@ -66,7 +66,7 @@ pub struct Hazard {
     pub later: bool,
 }
 
-/// Identifies the recovery step that a finding affects, or in which a hazard occurs.
+/// Identifies the recovery step that a finding affects, or in which the harm that it reports occurs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepReference {
     pub step: u32,

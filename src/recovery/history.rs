@@ -4,11 +4,12 @@ use super::{Fact, Finding, Outcome};
 
 /// The finding that truncated RocketMQ messages are still in the commit log file, and that new messages are overwriting them.
 pub(crate) const SURVIVORS: &str = "truncated-earlier";
-/// The finding that the commit log was truncated, for which stale consume queue entries are the only evidence left.
+/// The id of the finding that an earlier startup truncated the commit log, when stale consume queue entries are the only evidence left.
 pub(crate) const OVERWRITTEN: &str = "truncated-overwritten";
 /// The finding that RocketMQ's server log records a truncation of the commit log.
 pub(crate) const LOGGED: &str = "truncated-in-log";
-/// The finding that a Kafka partition was truncated: a group has committed an offset that a later leader epoch has assigned again.
+/// The id of the finding that a Kafka partition was truncated earlier. The evidence is a committed offset that a later leader epoch has
+/// reused for new records.
 pub(crate) const PARTITION: &str = "k-truncated-earlier";
 /// The finding that truncated Kafka segments are still on disk, and are about to be deleted.
 pub(crate) const DELETED_SEGMENTS: &str = "k-truncated-segments";

@@ -45,8 +45,8 @@ pub enum LabAction {
         field: String,
         value: String,
     },
-    /// Corrects the checksum of the record that contains the byte `at`, so that the record passes the broker's CRC check and reaches the
-    /// checks after it.
+    /// Recomputes the checksum of the record that contains the byte `at`. A damaged record then passes the broker's CRC check, and reaches
+    /// the later checks.
     Checksum { file: StorePath, at: u64 },
     /// Simulates a power failure. Everything from the log record at `at` onwards is unflushed, except what the store records as flushed.
     /// `kept` selects the pages that the operating system had already written back.
@@ -151,8 +151,8 @@ impl LabAction {
     }
 }
 
-/// Marsaglia's xorshift random number generator. Its sequence is the same on every machine and must not change, because shared links to lab
-/// scenarios store only the seed.
+/// Marsaglia's xorshift random number generator. Its sequence is the same on every machine and must not change, because a shared link to a
+/// fault scenario stores only the seed.
 pub struct Xorshift(u64);
 
 impl Xorshift {
@@ -189,7 +189,7 @@ pub struct UnflushedRange {
 }
 
 impl UnflushedRange {
-    /// Yields the part of the range that is on each page.
+    /// Splits the byte range at page boundaries, and yields each part.
     pub fn pages(&self) -> impl Iterator<Item = std::ops::Range<u64>> {
         let first = self.from / PAGE;
         let end_page = self.to.div_ceil(PAGE);

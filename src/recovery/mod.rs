@@ -48,7 +48,8 @@ pub struct Progress {
 #[macro_export]
 macro_rules! facts {
     ($($name:ident = $value:expr),* $(,)?) => {{
-        // A `dyn Iterator` avoids one copy of the sorting code for each array length.
+        // Using a `dyn Iterator` keeps the binary small. Otherwise `from_iter` and its sorting code would be compiled once per array
+        // length.
         let facts: &mut dyn Iterator<Item = _> = &mut [
             $((std::borrow::Cow::Borrowed(stringify!($name)), $crate::recovery::Fact::from($value))),*
         ]

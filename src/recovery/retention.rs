@@ -48,9 +48,9 @@ impl RetentionForecast {
         crate::decode::num::u64_of(deleted.count())
     }
 
-    /// Adds a finding about files that retention deletes. If `is_unexpected` is set, the finding becomes a warning about harm after
-    /// startup. A deletion is unexpected if the broker was down for longer than its retention time, so that all files have expired. In
-    /// other cases a running broker would have deleted the files too.
+    /// Adds a finding about files that retention deletes. With `is_unexpected`, the finding becomes a warning about harm after startup.
+    /// That applies if the broker was down for longer than its retention time, so that all files have expired. Other deletions are
+    /// expected, because a running broker would have made them too.
     pub fn add_finding(&mut self, mut finding: Finding, is_unexpected: bool) {
         if is_unexpected {
             finding.severity = Severity::Warning;

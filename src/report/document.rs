@@ -46,12 +46,12 @@ impl Document {
         self.blocks.push(block);
     }
 
-    /// Adds a heading by its text key.
+    /// Adds a heading, given as a translation key.
     pub fn heading(&mut self, key: &'static str) {
         self.push(Block::Heading(self.language.text(key)));
     }
 
-    /// Adds a paragraph by its text key.
+    /// Adds a paragraph from the translated template `key`, with `facts` filling its placeholders.
     pub fn add_text(&mut self, key: &str, facts: &Facts) {
         self.paragraph([self.language.sentence(key, facts)]);
     }

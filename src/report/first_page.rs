@@ -12,7 +12,8 @@ use crate::view_model::common::broker_terms::broker_key;
 use crate::view_model::results::{consumer_offsets, plans};
 use crate::view_model::summary::{Summary, edited_notice, summary};
 
-/// The IDs of the recovery rules that show whether the broker crashed or shut down cleanly, each with the key of the text to print.
+/// The ids of the recovery steps' rules that show whether the broker crashed or shut down cleanly. Each is paired with the translation key
+/// of the sentence that the report prints.
 const SHUTDOWN_RULES: [(&str, &str); 4] = [
     ("load.abort-present", "report.crashed"),
     ("load.abort-absent", "report.shut-down"),

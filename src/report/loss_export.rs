@@ -51,7 +51,7 @@ pub fn spreadsheet_row(loss: &Loss) -> String {
 const EXACT_DIGITS: usize = 15;
 
 fn spreadsheet_cell(text: &str) -> Cow<'_, str> {
-    // None of these characters can end the quoted string, so the formula `="…"` can only be a constant.
+    // Allow only characters that cannot end a quoted string, so that wrapping the text in `="…"` cannot inject a formula.
     let is_harmless = |c: char| c.is_ascii_alphanumeric() || " .:/+-_%".contains(c);
     let starts_like_a_number = text.starts_with(|c: char| c.is_ascii_digit() || ".+-".contains(c));
     // Spreadsheets limit a string inside a formula to 255 characters.

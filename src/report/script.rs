@@ -87,7 +87,8 @@ pub fn script(
     text.push_str("\ntrap - EXIT\nready\n");
     write_instructions(&mut text, plan, language);
     let is_named = |input: &InputFile| !reserved_names::is_broker_defined(input.path.as_str());
-    // Written bytes count as user data, because the filler record that a repair writes over damage contains a topic name.
+    // Treat any plan that writes bytes as containing user data. The placeholder record that a repair writes over damage includes a topic
+    // name.
     let writes = |step: &Edit| matches!(step, Edit::Write { .. });
     Script {
         text,
@@ -95,8 +96,8 @@ pub fn script(
     }
 }
 
-/// Returns true for configuration and lesson files. The script's file count check (`no_more_than`) skips them, because storescope does not
-/// treat them as part of the store.
+/// Returns true for broker configuration and tutorial (`.toml`) files. The script's file count check (`no_more_than`) skips them, because
+/// storescope does not treat them as part of the store.
 fn is_configuration(name: &str) -> bool {
     [".conf", ".properties", ".toml"]
         .iter()

@@ -125,8 +125,8 @@ pub fn compare(
         has_shared_log |= copies.len() > 1;
         tallies.push((name, tally));
     }
-    // If copies of a log are equally good, prefer the node that is outranked in the fewest logs, so that one node leads all logs where
-    // possible.
+    // Break ties between equally good copies of a log by preferring the node that has a worse copy in the fewest other logs. One node then
+    // leads all logs where possible.
     let worse_copies = |node| {
         tallies
             .iter()
@@ -156,7 +156,7 @@ struct ReplicaStats {
     older: u64,
     damaged: u64,
     first_damage: Option<i64>,
-    /// The entries that this copy lacks of each other copy, keyed by the other copy's node index.
+    /// For each other node, by node index: the entries that its copy of the log has and this copy lacks.
     lacks: BTreeMap<usize, MissingEntries>,
 }
 
@@ -195,7 +195,8 @@ impl ReplicaStats {
         self.last.as_ref().map_or(self.info.start, |last| last.end)
     }
 
-    /// Returns the end of the log after startup. If the node cannot start yet, assume that it truncates at its first damage once it can.
+    /// Returns the end offset of the log after startup. If the node cannot start yet, the log is assumed to be truncated at its first
+    /// damage.
     fn end_once_started(&self) -> i64 {
         self.kept_end.or(self.first_damage).unwrap_or(self.end())
     }
@@ -308,8 +309,8 @@ impl CopiesComparison {
             .map(|(_, node)| *node)
             .collect();
         for (replica, cursor) in tally.replicas.iter_mut().zip(merge.copies) {
-            // Entries in the compacted range cannot be compared. If this copy is damaged there, treat it as lacking entries that the
-            // undamaged copies have.
+            // Entries in the compacted range cannot be compared, because each node compacts independently. If this copy is damaged in that
+            // range, assume that it lacks entries that the undamaged copies have.
             if let Some(first) = cursor
                 .first_damage
                 .filter(|first| (*first).max(replica.info.start) < compacted_to)
@@ -326,7 +327,8 @@ impl CopiesComparison {
         Ok(tally)
     }
 
-    /// Checks an entry of the copy on `node` against all copies. `is_counted` is true if an earlier copy has the same entry.
+    /// Records which other copies of the log lack `entry` of the copy on `node`. `is_counted` is true if the same entry was already counted
+    /// for an earlier node.
     fn compare_entry(
         &mut self,
         node: usize,
@@ -379,7 +381,8 @@ impl CopiesComparison {
         )
     }
 
-    /// Returns true if another node has a better copy than `node`. The metadata log does not count, because it always differs.
+    /// Returns true if another node has a better copy of this log than `node`. The metadata log is ignored, because it always differs
+    /// between nodes.
     fn is_outranked(&self, node: usize) -> bool {
         let mut copies = self.replicas.iter();
         let own = copies.find(|replica| replica.node == node && !replica.info.is_metadata);

@@ -3,11 +3,11 @@
 use crate::broker::salvage::{LogEntry, LogItem, LogItems};
 use crate::store::ReadError;
 
-/// The position of the merge in one copy.
+/// The read position in one node's copy of a log, while several copies are read side by side in offset order.
 pub(super) struct CopyCursor<'l> {
     items: LogItems<'l>,
     upcoming: Option<LogEntry>,
-    /// The last entry at or before the merge's current offset. It may be a filler that a repair wrote over destroyed entries.
+    /// The last entry at or before the current offset. It may be a placeholder that a repair wrote over destroyed entries.
     pub latest: Option<LogEntry>,
     /// The number of damaged ranges up to the next entry.
     pub damaged: u64,
@@ -38,7 +38,7 @@ impl CopyCursor<'_> {
         Ok(())
     }
 
-    /// Returns the entry that starts at `offset`, unless it is a filler.
+    /// Returns the entry that starts at `offset`, unless it is a placeholder that a repair wrote.
     pub fn entry_at(&self, offset: i64) -> Option<&LogEntry> {
         self.latest
             .as_ref()
@@ -51,7 +51,7 @@ impl CopyCursor<'_> {
             .is_some_and(|entry| entry.hash == other.hash)
     }
 
-    /// Returns an entry or a filler of this copy that overlaps the offsets of `other`.
+    /// Returns an entry of this copy whose offsets overlap those of `other`. It may be a placeholder that a repair wrote.
     pub fn overlapping(&self, other: &LogEntry) -> Option<&LogEntry> {
         let mut near = self.latest.iter().chain(&self.upcoming);
         near.find(|entry| entry.offset < other.end && other.offset < entry.end)

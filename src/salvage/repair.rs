@@ -10,8 +10,8 @@ use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::plan::{FROM_REPLICA, Repair};
 use crate::store::{ReadError, Store};
 
-/// The maximum number of bytes to copy from replicas. A plan embeds the bytes that it writes, so larger gaps are better restored as entire
-/// files.
+/// The maximum number of bytes that a repair copies from replicas. The repair plan contains all of these bytes, so for larger gaps the
+/// operator should restore entire files.
 const MAX_COPIED_BYTES: u64 = 8 << 20;
 
 /// Returns the repair that fills the gaps of `store` from its replicas, or `None` if they have nothing that fits.
@@ -48,7 +48,8 @@ pub(crate) fn copy_from_replicas(
     Ok((!repair.edits.is_empty()).then_some(repair))
 }
 
-/// Returns the gaps of `target` that `source` can fill, as far as the two agree and `budget` bytes allow.
+/// Returns the ranges of entries that `target` lacks and `source` can supply. The search stops where the two logs diverge, and the ranges
+/// total at most `budget` bytes.
 fn fillable_gaps(
     target: &dyn LogCopy,
     source: &dyn LogCopy,

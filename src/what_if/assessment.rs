@@ -26,7 +26,7 @@ pub struct AssessmentScope {
     /// Count the losses of the unrepaired store in all files of a large log. Repair plans are still evaluated only on the files that
     /// startup affects.
     pub all_losses: bool,
-    /// Also look for plans that only shorten the startup. They never change the advice.
+    /// Also look for repair plans that only shorten the startup. Such plans never change the recommended action.
     pub faster_plans: bool,
     /// The current time in Unix milliseconds. Retention is simulated for it unless a startup time was given.
     pub now_ms: Option<i64>,
@@ -41,7 +41,8 @@ impl AssessmentScope {
         }
     }
 
-    /// Adjusts the scope for a report or a capsule, which lists the faster plans unless the log is large.
+    /// Adjusts the scope for a report or a saved analysis. These also list plans that only shorten the startup, unless the log is large and
+    /// is not read in full.
     pub(crate) fn for_evidence(self, outcome: &Outcome) -> Self {
         Self {
             faster_plans: self.whole_log || outcome.ledger.total.bytes <= LARGE_LOG_BYTES,
@@ -173,7 +174,8 @@ pub fn find_plans(
 
 /// Assesses the store, and writes the count of losses and the advice into the outcome.
 ///
-/// If the assessment fails, the outcome gets the advice "unknown" and a finding that says why. A store without a result has no plans.
+/// If the assessment fails, the outcome gets the advice "unknown" and a finding that says why. If the startup could not be simulated, no
+/// plans are returned.
 pub fn advise(
     store: &Store,
     started: &mut RecoveryResult,

@@ -16,7 +16,7 @@ use crate::store::{ReadError, Store};
 use crate::view_model::text;
 use std::collections::BTreeMap;
 
-/// The number of losses that are kept individually. Further ones are merged into runs per queue.
+/// The number of lost messages that are kept individually. Further ones are merged into ranges of consecutive offsets per queue.
 const MAX_INDIVIDUAL_LOSSES: usize = 10_000;
 /// The number of further destroyed messages that are kept individually beyond [`MAX_INDIVIDUAL_LOSSES`], so that a report shows where the
 /// damage is.
@@ -32,7 +32,8 @@ pub fn collect_evidence(
     collect_evidence_in_scope(store, found, request, AssessmentScope::default(), progress)
 }
 
-/// Assesses a store for a report or a capsule. `found` are the findings from opening it. A large log is neither checked nor hashed.
+/// Runs every analysis of a store, for a report or a saved analysis. `found` are the findings from opening the store. For a large log, the
+/// damage check and the file checksums are skipped.
 pub fn collect_evidence_in_scope(
     store: &Store,
     found: &[Finding],
@@ -143,7 +144,8 @@ pub(crate) fn evidence_from_assessment(
     })
 }
 
-/// Counts the losses of an edited store against `original`, the files before the edits, so that they include what the edits destroyed.
+/// Recounts the losses of an edited store against `original`, the files before the edits. The counts then include the messages that the
+/// edits destroyed.
 pub(crate) fn recount_against_original(
     evidence: &mut Evidence,
     original: &Store,
@@ -159,16 +161,17 @@ pub(crate) fn recount_against_original(
     Ok(())
 }
 
-/// Collects losses: the first ones individually, and the rest as runs of consecutive offsets per queue.
+/// Collects lost messages in bounded memory: the first ones individually, and the rest as ranges of consecutive offsets per queue.
 #[derive(Default)]
 struct LossRunCollector {
-    /// The totals of lost user messages per topic. They are counted before losses are merged into runs, because a run has no timestamps.
+    /// The totals of lost user messages per topic. They are counted before losses are merged into offset ranges, because merging drops the
+    /// timestamps.
     topics: LostTopics,
     clock: Vec<(i64, i64)>,
     first: Vec<Loss>,
-    /// The most recent loss. It is not merged into a run, so that its position and time show where the losses end.
+    /// The most recent loss. It is kept separately, so that its position and time show where the losses end.
     last: Option<Loss>,
-    /// The runs, by topic and queue.
+    /// The losses that were merged into ranges of consecutive offsets, by topic and queue.
     others: BTreeMap<(String, i32), Vec<Loss>>,
 }
 
@@ -205,7 +208,7 @@ impl LossRunCollector {
             Some(run) if continues_run(run, &loss) => {
                 run.more = run.more.saturating_add(loss.more).saturating_add(1);
             }
-            // A run keeps only the fields that all of its messages share.
+            // Start a new range of losses, with only the fields that all messages in a range share.
             _ => runs.push(Loss {
                 fate: loss.fate,
                 evidence: loss.evidence,
@@ -230,7 +233,7 @@ impl LossRunCollector {
     }
 }
 
-/// Returns true if `next` directly follows `run` in its queue, and is lost in the same way.
+/// Returns true if `next` directly follows the lost messages of `run` in their queue, and is lost in the same way.
 fn continues_run(run: &Loss, next: &Loss) -> bool {
     let run_length = run.more.saturating_add(1);
     let alike = |loss: &Loss| {

@@ -16,11 +16,11 @@ use crate::recovery::lab_action::{
 use crate::recovery::result::outcome::EndKind;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
-/// A copy of a store after the lab's actions.
+/// A copy of a store after simulated writes and faults have been applied to it.
 #[derive(Clone)]
 pub struct LabResult {
     pub store: Store,
-    /// The baseline for counting losses: the store that the last simulated broker left, or else the initial store.
+    /// The store against which losses are counted: the state after the last simulated writes, or else the initial store.
     pub held: Store,
 }
 
@@ -68,7 +68,7 @@ fn simulate_writes(
     Ok(left.unwrap_or_else(|| store.clone()))
 }
 
-/// Translates a fault into edits. There are none if its file or offset does not exist.
+/// Translates a simulated fault into byte-level edits. The list is empty if the fault's file or offset does not exist.
 fn action_to_edits(
     broker: &dyn Broker,
     store: &Store,
@@ -214,7 +214,7 @@ fn encode_field(row: &FieldRow, value: &str) -> Option<EncodedField> {
             let digits = value.trim().trim_start_matches("0x");
             i64::from(u32::from_str_radix(digits, 16).ok()?.cast_signed())
         }
-        // The field of a text line includes its line break.
+        // In a text file, each line (including its line break) is a field named `line N`.
         Value::Text(_) if row.name.starts_with("line ") => {
             return Some(EncodedField::Line(value.to_owned()));
         }
@@ -247,7 +247,7 @@ fn replace_line(
     }])
 }
 
-/// The number of unflushed pages for which survival is decided individually. All later pages are lost.
+/// The number of unflushed pages per file that may survive a simulated power failure. All later pages are always lost.
 const MAX_PAGES: usize = 4096;
 
 /// Returns the edits that discard the unflushed pages of a file, except those for which `is_kept` returns true.

@@ -140,7 +140,7 @@ impl WhatIf {
     }
 }
 
-/// Returns the options with the setting changes among `edits` applied. Settings are not part of a store.
+/// Returns the options with every `Edit::Set` in `edits` applied. These edits change broker settings, which are not in the store's files.
 fn with_settings(request: &RecoveryOptions, edits: &[Edit]) -> RecoveryOptions {
     let mut request = request.clone();
     for edit in edits {
@@ -194,8 +194,8 @@ pub fn try_other_releases(
         return Ok(candidates);
     }
     for group in other_release_groups(store, request, &outcome.broker) {
-        // Versions with identical recovery can differ in the checks that they make before it. So if one refuses to start for such a reason,
-        // the rest of its group is tried separately.
+        // Versions with identical recovery can differ in their earlier checks, such as those of settings. If such a check stops one version
+        // from starting, the rest of its group is simulated separately.
         let mut rest = group.as_slice();
         while let Some((release, later)) = rest.split_first() {
             let under = WhatIf::with_release(request, outcome.broker.release_option(release));

@@ -19,8 +19,8 @@ use std::mem::take;
 
 /// The maximum number of required repairs in one plan. Files that stop a startup are found and repaired one at a time.
 const MAX_REQUIRED_REPAIRS: usize = 64;
-/// The maximum number of repair combinations to simulate. Small ones are tried first, and two or three repairs suffice wherever any repair
-/// helps, so not all 63 combinations of six are needed.
+/// The maximum number of repair combinations to simulate. Six repairs have 63 combinations, but small ones are tried first, and two or
+/// three repairs suffice wherever any repair helps.
 const MAX_COMBINATIONS: usize = 32;
 
 /// Returns the single repairs that a user can combine by hand.
@@ -40,7 +40,7 @@ pub fn available_repairs(
     Ok(brokers::broker_for(store, request).remedies(store, request, &damaged)?)
 }
 
-/// The directory on which the script for a plan works.
+/// The data directory that the shell script for a repair plan copies and edits.
 pub struct ScriptTarget<'s> {
     /// The directory's folder in the input, if the store was joined from several directories.
     pub folder: Option<&'s StorePath>,
@@ -117,7 +117,8 @@ fn is_in_files(loss: &Loss, store: &Store, files: &BTreeSet<StorePath>) -> bool 
 /// The search for the best plans for one store.
 pub(super) struct PlanSearch<'s> {
     pub simulator: PlanSimulator<'s>,
-    /// One broker version from each other group of versions that could have written the files.
+    /// The other broker versions under which plans are tested. Versions that could have written the files are grouped by recovery
+    /// behaviour, and each group contributes one.
     pub other_versions: Vec<String>,
     /// Whether a startup that loses nothing is also tested against a second crash. That costs another recovery.
     pub is_thorough: bool,
@@ -141,8 +142,8 @@ impl PlanSearch<'_> {
             self.simulator
                 .evaluate_startup(original, started, &request, &[], &mut |loss| {
                     collect_if_damaged(&mut damaged, &loss);
-                    // If a loss is in a file that the repair trials would skip, skip no files. Otherwise every repair would seem to save
-                    // that message.
+                    // If a loss is in a file that the repair simulations would skip, make them search all files. Otherwise they would miss
+                    // that loss, and every repair would seem to save the message.
                     if loss.fate.is_loss() && is_in_files(&loss, original, &postponed) {
                         postponed.clear();
                     }
@@ -188,8 +189,8 @@ impl PlanSearch<'_> {
         Ok(plans)
     }
 
-    /// Extends `base` with the repairs without which the broker cannot serve, and then tries optional repairs. Each plan with repairs is
-    /// added to `tried`. `damaged` is updated to the losses that remain after the last required repair.
+    /// Extends `base` with the repairs that the broker needs in order to serve clients, and then tries optional repairs. Each plan with
+    /// repairs is added to `tried`. `damaged` is updated to the losses that remain after the last required repair.
     ///
     /// Returns the number of lost messages that no repair can save, and whether a replica probably has them.
     fn search_repairs(
@@ -212,7 +213,8 @@ impl PlanSearch<'_> {
         }
         let mut unavoidable = 0;
         if !is_ideal(&base.plan, 0) {
-            // Let the cache keep more scan results. Its memory stays bounded, because a thorough search runs only on logs of at most 2 GiB.
+            // Trying repairs scans the same files many times, so let the cache keep more scan results. Memory stays bounded, because a
+            // thorough search runs only on logs of at most 2 GiB.
             let files = self.simulator.original.files().filter(|_| self.is_thorough);
             files.for_each(|(_, file)| file.expect_repeated_scans());
             unavoidable = self.try_combinations(&base.plan, damaged, tried)?;
@@ -274,7 +276,8 @@ impl PlanSearch<'_> {
         Ok(attempt)
     }
 
-    /// Records the other possible versions under which an otherwise ideal plan loses more.
+    /// Simulates the plan under the other possible broker versions, and records those under which it loses more messages. This is done only
+    /// for a plan that cannot otherwise be improved.
     fn try_other_versions(
         &mut self,
         plan: &mut Plan,
@@ -297,7 +300,8 @@ impl PlanSearch<'_> {
         Ok(())
     }
 
-    /// Returns the plan whose startup reads the least, if it reads less than `best` and is no worse in any other respect.
+    /// Looks for a variant of `best` whose startup reads less of the log and is no worse in any other respect. Returns the variant that
+    /// reads the least.
     fn find_faster_plan(&mut self, best: &Plan) -> Result<Option<Plan>, SimulationError> {
         let (edited, request) = self.simulator.apply_repairs(&best.remedies)?;
         let unavoidable = best.expect.permanently_lost().unwrap_or(0);

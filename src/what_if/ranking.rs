@@ -51,7 +51,8 @@ pub(super) fn is_ideal(plan: &Plan, unavoidable: u64) -> bool {
             .is_some_and(|lost| lost <= unavoidable)
 }
 
-/// Returns true if `plan` does harm of a kind that no number of saved messages justifies.
+/// Returns true if `plan` delivers more aborted records, or shifts more internal queue offsets, than starting without repairs. No number of
+/// saved messages justifies either.
 fn is_unsafe(plan: &Plan, unrepaired: &Plan) -> bool {
     let [after, before] = [plan, unrepaired].map(|plan| plan.expect.effects.unwrap_or_default());
     after.aborted_delivered > before.aborted_delivered
@@ -73,8 +74,8 @@ pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> 
             || plan.copies_from_replica() && dominates(plan, &unrepaired);
         plan.expect.starts && helps && !is_unsafe(plan, &unrepaired)
     });
-    // If two plans do equal harm, prefer the one that copies from a replica, because the node then does not need another node to be
-    // running.
+    // If two plans do equal harm, prefer the one that copies data from a replica's files. The repaired node then has the data even if no
+    // other node is running.
     repairs.sort_by_key(|plan| {
         (
             ranking_key(plan),

@@ -30,9 +30,9 @@ pub(super) struct PlanSimulator<'s> {
 #[derive(Clone)]
 pub(super) struct SimulatedPlan {
     pub plan: Plan,
-    /// A further repair without which the broker does not serve.
+    /// The next repair that the broker still needs before it can serve clients, if any.
     pub needs: Option<Repair>,
-    /// See [`StartupImpact::prefers_restore`].
+    /// True if restoring files from another replica is the better advice; see [`StartupImpact::prefers_restore`].
     pub prefers_restore: bool,
 }
 
@@ -60,7 +60,7 @@ impl PlanSimulator<'_> {
         ))
     }
 
-    /// Simulates one startup, and reports its progress as a part of the progress of the search.
+    /// Simulates one startup. Its progress is reported as a part of the overall search for repair plans.
     pub fn recover(
         &mut self,
         store: &Store,
@@ -70,7 +70,7 @@ impl PlanSimulator<'_> {
         self.startups = before.saturating_add(1);
         let progress = &mut *self.progress;
         Ok(brokers::recover(store, request, false, &mut |one| {
-            // The number of startups is not known in advance, so the total assumes one more.
+            // The number of startups in the search is not known in advance, so the total assumes that one more follows this one.
             let of = one.of.saturating_mul(before.saturating_add(2));
             let bytes = one.of.saturating_mul(before).saturating_add(one.bytes);
             progress(Progress { bytes, of });
@@ -106,8 +106,8 @@ impl PlanSimulator<'_> {
         if outcome.end.is_loaded() {
             let mut count = LossCount::of_startup(outcome);
             let visit = &mut |loss: Loss| {
-                // Files that were left out of the search look as if retention had deleted them, so ignore retention deletions if any file
-                // was skipped.
+                // If any file was skipped, do not count deletions by retention. Skipped files would wrongly look as if retention had
+                // deleted them.
                 if loss.fate.is_loss() || self.skipped.is_empty() {
                     count.add(&loss);
                     if remedies.is_empty() {

@@ -10,7 +10,7 @@ use std::ops::Range;
 
 /// Counts every loss that is added, and buffers as many as fit around a requested range of rows.
 pub struct LossBuffer {
-    /// The rows that are buffered even if they exceed the capacity. Up to half of the capacity is used for the rows before them.
+    /// The range of rows that must be buffered, even if they exceed the capacity. Up to half of the capacity is used for earlier rows.
     requested: Range<u64>,
     capacity: usize,
     /// The completed blocks, compressed with LZ4.
@@ -42,7 +42,7 @@ impl LossBuffer {
         }
     }
 
-    /// Counts a run of losses, and buffers it if it fits or is requested.
+    /// Counts the messages of a loss. The loss is also buffered if there is room, or if the requested rows are not all buffered yet.
     pub fn add(&mut self, run: &Loss) {
         let fits = self.used_bytes < self.capacity || self.total < self.requested.end;
         self.total = self.total.saturating_add(run.messages());
@@ -80,7 +80,7 @@ impl LossBuffer {
         })
     }
 
-    /// Like [`Self::rows`], but keeps runs of messages together as they were added.
+    /// Like [`Self::rows`], but consecutive messages that were added as one [`Loss`] stay one item.
     pub fn runs(&self, rows: Range<u64>) -> Option<impl Iterator<Item = Loss>> {
         let (from, to) = (rows.start, rows.end.min(self.total));
         let first = self.full.front().unwrap_or(&self.last);
@@ -105,7 +105,7 @@ impl LossBuffer {
     }
 }
 
-/// Decodes the runs of a block, each with the number of its first row.
+/// Decodes the losses in a block. Each comes with the table row number of its first message, starting at `next`.
 fn decode_block(mut next: u64, bytes: Vec<u8>) -> impl Iterator<Item = (u64, Loss)> {
     let mut decoder = rmp_serde::Deserializer::new(Cursor::new(bytes));
     std::iter::from_fn(move || {

@@ -97,7 +97,7 @@ pub struct EntryRun {
     /// The file offset of the first entry. Each further entry starts `step` bytes later.
     pub start: u64,
     pub step: u64,
-    /// The entry number of the run's first entry, such as its queue offset.
+    /// The number of the first entry in this range, such as its queue offset.
     pub first: i64,
     pub count: u64,
 }

@@ -29,8 +29,8 @@ pub enum Fact {
     Int(i64),
     Word(Cow<'static, str>),
     Name(NameKind, String),
-    /// A number that is derived from user data, such as a checksum, or that may really be user bytes that were read as a number. Short
-    /// data could be recovered from it by brute force.
+    /// A number that could reveal user data: a checksum, or bytes of a message that were read as a number. Redacted reports remove it,
+    /// because short data could be recovered from it by brute force.
     Content(i64),
 }
 
@@ -48,7 +48,7 @@ pub enum NameKind {
     Text,
 }
 
-/// The value of a fact, without its redaction tag.
+/// The number or text in a [`Fact`] (an argument of a message template), without the tag that says whether it is user data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FactValue<'f> {
     Number(i64),
@@ -56,48 +56,49 @@ pub enum FactValue<'f> {
 }
 
 impl Fact {
-    /// Marks text as safe to show. It must consist only of fixed words and numbers, such as `4.9.3 and 5.1.4`.
+    /// Creates a template argument that redacted reports keep. `text` must consist only of fixed words and numbers, such as `4.9.3 and
+    /// 5.1.4`.
     pub fn word(text: impl Into<Cow<'static, str>>) -> Self {
         Self::Word(text.into())
     }
 
-    /// Marks `text` as safe if it is one of `words`, and as user data otherwise.
+    /// Creates a template argument from `text`. Redacted reports keep it if it is one of the fixed `words`, and hide it otherwise.
     pub fn one_of(words: &[&'static str], text: &str) -> Self {
         let known = words.iter().find(|word| **word == text);
         known.map_or_else(|| Self::text(text), |word| Self::from(*word))
     }
 
-    /// Creates a fact for a topic name.
+    /// Creates a template argument for a topic name, which redacted reports hide.
     pub fn topic(name: impl Into<String>) -> Self {
         Self::Name(NameKind::Topic, name.into())
     }
 
-    /// Creates a fact for a queue label such as `TopicA/0`.
+    /// Creates a template argument for a queue label such as `TopicA/0`, which redacted reports hide.
     pub fn queue(label: impl Into<String>) -> Self {
         Self::Name(NameKind::Queue, label.into())
     }
 
-    /// Creates a fact for a consumer group name.
+    /// Creates a template argument for a consumer group name, which redacted reports hide.
     pub fn group(name: impl Into<String>) -> Self {
         Self::Name(NameKind::Group, name.into())
     }
 
-    /// Creates a fact for a path in the store.
+    /// Creates a template argument for a path in the store. Redacted reports hide its user-chosen components.
     pub fn path(path: impl Into<String>) -> Self {
         Self::Name(NameKind::Path, path.into())
     }
 
-    /// Creates a fact for any other user text.
+    /// Creates a template argument for user text such as a key or a tag, which redacted reports hide.
     pub fn text(text: impl Into<String>) -> Self {
         Self::Name(NameKind::Text, text.into())
     }
 
-    /// Creates a fact for a number that is derived from user data.
+    /// Creates a template argument for a number that is derived from user data, such as a checksum. Redacted reports remove it.
     pub fn content(number: impl Into<i64>) -> Self {
         Self::Content(number.into())
     }
 
-    /// Returns the value without its redaction tag.
+    /// Returns the number or text, without the tag that says whether it is user data.
     pub fn value(&self) -> FactValue<'_> {
         match self {
             Self::Int(number) | Self::Content(number) => FactValue::Number(*number),
@@ -122,7 +123,7 @@ impl Fact {
         }
     }
 
-    /// Returns true if the fact contains or reveals user data.
+    /// Returns true if this value contains or reveals user data, so that a redacted report must hide it.
     pub fn is_user_data(&self) -> bool {
         match self {
             Self::Int(_) | Self::Word(_) => false,
@@ -141,7 +142,8 @@ impl fmt::Display for Fact {
     }
 }
 
-/// Compares only the values and not the redaction tags, so that a fact equals itself after a round trip through JSON, which drops the tag.
+/// Compares only the number or text, and ignores whether it is tagged as user data. JSON drops that tag, and a value must equal itself
+/// after a round trip through JSON.
 impl PartialEq for Fact {
     fn eq(&self, other: &Self) -> bool {
         self.value() == other.value()
@@ -150,7 +152,7 @@ impl PartialEq for Fact {
 
 impl Eq for Fact {}
 
-/// Human-readable formats such as JSON get a plain number or string. Binary formats also keep the redaction tag.
+/// Human-readable formats such as JSON get a plain number or string. Binary formats also keep the tag that marks user data.
 impl Serialize for Fact {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         if !to.is_human_readable() {
@@ -163,7 +165,7 @@ impl Serialize for Fact {
     }
 }
 
-/// JSON does not store the redaction tag, so every fact that is read from JSON is treated as user data.
+/// JSON does not record which values are user data, so every value that is read from JSON is treated as user data.
 impl<'de> Deserialize<'de> for Fact {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         if !from.is_human_readable() {
@@ -173,7 +175,8 @@ impl<'de> Deserialize<'de> for Fact {
     }
 }
 
-/// Deserializes an untagged fact. A derived untagged enum would be slow, because it formats an error for every string.
+/// Deserializes a [`Fact`] from a plain number or string. A derived untagged enum would be slow, because it formats an error for every
+/// string.
 struct UntaggedVisitor;
 
 impl de::Visitor<'_> for UntaggedVisitor {
@@ -196,7 +199,7 @@ impl de::Visitor<'_> for UntaggedVisitor {
     }
 }
 
-/// The binary encoding of a fact, which keeps its redaction tag. Capsules (saved analyses) use it.
+/// The binary encoding of a [`Fact`] in a saved analysis. Unlike JSON, it keeps the tag that says whether the value is user data.
 #[derive(Serialize, Deserialize)]
 enum TaggedFact<'f> {
     Int(i64),

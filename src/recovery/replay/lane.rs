@@ -2,11 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
-/// What a lane of the store map represents.
+/// What a row (lane) of the store diagram shows: the log, a queue or an index file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum LaneKind {
-    /// The log itself. Its offsets are the axis of the map.
+    /// The message log itself. Its offsets are the axis of the diagram.
     Log,
     Queue,
     Index,
@@ -27,7 +27,7 @@ pub(crate) fn is_internal(name: &str) -> bool {
     PREFIXES.iter().any(|prefix| name.starts_with(prefix))
 }
 
-/// One row of the store map. Each index file has its own lane.
+/// One row of the store diagram: the log, one queue or one index file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Lane {

@@ -13,7 +13,7 @@ use rpds::Vector;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A file on the map, from the input or created by the broker.
+/// A file in the store diagram. It either comes from the input or is created by the broker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct MapFile {
@@ -24,7 +24,7 @@ pub struct MapFile {
     pub size: u64,
 }
 
-/// The map of a store before the first step of recovery.
+/// The model of the store diagram: the log, queues, index files and their files on disk, before the first step of recovery.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct StoreMap {
@@ -38,7 +38,7 @@ pub struct StoreMap {
 }
 
 impl StoreMap {
-    /// Creates a map that has only the lane of the log.
+    /// Creates a store diagram whose only row is the log.
     pub fn with_log(name: &str, log_start: i64) -> Self {
         Self {
             lanes: vec![Lane {
@@ -88,7 +88,7 @@ pub struct EntrySums {
     pub cut: i64,
 }
 
-/// The state of the map after some step. Cloning is cheap however many files there are.
+/// The state of the store's files, queues and scanned log ranges after some recovery step. Cloning is cheap however many files there are.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MapState {
     pub files: Vector<FileState>,
@@ -97,7 +97,7 @@ pub struct MapState {
     pub of_index: EntrySums,
     pub log: ScannedRanges,
     pub marks: BTreeMap<Mark, Option<i64>>,
-    /// The startup has finished, so the ranges that are still unread will not be read.
+    /// True once the startup has finished. Log ranges that are still unread at that point will never be read.
     pub is_over: bool,
 }
 
@@ -110,8 +110,8 @@ impl StoreMap {
         now
     }
 
-    /// Returns the state of the input store, including the ends of its queues and indexes and its checkpoint times. Step 0 lacks those,
-    /// because the broker reads them only in later steps.
+    /// Returns the state of the store before recovery, including the ends of its queues and indexes and its checkpoint times. The state at
+    /// step 0 lacks these values, because the broker reads them only in later steps.
     pub fn as_found(&self, trace: &Trace) -> MapState {
         let mut found = self.at(trace, 0);
         for change in trace.steps.iter().flat_map(|step| &step.changes) {
@@ -154,7 +154,7 @@ impl LaneState {
 }
 
 impl MapState {
-    /// Adds the files and lanes of `map` that this state does not have yet. It must be called before any step is replayed.
+    /// Adds the files and diagram rows of `map` that this state does not have yet. It must be called before any step is replayed.
     pub fn complete(&mut self, map: &StoreMap) {
         let files = map.files.iter().skip(self.files.len());
         self.files.extend(files.map(|file| FileState {
@@ -167,7 +167,7 @@ impl MapState {
         self.lanes.extend(lanes.map(LaneState::not_yet_read));
     }
 
-    /// Returns the kind of the lane that a file belongs to.
+    /// Returns whether a file belongs to the log, a queue or an index.
     pub fn kind_of(&self, file: &FileState) -> Option<LaneKind> {
         self.lanes.get(file.file.lane).map(|lane| lane.lane.kind)
     }
@@ -253,7 +253,7 @@ impl MapState {
 impl LaneState {
     fn move_end(&mut self, from: LaneEnd, to: LaneEnd, how: LaneMove, sums: &mut EntrySums) {
         let entries = to.entries.saturating_sub(from.entries);
-        // The range of a lane's first rebuild starts at the first rebuilt message. A later rebuild continues from the lane's current end.
+        // The first rebuild of a queue or index file starts at the first rebuilt message. A later rebuild continues from the current end.
         let continues_rebuild = how == LaneMove::Rebuilt && self.rebuilt > 0;
         let from = if continues_rebuild { self.end } else { from };
         match how {

@@ -129,7 +129,8 @@ fn classify_component(part: &str, before: &str, before_that: &str) -> NameOrigin
     }
 }
 
-/// Returns true for twenty digits with optional known extensions. An offset has at most nineteen digits, so the first must be zero.
+/// Returns true for a file name that is an offset: twenty digits with optional known extensions. An offset has at most nineteen digits, so
+/// the first digit must be zero.
 fn is_offset_name(part: &str) -> bool {
     let mut dotted = part.split('.');
     let number = dotted.next().unwrap_or("");

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
-/// One row of a broker's decision table.
+/// One decision that a broker can make during recovery, with the Java method and the releases that implement it.
 #[derive(Debug)]
 pub struct Rule {
     /// An id such as `start.newer-than-checkpoint`.
@@ -20,7 +20,7 @@ pub struct Rule {
     pub until: Option<&'static str>,
     /// Present if the broker's developers consider this behaviour a bug.
     pub fault: Option<UpstreamBug>,
-    /// `since` and `until` as numbers, because recovery tests them many times per message.
+    /// `since` and `until` encoded as numbers for fast comparison, because recovery checks the release range many times per message.
     pub releases: (VersionNumber, VersionNumber),
 }
 
@@ -37,7 +37,7 @@ pub struct UpstreamBug {
 }
 
 impl Rule {
-    /// Returns true if the release has this rule.
+    /// Returns true if this recovery behaviour applies in the given broker release.
     #[inline]
     pub fn is_in(&self, release: VersionNumber) -> bool {
         let (since, until) = self.releases;
@@ -45,8 +45,8 @@ impl Rule {
     }
 }
 
-/// The details of a rule that are copied into a recovery result, such as its source method and releases, so that the JSON output is
-/// self-contained.
+/// The source method, releases and known bug of a recovery rule (one decision of the broker). They are copied into the recovery result, so
+/// that the JSON output is self-contained.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RuleCitation {
     pub source: Cow<'static, str>,
@@ -58,7 +58,7 @@ pub struct RuleCitation {
 }
 
 impl RuleCitation {
-    /// Returns the rule's upstream bug, unless `release` has the fix.
+    /// Returns the known broker bug that causes this behaviour. Returns `None` if there is none, or if `release` has the fix.
     pub fn fault_of(&self, release: &str) -> Option<&UpstreamBug> {
         let fault = self.fault.as_ref();
         fault.filter(|fault| first_version_of(release) < first_version_of(&fault.mended))
@@ -92,7 +92,7 @@ pub const fn first_version_of(line: &str) -> VersionNumber {
     encode_version(line, 0)
 }
 
-/// The radix of an encoded version. It is larger than any component.
+/// The base in which major, minor and patch are packed into one number. It is larger than any of them.
 const VERSION_RADIX: VersionNumber = 1 << 16;
 
 const fn encode_version(text: &str, missing: VersionNumber) -> VersionNumber {
@@ -123,7 +123,7 @@ const fn parse_component(mut text: &[u8], missing: VersionNumber) -> (VersionNum
     (number, text)
 }
 
-/// The part of the startup that a rule belongs to. The page groups steps by phase.
+/// The phase of the startup in which the broker makes a decision. The web page groups recovery steps by phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Phase {
@@ -166,7 +166,7 @@ pub enum StepKind {
     Limit,
 }
 
-/// Defines a decision table: one static [`crate::recovery::Rule`] per row, and `ALL`, which lists them in order.
+/// Defines a broker's recovery decisions as a table: one static [`crate::recovery::Rule`] per row, and `ALL`, which lists them in order.
 #[macro_export]
 macro_rules! rules {
     (@fault) => { None };

@@ -10,7 +10,8 @@ use super::trace::{Change, LaneEnd, Step};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Selects the messages for which sub-steps are recorded: those within `from..to` of the log, in one phase of the startup.
+/// Selects the messages for which playback positions (sub-steps) are recorded: those within `from..to` of the log, in one phase of the
+/// startup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SubStepRange {
@@ -27,7 +28,8 @@ pub struct RunOfMessages {
 }
 
 impl RunOfMessages {
-    /// Returns the run that a step covers, judged by its facts `from`, `to` and `messages`. Returns `None` for any other step.
+    /// Returns the range of messages that a recovery step scans or dispatches, from the step's values `from`, `to` and `messages`. Returns
+    /// `None` if the step covers no such range.
     pub fn of(step: &Step) -> Option<Self> {
         let fact = |name| step.facts.get(name).and_then(Fact::as_number);
         let (from, to, messages) = (fact("from")?, fact("to")?, fact("messages")?);
@@ -43,22 +45,22 @@ impl RunOfMessages {
     }
 }
 
-/// A sub-step: one message, or several if there are too many to record each.
+/// A playback position inside a recovery step. It covers one message, or several if there are too many to record each.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SubStep {
     /// The log offset at which the message ends.
     pub log_offset: i64,
-    /// The number of messages from the start of the run up to and including this sub-step.
+    /// The number of messages from the start of the recorded log range up to and including this position.
     pub messages: u64,
-    /// The number of full recovery steps up to this sub-step. It can grow within a run, because some rules are recorded as steps of their
-    /// own.
+    /// The number of recovery steps that were completed before this position. It can grow within a range of messages, because some of the
+    /// broker's decisions about a message are recorded as separate steps.
     pub steps: u32,
-    /// The changes since the previous sub-step or since the last step, whichever is later.
+    /// The changes to the store's state since the previous playback position or the last completed recovery step, whichever is later.
     pub changes: Vec<Change>,
 }
 
-/// The sub-steps of a range of messages: all of them, or an evenly spaced sample.
+/// The playback positions within a range of messages: one per message, or an evenly spaced sample.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SubSteps {
@@ -67,20 +69,21 @@ pub struct SubSteps {
 }
 
 impl SubSteps {
-    /// Returns the index of the last sub-step at or before a log offset.
+    /// Returns the index of the last playback position at or before a log offset.
     pub fn at(&self, log_offset: i64) -> Option<usize> {
         self.moments
             .partition_point(|moment| moment.log_offset <= log_offset)
             .checked_sub(1)
     }
 
-    /// Returns the state of the map at a sub-step. `after_step` supplies the state after a full step.
+    /// Returns the state of the store at the playback position with index `moment`. `after_step` supplies the state after a completed
+    /// recovery step.
     pub fn map(&self, after_step: impl FnOnce(u32) -> MapState, moment: usize) -> MapState {
         let steps = self.moments.get(moment).map_or(0, |moment| moment.steps);
         let mut now = after_step(steps);
         for moment in self.moments.iter().take(moment.saturating_add(1)) {
-            // The state after a full step already includes the changes of earlier sub-steps, except their verified ranges, which only the
-            // last step of the run records. So only those ranges are applied for earlier sub-steps.
+            // For positions before the last completed step, apply only the verified log ranges. `after_step` already includes their other
+            // changes, but verified ranges enter the trace only with the final step of the scan.
             let is_in_step = moment.steps < steps;
             let is_read = |change: &&Change| matches!(change, Change::Verified { .. });
             for change in moment
@@ -95,7 +98,7 @@ impl SubSteps {
     }
 }
 
-/// Collects sub-steps during a recovery. It is called for every message, and keeps an evenly spaced sample.
+/// Collects playback positions (sub-steps) during a recovery. It is called for every message, and keeps an evenly spaced sample.
 pub struct SubStepRecorder {
     range: SubStepRange,
     spacing: i64,
@@ -109,7 +112,7 @@ pub struct SubStepRecorder {
 }
 
 impl SubStepRecorder {
-    /// Creates a recorder for about `limit` sub-steps.
+    /// Creates a recorder that keeps about `limit` evenly spaced playback positions within `range`.
     pub fn new(range: SubStepRange, limit: u32) -> Self {
         let bytes = range.to.saturating_sub(range.from).max(1);
         Self {
@@ -125,8 +128,8 @@ impl SubStepRecorder {
         }
     }
 
-    /// Counts the message at `from..to`, which was read after `steps` steps. If it returns true, the caller must record a sub-step with
-    /// [`Self::record`].
+    /// Counts the message at `from..to`, which was read after `steps` recovery steps. Returns true if the message is part of the sample,
+    /// and the caller must then call [`Self::record`].
     pub fn read(&mut self, phase: Phase, from: i64, to: i64, steps: usize) -> bool {
         let SubStepRange {
             phase: wanted,
@@ -148,14 +151,15 @@ impl SubStepRecorder {
         is_wanted
     }
 
-    /// Records that a lane (a queue or an index file) now ends at `now`. Returns its end at the previous sub-step, or `None` if it has not
-    /// moved. `before` is its end after the last full step.
+    /// Records that the queue or index file `lane` now ends at `now`. Returns its end at the previous playback position, or `None` if the
+    /// end has not moved. `before` is its end after the last completed recovery step.
     pub fn moved(&mut self, lane: usize, before: LaneEnd, now: LaneEnd) -> Option<LaneEnd> {
         let previous = self.lanes.insert(lane, now).unwrap_or(before);
         (previous != now).then_some(previous)
     }
 
-    /// Records a sub-step with the changes up to log offset `to`. `verified` is true if the messages were validated as they were read.
+    /// Records a playback position at log offset `to`, with the changes that lead to it. `verified` is true if the messages were validated
+    /// as they were read.
     pub fn record(&mut self, to: i64, verified: bool, mut changes: Vec<Change>) {
         if verified {
             changes.push(Change::Verified {
@@ -174,7 +178,7 @@ impl SubStepRecorder {
         });
     }
 
-    /// Returns the recorded sub-steps.
+    /// Returns the recorded playback positions.
     pub fn finish(self) -> SubSteps {
         SubSteps {
             stretch: self.range,

@@ -12,7 +12,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The id of a rule. It is borrowed from the rule table during recovery, and owned after deserialization.
+/// The id of a recovery rule (one decision of the broker). It is a static string during recovery, and owned after deserialization.
 pub type RuleId = Cow<'static, str>;
 
 /// Identifies the state of the store at one point of the startup.
@@ -29,7 +29,8 @@ pub enum Snapshot {
     Missing,
 }
 
-/// A byte range in one snapshot of a file, to which a step, a finding or a row refers. A length of 0 marks a point, such as a torn end.
+/// A byte range in a file, as the file is at one point of the startup (`image`). A length of 0 marks a point, such as the end of a torn
+/// write.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Location {
@@ -67,7 +68,7 @@ impl Location {
         }
     }
 
-    /// Returns the same range in another snapshot.
+    /// Returns the same byte range in the file as it is at another point of the startup.
     pub fn in_snapshot(mut self, image: Snapshot) -> Self {
         self.image = image;
         self
@@ -80,19 +81,19 @@ impl Location {
 pub struct Mark(pub Cow<'static, str>);
 
 impl Mark {
-    /// Creates a mark from the broker's name for an offset or a timestamp, such as `processOffset`.
+    /// Wraps the broker's name for an offset or a timestamp, such as `processOffset`.
     pub const fn new(name: &'static str) -> Self {
         Self(Cow::Borrowed(name))
     }
 
-    /// Returns true if the mark is a timestamp and not an offset.
+    /// Returns true if this is the name of a timestamp and not of an offset.
     pub fn is_time(&self) -> bool {
         self.0.ends_with("Timestamp")
     }
 }
 
-/// The end of a lane (a queue or an index file): its number of entries, and the log offset at which its last message ends. For an index
-/// file, it is the offset at which that message starts. The offset is -1 for an empty lane.
+/// Where a queue or an index file ends: its number of entries, and the log offset of its last message. That offset is the message's end for
+/// a queue, the message's start for an index file, and -1 if there are no entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LaneEnd {
@@ -107,7 +108,7 @@ impl LaneEnd {
     };
 }
 
-/// The reason why the end of a lane (a queue or an index file) moved.
+/// The reason why the end of a queue or an index file moved during recovery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum LaneMove {
@@ -117,11 +118,12 @@ pub enum LaneMove {
     Cut,
     /// Entries were rebuilt.
     Rebuilt,
-    /// The lane was deleted with all its files.
+    /// The queue or index was deleted with all its files.
     Destroyed,
 }
 
-/// A change that a step makes to the map. Files and lanes are identified by their index in [`super::map::StoreMap`].
+/// A change that a recovery step makes to the store's state. `file` and `lane` (the log, a queue or an index file) are indexes into the
+/// lists of [`super::map::StoreMap`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(
     tag = "change",
@@ -223,16 +225,16 @@ pub struct Step {
     /// The position of the step in the trace, starting at 1.
     pub number: u32,
     pub phase: Phase,
-    /// The id of the rule that fired. [`crate::recovery::Outcome::rules`] has its details.
+    /// The id of the rule that describes the broker's decision in this step. [`crate::recovery::Outcome::rules`] has its details.
     pub rule: RuleId,
     pub kind: StepKind,
     pub place: Option<Location>,
     #[serde(default, skip_serializing_if = "Facts::is_empty")]
     pub facts: Facts,
-    /// How many times the rule fired for this step. It is more than 1 only if the rule fired too often to record a step for each time.
+    /// How many repeats of the same decision this step stands for. It is more than 1 only if there were too many to record a step for each.
     #[serde(default = "default_count", skip_serializing_if = "is_one")]
     pub count: u64,
-    /// The rules that fired within a run of messages, with their counts.
+    /// For a step that covers many messages: the broker's decisions about those messages, each as a rule id and a count.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tally: Vec<(RuleId, u64)>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -270,7 +272,8 @@ impl Trace {
             .unwrap_or_default()
     }
 
-    /// Splits `steps` into chunks of about `size` items. Changes count as items too, because one step may change thousands of queues.
+    /// Splits `steps` into chunks of about `size` items. A step counts as one item plus one for each of its changes, because one step may
+    /// change thousands of queues.
     pub fn split_into_chunks(steps: &[Step], size: usize) -> impl Iterator<Item = &[Step]> {
         let mut remaining = size;
         steps.split_inclusive(move |step| {
@@ -284,20 +287,21 @@ impl Trace {
     }
 }
 
-/// The maximum number of steps that are recorded per rule. Further firings are counted in the rule's last step, and their log lines are
-/// discarded. The limit is large enough for one step per queue file.
+/// The maximum number of steps that are recorded for one kind of broker decision (rule). Further repeats are counted in the last such step,
+/// and their log lines are discarded. The limit is large enough for one step per queue file.
 const STEPS_PER_RULE: u32 = 20_000;
 
 /// Collects steps while a recovery runs.
 #[derive(Default)]
 pub struct TraceRecorder {
     trace: Trace,
-    /// The rules that have fired, each with its count and the index of its last step.
+    /// The recovery rules that have applied so far, by id. Each has its number of uses and the index of its last step.
     rules: BTreeMap<&'static str, (&'static Rule, u32, usize)>,
 }
 
 impl TraceRecorder {
-    /// Records that a rule fired. Once a rule has reached its limit of steps, a step without changes is only counted.
+    /// Records a decision of the broker as a step. Once `rule` has reached its limit of steps, a repeat that changes nothing is only
+    /// counted.
     pub fn step(
         &mut self,
         rule: &'static Rule,
@@ -308,7 +312,8 @@ impl TraceRecorder {
         self.step_with_log(rule, place, facts, changes, Vec::new(), Vec::new());
     }
 
-    /// Like [`Self::step`], but also records how often each rule fired within a run of messages (`tally`), and the broker's log lines.
+    /// Like [`Self::step`], but also records the broker's log lines. For a step that covers many messages, `tally` says how often each rule
+    /// applied to them.
     pub fn step_with_log(
         &mut self,
         rule: &'static Rule,
@@ -345,14 +350,14 @@ impl TraceRecorder {
         });
     }
 
-    /// Attaches the lines that the broker logs after the last step to that step.
+    /// Appends server log lines to the most recent step. Use it for lines that the broker logs after that step.
     pub fn append_to_last_log(&mut self, log: Vec<LogLine>) {
         if let Some(last) = self.trace.steps.last_mut() {
             last.log.extend(log);
         }
     }
 
-    /// Returns the steps, and the rules that they cite.
+    /// Returns the recorded steps, and the source reference of each recovery rule that they use.
     pub fn finish(self) -> (Arc<Trace>, BTreeMap<RuleId, RuleCitation>) {
         let cited = |(id, (rule, ..)): (&'static str, (&'static Rule, u32, usize))| {
             (id.into(), rule.into())

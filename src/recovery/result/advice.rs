@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum AdvisedAction {
-    /// Start the broker without repairs, because nothing will be lost, no repair can save the lost messages, or other replicas will send
-    /// them again.
+    /// Start the broker without repairs. This is advised if nothing will be lost, if no repair can save the lost messages, or if other
+    /// replicas will send them again.
     Start,
     /// Apply the best repair plan to a copy of the store before starting.
     Repair,

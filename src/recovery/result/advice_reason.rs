@@ -12,9 +12,9 @@ pub(crate) enum AdviceReason<'p> {
     NoResult,
     /// A part of the store is missing or is not simulated.
     Limited,
-    /// The repair plans or their side effects were not computed, as in a capsule (a saved analysis) from an older version.
+    /// The repair plans or their side effects were not computed, as in an analysis that an older storescope version saved.
     NotAssessed,
-    /// The broker does not become ready, and no plan changes that.
+    /// The broker does not become ready, even with any of the repair plans.
     DoesNotStart,
     /// This plan is the best one. It may have no repairs, which means starting the store unchanged.
     Follow(&'p Plan),

@@ -64,8 +64,8 @@ impl CheckReport {
         }
     }
 
-    /// Returns the result for a store that could not be listed completely. It has no findings, because an unlisted file could cause false
-    /// ones.
+    /// Returns the result for a store whose files could not all be listed. It has no findings, because a file that is merely unlisted would
+    /// be falsely reported as missing.
     pub fn incomplete(broker: &BrokerUsed, unread: ReadError) -> Self {
         Self::new(broker, CheckTotals::default(), Vec::new(), Some(unread))
     }

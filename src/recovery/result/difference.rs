@@ -63,8 +63,8 @@ pub fn difference(left: &Outcome, right: &Outcome) -> OutcomeDifference {
 }
 
 impl OutcomeDifference {
-    /// Returns the step of the left side that corresponds to `right_step`. Steps that only the left side takes are placed before the next
-    /// common step.
+    /// Returns the step number in the left recovery that corresponds to `right_step` in the right one. Steps that only the left recovery
+    /// takes are placed before the next common step.
     pub fn left_at(&self, right_step: u32) -> u32 {
         let (mut at, mut done) = (0, 0);
         for pair in &self.steps {
@@ -90,18 +90,18 @@ impl OutcomeDifference {
     }
 }
 
-/// The value of a mark (a named offset or timestamp) that a release does not maintain. If only one side maintains a mark, it does not count
-/// as a difference.
+/// The placeholder value for a named offset or timestamp that a broker release does not maintain. In a comparison of two recoveries, this
+/// value never counts as a difference.
 pub const UNUSED_MARK: i64 = -1;
 
-/// Returns the differences between two verdicts. The list is empty if they are the same.
+/// Returns the differences between the overall results of two startups. The list is empty if the results are the same.
 pub fn verdict_differences(left: &Outcome, right: &Outcome) -> Vec<VerdictPart> {
     let mut compared = verdict_parts(left, right);
     compared.retain(VerdictPart::is_different);
     compared
 }
 
-/// Returns every part of the two verdicts, whether it differs or not.
+/// Pairs up the overall results of two startups (end, offsets, byte totals, entry counts and silent harm), including the equal parts.
 pub fn verdict_parts(left: &Outcome, right: &Outcome) -> Vec<VerdictPart> {
     let end = VerdictPart::End {
         left: left.end.kind,
@@ -171,7 +171,7 @@ impl VerdictPart {
     }
 }
 
-/// Returns the hazards of a startup by id, each with the total number of messages in its findings.
+/// Returns each kind of silent harm that a startup does, by finding id, with the total number of affected messages.
 fn hazard_costs(outcome: &Outcome) -> BTreeMap<&String, HazardCost> {
     let mut costs: BTreeMap<&String, HazardCost> = BTreeMap::new();
     for finding in outcome
@@ -296,7 +296,8 @@ fn has_same_values(a: &Step, b: &Step) -> bool {
             .all(|(a, b)| without_map_indexes(a) == without_map_indexes(b))
 }
 
-/// Clears the lane and file numbers, which are local to each outcome's map. The step's location and facts identify them anyway.
+/// Returns the change with its file and queue indexes set to 0, so that changes from two outcomes can be compared. Each outcome numbers
+/// these differently, and the step's location and values identify them anyway.
 fn without_map_indexes(change: &Change) -> Change {
     let mut change = change.clone();
     match &mut change {

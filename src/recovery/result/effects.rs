@@ -22,7 +22,7 @@ pub struct Effects {
     pub offsets_shifted: u64,
     /// Messages in the broker's internal queues that get another offset. Other records and files refer to them by offset.
     pub internal_offsets_shifted: u64,
-    /// Filler messages, which a repair wrote over destroyed ones, that consumers can receive.
+    /// Placeholder messages that consumers can receive. A repair wrote them over destroyed messages.
     pub fillers: u64,
     /// Log files that retention deletes unless its settings are changed.
     pub deleted_by_retention: u64,
@@ -45,7 +45,7 @@ impl Effects {
 pub(crate) enum Replication {
     /// The log has no other replica.
     OnlyCopy,
-    /// Another replica is in sync. This node fetches from it whatever startup truncates.
+    /// Another replica is in sync. After startup, this node fetches the truncated data from that replica again.
     Follower,
     /// Other replicas exist, but they copy from this node and send nothing back.
     Source,

@@ -23,7 +23,7 @@ pub struct Loss {
     /// JSON.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub internal: bool,
-    /// What the lost record means to applications. It is `None` only in capsules (saved analyses) from versions without this field.
+    /// What the lost record means to applications. It is `None` only in analyses that an older storescope version saved.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<LossKind>,
     /// Whether every group with a committed offset on this queue has already consumed the message. `None` if no group is known.
@@ -98,8 +98,8 @@ impl Loss {
             .map_or(!self.internal, |kind| kind == LossKind::User)
     }
 
-    /// Sets `consumed` from the lowest committed offset on the queue, and passes the row to `visit`. If that offset is inside the run of
-    /// messages, the run is split into a consumed and an unconsumed row.
+    /// Sets `consumed` from `committed`, the lowest committed offset on the queue, and passes the loss to `visit`. If that offset is among
+    /// the lost messages, the loss is split into a consumed and an unconsumed part.
     pub(crate) fn split_at_committed(self, committed: Option<i64>, visit: &mut dyn FnMut(Self)) {
         let Some(committed) = committed else {
             return visit(self);
@@ -123,8 +123,8 @@ impl Loss {
         }
     }
 
-    /// Updates `firsts`, which holds one example loss per [`LossFate`]. This loss replaces an earlier example only if it is more useful: a
-    /// known position counts most, and then being a user message.
+    /// Offers this loss to `firsts`, which holds one example per [`LossFate`]. It replaces the earlier example only if it is more useful.
+    /// An example with a known position is preferred, and after that a user message.
     pub(crate) fn keep_if_first(&self, firsts: &mut Vec<Self>) {
         let rank = |loss: &Self| {
             let is_located = loss.place.is_some() || loss.physical_offset.is_some();
@@ -143,12 +143,12 @@ impl Loss {
         }
     }
 
-    /// Returns the number of messages in this run.
+    /// Returns the number of consecutive lost messages that this row stands for.
     pub fn messages(&self) -> u64 {
         self.more.saturating_add(1)
     }
 
-    /// Returns the messages of this run with the given zero-based indexes, or `None` if there are none.
+    /// Narrows this row of consecutive lost messages to those with the zero-based indexes `which`. Returns `None` if none remains.
     pub fn part(self, which: Range<u64>) -> Option<Self> {
         let last = which.end.checked_sub(1)?.min(self.more);
         Some(Self {
@@ -158,7 +158,7 @@ impl Loss {
         })
     }
 
-    /// Expands the run into one row per message.
+    /// Expands a row of consecutive lost messages into one row per message.
     pub fn each(self) -> impl Iterator<Item = Self> {
         let rows = usize_of(self.messages());
         std::iter::repeat_n(self, rows)
@@ -219,7 +219,8 @@ impl Slot {
 pub enum LossKind {
     /// An application sent it and expects delivery. Pending delayed messages and undecided transactions are included.
     User,
-    /// The broker's own bookkeeping, or an internal copy of a user message whose original survives or is already counted as lost.
+    /// The record is the broker's own bookkeeping, or an internal copy of a user message. The original of such a copy either survives or is
+    /// counted as a separate loss.
     Internal,
     /// Its transaction was aborted, so no application expects it.
     Aborted,
@@ -276,7 +277,7 @@ impl LossFate {
         }
     }
 
-    /// Returns true for every fate except deletion by retention.
+    /// Returns true if this counts as data loss. Only deletion by retention does not.
     pub fn is_loss(self) -> bool {
         self != Self::Cleaned
     }
@@ -290,7 +291,7 @@ pub enum LossEvidence {
     Record,
     /// An entry of a queue or an index.
     Unit,
-    /// The message's queue has messages before and after its offset.
+    /// A gap in the queue offsets: the queue has messages before and after the missing one.
     Gap,
     /// A consumer group has committed a higher offset.
     Offset,
@@ -308,7 +309,7 @@ impl LossEvidence {
     }
 }
 
-/// The number of lost messages, by fate and by category.
+/// The number of lost messages, by the reason for the loss and by kind of message.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LossCount {
@@ -395,7 +396,7 @@ impl LossCount {
         self.refetched.saturating_sub(self.refetched_other)
     }
 
-    /// Returns the number of messages with this fate.
+    /// Returns the number of messages that are lost for the given reason.
     pub fn with_fate(self, fate: LossFate) -> u64 {
         match fate {
             LossFate::Cut => self.cut,

@@ -43,11 +43,11 @@ pub struct Outcome {
     pub map: StoreMap,
     /// The steps. Clones share them, because they are by far the largest part.
     pub trace: Arc<Trace>,
-    /// The rules that the steps cite.
+    /// The source method and releases of each recovery rule (decision of the broker) that occurs in the steps.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub rules: BTreeMap<RuleId, RuleCitation>,
-    /// If this startup skips validating the log: sets of files, the smallest first. Deleting any one set would make the broker validate the
-    /// log.
+    /// The sets of files whose presence makes this startup skip validating the log, the smallest set first. Deleting any one set would
+    /// force the validation. The list is empty if the log is validated anyway.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub spared: Vec<Vec<StorePath>>,
     /// If the version was inferred from the files: the other possible versions, and how their results differ.
@@ -59,8 +59,8 @@ pub struct Outcome {
     /// The recommended action. It is `None` until the repair plans for the store have been evaluated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advice: Option<Advice>,
-    /// The loss counts, or `None` if they were not counted or the broker does not start. This is the last member because the page
-    /// receives it after the others.
+    /// The loss counts, or `None` if they were not counted or the broker does not start. This field must stay last, because the web page
+    /// receives it after the other fields.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub losses: Option<LossCount>,
 }
@@ -110,7 +110,7 @@ impl Outcome {
         &mut Arc::make_mut(&mut self.trace).steps
     }
 
-    /// Returns the file fates for modification, and copies them first if they are shared.
+    /// Returns the per-file results for modification, and copies them first if they are shared.
     pub fn files_mut(&mut self) -> &mut Vec<FileFate> {
         Arc::make_mut(&mut self.files)
     }
@@ -125,7 +125,7 @@ impl Outcome {
         self.findings.iter().filter(|finding| finding.limits)
     }
 
-    /// Yields the hazards that are warnings or errors.
+    /// Yields the warnings and errors about harm that the startup does without logging it.
     pub fn hazards(&self) -> impl Iterator<Item = &Finding> {
         let costs =
             |finding: &&Finding| finding.hazard.is_some() && finding.severity < Severity::Info;
@@ -139,7 +139,8 @@ impl Outcome {
     }
 }
 
-/// Other broker releases that could have written the files and that recover identically, with the result under those releases.
+/// A group of other broker releases that could have written the files, with the result of starting under them. All releases in the group
+/// recover identically.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct AlternativeReleases {
@@ -184,10 +185,10 @@ pub struct BrokerUsed {
     pub release: String,
     /// How the version was chosen: `asked` by the user, `narrowed` from the files, or `assumed` if they give no hint.
     pub found: String,
-    /// The release whose rules were used, if it is not `release` itself.
+    /// The release whose recovery behaviour was simulated, if it is not `release` itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rules_of: Option<String>,
-    /// Whether those rules were tested against this release of the real broker.
+    /// Whether the simulation was tested against this release of the real broker.
     #[serde(default)]
     pub is_proved: bool,
     /// All tested releases of this broker, oldest first.
@@ -233,7 +234,7 @@ impl BrokerUsed {
         self.log == LogUnit::Records
     }
 
-    /// Returns the release whose rules were used in place of this one, if this one was never tested.
+    /// If this release was never tested, returns the tested release whose recovery behaviour was simulated instead.
     pub fn stand_in(&self) -> Option<&String> {
         self.rules_of.as_ref().filter(|_| !self.is_proved)
     }
@@ -300,7 +301,7 @@ pub enum EndKind {
 #[serde(rename_all = "camelCase")]
 pub struct StartupEnd {
     pub kind: EndKind,
-    /// The rule that made the startup fail or hang, or `None` for a successful startup.
+    /// The id of the broker's decision that made the startup fail or hang, or `None` for a successful startup.
     pub rule: Option<RuleId>,
     #[serde(default, skip_serializing_if = "Facts::is_empty")]
     pub facts: Facts,
@@ -491,7 +492,7 @@ pub enum VerdictPart {
     End {
         left: EndKind,
         right: EndKind,
-        /// The rule that decided the end, if any.
+        /// The id of the broker's decision that made the left startup fail or hang, if any.
         left_rule: Option<RuleId>,
         right_rule: Option<RuleId>,
     },
@@ -520,7 +521,7 @@ pub enum VerdictPart {
     },
 }
 
-/// The impact of a hazard on one side of a comparison.
+/// The number of messages that one kind of silent harm affects, in one of two compared startups.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HazardCost {
     /// The number of affected messages, or `None` if they were not read.
@@ -528,7 +529,8 @@ pub struct HazardCost {
 }
 
 impl LossCount {
-    /// Returns the initial loss count for a startup: it has the truncated bytes that hold no intact message, and no lost messages yet.
+    /// Returns the loss count from which counting starts for a startup. Only `torn_bytes` is set: the truncated bytes that hold no intact
+    /// message.
     pub(crate) fn of_startup(outcome: &Outcome) -> Self {
         Self {
             torn_bytes: outcome.ledger.cut_unreadable.bytes,

@@ -9,7 +9,7 @@ use crate::store::StorePath;
 const COPY: &str = "partial-copy";
 const PERHAPS: &str = "partial-perhaps";
 
-/// What the remaining files show about why the older ones are absent.
+/// What the remaining files of a log show about why its older files are absent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AbsenceCause {
     /// Retention cannot be the cause, because it would have deleted other files too.

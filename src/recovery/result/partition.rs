@@ -60,7 +60,7 @@ pub struct PartitionFate {
     /// The directory name, such as `orders-0`.
     pub name: String,
     pub verdict: PartitionVerdict,
-    /// The rule that made loading fail, if any.
+    /// The id of the broker's decision that made loading this partition fail, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rule: Option<RuleId>,
     /// The total size of its log segments in the input.
@@ -80,7 +80,7 @@ pub struct PartitionFate {
     pub recovery_point: BeforeAfter,
     /// The log end offset. Before recovery, it is the offset after the last valid batch in the input files.
     pub log_end: BeforeAfter,
-    /// The numbers of its first and last steps, or `None` if the startup does not reach it.
+    /// The numbers of the first and last recovery steps for this partition, or `None` if the startup does not reach it.
     pub steps: Option<(u32, u32)>,
 }
 

@@ -40,8 +40,8 @@ pub struct Plan {
     /// What is still wrong after the broker has loaded the store: the id of a repair that is still needed, or [`NEVER_READY`]. The text
     /// `lacks.<id>` describes the consequence.
     pub lacks: Option<String>,
-    /// The other possible broker versions under which the plan loses more messages. Each has its loss count, or `None` if that version does
-    /// not start.
+    /// The other possible broker versions under which the plan loses more messages. Each comes with its number of lost messages, or `None`
+    /// if that version does not start.
     pub elsewhere: Vec<(String, Option<u64>)>,
     /// The first warnings and errors that the broker will log.
     pub log: Vec<LogLine>,
@@ -64,11 +64,11 @@ pub struct Plan {
     pub history: Vec<Finding>,
 }
 
-/// A manual action that the operator should take, because editing a copy of the store cannot replace it.
+/// A manual action that the operator should take, for a problem that no edit to a copy of the store can solve.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Prerequisite {
-    /// The recommended action that follows from the prerequisite. It is [`AdvisedAction::Start`] if the broker may be started before the
-    /// action is taken.
+    /// The advice for the store, given this prerequisite. It is [`AdvisedAction::Start`] if the broker may be started before the operator
+    /// has dealt with the prerequisite.
     pub action: AdvisedAction,
     pub finding: Finding,
 }
@@ -146,8 +146,7 @@ pub struct ExpectedResult {
     pub lost_by_crash: u64,
     /// The number of lost messages that are too damaged for any plan to save.
     pub destroyed: u64,
-    /// The side effects on applications. `None` if they were not computed, because the plan needs a backup or comes from an older capsule
-    /// (a saved analysis).
+    /// The side effects on applications. They are `None` if the plan needs a backup, or if an older storescope version saved the plan.
     #[serde(default)]
     pub effects: Option<Effects>,
     /// Bytes of older log files that were not searched for damage, because startup leaves them as they are.

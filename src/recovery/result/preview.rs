@@ -36,8 +36,8 @@ impl Preview {
     }
 }
 
-/// Returns a predicate for the files that a preview from the listing needs: those in a folder that has subfolders. Brokers keep their
-/// markers and checkpoints one level above their logs.
+/// Returns a predicate that selects the files that must be read for the earliest preview: those in a folder that has subfolders. Brokers
+/// keep their shutdown markers and checkpoints there, one level above their logs.
 pub fn preview_file_filter<'d>(dirs: impl Iterator<Item = &'d str>) -> impl Fn(&str) -> bool {
     fn parent(path: &str) -> &str {
         path.rsplit_once('/').map_or("", |(parent, _)| parent)

@@ -35,8 +35,8 @@ pub struct MatchedLine {
     pub says: LineMatch,
 }
 
-/// The comparison of a real log with the simulation: counts of matching, differing and historical lines, and a limited list of the lines
-/// with the differences first.
+/// The comparison of a real server log with the simulated startup. It counts the lines that match, that differ and that report earlier
+/// events. It also lists a limited number of the lines, differences first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ServerLogCheck {
     pub same: u64,
@@ -159,14 +159,16 @@ fn match_expected(same_template: &mut [ExpectedLine<'_>], says: &str) -> Option<
     {
         expected.is_matched = true;
         let step = expected.step;
-        // The simulation keeps only the first few repeats of a line, so for a repeated line different numbers are not a mismatch.
+        // Accept different numbers in a line that is logged repeatedly, because the simulation keeps the text of only the first few
+        // repeats.
         if same.is_some() || expected.line.more > 0 {
             return Some(LineMatch::Same { step });
         }
         let expected = expected.line.text.clone();
         return Some(LineMatch::Other { step, expected });
     }
-    // The simulation keeps only the first few repeats of a line. Accept further repeats, which name other files, up to the counted number.
+    // The simulation keeps the text of only the first few repeats of a line, and counts the rest. Accept up to that many further lines,
+    // even if they name other files.
     let is_of_series = |expected: &&mut ExpectedLine<'_>| {
         expected.is_matched
             && expected.more > 0
@@ -188,7 +190,7 @@ fn match_expected(same_template: &mut [ExpectedLine<'_>], says: &str) -> Option<
 fn match_history(patterns: &[HistoryPattern], line: &ParsedLine) -> Option<LineMatch> {
     patterns.iter().find_map(|pattern| {
         let mut facts = template::extract_values(pattern.wording, &line.message)?;
-        // The broker's periodic tasks also log when they affected nothing. A count of zero is therefore not an event.
+        // Ignore a line that reports a count of zero, because the broker's periodic tasks also log when they did nothing.
         if facts.get("count").and_then(Fact::as_number) == Some(0) {
             return None;
         }

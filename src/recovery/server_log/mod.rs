@@ -25,7 +25,7 @@ use super::replay::trace::{LogLevel, LogLine, NameInText};
 /// The number of lines with the same template that are kept in one step.
 const MAX_REPEATS: usize = 3;
 
-/// An event that the broker logs, with its wording in each release. A release that no row covers does not log it.
+/// An event that the broker logs, with one template for each range of releases. A release without a template does not log the event.
 pub struct LogEvent<R: 'static> {
     pub rows: &'static [LogTemplate<R>],
 }
@@ -76,7 +76,7 @@ impl<R> PendingLines<R> {
         }
     }
 
-    /// Counts the line and returns true if enough lines with this template have already been kept.
+    /// If enough lines with this template are already kept, counts the line as a repeat and returns true. Otherwise returns false.
     fn count_if_repeated(&mut self, row: &'static LogTemplate<R>) -> bool {
         let of_wording =
             |(known, _): &&mut (&'static LogTemplate<R>, LogLine)| std::ptr::eq(*known, row);

@@ -82,7 +82,7 @@ fn skip_digits(text: &str) -> &str {
     text.trim_start_matches(|c: char| c.is_ascii_digit())
 }
 
-/// Returns the values of a template's slots in a message, or `None` if the message does not match.
+/// Returns the values of a template's `{name}` placeholders in a log message, or `None` if the message does not match the template.
 pub fn extract_values(template: &str, actual: &str) -> Option<Facts> {
     let mut values = Facts::new();
     let is_worded = match_words(template, actual, |template, actual| {

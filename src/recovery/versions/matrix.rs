@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// One published release: the release whose rules simulate it, and the result of testing it.
+/// One published broker release, with the release whose recovery behaviour is simulated for it and the result of testing that simulation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TestedRelease {
     pub release: String,

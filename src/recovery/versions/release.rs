@@ -7,17 +7,17 @@ use crate::recovery::replay::rule::{Rule, VersionNumber, first_version_of, is_be
 use crate::recovery::{Finding, Location, Severity};
 use crate::store::{ReadError, Store};
 
-/// A broker release that has its own rule set, tested against the real broker.
+/// A broker release whose recovery behaviour is simulated separately (a rule set), and was tested against the real broker.
 pub trait ReleaseRuleSet: Copy + PartialEq + 'static {
     /// The prefix of a version in the options, such as `rocketmq-`.
     const PREFIX: &'static str;
     /// The maximum number of components in a version. The minimum is two.
     const MOST_PARTS: usize;
-    /// All releases with their own rule set, oldest first.
+    /// All releases whose recovery behaviour is simulated separately, oldest first.
     const PROVED: &'static [Self];
     const NEWEST: Self;
 
-    /// Returns the range of versions that this rule set covers.
+    /// Returns the broker versions that are simulated with this release's recovery behaviour.
     fn row(self) -> RuleSetVersions;
     /// Returns true if recovery behaves identically under both releases.
     fn decides_like(self, other: Self) -> bool;
@@ -27,7 +27,7 @@ pub trait ReleaseRuleSet: Copy + PartialEq + 'static {
         self.row().name
     }
 
-    /// Returns every release that was tested against one of the rule sets, oldest first.
+    /// Returns every broker release against which the simulation was tested, oldest first.
     fn all_proved() -> Vec<&'static str> {
         let rows = Self::PROVED.iter().map(|known| known.row());
         let names = rows.flat_map(|row| row.also.iter().copied().chain([row.name]));
@@ -42,18 +42,18 @@ pub trait ReleaseRuleSet: Copy + PartialEq + 'static {
     }
 }
 
-/// The versions that share one rule set.
+/// The broker versions that share one simulated recovery behaviour.
 #[derive(Clone, Copy, Debug)]
 pub struct RuleSetVersions {
     /// The representative version, such as `4.9.3`, whose test cases are in the repository.
     pub name: &'static str,
-    /// The first version with these rules, according to the broker's source.
+    /// The first version with this recovery behaviour, according to the broker's source code.
     pub begins: &'static str,
     /// The other versions that were tested as real brokers and behaved identically, on the same test cases and on newly generated ones.
     pub also: &'static [&'static str],
 }
 
-/// The active rules of a decision table: those of one release, except for one that a test may disable.
+/// The recovery rules (broker decisions) that apply in a simulation: all those of one release. A test may disable one of them.
 #[derive(Clone, Copy, Debug)]
 pub struct ActiveRules<'c> {
     release: VersionNumber,
@@ -61,7 +61,7 @@ pub struct ActiveRules<'c> {
 }
 
 impl<'c> ActiveRules<'c> {
-    /// Activates all rules of a release.
+    /// Enables every recovery rule that applies to `release`.
     pub fn of<K: ReleaseRuleSet>(release: K) -> Self {
         Self {
             release: release.number(),
@@ -69,7 +69,7 @@ impl<'c> ActiveRules<'c> {
         }
     }
 
-    /// Disables the rule with this id, for tests.
+    /// Disables the recovery rule with this id, so that a test can check that the rule affects the result.
     pub fn without(self, row: Option<&'c str>) -> Self {
         Self {
             without: row,
@@ -85,14 +85,14 @@ impl<'c> ActiveRules<'c> {
         }
     }
 
-    /// Returns true if the rule is active.
+    /// Returns true if the simulated release has this recovery rule, and no test has disabled it.
     #[inline]
     pub fn has(&self, rule: &Rule) -> bool {
         rule.is_in(self.release) && self.without != Some(rule.id)
     }
 }
 
-/// The version that is simulated, and the rule set that is used for it.
+/// The broker version to simulate, and the tested release (`known`) whose recovery behaviour is used for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Release<K> {
     /// The version, such as `4.9.3`.
@@ -102,7 +102,7 @@ pub struct Release<K> {
     pub known: K,
 }
 
-/// The error for a requested version that has no rule set.
+/// The error for a requested broker version that storescope cannot simulate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadRelease {
     pub asked: String,
@@ -126,7 +126,7 @@ impl<K: ReleaseRuleSet> Release<K> {
     ) -> Result<(Self, Vec<Finding>), BadRelease> {
         match requested {
             Some(requested) => Ok((Self::parse(requested)?, Vec::new())),
-            // If the files cannot be read, the recovery reports that.
+            // Assume the newest release if the files cannot be read. The recovery itself reports the read error later.
             None => Ok(detect(store).map_or_else(
                 |_| (Self::assumed(), Vec::new()),
                 |narrowed| (narrowed.release, narrowed.findings),
@@ -144,7 +144,8 @@ impl<K: ReleaseRuleSet> Release<K> {
             .map_or_else(|_| Self::assumed(), |(release, _)| release)
     }
 
-    /// Parses `rocketmq-4.9.3` or `4.9.3`. An untested version gets the rule set whose range contains it; see [`Self::is_proved`].
+    /// Parses `rocketmq-4.9.3` or `4.9.3`. An untested version is simulated like the tested release whose version range contains it; see
+    /// [`Self::is_proved`].
     pub fn parse(text: &str) -> Result<Self, BadRelease> {
         let number = text.strip_prefix(K::PREFIX).unwrap_or(text);
         let bad = || BadRelease {
@@ -162,19 +163,19 @@ impl<K: ReleaseRuleSet> Release<K> {
         })
     }
 
-    /// Returns true if the version is `release` or later. It compares the broker's actual version, not the version whose rules are
-    /// simulated.
+    /// Returns true if the broker's version is `release` or later. It compares the broker's actual version, and not the tested release that
+    /// is simulated in its place.
     pub fn is_since(&self, release: &str) -> bool {
         parse_version(&self.asked, K::MOST_PARTS) >= parse_version(release, K::MOST_PARTS)
     }
 
-    /// Returns the version whose rules are used, if it is not this one.
+    /// Returns the release that is simulated in place of this version, or `None` if it is the same version.
     pub fn rules_of(&self) -> Option<String> {
         let name = self.known.name();
         (name != self.asked).then(|| name.to_owned())
     }
 
-    /// Returns true if the rules were tested against this version of the real broker.
+    /// Returns true if the simulation was tested against this version of the real broker.
     pub fn is_proved(&self) -> bool {
         let row = self.known.row();
         row.name == self.asked || row.also.contains(&self.asked.as_str())
@@ -186,7 +187,7 @@ fn parse_version(text: &str, max_parts: usize) -> Option<Vec<u32>> {
     parts.filter(|parts| (2..=max_parts).contains(&parts.len()))
 }
 
-/// A feature of the files that bounds the version that wrote them.
+/// A feature of a store's files that gives a lower or upper bound on the version of the broker that wrote them.
 #[derive(Clone, Debug)]
 pub struct VersionHint {
     pub bound: VersionBound,
@@ -209,8 +210,8 @@ pub struct DetectedVersion<K> {
     pub release: Release<K>,
     /// The possible releases, oldest first.
     pub candidates: Vec<K>,
-    /// The earliest release line that could have written the files. It may be older than the oldest candidate, and then uses an older rule
-    /// set.
+    /// The earliest release line, such as `4.9`, that could have written the files. It may be older than every release in `candidates`, and
+    /// may then recover differently from them.
     since: Option<&'static str>,
     /// One finding for each feature of the files that excluded a release.
     pub findings: Vec<Finding>,
@@ -258,7 +259,8 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
         }
     }
 
-    /// Groups the possible releases, and the later ones, by recovery behaviour.
+    /// Groups the releases that could have written the files by identical recovery behaviour, once without and once with all later
+    /// releases.
     pub fn release_groups(&self) -> ReleaseGroups {
         let is_earlier = |known: &&K| Some(*known) != self.candidates.first();
         let earlier = K::PROVED.iter().take_while(is_earlier).count();
