@@ -37,22 +37,23 @@ use crate::store::{ReadAt, ReadError, StorePath};
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
-/// The name of the manifest. A .zip is a capsule if it contains this file.
+/// The file name of the manifest. A .zip that contains this file is a capsule (a saved analysis of a store).
 pub const MANIFEST_FILE: &str = "capsule.json";
 const EVIDENCE_FILE: &str = "evidence";
 const BYTES_FILE: &str = "bytes";
 
-/// The suffix of the names file, which maps a capsule's aliases to the real names: `case.names.json`.
+/// The suffix of the file that maps the placeholders in a redacted capsule (a saved analysis) to the real names: `case.names.json`.
 pub const NAMES_FILE_SUFFIX: &str = ".names.json";
 
-/// The version of the capsule format. Raise it for any change that older programs cannot read.
+/// The version of the file format for saved analyses. Raise it for any change that older programs cannot read.
 const SCHEMA: &str = "storescope-capsule/2";
 
-/// The reason that a read error gives when the requested bytes were left out of the capsule.
+/// The reason that a read error gives when the requested bytes were left out of the capsule (a saved analysis).
 const REASON_NOT_INCLUDED: &str = "not in the capsule";
 const REASON_REDACTED: &str = "not in the capsule, which was made without names";
 
-/// Describes a read error for the user. Bytes that a capsule leaves out are not damage, so they get a text that says what to do.
+/// Describes a read error for the user. If a capsule (a saved analysis) left the bytes out, the file is not damaged, so the text says what
+/// to do instead.
 pub fn describe_read_error(error: &ReadError, language: Language) -> String {
     match error.why.as_str() {
         REASON_NOT_INCLUDED => language.text("capsule.not-kept").to_owned(),
@@ -61,7 +62,7 @@ pub fn describe_read_error(error: &ReadError, language: Language) -> String {
     }
 }
 
-/// The manifest, `capsule.json`, which describes the capsule to users and to other programs.
+/// The contents of `capsule.json`, which describes a capsule (a saved analysis) to users and to other programs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Manifest {
@@ -69,18 +70,18 @@ pub struct Manifest {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edited: Option<String>,
     pub schema: String,
-    /// The version of the stored evidence.
+    /// The format version of the stored analysis results.
     #[serde(default = "first_version")]
     pub evidence_version: usize,
-    /// The version of storescope that made the capsule.
+    /// The version of storescope that saved this analysis.
     pub tool: String,
     /// The creation time in Unix milliseconds.
     pub made: i64,
     /// The broker and its version, such as `RocketMQ 4.9.3`.
     pub broker: String,
-    /// The headline of the verdict, in English.
+    /// The one-sentence summary of the recovery result, in English.
     pub verdict: String,
-    /// True if the capsule is not redacted.
+    /// True if the real topic, group and file names are included, and false if they are redacted.
     pub with_names: bool,
     /// The name of the store's folder.
     pub name: StorePath,
@@ -88,18 +89,18 @@ pub struct Manifest {
     pub files: Vec<ManifestFile>,
 }
 
-/// Returns the evidence version of capsules from the first release, which did not record one.
+/// Returns the format version to assume for stored analysis results without one. The first release of storescope did not record it.
 fn first_version() -> usize {
     1
 }
 
 impl Manifest {
-    /// Returns true if the capsule includes every byte of the store, so that any analysis can run again.
+    /// Returns true if the saved analysis includes every byte of the store, so that any analysis can run again.
     pub fn is_complete(&self) -> bool {
         self.files.iter().all(ManifestFile::is_complete)
     }
 
-    /// Replaces the names in all paths with aliases, or the aliases with the names.
+    /// Replaces the real names in all paths with placeholders such as `topic-1`, or restores the real names, depending on `aliases`.
     fn apply_aliases(&mut self, aliases: &mut Aliases) {
         aliases.replace_in_path(&mut self.name);
         for dir in &mut self.dirs {
@@ -110,13 +111,13 @@ impl Manifest {
         }
     }
 
-    /// Returns the broker, creation time and tool version, which fill the slots of the text `capsule.of`.
+    /// Returns the broker, creation time and tool version, as arguments for the message template `capsule.of`.
     pub fn facts(&self) -> Facts {
         facts! { broker = Fact::word(self.broker.clone()), made = self.made, tool = Fact::word(self.tool.clone()) }
     }
 }
 
-/// A file of the store, and which of its byte ranges the capsule includes.
+/// A file of the store, and which of its byte ranges are included in the capsule (a saved analysis).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ManifestFile {
     pub path: StorePath,
@@ -135,10 +136,10 @@ impl ManifestFile {
     }
 }
 
-/// The size limit for one file in the .zip. A capsule is untrusted input, and no real capsule has a file this large.
+/// The size limit for reading one file of the .zip into memory. The .zip is untrusted input, and storescope never writes a file this large.
 const MAX_MEMBER_BYTES: u64 = 256 << 20;
 
-/// Reads one file of the capsule's .zip into memory, up to the size limit.
+/// Reads one file of the .zip into memory, up to the size limit.
 fn read_member(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<Vec<u8>, ReadError> {
     let mut bytes = vec![0; usize_of(file.size().min(MAX_MEMBER_BYTES))];
     let read = file.read_exact_at(0, &mut bytes);

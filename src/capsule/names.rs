@@ -1,4 +1,4 @@
-//! Finds the names file that belongs to a redacted capsule. That file holds the real name of each alias.
+//! Finds the names file of a redacted capsule (a saved analysis). That file maps each alias, such as `topic-1`, to the real name.
 //!
 //! The file is one JSON object from alias to name. Its key [`FINGERPRINT_KEY`] holds the fingerprint of its capsule. Files from the first
 //! release of storescope have no fingerprint, so they are matched by comparing their aliases with those in the capsule.
@@ -13,10 +13,11 @@ use crate::store::{Store, StorePath};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 
-/// The JSON key under which a names file stores its capsule's fingerprint. No alias starts with `$`, so the key cannot collide.
+/// The JSON key for the hash that ties a file of real names to its redacted analysis. The other keys are placeholders such as `topic-1`,
+/// which never start with `$`.
 pub(super) const FINGERPRINT_KEY: &str = "$capsule";
 
-/// Returns a hash that identifies a capsule by its contents. The contents are redacted, so the hash reveals no name.
+/// Returns a hash that identifies a saved analysis by its contents. The contents are redacted, so the hash reveals no name.
 pub(super) fn fingerprint(made: i64, evidence: &[u8]) -> String {
     hex(&Sha256::new()
         .chain_update(made.to_be_bytes())
@@ -29,8 +30,8 @@ fn is_names_file(path: &StorePath) -> bool {
     path.name().contains(".names") && path.name().ends_with(".json")
 }
 
-/// Returns the alias table from the names file that belongs to this capsule. If the input has no matching names file, returns a warning for
-/// each names file that was rejected.
+/// Finds the input file that lists the real names for this redacted analysis, and returns its table. If no file matches, returns a warning
+/// for each rejected file.
 pub(super) fn find_alias_table(
     input_files: &Store,
     manifest: &Manifest,
@@ -79,9 +80,10 @@ pub(super) fn find_alias_table(
         .ok_or(warnings)
 }
 
-/// Returns true if a table has exactly the topics and groups that the capsule has, and a name for each of its other aliases.
+/// Returns true if `table` fits the redacted analysis: both have the same `topic-N` and `group-N` placeholders, and the table has every
+/// `name-N` that the analysis uses.
 fn matches_capsule_aliases(table: &AliasTable, manifest: &Manifest, evidence: &Evidence) -> bool {
-    // Redact a copy of the capsule again, only to collect the aliases that occur in it.
+    // Redact a copy of the analysis again, only to collect the placeholder names that occur in it.
     let mut collector = Aliases::default();
     evidence.clone().rename(&mut collector);
     manifest.clone().apply_aliases(&mut collector);

@@ -1,4 +1,4 @@
-//! Finds a capsule among the input files and opens it as a store.
+//! Finds a capsule (a saved analysis in a .zip file) among the input files, and opens it as a store.
 
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, REASON_NOT_INCLUDED, REASON_REDACTED,
@@ -11,7 +11,7 @@ use crate::store::partial_file::{AvailableRange, PartialFile};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;
 
-/// An opened capsule: its manifest, its stored analysis, and a store that serves the included bytes.
+/// A saved analysis that has been opened: its manifest, its results, and a store that serves the included bytes.
 pub struct Capsule {
     pub about: Manifest,
     pub evidence: Rc<Evidence>,
@@ -19,7 +19,7 @@ pub struct Capsule {
 }
 
 impl Capsule {
-    /// Returns the recovery options with which the capsule was made. They apply unless the user overrides them.
+    /// Returns the recovery options with which the saved analysis was computed. They apply unless the user overrides them.
     pub fn conf(&self) -> BrokerConf {
         let request = &self.evidence.asked;
         BrokerConf {
@@ -32,7 +32,8 @@ impl Capsule {
     }
 }
 
-/// Opens the capsule among the input files, or returns `None` if there is none. If its names file is there too, the names are restored.
+/// Opens the saved analysis among the input files, or returns `None` if there is none. Redacted names are restored if the input also has
+/// the matching `.names.json` file.
 pub fn open(input_files: &Store) -> Option<Result<Capsule, ReadError>> {
     let mut files = input_files.files();
     let (path, file) = files.find(|(path, _)| path.name() == MANIFEST_FILE)?;

@@ -12,12 +12,12 @@ const MIGRATIONS: [fn(&mut Value); 1] = [drop_withdrawn_plans];
 
 pub(super) const VERSION: usize = MIGRATIONS.len().saturating_add(1);
 
-/// Serializes evidence in the current version.
+/// Serializes analysis results as MessagePack, in the current format version.
 pub(super) fn encode(evidence: &Evidence) -> Result<Vec<u8>, String> {
     rmp_serde::to_vec_named(evidence).map_err(|error| error.to_string())
 }
 
-/// Deserializes evidence that was stored in `version`, and migrates it if that is an older version.
+/// Deserializes analysis results that were stored in format `version`, and migrates them if that version is an older one.
 pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, String> {
     let damaged = |error: &dyn std::fmt::Display| format!("the capsule is damaged: {error}");
     let Some(migrations) = version
@@ -39,7 +39,7 @@ pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, Strin
     rmp_serde::from_slice(&migrated).map_err(|error| damaged(&error))
 }
 
-/// The nesting limit for decoding MessagePack, so that a hostile capsule cannot exhaust the stack. Real evidence is far less nested.
+/// The nesting limit for decoding MessagePack, so that a hostile file cannot exhaust the stack. Real analysis results are far less nested.
 const MAX_DEPTH: usize = 128;
 
 fn field_of_map<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
@@ -47,8 +47,8 @@ fn field_of_map<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
     fields.find_map(|(key, value)| (key.as_str() == Some(name)).then_some(value))
 }
 
-/// Removes the repair plans that fake a clean shutdown of Kafka, which version 1 could contain.
-/// They are unsafe, because retention then deletes live data.
+/// Removes the repair plans that fake a clean shutdown of Kafka. Format version 1 could contain them. They are unsafe, because retention
+/// deletes live data after such a repair.
 fn drop_withdrawn_plans(evidence: &mut Value) {
     let is_withdrawn = |remedy: &Value| {
         let id = field_of_map(remedy, "id").and_then(Value::as_str);

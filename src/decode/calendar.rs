@@ -22,7 +22,7 @@ pub fn date_from_days(days: i64) -> (i64, i64, i64) {
     (year, date.month().into(), date.day().into())
 }
 
-/// Returns the days from 1970-01-01 to the first day of a month, or `None` if there is no such month or the result overflows.
+/// Returns the days from 1970-01-01 to the first day of a month, or `None` if the month is invalid or the result overflows.
 pub(crate) fn days_to_month(year: i64, month: i64) -> Option<i64> {
     let years = year.checked_sub(EPOCH.year().into())?;
     let in_cycle = i16::try_from(years.rem_euclid(CYCLE_YEARS)).ok()?;

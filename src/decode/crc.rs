@@ -16,8 +16,8 @@ pub const IEEE: u32 = 0xedb8_8320;
 /// The CRC-32C polynomial in reflected form.
 pub const CASTAGNOLI: u32 = 0x82f6_3b78;
 
-/// Finds the single flipped bit that explains `difference`, the XOR of the stored and the computed checksum of `len` bytes. Returns
-/// the position of its byte and the bit as a mask, or `None` if no single bit fits.
+/// Locates a single flipped bit from `difference`, the XOR of the stored and the computed checksum of `len` bytes. Returns the byte
+/// position and the bit mask, or `None` if no single bit explains the mismatch.
 pub fn flipped_bit(polynomial: u32, difference: u32, len: usize) -> Option<(usize, u8)> {
     let mut left_by_bit = polynomial;
     for byte in (0..len).rev() {

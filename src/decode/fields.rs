@@ -15,7 +15,7 @@ pub trait Fields {
     );
 }
 
-/// Ignores all fields, so that the compiler removes the reporting from a scan.
+/// The unit type ignores all decoded fields. A log scan passes `()`, so that the compiler removes the calls to `field`.
 impl Fields for () {
     #[inline]
     fn field(&mut self, _: &'static str, _: usize, _: usize, _: impl FnOnce() -> Value) {}
@@ -55,7 +55,7 @@ pub struct FieldRow {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FieldTree {
-    /// The kind of record, such as `message` or `consume queue unit`.
+    /// The kind of record, such as `message`, or `consume queue unit` for a consume queue entry.
     pub title: String,
     /// The position of the record in its file.
     pub start: u64,
@@ -63,7 +63,7 @@ pub struct FieldTree {
     /// The number of rows that were left out to limit the size of the display.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub more: u64,
-    /// Why the decoder stopped before the record's end, if it did.
+    /// The reason why the decoder stopped before the record's end, or `None` if the whole record was decoded.
     pub stopped: Option<String>,
 }
 

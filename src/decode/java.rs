@@ -54,7 +54,7 @@ pub fn hash_onto(head: i32, text: &str) -> i32 {
     hash_utf8(head, text.as_bytes())
 }
 
-/// Continues the hash `head` over UTF-8 bytes. It avoids decoding if they are ASCII, as most tags and keys are.
+/// Continues the Java string hash `head` over UTF-8 bytes. ASCII input, which most tags and keys are, is hashed without decoding.
 #[inline]
 pub fn hash_utf8(head: i32, bytes: &[u8]) -> i32 {
     hash_ascii(head, bytes).unwrap_or_else(|| hash_utf16(head, bytes))
@@ -67,8 +67,8 @@ fn hash_utf16(head: i32, bytes: &[u8]) -> i32 {
     })
 }
 
-/// Hashes eight ASCII characters per round, or returns `None` for other text. Three multiplications combine the bytes of a `u64` into
-/// pairs, then fours, then one value.
+/// Continues the Java string hash `head` over ASCII bytes, or returns `None` for other text. For speed, eight bytes are hashed at once:
+/// three multiplications combine them into pairs, then groups of four, then one value.
 #[inline]
 fn hash_ascii(head: i32, bytes: &[u8]) -> Option<i32> {
     let join = |word: u64, bits: u32, every_other: u64, times: u64| {

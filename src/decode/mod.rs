@@ -29,7 +29,7 @@ pub fn hex(bytes: &[u8]) -> String {
 /// The reason why a cursor could not read a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CursorError {
-    /// The slice ends, but the file continues. Retry with at least this many bytes from the start of the record.
+    /// The buffered slice is too short, but the file has more bytes. Retry with at least `bytes` bytes from the start of the record.
     NeedMore { bytes: usize },
     /// The file ends here (Java: `BufferUnderflowException`).
     Underflow { need: u64, left: u64 },

@@ -27,8 +27,8 @@ pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
     entries
 }
 
-/// The placeholder for a `\u` escape without four hexadecimal digits. It cannot be mistaken for a literal character, because the file is
-/// read as ISO-8859-1.
+/// The placeholder for a `\u` escape without four hexadecimal digits. The file is read as ISO-8859-1, so it cannot contain this character
+/// literally.
 const MALFORMED: char = '\u{fffd}';
 
 /// Returns true if a parsed value had a malformed `\u` escape, which makes Java reject the entire file.

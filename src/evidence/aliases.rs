@@ -24,31 +24,31 @@ use std::sync::Arc;
 /// The placeholder for the operating system's error message in a redacted result. The original message cannot be restored.
 const REDACTED_ERROR_MESSAGE: &str = "…";
 
-/// The prefix of a number's alias.
+/// The prefix of the placeholder that replaces a sensitive number in a redacted report, as in `number-1`.
 const NUMBER_PREFIX: &str = "number-";
 
-/// The real name of each alias. It is needed to undo a redaction.
+/// Maps each placeholder in a redacted report, such as `topic-1`, to the real name. The table is needed to undo a redaction.
 pub type AliasTable = BTreeMap<String, String>;
 
-/// Assigns aliases to names and applies them. If it was created with [`Aliases::restoring`], it restores the names instead.
+/// Redacts a report by replacing real names with aliases such as `topic-1`. An instance from [`Aliases::restoring`] does the reverse.
 #[derive(Default)]
 pub struct Aliases {
     /// The replacement for each name.
     names: HashMap<String, String>,
-    /// The alias of each number that could reveal user data. A checksum, for example, lets a short text be found by brute force.
+    /// The placeholder for each number that could reveal user data. A checksum, for example, lets a short text be found by brute force.
     numbers: HashMap<i64, String>,
-    /// The bytes that repair plans write, in hex, by alias. The aliases (`bytes-1`) are numbered in the order of the writes.
+    /// The original bytes, in hex, of each write in a redacted repair plan. The keys are `bytes-1`, `bytes-2` and so on, in write order.
     written: AliasTable,
     topics: u32,
     groups: u32,
     others: u32,
     writes: u32,
-    /// True when restoring: no new aliases are assigned, and a name that is not in the table stays unchanged.
+    /// True when undoing a redaction. No new placeholders are then assigned, and a name that is not in the table stays unchanged.
     is_restoring: bool,
 }
 
 impl Aliases {
-    /// Creates an instance that replaces the aliases in `table` with the real names.
+    /// Creates an instance that undoes a redaction, by replacing the placeholders in `table` with the real names.
     pub fn restoring(table: &AliasTable) -> Self {
         let pairs = table.iter();
         Self {
@@ -61,7 +61,7 @@ impl Aliases {
         }
     }
 
-    /// Returns the real name of each alias that has been assigned.
+    /// Returns the real name for each placeholder, such as `topic-1`, that has been assigned so far.
     pub fn table(&self) -> AliasTable {
         let mut table = self.written.clone();
         let names = self.names.iter();
@@ -71,7 +71,7 @@ impl Aliases {
         table
     }
 
-    /// Replaces every name in an outcome, and clears its rendered sentences.
+    /// Redacts or restores every name in a recovery result. Its rendered sentences contain names too, so they are cleared.
     pub fn replace_in_outcome(&mut self, outcome: &mut Outcome) {
         let Outcome {
             schema: _,
@@ -106,13 +106,13 @@ impl Aliases {
             advice,
         } = outcome;
         *state = None;
-        // The advice text contains file and topic names, so it is removed here and rendered again later from the repair plans.
+        // The advice text contains file and topic names. Remove the text here; it is rendered again later from the repair plans.
         *advice = None;
         let aliases = self;
         for partition in partitions.iter() {
             aliases.register_partition(&partition.name);
         }
-        // Assign aliases to the queues before the files and steps, so that topics are numbered in the order in which they are listed.
+        // Redact the queues before the files and steps, so that the placeholders `topic-1`, `topic-2` follow the order of the queue list.
         for lane in lanes {
             aliases.replace_in_lane(lane);
         }
@@ -160,7 +160,7 @@ impl Aliases {
         }
     }
 
-    /// Returns the alias of a topic. The broker's internal topics keep their names.
+    /// Returns the name that replaces a topic in a redacted report, such as `topic-1`. The broker's internal topics keep their names.
     pub fn topic_alias(&mut self, name: &str) -> String {
         if reserved_names::TOPICS.contains(&name) {
             return name.to_owned();
@@ -171,7 +171,7 @@ impl Aliases {
         })
     }
 
-    /// Registers the alias of a partition folder, which is built from its topic's alias: `Pay-0` becomes `topic-1-0`.
+    /// Assigns a partition folder its redacted name, which is built from the redacted topic name: `Pay-0` becomes `topic-1-0`.
     fn register_partition(&mut self, name: &str) {
         /// The allowed number of digits in a partition number. A longer number may be user data, such as a phone number.
         const DIGITS: std::ops::RangeInclusive<usize> = 1..=5;
@@ -186,7 +186,7 @@ impl Aliases {
         }
     }
 
-    /// Returns the alias of a consumer group.
+    /// Returns the name that replaces a consumer group in a redacted report, such as `group-1`.
     pub fn group_alias(&mut self, name: &str) -> String {
         self.get_or_assign(name, |aliases| {
             aliases.groups = aliases.groups.saturating_add(1);
@@ -194,7 +194,7 @@ impl Aliases {
         })
     }
 
-    /// Returns the alias of any name that is neither a topic nor a group.
+    /// Returns the placeholder, such as `name-1`, that a redacted report uses for any name other than a topic or a group.
     pub fn name_alias(&mut self, name: &str) -> String {
         self.get_or_assign(name, |aliases| {
             aliases.others = aliases.others.saturating_add(1);
@@ -202,7 +202,7 @@ impl Aliases {
         })
     }
 
-    /// Returns the existing alias of a name, or assigns the one that `new` makes.
+    /// Returns the placeholder that replaces `name` in a redacted report. If there is none yet, `new` creates one.
     fn get_or_assign(&mut self, name: &str, new: impl FnOnce(&mut Self) -> String) -> String {
         if let Some(alias) = self.names.get(name) {
             return alias.clone();
@@ -222,7 +222,7 @@ impl Aliases {
         };
     }
 
-    /// Replaces the topic in a queue label: `TopicA/0 #17` becomes `topic-1/0 #17`.
+    /// Redacts or restores the topic in a queue label: `TopicA/0 #17` becomes `topic-1/0 #17`.
     fn queue_alias(&mut self, label: &str) -> String {
         let Some((topic, number)) = label.rsplit_once('/') else {
             return self.topic_alias(label);
@@ -237,8 +237,8 @@ impl Aliases {
         }
     }
 
-    /// Replaces the partition in the name of an offset such as `Pay-0 logEndOffset`.
-    /// A name without a partition, such as `processOffset`, is unchanged.
+    /// Redacts or restores the partition in the name of an offset, such as `Pay-0 logEndOffset`. A name without a partition, such as
+    /// `processOffset`, is unchanged.
     fn replace_in_mark(&mut self, mark: &mut Mark) {
         let (of, word) = mark.0.rsplit_once(' ').unwrap_or(("", &mark.0));
         let is_word = word.bytes().all(|byte| byte.is_ascii_alphabetic());
@@ -253,13 +253,13 @@ impl Aliases {
         mark.0 = format!("{of} {word}").into();
     }
 
-    /// Replaces each component of a path with its alias, except for the fixed names that the broker defines, such as `commitlog`.
+    /// Redacts or restores each component of a path, except for the fixed names that the broker defines, such as `commitlog`.
     pub fn replace_in_path(&mut self, path: &mut StorePath) {
-        // Use `join` because it keeps the text exactly as it is. That matters for a damaged topic name, which may begin with a slash.
+        // `join` keeps the text unchanged, whereas `StorePath::new` would strip the leading slash that a corrupt topic name may have.
         *path = StorePath::new("").join(&self.path_alias(path.as_str()));
     }
 
-    /// Replaces the names in the path of a location.
+    /// Redacts or restores the names in the file path of a location.
     pub fn replace_in_location(&mut self, place: &mut Location) {
         self.replace_in_path(&mut place.file);
     }
@@ -309,7 +309,7 @@ impl Aliases {
         }
     }
 
-    /// Replaces the names in a line of the broker's log, and updates their recorded positions in the line.
+    /// Redacts or restores the names in a line of the broker's log, and updates their recorded positions in the line.
     pub fn replace_in_log_line(&mut self, line: &mut LogLine) {
         let original = std::mem::take(&mut line.text);
         let mut copied_to = 0;
@@ -323,7 +323,7 @@ impl Aliases {
         line.text += original.get(copied_to..).unwrap_or_default();
     }
 
-    /// Replaces the bytes that a plan writes with zeros, because they may contain a message. When restoring, puts the bytes back.
+    /// Zeroes the bytes that a repair plan writes, because they may contain a message. When undoing a redaction, puts the bytes back.
     pub fn replace_written_bytes(&mut self, bytes: &mut HexBytes) {
         self.writes = self.writes.saturating_add(1);
         let alias = format!("bytes-{}", self.writes);
@@ -336,7 +336,7 @@ impl Aliases {
         }
     }
 
-    /// Replaces the names in a finding, and clears its rendered sentence.
+    /// Redacts or restores the names in a finding. Its rendered sentence contains names too, so the sentence is cleared.
     pub fn replace_in_finding(&mut self, finding: &mut Finding) {
         let Finding {
             id: _,
@@ -382,13 +382,13 @@ impl Aliases {
         }
     }
 
-    /// Replaces the names in a read error, and removes the operating system's message, which may contain local paths.
+    /// Redacts or restores the path in a read error. The operating system's message may contain local paths, so it is removed.
     pub fn replace_in_read_error(&mut self, unread: &mut ReadError) {
         unread.file = self.path_alias(&unread.file);
         REDACTED_ERROR_MESSAGE.clone_into(&mut unread.why);
     }
 
-    /// Replaces each of these text arguments with an alias if it holds user data.
+    /// Redacts or restores the arguments of a message template. Arguments without user data stay unchanged.
     pub fn replace_in_facts(&mut self, facts: &mut Facts) {
         for (_, fact) in facts.iter_mut() {
             self.replace_in_fact(fact);

@@ -20,7 +20,7 @@ pub struct InputFile {
     pub sha256: String,
 }
 
-/// Returns true if recovery reads the file, or relies on it without reading it.
+/// Returns true if the file exists before startup and recovery depends on it, whether or not recovery reads its contents.
 pub fn is_used_by_recovery(file: &FileFate) -> bool {
     file.before.is_some() && file.fate != Fate::Ignored
 }

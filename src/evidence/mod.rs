@@ -1,4 +1,4 @@
-//! All results of analysing a store, in one value. Reports are written from it, and capsules store it.
+//! All results of analysing a store, in one value. It is the input for reports, and the content of capsules (saved analyses).
 //!
 //! | module | job |
 //! |---|---|
@@ -27,19 +27,19 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Evidence {
     pub asked: RecoveryOptions,
-    /// The findings from opening the store.
+    /// The warnings and notes from opening the store's files.
     pub findings: Vec<Finding>,
-    /// The result of recovery, including the other candidate releases and the count of losses.
+    /// The result of recovery, including the loss counts and the results for other broker releases that could have written the store.
     pub outcome: Outcome,
     /// The lost messages. `None` if the log is so large that they are only listed when the user requests it.
     pub losses: Option<Vec<Loss>>,
     pub plans: Option<Vec<Plan>>,
     pub checked: Option<CheckReport>,
     pub positions: Option<ConsumerOffsets>,
-    /// The checksums of the store's files. They are kept so that a capsule made from a capsule still has them.
+    /// The checksums of the store's files. A saved analysis may omit file contents, so saving it again could not recompute them.
     pub inputs: Option<Vec<InputFile>>,
     /// The lost user messages by topic, the most affected topic first. Unlike `losses`, this covers the store times of all lost messages.
-    /// `None` in older capsules.
+    /// `None` in analyses that were saved by older versions.
     #[serde(default)]
     pub lost_topics: Option<Vec<LostTopic>>,
     /// Warnings about what retention deletes in the first hour after startup.
@@ -48,7 +48,7 @@ pub struct Evidence {
 }
 
 impl Evidence {
-    /// Creates evidence that holds only the outcome of recovery.
+    /// Creates analysis results that hold only the outcome of recovery, without repair plans, a list of losses or checksums.
     pub fn from_outcome(outcome: Outcome) -> Self {
         Self {
             asked: RecoveryOptions::default(),
@@ -64,14 +64,15 @@ impl Evidence {
         }
     }
 
-    /// Returns the stored evidence of a store that was opened from an incomplete capsule, if it was computed with the requested options.
+    /// Returns the saved results of a store that was opened from a saved analysis with partial file contents. Returns `None` for any other
+    /// store, or if the results were computed with other options.
     pub fn stored_for<'s>(store: &'s Store, request: &RecoveryOptions) -> Option<&'s Self> {
         let evidence: &Self = store.attachment()?;
         evidence.matches_request(request).then_some(evidence)
     }
 
-    /// Returns true if this evidence was computed with the options in `request`. The startup time is not compared, because the current time
-    /// always differs from the one that was used.
+    /// Returns true if these results were computed with the options in `request`. The startup time is ignored, because it defaults to the
+    /// current time and so would never match.
     fn matches_request(&self, request: &RecoveryOptions) -> bool {
         let broker = &self.outcome.broker;
         let is_release = |release: &String| *release == broker.release_option(&broker.release);

@@ -1,4 +1,4 @@
-//! Redacts the names in evidence, and restores them.
+//! Redacts the names in a store's analysis results, and restores them.
 
 use super::Evidence;
 use super::aliases::Aliases;
@@ -11,7 +11,8 @@ use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::Plan;
 
 impl Evidence {
-    /// Replaces all names with aliases, and removes the checksums and all options except the release and the startup time.
+    /// Replaces all names with placeholders such as `topic-1`. Also removes the checksums, and all options except the release and the
+    /// startup time.
     pub fn redact(&mut self, aliases: &mut Aliases) {
         self.asked = RecoveryOptions {
             release: self.asked.release.take(),
@@ -22,7 +23,7 @@ impl Evidence {
         self.rename(aliases);
     }
 
-    /// Replaces all names with aliases, or all aliases with names, depending on how `aliases` was created.
+    /// Replaces all names with placeholders such as `topic-1`, or restores the real names, depending on how `aliases` was created.
     ///
     /// `self` is destructured without `..`, so that a new field does not compile until its author has decided how to redact it.
     pub fn rename(&mut self, aliases: &mut Aliases) {

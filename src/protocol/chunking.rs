@@ -1,4 +1,4 @@
-//! Splits an outcome into chunks for the page, and reassembles it.
+//! Splits a recovery result into chunks for sending to the web page, and reassembles it.
 
 use super::OutcomeDetail;
 use crate::recovery::replay::map::{Lane, MapFile};
@@ -12,16 +12,16 @@ use std::mem::take;
 /// The maximum number of list items in one [`OutcomeChunk`].
 pub const CHUNK_ITEMS: usize = 1000;
 
-/// One chunk of an outcome: the outcome without its lists, or up to [`CHUNK_ITEMS`] items of one list.
+/// One chunk of a recovery result on its way to the page: the result without its lists, or up to [`CHUNK_ITEMS`] items of one list.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum OutcomeChunk {
     Head(Box<Outcome>),
-    /// The final lengths of the two longest lists. The receiver reserves them, because reallocating a long list would block the page.
+    /// The final lengths of the two longest lists. The receiver reserves capacity for them, because reallocating would block the page.
     Room {
         steps: usize,
         files: usize,
     },
-    /// Steps without the broker's log lines, which make up most of their size and which no view shows.
+    /// Recovery steps without the broker's log lines. Those lines make up most of a step's size, and no view shows them.
     Steps(Vec<Step>),
     Files(Vec<FileFate>),
     Partitions(Vec<PartitionFate>),
@@ -33,7 +33,8 @@ pub enum OutcomeChunk {
 }
 
 impl OutcomeChunk {
-    /// Sends an outcome in chunks. The outcome without its lists ([`Self::Head`]) comes first, and the store map comes before the steps.
+    /// Sends a recovery result in chunks. The result without its lists ([`Self::Head`]) comes first, and the data for the store diagram
+    /// comes before the recovery steps.
     pub fn split(outcome: &Outcome, send: &mut dyn FnMut(OutcomeChunk)) {
         let mut head = outcome.clone();
         let (trace, files) = (take(&mut head.trace), take(&mut head.files));
@@ -66,7 +67,7 @@ impl OutcomeChunk {
         }
     }
 
-    /// Returns the lowest level of [`OutcomeDetail`] that includes this part.
+    /// Returns the lowest [`OutcomeDetail`] level at which a worker needs this chunk of the recovery result.
     pub fn detail_level(&self) -> OutcomeDetail {
         match self {
             Self::Room { .. } | Self::Steps(_) | Self::Files(_) => OutcomeDetail::All,
@@ -74,7 +75,7 @@ impl OutcomeChunk {
         }
     }
 
-    /// Adds this part to the outcome that is being reassembled. Parts must be added in the order in which they were sent.
+    /// Adds this chunk to the recovery result that is being reassembled. Chunks must be added in the order in which they were sent.
     pub fn merge_into(self, outcome: &mut Option<Outcome>) {
         match (self, outcome) {
             (Self::Head(head), outcome) => *outcome = Some(*head),

@@ -8,10 +8,10 @@ use crate::decode::{FieldTree, Value};
 /// The maximum number of fields, properties or headers that are sent for one record.
 pub const MAX_RECORD_FIELDS: usize = 500;
 
-/// The maximum number of bytes that are sent of a body, key or value.
+/// The maximum number of bytes of a message body, key or value that a worker sends to the page.
 pub const MAX_PAYLOAD_BYTES: usize = 256 << 10;
 
-/// The maximum number of characters that are sent of a property or a text field.
+/// The maximum number of characters of a property or a text field that a worker sends to the page.
 const MAX_TEXT_CHARS: usize = 4096;
 
 /// The maximum number of headers or fields that are sent for a record in a table row.

@@ -20,29 +20,30 @@ pub const BUILD: &str = match option_env!("STORESCOPE_BUILD") {
 /// A message from the page to a worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Request {
-    /// Begins a new store. `name` is its display name. `dirs` lists all directories, because the broker treats an empty queue directory
-    /// as a queue.
+    /// Starts loading a new store with the display name `name`. `dirs` lists even empty directories, because the broker treats an empty
+    /// queue directory as a queue.
     Open {
         build: String,
         name: String,
         dirs: Vec<String>,
     },
-    /// Adds files to the store. Their handles are attached in the same order. Before a [`Self::Glance`], most files have no handle yet.
+    /// Adds files to the store, with their browser file handles attached in the same order. For an early preview ([`Self::Glance`]), most
+    /// files are sent without a handle.
     Add { files: Vec<String> },
-    /// Runs the recovery. It is sent after the last file.
+    /// Runs the recovery. The page sends this request after it has added the last file.
     Recover { asked: RecoveryOptions },
     /// Requests a preview while the browser is still listing files. The reply is [`Response::Foreseen`], unless the file names are not
     /// enough for a preview.
     Glance { asked: RecoveryOptions },
-    /// Forwards a [`Response::Part`] from the recovering worker. Its JSON is attached unchanged.
+    /// Forwards a chunk of the recovery result ([`Response::Part`]) from the worker that ran the recovery. Its JSON is attached unchanged.
     Hear,
-    /// Tells the worker that the forwarded chunks form the recovery result for these options, so that it can mark records as kept or
-    /// truncated.
+    /// Tells the worker that all chunks of the recovery result for these options have been forwarded. The worker needs the result to show
+    /// which records are kept or truncated.
     Learn {
         asked: RecoveryOptions,
         losses: Option<LossCount>,
     },
-    /// Asks a question for a view. The answer has the same `id`.
+    /// Queries the store on behalf of a view of the page. The worker's answer carries the same `id`.
     Ask { id: u32, question: Question },
     /// Forwards a [`Response::ZeroTails`] from the worker that ran the recovery, so that this worker need not read the files' trailing
     /// zeros.
@@ -68,38 +69,38 @@ pub enum Response {
     /// A preview to show while a large log is scanned.
     Foreseen(Box<Preview>),
     Part(OutcomeChunk),
-    /// All parts of the outcome have been sent.
+    /// All chunks of the recovery result have been sent.
     Recovered {
         overview: Box<Overview>,
         /// The size of the worker's WebAssembly memory after the recovery, in bytes.
         memory: f64,
     },
-    /// The loss counts. They follow the outcome because counting reads the log again. `losses` is `None` if the broker does not start or
-    /// the log cannot be read.
+    /// The counts of lost messages. Counting reads the log again, so they are sent after the recovery result. `losses` is `None` if the
+    /// broker does not start or the log cannot be read.
     Counted {
         losses: Option<LossCount>,
-        /// The verdict in English, updated with the count; see [`crate::recovery::result::outcome::StartupEnd::sentence`].
+        /// The English summary of the recovery, updated with the count; see [`crate::recovery::result::outcome::StartupEnd::sentence`].
         sentence: String,
     },
-    /// The warnings about what retention will delete if the broker is started now. They are sent separately so that the outcome does not
-    /// depend on the clock.
+    /// The warnings about what retention will delete if the broker is started now. They depend on the current time, so they are kept out of
+    /// the recovery result.
     FirstHour {
         hazards: Vec<Finding>,
     },
-    /// The result is provisional: it assumes that `of` bytes of unused space hold only zeros, and `bytes` of them have been verified. This
-    /// response is first sent before the [`Self::Recovered`] or [`Self::Counted`] that it applies to.
+    /// The result is provisional, because it assumes that `of` bytes of preallocated space hold only zeros. So far, `bytes` of them have
+    /// been verified. This response is first sent before the provisional [`Self::Recovered`] or [`Self::Counted`].
     Verifying {
         bytes: u64,
         of: u64,
     },
-    /// The space that was assumed to be zeros contained data. A new outcome follows, and all earlier answers are invalid.
+    /// Preallocated file space that was assumed to be zeros contained data. A new recovery result follows, and earlier answers are invalid.
     Revised,
-    /// All space that was assumed to be zeros has been read, so the latest result is final.
+    /// All preallocated file space that was assumed to be zeros has been read, so the latest recovery result is final.
     Verified,
     ZeroTails(Box<ZeroTails>),
     /// The offset ranges of the lost messages, for the diagram. It is sent just before [`Response::Counted`].
     LossMap(Box<LossMap>),
-    /// The progress of a slow question.
+    /// The progress of the long-running query `id`: `bytes` out of `of` bytes have been processed.
     Answering {
         id: u32,
         bytes: u64,
@@ -119,13 +120,13 @@ pub enum Response {
     },
 }
 
-/// Where the unused space of each file starts. With these offsets, other workers need not read that space again.
+/// The offset at which the trailing zeros of each preallocated file start. With these offsets, other workers need not read the zeros again.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ZeroTails {
     /// The options that the store was opened with.
     pub asked: RecoveryOptions,
     pub starts: Vec<(StorePath, u64)>,
-    /// False while the result is provisional.
+    /// False while some of the zeros are only assumed and have not been read.
     pub verified: bool,
 }
 
@@ -143,10 +144,10 @@ pub struct StoreSummary {
     /// The broker's configuration file, if it was provided.
     #[serde(default)]
     pub conf: Option<BrokerConf>,
-    /// The lesson that was provided with the store, or the error from parsing it.
+    /// The lesson (a guided tutorial) that was provided with the store, or the error from parsing it.
     #[serde(default)]
     pub lesson: Option<Result<Lesson, String>>,
-    /// The description of the capsule, if the input was one.
+    /// The description of the capsule (a saved analysis) that was opened, or `None` if the input is an ordinary store.
     #[serde(default)]
     pub capsule: Option<CapsuleSummary>,
 }
@@ -154,10 +155,10 @@ pub struct StoreSummary {
 /// What the page shows about an opened capsule (a saved analysis).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CapsuleSummary {
-    /// The arguments for the text `capsule.of`.
+    /// The broker, creation time and tool version, as arguments for the message template `capsule.of`.
     pub facts: Facts,
-    /// The capsule contains all bytes of the store.
+    /// True if the saved analysis contains all bytes of the store.
     pub is_whole: bool,
-    /// The capsule is not redacted. A redacted capsule contains no bytes of the store.
+    /// True if the saved analysis is not redacted. A redacted one contains no bytes of the store.
     pub with_names: bool,
 }

@@ -39,7 +39,7 @@ use serde::{Deserialize, Serialize};
     reason = "the fields are public API, and only one question exists at a time"
 )]
 pub enum Question {
-    /// Returns the record at `place`, and `length` bytes from `from`.
+    /// Returns the decoded fields of the record at `place`, and `length` raw bytes of its file from offset `from`.
     Look {
         place: Location,
         from: Option<u64>,
@@ -53,23 +53,23 @@ pub enum Question {
     Check,
     /// Returns where each consumer group resumes.
     Positions,
-    /// Compares this node's consumer offsets (`ours`) with the worker's input, which is another node's store or its exported consumer
-    /// offsets.
+    /// Compares this node's consumer offsets (`ours`) with another node's. The worker's input files are that node's store or its exported
+    /// consumer offsets.
     OtherNode {
         ours: Box<ConsumerOffsets>,
         asked: RecoveryOptions,
     },
-    /// Compares the simulated startup with a server log: the pasted one, or else the one that was provided with the store.
+    /// Compares the simulated startup with a real broker's log: the text in `pasted`, or else the log file provided with the store.
     OwnLog { pasted: Option<String> },
     /// Summarizes the startup under other options or edits, and reports progress.
     WhatIf(Box<WhatIf>),
     /// Returns the recovery steps that involve a file, starting with those that decided whether it is kept, truncated or deleted.
     StepsOf { file: StorePath },
-    /// Returns the outcome as the command line prints it with `--json`.
+    /// Returns the recovery result as the command line prints it with `--json`.
     Json,
     /// Renders an incident report.
     Report(ReportOptions),
-    /// Returns the broker's state at each message in a run of messages.
+    /// Returns the broker's state after each message of a recovery step that processes many messages.
     Moments { stretch: SubStepRange },
     /// Returns the broker releases that could have written the files, and all later ones, grouped by recovery behaviour.
     Courses,
@@ -77,13 +77,13 @@ pub enum Question {
     Matrix,
     /// Compares this startup step by step with one under other options or edits, and reports progress.
     Beside(Box<WhatIf>),
-    /// Searches for plans that lose fewer messages, and reports progress.
+    /// Searches for repair plans that lose fewer messages than an unmodified startup, and reports progress.
     Plans,
     /// Like [`Self::Plans`], for a store that is about to be started: retention is simulated for the current time.
     PlansNow,
     /// Returns the individual repairs that the user can combine.
     Remedies,
-    /// Renders a plan as a shell script. All files are read to compute their checksums.
+    /// Renders a repair plan as a shell script. All files are read to compute their checksums.
     Script {
         plan: Box<Plan>,
         as_it_is: ExpectedResult,
@@ -96,13 +96,13 @@ pub enum Question {
         with_names: bool,
         page: Option<String>,
     },
-    /// Exports a redacted capsule in base64, for use in a link.
+    /// Exports a redacted copy of the analysis in base64, for use in a URL.
     Link,
     /// Exports the selected intact messages as a JSON Lines file.
     Messages(Box<ExportSelection>),
     /// Compares the logs of all nodes in the input.
     Replicas,
-    /// Continues the search for messages that match `filter`, for about `budget` bytes.
+    /// Continues the search for messages that match `filter`, and reads about `budget` more bytes of the log.
     Find { filter: Box<Filter>, budget: u64 },
     /// Returns a range of the rows that the search has found so far.
     Rows {
@@ -117,7 +117,7 @@ pub enum Question {
     },
     /// Returns a message with its properties and its body.
     Open { place: Location },
-    /// Describes a consume queue or an index file as a list.
+    /// Describes a consume queue or an index file as a list of entries for browsing.
     List {
         kind: LaneKind,
         name: String,
@@ -125,9 +125,9 @@ pub enum Question {
     },
     /// Returns the name of the queue or index (as `kind` selects) that the file of `place` belongs to.
     ListOf { kind: LaneKind, place: Location },
-    /// Returns the entries of a list, or of a slice of one.
+    /// Returns the entries of a consume queue or an index file, or a range of those entries.
     Entries { list: EntryList },
-    /// Returns the row number of the first invalid entry of a list.
+    /// Returns the row number of the first invalid entry of a consume queue or an index file.
     FirstWrong { list: EntryList },
     /// Simulates a query by key.
     LookUp { key: KeyQuery, image: Snapshot },
@@ -160,7 +160,7 @@ pub enum Question {
 }
 
 impl Question {
-    /// Returns how much of the outcome a worker needs to answer this question.
+    /// Returns how much of the recovery result a worker needs to answer this question.
     pub fn needs(&self) -> OutcomeDetail {
         match self {
             Self::Check | Self::WhatIf(_) | Self::Beside(_) => OutcomeDetail::All,
@@ -168,8 +168,8 @@ impl Question {
         }
     }
 
-    /// Returns the snapshot of the store that the question needs. The page uses it to choose a worker, because only the worker that ran the
-    /// recovery has the snapshots after recovery.
+    /// Returns the stage of the store (before or after recovery) that the question needs. The page uses the stage to choose a worker,
+    /// because only the worker that ran the recovery has the recovered files.
     pub fn snapshot(&self) -> Snapshot {
         match self {
             Self::Look { place, .. } => place.image,
@@ -179,14 +179,15 @@ impl Question {
             | Self::OtherNode { .. }
             | Self::Replicas
             | Self::WhatIf(_) => Snapshot::Before,
-            // Only the recovering worker can redact a report, because forwarding the outcome as JSON drops the tags that mark user data.
+            // Only the worker that ran the recovery can redact a report. The JSON copy for other workers does not say which values are user
+            // data.
             Self::Report(_) => Snapshot::AfterReput,
             // Only the recovering worker has the broker's log lines, because they are not forwarded to other workers.
             Self::OwnLog { .. } | Self::Json => Snapshot::AfterReput,
-            // The recovering worker answers, because another worker would have to receive all steps first.
+            // The worker that ran the recovery answers, because another worker would have to receive all recovery steps first.
             Self::StepsOf { .. } => Snapshot::AfterReput,
             Self::Courses | Self::Matrix | Self::Beside(_) => Snapshot::Before,
-            // The recovering worker answers, because it has cached the recovery, the repair plans and the file contents.
+            // The worker that ran the recovery answers, because it has cached the result, the repair plans and the file contents.
             Self::Plans
             | Self::PlansNow
             | Self::Positions
@@ -196,7 +197,7 @@ impl Question {
             | Self::Capsule { .. }
             | Self::Messages(_)
             | Self::Link => Snapshot::AfterReput,
-            // These questions repeat the startup or its loss analysis, and only the recovering worker has the state for that.
+            // These questions repeat the startup or its loss analysis. Only the worker that ran the recovery has the necessary state.
             Self::Moments { .. }
             | Self::Losses { .. }
             | Self::LostTopics
@@ -214,11 +215,11 @@ impl Question {
     }
 }
 
-/// How much of the outcome has been forwarded to a worker that did not run the recovery.
+/// How much of the recovery result has been forwarded to a worker that did not run the recovery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OutcomeDetail {
     Nothing,
-    /// Everything except the steps, the file fates and the loss counts. That is enough to browse the input files.
+    /// Everything except the recovery steps, the per-file results and the loss counts. That is enough to browse the input files.
     Outline,
     All,
 }
@@ -247,7 +248,7 @@ pub enum Answer {
     /// The script, and the download URL of its .zip file.
     Script(Result<(Script, String), String>),
     Archive(Result<String, String>),
-    /// The download URL, and the table that maps the aliases in a redacted capsule to the real names.
+    /// The download URL of the saved analysis. If it is redacted, the second value maps its placeholders to the real names, as JSON.
     Capsule(Result<(String, Option<String>), String>),
     Link(Result<String, String>),
     /// The download URL of the exported file, and the counts of the messages in it.
@@ -267,14 +268,14 @@ pub enum Answer {
     Seek(Result<SearchResult, ReadError>),
     Losses(Result<LostRows, ReadError>),
     LostTopics(Result<Vec<LostTopic>, ReadError>),
-    /// The download URL.
+    /// The download URL of the exported list of lost messages.
     LossLines(Result<String, String>),
     StepsOf(Vec<Step>),
 }
 
 impl Answer {
-    /// Sets the download URL of the file that was attached to this answer. The page has to create the URL, because a page that was
-    /// opened from disk cannot use a URL that a worker created.
+    /// Sets the download URL of the file attached to this answer. The page creates the URL, because a page opened from disk cannot use a
+    /// worker's URLs.
     pub fn set_download_url(&mut self, file: String) {
         if let Self::Archive(Ok(address))
         | Self::LossLines(Ok(address))

@@ -37,7 +37,7 @@ pub struct Entry<'b> {
     pub value: &'b [u8],
 }
 
-/// The encoding of a block's values. Each has a stored length, except in a delta-encoded index block.
+/// The encoding of a block's values. Each value has a stored length, except in a delta-encoded index block.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum ValueEncoding {
     BehindTheirLength,

@@ -86,7 +86,7 @@ impl<'f> MergedEntries<'f> {
         }
     }
 
-    /// Consumes the next key of the tables, and returns its latest value unless the key is deleted.
+    /// Consumes the smallest remaining key in the SST files. Returns the key with its latest value, or `None` if the key is deleted.
     fn next_in_tables(&mut self) -> DatabaseResult<Option<(Vec<u8>, Vec<u8>)>> {
         let Some(Reverse(head)) = self.heads.peek() else {
             return Ok(None);

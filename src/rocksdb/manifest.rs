@@ -108,7 +108,7 @@ impl Manifest {
         Ok(manifest)
     }
 
-    /// Handles a folder without `CURRENT`. RocksDB creates a new database there, unless it finds a write-ahead log.
+    /// Handles a database folder without a `CURRENT` file. RocksDB creates an empty database there, or fails if a write-ahead log exists.
     fn without_current(store: &Store, folder: &StorePath) -> DatabaseResult<Self> {
         match write_ahead_logs(store, folder).first_key_value() {
             Some((_, log)) => damaged(log, DamageKind::Left),
@@ -116,7 +116,7 @@ impl Manifest {
         }
     }
 
-    /// Applies an edit. Returns false if it contradicts the earlier edits.
+    /// Applies one manifest record to the column families. Returns false if the record contradicts the earlier ones.
     fn apply(&mut self, edit: VersionEdit) -> bool {
         if let Some(name) = edit.created_family {
             let family = ColumnFamilyFiles::with_name(&name);
@@ -160,7 +160,7 @@ pub fn write_ahead_logs(store: &Store, folder: &StorePath) -> BTreeMap<u64, Stor
     numbered.collect()
 }
 
-/// A tag with this bit set marks a field that a reader may skip if it does not know it.
+/// The bit in a manifest field's tag that allows a reader to skip the field if the tag is unknown.
 const SAFE_TO_IGNORE_MASK: u64 = 1 << 13;
 
 impl VersionEdit {

@@ -101,7 +101,7 @@ pub struct OpenOptions<'a> {
     pub replay: WalRecoveryMode,
 }
 
-/// An open database. For each table it keeps the index and the last block that was read in memory.
+/// An open RocksDB database. Only each table's index and its most recently read block are kept in memory.
 #[derive(Default)]
 pub struct Database {
     families: BTreeMap<String, ColumnFamily>,

@@ -81,7 +81,7 @@ impl<'f> RecordLog<'f> {
                         torn: begun.is_some(),
                     });
                 }
-                // A new record begins before the previous one is complete. Step back, so that the next call reads it.
+                // A new record begins before the previous one is complete. Step back, so that the next call reads the new record.
                 (Fragment::Data(1 | 2, bytes), Some(_)) => {
                     let len = u64_of(bytes.len().saturating_add(HEADER));
                     self.at = self.at.saturating_sub(len);
@@ -100,7 +100,7 @@ impl<'f> RecordLog<'f> {
             if self.block_at != start {
                 let len = self.file.size().saturating_sub(start).min(BLOCK);
                 self.block.resize(usize_of(len), 0);
-                // Skipping a corrupt last block moves past the end of the file.
+                // `len` is 0 if the reader skipped a corrupt last block and is now past the end of the file.
                 if len > 0 {
                     self.file.read_exact_at(start, &mut self.block)?;
                 }

@@ -31,7 +31,7 @@ pub struct Table {
 }
 
 struct IndexEntry {
-    /// The separator key. It is not less than any key of the block, and not greater than any key of the next block.
+    /// A key that separates this block from the next: at least the last key of this block, and at most the first key of the next.
     separator: Vec<u8>,
     place: BlockHandle,
 }

@@ -16,7 +16,7 @@ use crate::decode::num::usize_of;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
-/// The policy for a corrupt log (`wal_recovery_mode`).
+/// How RocksDB handles a corrupt write-ahead log (`wal_recovery_mode`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WalRecoveryMode {
     /// Replay stops at the corruption, which gives a consistent point in time.
@@ -77,8 +77,8 @@ pub fn replay(
                 }
                 continue;
             };
-            // If the sequence numbers continue without a gap, RocksDB already recovered from the earlier corruption and kept writing, so
-            // replay continues.
+            // Resume replay if the sequence numbers continue without a gap. That shows that RocksDB already recovered from the earlier
+            // corruption and kept writing.
             if corrupt_log.is_some() && expected == Some(batch.sequence) {
                 corrupt_log = None;
             }
@@ -108,7 +108,7 @@ pub fn replay(
 }
 
 impl Memtable {
-    /// Returns true if a range deletion hides the tables' value of a key.
+    /// Returns true if an unflushed range deletion covers `key`, which hides any value of the key in the SST files.
     pub fn has_deleted(&self, key: &[u8]) -> bool {
         let over = |(from, to): &(Vec<u8>, Vec<u8>)| **from <= *key && *key < **to;
         self.deleted.iter().any(over)

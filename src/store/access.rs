@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 pub(crate) struct Ownership {
     pub uid: u32,
     pub gid: u32,
-    /// The read and write bits only, so that a file and its folder usually have the same value. For a folder, the bits of the owner, the
-    /// group or others are kept only if their execute bit is set too.
+    /// The read and write permission bits. Execute bits are dropped, so that a file and its folder usually have the same value. For a
+    /// folder, a class (owner, group or others) without execute permission loses its read and write bits too.
     pub mode: u32,
     /// The read bits of a folder that cannot be entered, as after `chmod -R 644`. Its names can be listed, but no file in it can be opened.
     pub list_only: u32,
@@ -48,19 +48,19 @@ pub(crate) struct OwnershipMap {
     differing: BTreeMap<StorePath, Ownership>,
     /// True if the user who runs storescope has no write permission on the store's top folder.
     pub is_read_only_here: bool,
-    /// An archiver may have replaced the owners and modes, so nothing should be inferred from them.
+    /// True if an archiver may have overwritten the owners and modes. Nothing should then be inferred from them.
     pub may_be_replaced: bool,
 }
 
 impl OwnershipMap {
-    /// Records the ownership of a path. It must be called for a folder before anything in it.
+    /// Records the owner and the mode of a path from its metadata. A folder must be recorded before its contents.
     #[cfg(unix)]
     pub fn record(&mut self, path: &StorePath, meta: &impl std::os::unix::prelude::MetadataExt) {
         let is_folder = meta.mode() & 0o170_000 == 0o040_000;
         self.insert(path, (meta.uid(), meta.gid()), meta.mode(), is_folder);
     }
 
-    /// Records the owner and the mode of a path. A folder must come before anything in it.
+    /// Records the owner and the mode of a path. A folder must be recorded before its contents.
     pub fn insert(&mut self, path: &StorePath, (uid, gid): (u32, u32), mode: u32, is_folder: bool) {
         let may_enter = if is_folder { mode & 0o111 } else { 0o111 };
         let access = Ownership {

@@ -6,13 +6,13 @@
 
 use crate::decode::num::{u64_of, usize_of};
 
-/// The row lengths to try, in 32-bit words. A consume queue entry has five words. Six words hold three entries of Kafka's offset index, or
-/// two of its time index.
+/// The row lengths that compression tries, in 32-bit words. A consume queue entry has five words. Six words hold three entries of Kafka's
+/// offset index, or two entries of its time index.
 const ROW_LENGTHS: [usize; 2] = [5, 6];
 /// The maximum size of a column's dictionary.
 const MAX_DICTIONARY_LEN: usize = 32;
 
-/// A compressed page.
+/// A page of fixed-size entries, such as consume queue entries, that is compressed column by column.
 #[derive(Clone)]
 pub(super) struct CompressedPage {
     columns: Box<[ColumnEncoding]>,
@@ -35,7 +35,7 @@ struct ColumnEncoding {
 }
 
 impl CompressedPage {
-    /// Compresses a page. Returns `None` unless that at least halves its size.
+    /// Compresses a page. Returns `None` if the result would be more than half the original size.
     pub fn compress(page: &[u8]) -> Option<Self> {
         ROW_LENGTHS
             .into_iter()
@@ -184,7 +184,7 @@ fn distinct_words(words: &[u32]) -> Option<Vec<u32>> {
     Some(dictionary)
 }
 
-/// Returns the number of low bits for Rice coding, if that takes less space than `width` bits per number.
+/// Returns the Rice coding parameter (the number of low bits stored verbatim), or `None` if plain `width`-bit values are no larger.
 fn rice_width(numbers: &[u32], width: u8) -> Option<u8> {
     let sum = numbers.iter().copied().map(u64::from).sum::<u64>();
     let below = sum.checked_div(u64_of(numbers.len()))?.checked_ilog2()?;

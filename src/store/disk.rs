@@ -26,8 +26,8 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
     let mut store = Store::new(&name);
     let open = Arc::new(OpenFiles::default());
     let file = |path: &Path, meta: &Metadata| -> io::Result<Rc<dyn ReadAt>> {
-        // Check now that the file is readable, because a broker memory-maps all of its files, even those whose contents startup does not
-        // read.
+        // Check now that the file is readable. A broker memory-maps all of its files at startup, so even a file that it never reads must be
+        // readable.
         check_readable(path)?;
         Ok(Rc::new(DiskFile {
             path: path.to_owned(),
@@ -135,7 +135,7 @@ pub fn list_names(root: &Path) -> Store {
     store
 }
 
-/// Returns true if the path `place` is, or is inside, a file or folder that [`open`] would list for `root`. It follows symbolic links.
+/// Returns true if `place` is a file or folder that [`open`] would list for `root`, or is inside one. Symbolic links are followed.
 pub fn contains_path(root: &Path, place: &Path) -> io::Result<bool> {
     let mut sought = HashSet::new();
     for above in place.canonicalize()?.ancestors() {
@@ -151,8 +151,8 @@ pub fn contains_path(root: &Path, place: &Path) -> io::Result<bool> {
     Ok(reached)
 }
 
-/// Returns `place` and every folder above it, both along the given path and along the targets of any links in it. Canonicalizing is not
-/// enough, because a link in a store may lead to another disk where nothing identifies the store.
+/// Returns `place` and all its ancestor folders, along both the given path and the targets of any symbolic links in that path. The
+/// canonical path alone would miss a store whose subfolder links to another disk.
 pub fn folders_above(place: &Path) -> io::Result<Vec<PathBuf>> {
     // Fail early on a cycle of symbolic links, which `canonicalize` detects.
     place.canonicalize()?;
@@ -162,7 +162,7 @@ pub fn folders_above(place: &Path) -> io::Result<Vec<PathBuf>> {
         if above.contains(&name) {
             continue;
         }
-        // `..` goes up from a link's target, so the part before it must be resolved first.
+        // In a path, `..` means the parent of a symbolic link's target. Resolve the components before `..` first.
         let is_back = |part: &Component<'_>| *part == Component::ParentDir;
         let head: PathBuf = name
             .components()
@@ -190,7 +190,7 @@ pub fn folders_above(place: &Path) -> io::Result<Vec<PathBuf>> {
 enum WalkEntry {
     Folder(Metadata),
     File(Metadata),
-    /// A path that could not be read. It may hide files that the broker would load.
+    /// A path that could not be read. The listing may therefore lack files that the broker would load.
     Unreadable(io::Error),
 }
 
@@ -357,12 +357,12 @@ impl DiskFile {
 
 /// Returns the number of extra threads that are worth starting to scan `size` bytes.
 fn scan_threads_for(size: u64) -> usize {
-    /// The smallest range that is scanned with extra threads. It is less than a consume queue file, so that several of those are scanned in
-    /// parallel.
+    /// The smallest range that is scanned with extra threads. It is below the size of a consume queue file, so that several such files can
+    /// be scanned in parallel.
     const MIN_BYTES: u64 = 4 << 20;
-    /// The thread limit. More threads would only wait for the main scan, which consumes their results.
+    /// The thread limit. With more threads, the single thread that consumes their results would be the bottleneck.
     const MAX_THREADS: usize = 8;
-    /// The count is cached because the query reads several system files.
+    /// The number of CPU cores. It is cached because querying it reads several system files.
     static CORES: LazyLock<usize> =
         LazyLock::new(|| std::thread::available_parallelism().map_or(1, usize::from));
     match size {
@@ -388,8 +388,8 @@ impl ReadAt for DiskFile {
         if offset >= self.size {
             return None;
         }
-        // Seeking is harmless, because every read passes its own offset. If the seek fails, assume data here, and let a later read report
-        // the error.
+        // Moving the shared file position is harmless, because every read passes its own offset. If the seek fails, assume that there is
+        // data at `offset`, and let a later read report the error.
         match self
             .open_handle()
             .map(|file| seek(&*file, SeekFrom::Data(offset)))
@@ -457,7 +457,7 @@ fn read_exact_at(file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()> {
     PositionedReader { file, offset }.read_exact(buf)
 }
 
-/// Other systems have no positioned read, so a lock keeps each seek and its read together.
+/// Reads at an offset on systems without a positioned read. A lock keeps other threads from seeking between the seek and the read.
 #[cfg(not(any(unix, windows)))]
 fn read_exact_at(mut file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()> {
     use std::io::{Read, Seek, SeekFrom};

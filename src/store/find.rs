@@ -5,12 +5,12 @@ use super::{PAGE, ReadAt, ReadError, ReadWindow};
 use crate::decode::num::{u64_of, usize_of};
 use std::ops::Range;
 
-/// The result of a search with a byte budget.
+/// The result of a byte search that reads only a limited number of bytes per call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum SearchResult {
     Found(u64),
-    /// The budget is used up. The search can resume at this offset.
+    /// The search reached its read limit without a match, and can resume at this offset.
     NotYet(u64),
     Nowhere,
 }
@@ -69,8 +69,8 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64,
         if end <= from {
             return Ok(from);
         }
-        // A log file may end in a gigabyte of zeros, and a browser reports no holes. This search goes backwards but a parallel scan runs
-        // forwards, so each round scans a range as long as all zeros found so far.
+        // A log file may end in a gigabyte of zeros, and a browser cannot skip holes. The search goes backwards, but a parallel scan only
+        // reads forwards. Each round therefore scans the preceding range, as long as all zeros found so far.
         let last = |bytes| end.saturating_sub(bytes).max(from)..end;
         let parallel_range = last(MIN_PARALLEL_BYTES.max(zeros));
         let parallel_end =
@@ -137,7 +137,7 @@ fn find_end_in_parallel(file: &dyn ReadAt, part: Range<u64>) -> Option<u64> {
     Some(found)
 }
 
-/// A stripe scanner that accepts all bytes, and outputs the length of each block without its trailing zeros.
+/// A scanner for finding the end of a file's data in parallel. For each block, it outputs the length without the trailing zeros.
 pub(crate) struct DataEndScanner;
 
 impl StripeScanner for DataEndScanner {

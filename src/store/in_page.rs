@@ -5,17 +5,17 @@
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
-/// The tag that opens the slot, the element of the page that holds the zip file. The slot ends at the next tag. The page does not contain
-/// this text anywhere before the slot.
+/// The opening tag of the HTML element that holds the embedded zip file. The content ends at the next tag. This text must not occur earlier
+/// in the page.
 const SLOT_TAG: &str = r#"<script type="text/plain" id="capsule-inside">"#;
 
-/// Returns the page with `zip` in its slot, replacing any previous content. Returns `None` if the page has no slot.
+/// Returns the HTML page with `zip` embedded in base64, replacing any earlier zip. Returns `None` if the page has no element for a zip.
 pub fn embed_zip(page: &str, zip: &[u8]) -> Option<String> {
     let (before, _, after) = split_at_slot(page)?;
     Some([before, SLOT_TAG, &BASE64_STANDARD.encode(zip), after].concat())
 }
 
-/// Returns the zip file in the page's slot. Returns `None` if the slot is missing, empty or not valid base64.
+/// Returns the zip file embedded in the HTML page. Returns `None` if the element that holds the zip is missing, empty or not valid base64.
 pub fn extract_zip(page: &str) -> Option<Vec<u8>> {
     let (_, inside, _) = split_at_slot(page)?;
     let zip = BASE64_STANDARD.decode(inside).ok()?;
@@ -49,7 +49,7 @@ mod tests {
         assert_eq!(filled.matches("</script>").count(), 2);
         assert!(!filled.contains("onerror"));
 
-        // A second capsule replaces the first.
+        // Embedding a second zip file replaces the first.
         let again = embed_zip(&filled, b"another").unwrap();
         assert_eq!(extract_zip(&again).unwrap(), b"another");
         assert_eq!(embed_zip(&again, b"").unwrap(), PAGE);

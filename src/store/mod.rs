@@ -87,8 +87,8 @@ impl StorePath {
     }
 }
 
-/// Orders like `str`, but compares eight bytes at a time. Paths often differ only in the last of twenty digits, and wasm would compare them
-/// byte by byte.
+/// Orders like `str`, but compares eight bytes at a time for speed. Paths often differ only in the last of twenty digits, and the default
+/// comparison in wasm goes byte by byte.
 impl Ord for StorePath {
     fn cmp(&self, other: &Self) -> Ordering {
         let (mut ours, mut theirs) = (self.0.as_bytes(), other.0.as_bytes());
@@ -137,15 +137,15 @@ pub struct Store {
     dirs: BTreeSet<StorePath>,
     /// The paths at which files may be missing from the listing, each with its error.
     unlisted: BTreeMap<StorePath, ReadError>,
-    /// Precomputed analysis results for exactly these files. A capsule (a saved analysis) needs them, because it omits most bytes of the
-    /// files.
+    /// Precomputed analysis results for exactly these files. A saved analysis omits most file contents, so its results cannot be
+    /// recomputed.
     attachment: Option<Rc<dyn Any>>,
     disk: Option<DiskUsage>,
-    /// The owners and modes of the files. They are known only for a folder on disk or a tar archive, as it was opened.
+    /// The owners and modes of the files. They are known only for a store opened directly from a folder on disk or a tar archive.
     pub(crate) accesses: access::OwnershipMap,
-    /// The stores of other nodes with the same logs, from which a repair may copy.
+    /// The stores of other nodes with the same logs. A repair plan may copy data from them.
     pub(crate) replicas: Rc<[Store]>,
-    /// The directories that this store was joined from, each with its folder in the input. It is empty for a single directory.
+    /// If this store combines several directories, the input path and the files of each one. Empty for a store in a single directory.
     pub(crate) directories: Rc<[(StorePath, Store)]>,
 }
 
@@ -187,7 +187,7 @@ impl Store {
         &self.name
     }
 
-    /// Names the stores of other nodes with the same logs. A repair plan may then copy damaged ranges from them.
+    /// Sets the stores of other nodes with the same logs. A repair plan may then replace damaged ranges with their data.
     pub fn set_replicas(&mut self, replicas: Vec<Store>) {
         self.replicas = replicas.into();
     }
@@ -252,8 +252,8 @@ impl Store {
         self.unlisted.entry(path).or_insert(why);
     }
 
-    /// Fails if some files or folders could not be listed. The result of a recovery depends on which files exist, so it cannot be predicted
-    /// for such a store.
+    /// Fails if some files or folders could not be listed. Recovery depends on which files exist, so it cannot be simulated from an
+    /// incomplete listing.
     pub fn is_listed(&self) -> Result<(), ReadError> {
         match self.unlisted.first_key_value() {
             Some((_, why)) => Err(why.clone()),
@@ -271,7 +271,8 @@ impl Store {
         self.unlisted.remove(path);
     }
 
-    /// Returns a store without files that keeps this one's name, disk and listing errors, so that the files can be rearranged into it.
+    /// Returns an empty store with the same name, disk usage and listing errors. Callers use it to insert the files again under other
+    /// paths.
     pub fn emptied(&self) -> Self {
         Self {
             name: self.name.clone(),

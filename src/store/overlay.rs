@@ -15,16 +15,17 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
-/// The handle of a file in an overlay. The store's files come first, in path order, followed by the files that the broker creates.
+/// The handle of a file in a copy-on-write view of a store. Input files are numbered first, in path order, then the files that the broker
+/// creates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FileNo(usize);
 
 #[derive(Clone)]
 struct OverlayFile {
     path: StorePath,
-    /// `None` for a file that was created in the overlay.
+    /// The size of the input file, or `None` for a file that the simulation created.
     size_before: Option<u64>,
-    /// The content below the written pages: the input file, or its replacement from [`Overlay::replace_base`].
+    /// The content of all pages that have not been written: the input file, or its replacement from [`Overlay::replace_base`].
     base: Option<Rc<dyn ReadAt>>,
     /// The length of the part of `base` that is still visible. If the file was truncated and extended again, the bytes after this offset
     /// are zeros.
@@ -46,8 +47,8 @@ struct Page {
     packed: Option<Box<CompressedPage>>,
 }
 
-/// The size of a copy-on-write page. It is small enough that a queue's partly filled last page wastes little memory, and large enough that
-/// writing an index file's scattered hash slots needs few reads.
+/// The size of a copy-on-write page. Larger pages would waste memory on each queue's partly filled last page. Smaller pages would need more
+/// reads when an index file's scattered hash slots are written.
 const PAGE: usize = 16 << 10;
 const PAGE_U64: u64 = 16 << 10;
 
@@ -90,7 +91,7 @@ impl OverlayFile {
         if let Some(Some(page)) = self.pages.get_mut(last)
             && page.bytes.len() != len
         {
-            // Copy into an allocation of the exact length, because Kafka may trim ten thousand indexes to one entry each.
+            // Copy into an allocation of the exact length to free memory, because Kafka may trim ten thousand indexes to one entry each.
             let mut bytes = page.bytes().iter().copied().take(len).collect::<Vec<u8>>();
             bytes.resize(len, 0);
             *page = Rc::new(Page {
@@ -100,7 +101,7 @@ impl OverlayFile {
         }
     }
 
-    /// Reads the base content, with zeros after its end, as when a file is mapped beyond its length.
+    /// Reads the underlying file and ignores the written pages. Bytes after its end are zeros, as when a file is mapped beyond its length.
     fn read_base(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         let from_base = usize_of(self.base_end.saturating_sub(offset)).min(buf.len());
         let (front, rest) = buf.split_at_mut(from_base);
@@ -226,7 +227,7 @@ impl ReadAt for OverlayFile {
         self.base.as_ref().map_or(PAGE, |base| base.block())
     }
 
-    /// Scans the base file, and discards the results for ranges that have been overwritten.
+    /// Starts a parallel scan of the underlying file, and discards the results for ranges that the simulation has overwritten.
     fn crew(&self, task: ScanTask) -> Option<StripeResults> {
         let base = self
             .base
@@ -342,7 +343,7 @@ impl Overlay {
         self.files.iter().enumerate().filter_map(in_store)
     }
 
-    /// Returns the size of a file in the input, or `None` if it was created in the overlay.
+    /// Returns the size of a file in the input, or `None` if the simulation created the file.
     pub fn size_before(&self, file: FileNo) -> Option<u64> {
         self.files.get(file.0)?.size_before
     }
@@ -398,8 +399,8 @@ impl Overlay {
         let Some(file) = self.files.get_mut(file.0) else {
             return Ok(before);
         };
-        // Moving `written_to` keeps scattered writes, such as those to an index, from triggering compression, which would take longer than
-        // the write.
+        // A write that starts at `written_to` counts as sequential and may compress the previous page. Move `written_to` first, because
+        // compressing would slow down scattered writes such as index updates.
         file.written_to = offset.saturating_add(u64_of(N));
         let skip = usize_of(offset % PAGE_U64);
         let page = file.page_mut(usize_of(offset / PAGE_U64))?;
@@ -530,12 +531,12 @@ impl Overlay {
     }
 }
 
-/// Keeps a read window on the most recently used file, for random reads that tend to stay in one file.
+/// Keeps a read buffer for the most recently used file, for random reads that tend to stay in one file.
 #[derive(Default)]
 pub struct LastFileWindow<'o>(Option<(FileNo, ReadWindow<'o>)>);
 
 impl<'o> LastFileWindow<'o> {
-    /// Returns the window for `file`, and replaces the current one if it is for another file.
+    /// Returns the read buffer for `file`. A buffer for any other file is discarded.
     pub fn of(&mut self, disk: &'o Overlay, file: FileNo) -> &mut ReadWindow<'o> {
         self.0.take_if(|(last, _)| *last != file);
         let open = || (file, ReadWindow::for_point_reads(disk.reader(file)));

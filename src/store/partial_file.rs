@@ -81,7 +81,7 @@ mod tests {
             bytes: Rc::new(Vec::from(*b"abcde")),
             why: "not in the capsule",
         };
-        // A window normally reads ahead, which must stop at the end of the available range.
+        // A `ReadWindow` normally reads more than requested. Here it must stop at the end of the available range.
         let mut window = ReadWindow::for_point_reads(&file);
         assert_eq!(window.bytes_at(101, 2).unwrap(), b"bc");
         assert_eq!(window.bytes_at(1 << 39, 1).unwrap(), b"de");

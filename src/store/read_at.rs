@@ -28,7 +28,7 @@ pub trait ReadAt {
         (offset < self.size()).then_some(offset)
     }
 
-    /// Returns how many bytes can be read contiguously at an offset. It is limited only if just parts of the file are available.
+    /// Returns how many contiguous bytes are available at an offset. The default is unlimited; a partially saved file returns less.
     fn at_hand(&self, _offset: u64) -> u64 {
         u64::MAX
     }
@@ -43,7 +43,7 @@ pub trait ReadAt {
         false
     }
 
-    /// Announces that the file will be scanned many more times, so that a cache may spend more memory on it.
+    /// Hints that the file will be scanned many more times, so that a cache may spend more memory on the scan results.
     fn expect_repeated_scans(&self) {}
 
     /// Announces that saving memory matters more than fast repeated reads. A cache then keeps little data for all files of the same store.
@@ -53,14 +53,14 @@ pub trait ReadAt {
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError>;
 }
 
-/// A failure to read input bytes. Anything else that is wrong with a file is reported as a result, not as an error.
+/// A failure to read input bytes. Corrupt content is not a `ReadError`; it is reported in the analysis results.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadError {
     /// The path of the file, or an empty string if the reader does not know it.
     pub file: String,
     pub offset: u64,
     pub len: u64,
-    /// The error message from the host.
+    /// The error message, usually from the operating system or the browser.
     pub why: String,
 }
 
@@ -69,8 +69,8 @@ pub struct ReadError {
 const UNSUPPORTED: &str = " is not supported for ";
 
 impl ReadError {
-    /// Returns the error for an operation that is not implemented for a broker. An empty result would wrongly suggest that nothing was
-    /// found.
+    /// Returns the error for an operation that storescope does not implement for this broker. Callers use it instead of an empty result,
+    /// which would wrongly suggest that nothing was found.
     pub(crate) fn unsupported(broker: &str, operation: &str) -> Self {
         Self {
             file: ".".to_owned(),

@@ -8,7 +8,7 @@ use crate::decode::num::{u64_of, usize_of};
 pub struct ReadWindow<'f> {
     file: &'f dyn ReadAt,
     block: usize,
-    /// The maximum size to which `block` grows.
+    /// The maximum size to which the read size `block` grows.
     largest: usize,
     start: u64,
     bytes: Vec<u8>,
@@ -20,7 +20,7 @@ const FIRST_SCAN_BYTES: usize = 256 << 10;
 pub const PAGE: usize = 4 << 10;
 
 impl<'f> ReadWindow<'f> {
-    /// Creates a window for a sequential scan. Its reads grow as the scan continues.
+    /// Creates a read buffer for a sequential scan. The read size grows as the scan continues.
     pub fn scan(file: &'f dyn ReadAt) -> Self {
         Self::with_block_range(file, FIRST_SCAN_BYTES, file.block())
     }
@@ -37,7 +37,7 @@ impl<'f> ReadWindow<'f> {
         }
     }
 
-    /// Creates a window for reading a few records.
+    /// Creates a read buffer with small reads, for looking up a few records.
     pub fn for_point_reads(file: &'f dyn ReadAt) -> Self {
         Self::with_block(file, 64 << 10)
     }
@@ -49,7 +49,7 @@ impl<'f> ReadWindow<'f> {
         self
     }
 
-    /// Creates a window for one of `files` files that are read in step. Together, their buffers take about 16 MiB at most.
+    /// Creates a read buffer for one of `files` files that are read side by side. Together, their buffers take about 16 MiB at most.
     pub fn one_of_many(file: &'f dyn ReadAt, files: usize) -> Self {
         const TOGETHER: usize = 16 << 20;
         let share = TOGETHER.checked_div(files).unwrap_or(TOGETHER);
@@ -57,7 +57,7 @@ impl<'f> ReadWindow<'f> {
         Self::with_block_range(file, PAGE, largest)
     }
 
-    /// Creates a window with a fixed read size.
+    /// Creates a read buffer with a fixed read size.
     pub fn with_block(file: &'f dyn ReadAt, block: usize) -> Self {
         Self {
             file,
@@ -68,7 +68,7 @@ impl<'f> ReadWindow<'f> {
         }
     }
 
-    /// Moves the window to another file and reuses its buffer, so that a scan over many files allocates once.
+    /// Switches to another file and keeps the buffer's allocation, so that a scan over many files allocates once.
     pub fn reuse_for<'g>(self, file: &'g dyn ReadAt) -> ReadWindow<'g> {
         let mut bytes = self.bytes;
         bytes.clear();
@@ -119,7 +119,7 @@ impl<'f> ReadWindow<'f> {
             return Ok(());
         }
         let at_hand = usize_of(self.file.at_hand(offset));
-        // End the read at a page boundary, because the host may have this page cached and not the next.
+        // End the read at a page boundary, because the operating system may have cached the last needed page but not the next one.
         let over = usize_of(
             offset
                 .wrapping_add(u64_of(self.block))
@@ -132,7 +132,7 @@ impl<'f> ReadWindow<'f> {
         Ok(())
     }
 
-    /// Moves the buffer, and keeps the bytes that the old and new ranges share so that they are not read twice.
+    /// Loads `len` bytes at `offset` into the buffer. Bytes that are already buffered at the start of that range are not read again.
     fn load_range(&mut self, offset: u64, len: usize) -> Result<(), ReadError> {
         let buffer_end = self.start.saturating_add(u64_of(self.bytes.len()));
         let mut kept = 0;

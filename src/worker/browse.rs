@@ -22,7 +22,8 @@ impl BrowseState {
     pub fn new(outcome: &Outcome, request: &RecoveryOptions) -> Self {
         Self {
             recovered_log: RecoveredLogState::of(outcome),
-            // The version and settings inferred from the input files also apply to the snapshots after recovery.
+            // Pin the version and settings that were inferred from the input files, so that browsing the recovered files uses the same
+            // ones.
             options: RecoveryOptions {
                 release: Some(outcome.broker.release_option(&outcome.broker.release)),
                 settings: outcome.options.settings_as_strings(),
@@ -32,7 +33,7 @@ impl BrowseState {
         }
     }
 
-    /// Answers a browsing query on one snapshot of the store. Any other question is an error.
+    /// Answers a browsing query on `store`, which holds the files before or after recovery. Any other kind of question is an error.
     pub fn answer(&mut self, store: &Store, question: Question) -> Result<Answer, String> {
         let (recovered_log, request) = (&self.recovered_log, &self.options);
         let broker = brokers::broker_for(store, request);

@@ -50,8 +50,8 @@ pub trait Host: 'static {
     fn now(&self) -> i64;
     /// Returns the memory that this program uses, in bytes.
     fn memory(&self) -> f64;
-    /// Returns true if the host calls [`RequestHandler::verify_slice`] between requests. Only then may the handler send a provisional
-    /// result, which assumes that the unused space of the files is zeros.
+    /// Returns true if the host calls [`RequestHandler::verify_slice`] between requests. The handler may then send an early result that
+    /// assumes zeros in preallocated file space, and verify the zeros later.
     fn has_idle_time(&self) -> bool {
         false
     }
@@ -63,7 +63,7 @@ pub struct RequestHandler<H: Host> {
     open: Option<StoreSession>,
     /// The chunks of another worker's recovery result that have arrived so far. [`Request::Learn`] signals that they are complete.
     received_outcome: Option<Outcome>,
-    /// The offsets at which each file's trailing zeros start, as found by another worker or for the store that was open before an edit.
+    /// The offset at which each file's trailing zeros start. Another worker found them, or this one did before the store was edited.
     zero_tails: Option<Box<ZeroTails>>,
 }
 
@@ -91,7 +91,7 @@ impl<H: Host> RequestHandler<H> {
         match request {
             Request::Open { build, .. } => {
                 if build != BUILD {
-                    // The page detects the mismatch from this response, and tells the user.
+                    // Send this worker's build id. The page then detects the version mismatch, and tells the user.
                     self.send(&Response::Ready {
                         build: BUILD.to_owned(),
                     });
@@ -150,7 +150,7 @@ impl<H: Host> RequestHandler<H> {
     }
 
     fn answer_question(&mut self, id: u32, question: Question) -> Result<(), String> {
-        // An exported file cannot be corrected later, so first verify that the unused space of the files really is zeros.
+        // The current result may assume zeros in preallocated file space. Verify them before an export, which cannot be corrected later.
         if matches!(
             question,
             Question::Json
@@ -188,7 +188,7 @@ impl<H: Host> RequestHandler<H> {
                 (Answer::OtherNode(pair.map(Box::new)), None)
             }
             Question::Replicas => {
-                // Each node has its own settings file, so only the version is taken from the open store.
+                // Each replica has its own settings file, so only the broker release is taken from the open store's options.
                 let request = RecoveryOptions {
                     release: self
                         .open
@@ -212,7 +212,7 @@ impl<H: Host> RequestHandler<H> {
         Ok(())
     }
 
-    /// Returns the open store. If none is open, it opens the most likely one in the input.
+    /// Returns the open store. If none is open, opens the best candidate among the input files.
     fn current_store(&mut self) -> Result<&mut StoreSession, String> {
         let request = match &self.open {
             Some(open) => open.options.clone(),
@@ -221,7 +221,7 @@ impl<H: Host> RequestHandler<H> {
         self.open_with_options(&request, false)
     }
 
-    /// Returns the store that the options select, and opens it if necessary. `read_all` is true if it is about to be recovered.
+    /// Returns the store that the options select, and opens it if necessary. `read_all` is true if a recovery will read the files next.
     fn open_with_options(
         &mut self,
         request: &RecoveryOptions,
@@ -251,7 +251,7 @@ impl<H: Host> RequestHandler<H> {
                 .map_err(|error| error.to_string())?;
             let store = left.store;
             let mut findings = opened.findings;
-            // A report is read without the web page, so its findings must say that the store was edited.
+            // Add a finding for an edited store, so that an exported report mentions the edits too.
             let files = plans::changed_files(&request.edits).len();
             let changed = [("changed-copy", files), ("lab-copy", request.actions.len())];
             let changed = changed.into_iter().filter(|(_, n)| *n > 0);
@@ -323,7 +323,7 @@ impl<H: Host> RequestHandler<H> {
         let outcome = &mut recovered.outcome;
         outcome.findings.splice(0..0, open.findings.iter().cloned());
         text::fill_sentences(outcome);
-        // Send the outcome first, so that the page can show it while the losses are counted.
+        // Send the recovery result first, so that the page can show it while the lost messages are counted.
         OutcomeChunk::split(outcome, &mut |part| {
             self.host.post(&Response::Part(part), None)
         });
@@ -377,7 +377,7 @@ impl<H: Host> RequestHandler<H> {
         }
     }
 
-    /// Reads the entire log to count the losses, unless that has been done, and sends the counts.
+    /// Reads the entire log to count the lost messages, and sends the counts to the page. Does nothing if they are already counted.
     fn count_losses(&mut self) {
         let mut report_progress = throttled_progress(self.host.clone(), progress_response);
         let counted = self

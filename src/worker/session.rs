@@ -40,8 +40,8 @@ use std::rc::Rc;
 /// The open store, with its recovery and the results that are cached for it.
 pub struct StoreSession {
     pub input: Store,
-    /// The baseline for counting losses, regardless of any edits: the input files, or the store that the last simulated broker in the
-    /// crash lab left.
+    /// The store against which lost messages are counted, without any edits. It is the input files or, after simulated crashes, the files
+    /// that the last simulated broker left.
     pub baseline: Store,
     pub store: Store,
     pub conf: Option<BrokerConf>,
@@ -51,33 +51,32 @@ pub struct StoreSession {
     pub outcome: Option<Outcome>,
     pub after_load: Option<Store>,
     pub after_reput: Option<Store>,
-    /// The startup on this store, if this worker has simulated it.
+    /// The result of the simulated startup, or `None` if this worker has not run the simulation.
     pub recovered: Option<Rc<RecoveryResult>>,
     /// Whether the losses have been counted in the entire log.
     pub is_counted: bool,
     pub lost: Result<LossTable, ReadError>,
     pub browse_state: BrowseState,
     pub cache: Cache,
-    /// The progress of reading the space that was assumed to be zeros. It is present only while the result is provisional.
+    /// The progress of verifying preallocated file space that was assumed to be zeros. `None` if there is nothing to verify.
     pub verification: Option<Verification>,
-    /// The cached assessments (repair plans and losses) of the store, each with the scope that it was computed for.
+    /// The cached repair plans and losses of the store, each with the parameters that they were computed for.
     pub assessments: Vec<(AssessmentScope, Rc<Assessment>)>,
 }
 
-/// How long a cached assessment stays valid. It expires because the files that retention deletes depend on the current time.
+/// How long cached repair plans and losses stay valid. They expire because the files that retention deletes depend on the current time.
 const ASSESSMENT_LIFETIME_MS: u64 = 10 * 60 * 1000;
 
-/// The number of per-message positions to record for playing back one step. More than one per pixel of the timeline would be of no use.
+/// The maximum number of intermediate states to record for animating one recovery step. The timeline cannot show more than one per pixel.
 const MAX_SUB_STEPS: u32 = 1000;
 /// The number of topics in the summary above the table of lost messages.
 const MAX_LOST_TOPICS: usize = 50;
 
 impl StoreSession {
-    /// Adopts the outcome of a recovery that another worker ran.
+    /// Stores the result of a recovery that another worker ran, so that this worker can answer questions about it.
     pub fn adopt_outcome(&mut self, outcome: Outcome, request: &RecoveryOptions) {
         let with_conf = request.with_config(self.conf.as_ref());
-        // If the options are unchanged, `outcome` is only a more detailed copy of the current one, so the cached search and recovery stay
-        // valid.
+        // With unchanged options, `outcome` only adds detail to the current result, so the cached search and recovery stay valid.
         if self.outcome.is_none() || self.options != with_conf {
             self.browse_state = BrowseState::new(&outcome, request);
             self.options = with_conf;
@@ -87,8 +86,8 @@ impl StoreSession {
         self.outcome = Some(outcome);
     }
 
-    /// Counts the losses in the entire log, and returns the counts with the updated verdict sentence. Returns `None` if they were already
-    /// counted, or if another worker ran the recovery.
+    /// Counts the lost messages in the entire log, and returns the counts with the updated summary sentence. Returns `None` if they were
+    /// already counted, or if another worker ran the recovery.
     pub fn count_losses(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -103,7 +102,8 @@ impl StoreSession {
         Some(self.record_losses(losses))
     }
 
-    /// Counts the losses in the files that startup affects. The rest of a large log is read when the user opens the list.
+    /// Counts the lost messages only in the files that startup affects. The rest of a large log is read when the user opens the list of
+    /// losses.
     pub fn count_affected_losses(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -128,7 +128,8 @@ impl StoreSession {
         (losses, sentence)
     }
 
-    /// Returns the repair plans and losses of the open store. The result is cached, and shared by all questions with the same scope.
+    /// Returns the repair plans and losses of the open store. The result is cached, and reused if a later call's `scope` needs nothing
+    /// more.
     fn assessment(
         &mut self,
         scope: AssessmentScope,
@@ -162,7 +163,7 @@ impl StoreSession {
         plans.map_err(|error| error.to_string())
     }
 
-    /// Returns the data for a report or a capsule. `request` may add a startup time to the options of the open store.
+    /// Returns all analysis results, for a report or for saving to a file. `request` may add a startup time to the open store's options.
     fn evidence(
         &mut self,
         request: &RecoveryOptions,
@@ -194,7 +195,7 @@ impl StoreSession {
         Ok(evidence)
     }
 
-    /// Returns the hazards from retention in the first hour after a startup at `at`.
+    /// Returns warnings about the data that retention will delete in the first hour after a startup at time `at`.
     pub fn retention_hazards(&self, at: i64) -> Vec<Finding> {
         let started = self.recovered.as_ref();
         let clean_up = started.and_then(|started| {
@@ -236,7 +237,7 @@ impl StoreSession {
         positions.map_err(|error| error.to_string())
     }
 
-    /// Returns the startup on this store. It is simulated once, and shared by all questions.
+    /// Returns the result of the simulated startup. The simulation runs once, and its result is cached for later questions.
     fn cached_recovery(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -393,7 +394,7 @@ impl StoreSession {
                         target.plan,
                     ))
                 });
-                // The browser does not reveal the store's path, so the script gets none.
+                // The browser does not reveal the store's path on disk, so the repair script is generated without a path.
                 let zipped = files.and_then(|(files, plan)| {
                     let script = script::script(&plan, &as_it_is, None, &files, language)
                         .with_notice(self.edited_notice(language));
@@ -443,7 +444,7 @@ impl StoreSession {
         })
     }
 
-    /// Runs a query on the table of losses. The query gets a callback that reads the log again, for rows that the table has not buffered.
+    /// Runs the query `ask` on the table of lost messages. For rows that are not in memory, `ask` gets a callback that reads the log again.
     fn query_losses<T>(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -522,7 +523,7 @@ impl StoreSession {
         Ok(String::new())
     }
 
-    /// Returns the notice with which every export of an edited store starts.
+    /// Returns the notice that the store was edited, which is put at the top of exports. Returns `None` for an unedited store.
     fn edited_notice(&self, language: Language) -> Option<Sentence> {
         summary::edited_notice_from_findings(&self.findings, language)
     }

@@ -4,13 +4,14 @@
 use super::{Host, RequestHandler};
 use crate::protocol::{Response, ZeroTails};
 
-/// The smallest store that gets a provisional result. A smaller one is read completely without a noticeable delay.
+/// The smallest store for which preallocated space is assumed to be zeros at first and verified later. A smaller store is read completely
+/// without a noticeable delay.
 pub(super) const MIN_STORE_BYTES: u64 = 128 << 20;
-/// How much is verified between two requests. A question waits for at most one slice. Shorter slices would spend too much time on opening
-/// the browser's read streams.
+/// The number of assumed zero bytes to verify between two requests. A request waits for at most one such slice. Shorter slices would spend
+/// too much time on opening the browser's read streams.
 const SLICE_BYTES: u64 = 128 << 20;
 
-/// The progress of a verification.
+/// The progress of verifying that the preallocated space in the store's files contains only zeros.
 #[derive(Default)]
 pub(super) struct Verification {
     bytes: u64,
@@ -18,13 +19,14 @@ pub(super) struct Verification {
 }
 
 impl<H: Host> RequestHandler<H> {
-    /// Returns true while the result is provisional. The host then calls [`Self::verify_slice`] whenever no request is waiting.
+    /// Returns true while the result assumes zeros in file space that has not been read. The host then calls [`Self::verify_slice`]
+    /// whenever no request is waiting.
     pub fn is_provisional(&self) -> bool {
         let open = self.open.as_ref();
         open.is_some_and(|open| open.verification.is_some())
     }
 
-    /// Verifies the next slice of the unused space, and reports the progress. After the last slice the result is final.
+    /// Reads the next part of the file space that was assumed to be zeros, and reports progress. After the last part the result is final.
     pub fn verify_slice(&mut self) -> Result<(), String> {
         let Some(open) = &mut self.open else {
             return Ok(());
@@ -51,7 +53,7 @@ impl<H: Host> RequestHandler<H> {
         Ok(())
     }
 
-    /// Verifies all remaining slices, so that the result is final.
+    /// Reads all remaining file space that was assumed to be zeros, so that the recovery result is final.
     pub(super) fn finish_verification(&mut self) -> Result<(), String> {
         while self.is_provisional() {
             self.verify_slice()?;
@@ -59,7 +61,7 @@ impl<H: Host> RequestHandler<H> {
         Ok(())
     }
 
-    /// Tells the page that the result is provisional, and how far verification has got, if any space is still only assumed to be zeros.
+    /// If some file space is still only assumed to be zeros, tells the page that the result is provisional and how much has been verified.
     pub(super) fn report_verification(&mut self) {
         let Some(open) = &mut self.open else { return };
         let unverified = open.cache.unverified_bytes();

@@ -21,7 +21,7 @@ use word::Word;
 trait Polynomial {
     /// The polynomial with its bits reversed, as the tables need it.
     const REVERSED: u32;
-    /// The distances, in bytes, at which a folded byte is XORed into later bytes.
+    /// To shorten the input without changing its CRC, a byte is dropped and XORed into the later bytes at these distances.
     const DISTANCES: [usize; 7];
     /// `TABLES[n][byte]` is the remainder of a byte that is followed by `n` more bytes.
     const TABLES: &'static [[u32; 256]; 16];
@@ -51,7 +51,7 @@ pub fn crc32c(bytes: &[u8]) -> u32 {
     crc_by_folding::<Castagnoli>(bytes)
 }
 
-/// The maximum folding distance, in words.
+/// The maximum distance, in 16-byte words, at which the CRC computation XORs an input byte into a later one.
 const MAX_DISTANCE_WORDS: usize = 7;
 
 fn crc_by_folding<P: Polynomial>(bytes: &[u8]) -> u32 {
@@ -73,7 +73,7 @@ fn crc_by_folding<P: Polynomial>(bytes: &[u8]) -> u32 {
     !crc_by_table::<P>(crc_by_table::<P>(0, left.as_flattened()), rest)
 }
 
-/// The most recently folded words, the newest first.
+/// The last seven 16-byte words that the CRC computation has folded (XORed into later input), the newest first.
 struct FoldedWords([Word; MAX_DISTANCE_WORDS]);
 
 impl FoldedWords {
@@ -83,7 +83,7 @@ impl FoldedWords {
         self.0 = [word, a, b, c, d, e, f];
     }
 
-    /// Returns the value that must be XORed into the next word of the message, to account for the words that were already folded.
+    /// Returns the value to XOR into the next 16 bytes of input, so that the CRC still accounts for the earlier bytes that were dropped.
     #[inline(always)]
     fn contribution_to_next<P: Polynomial>(&self) -> Word {
         let [a, b, c, d, e, f, g] = P::DISTANCES;
@@ -94,7 +94,7 @@ impl FoldedWords {
         far ^ self.word_at_distance(c) ^ self.word_at_distance(b) ^ self.word_at_distance(a)
     }
 
-    /// Returns the word that begins `bytes` bytes before the next word.
+    /// Returns the 16 already processed bytes that begin `bytes` bytes before the next input word.
     #[inline(always)]
     fn word_at_distance(&self, bytes: usize) -> Word {
         self.0[bytes / 16 - 1].preceded_by(self.0[bytes / 16], bytes % 16)
@@ -116,7 +116,7 @@ fn crc_by_table<P: Polynomial>(start: u32, bytes: &[u8]) -> u32 {
 #[inline(always)]
 fn table_round<P: Polynomial, const N: usize>(remainder: u32, bytes: &[u8; N]) -> u32 {
     let of = |at: usize, byte: u8| P::TABLES[N - 1 - at][usize::from(byte)];
-    // Only the first four bytes depend on the previous round, so the other lookups can run in parallel with it.
+    // Only the first four bytes depend on the previous remainder, so the CPU can look up the other bytes before that remainder is ready.
     let others = (4..N).fold(0, |sum, at| sum ^ of(at, bytes[at]));
     let [a, b, c, d] = (u32::from_le_bytes(bytes.as_chunks().0[0]) ^ remainder).to_le_bytes();
     others ^ of(0, a) ^ of(1, b) ^ of(2, c) ^ of(3, d)

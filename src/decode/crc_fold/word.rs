@@ -63,8 +63,8 @@ mod vector {
             (low | u128::from(u64x2_extract_lane::<1>(self.0)) << 64).to_le_bytes()
         }
 
-        /// Returns the last `bytes` bytes of the word `before`, followed by the first bytes of this word. The shuffle instruction takes
-        /// constant lanes, so each byte count has its own match arm.
+        /// Returns the last `bytes` bytes of the word `before`, followed by the first bytes of this word. The SIMD shuffle instruction
+        /// takes only constant indexes, so each byte count has its own match arm.
         #[inline(always)]
         pub fn preceded_by(self, before: Self, bytes: usize) -> Self {
             macro_rules! shuffle {

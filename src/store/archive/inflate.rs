@@ -16,11 +16,11 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
-/// The size of a span of output, which is the minimum distance between two saved decoder states.
+/// The size of a span, the chunk in which decompressed data is decoded and cached. Decoder states are saved only at the start of a span.
 const SPAN_BYTES: usize = 2 << 20;
 /// The maximum number of saved decoder states. Each takes 43 KiB.
 const MAX_SAVED_DECODERS: usize = 2048;
-/// The number of decoded spans that are cached.
+/// The maximum number of decompressed 2 MiB chunks that are cached.
 const MAX_CACHED_SPANS: usize = 48;
 /// The number of decoders that are kept at the end of a recent read, so that sequential reads can resume.
 const MAX_PARKED_DECODERS: usize = 8;
@@ -34,14 +34,14 @@ pub(super) enum DeflateContainer {
     Gzip,
 }
 
-/// Identifies a span by the number of its file and its number within that file.
+/// Identifies a span (2 MiB of decompressed data) by the number of its file and its index within that file.
 type SpanKey = (u64, usize);
 
-/// The saved decoder states and cached spans that all deflated files of one archive share.
+/// The saved decoder states and the cache of decompressed data that give random access to all deflated files of one archive.
 pub(super) struct SeekIndex {
     compressed: BufferedReader,
     file_count: Cell<u64>,
-    /// The saved decoder states, one for each span whose number is a multiple of `save_interval`.
+    /// The decoder states from which decompression can resume. One is saved every `save_interval` spans (2 MiB chunks of output).
     saved_decoders: RefCell<BTreeMap<SpanKey, Rc<Decoder>>>,
     save_interval: Cell<usize>,
     parked_decoders: RefCell<Vec<(SpanKey, Decoder)>>,
@@ -61,7 +61,8 @@ impl SeekIndex {
         })
     }
 
-    /// Returns the nearest saved or parked decoder at or before a span, with the number of the span that the decoder will decode next.
+    /// Returns the closest decoder state from which decompression can reach a span (2 MiB of output), with the index of the span at which
+    /// that decoder resumes.
     fn nearest_decoder(&self, (file, number): SpanKey) -> Option<(usize, Decoder)> {
         let saved_decoders = self.saved_decoders.borrow();
         let start = saved_decoders.range((file, 0)..=(file, number)).next_back();
@@ -78,7 +79,7 @@ impl SeekIndex {
         }
     }
 
-    /// Saves the decoder state at the start of a span. If that exceeds the limit, every second state is discarded.
+    /// Saves the decoder state at the start of a span (2 MiB of output). When too many states are saved, every second one is discarded.
     fn save_decoder(&self, key: SpanKey, decoder: &Decoder) {
         let mut saved_decoders = self.saved_decoders.borrow_mut();
         let is_saved_span = |save_interval: usize, number: usize| {
@@ -129,13 +130,13 @@ fn push_bounded<T>(list: &mut Vec<T>, limit: usize, last: T) {
     list.push(last);
 }
 
-/// The decoded content of a span.
+/// One chunk of decompressed data, up to 2 MiB long.
 #[derive(Clone)]
 struct DecodedSpan {
-    /// `None` if the span contains only zeros.
+    /// The decompressed bytes, or `None` if they are all zeros.
     bytes: Option<Rc<Vec<u8>>>,
     len: usize,
-    /// The error that ended the span early, or a checksum mismatch at the end of the data.
+    /// The error that stopped decompression within this chunk, or a checksum mismatch at the end of the data.
     damage: Option<ArchiveDamage>,
 }
 
@@ -152,7 +153,7 @@ pub(super) struct DeflatedFile {
     size: u64,
     number: u64,
     seek_index: Rc<SeekIndex>,
-    /// Marks the complete spans that contain only zeros.
+    /// For each span (2 MiB of output), true if the span is complete and contains only zeros.
     zeros: RefCell<Vec<bool>>,
 }
 
@@ -209,7 +210,7 @@ impl DeflatedFile {
         Ok((size, None))
     }
 
-    /// Returns a decoded span. It is empty if the data ends before it.
+    /// Returns the decompressed 2 MiB chunk with index `number`, from the cache if possible. The chunk is empty past the end of the data.
     fn span(&self, number: usize) -> Result<DecodedSpan, ReadError> {
         if self.zeros.borrow().get(number) == Some(&true) {
             return Ok(ZEROS);
@@ -256,7 +257,7 @@ impl DeflatedFile {
         }
     }
 
-    /// Decodes span `number`. `decoder` must be positioned at the start of that span.
+    /// Decompresses the 2 MiB chunk with index `number`. `decoder` must be positioned at the start of that chunk.
     fn decode_span(&self, number: usize, decoder: &mut Decoder) -> Result<DecodedSpan, ReadError> {
         let start = u64_of(number).saturating_mul(u64_of(SPAN_BYTES));
         let left = usize_of(self.size.saturating_sub(start));
@@ -441,7 +442,7 @@ impl Decoder {
             match done.status {
                 Ok(MZStatus::StreamEnd) => self.stage = DecoderStage::Trailer,
                 Ok(_) if done.bytes_consumed > 0 || done.bytes_written > 0 => {}
-                // The decoder needs more input, which the next call supplies if there is any.
+                // The decoder has used up the buffered input. The next call reads more, unless the file has ended.
                 _ if left.is_empty() => break,
                 _ => {
                     self.at = self.at.saturating_add(u64_of(used));
@@ -542,7 +543,7 @@ impl Decoder {
 mod tests {
     use super::*;
 
-    /// The limit is needed because a terabyte of data has half a million spans, and each saved state takes 43 KiB.
+    /// Saved decoder states must be limited: one 43 KiB state for every 2 MiB of output would be half a million states per terabyte.
     #[test]
     fn saved_decoder_states_are_thinned_out_at_the_limit() {
         let seek_index = SeekIndex::new(Rc::new(Vec::new()));

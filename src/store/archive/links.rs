@@ -39,7 +39,7 @@ impl ArchiveListing {
                 pending.iter().map(|link| link.path.clone()).collect();
             let mut later = Vec::new();
             for link in pending {
-                // A folder is copied only when the links inside it are resolved.
+                // A link to a folder is resolved by copying the folder, so the links inside that folder must be resolved first.
                 let is_ready = |target: &&StorePath| {
                     let first = unresolved.range(target.join("")..).next();
                     link.path.below(target).is_some()
@@ -83,7 +83,8 @@ impl ArchiveListing {
                 self.insert(path, file.clone());
             }
         }
-        // Listing the folder's contents took a pass over all entries. Charge for that pass too, so that the limit also bounds the time.
+        // Listing the folder's contents iterated over all entries. Count that work against the memory limit, so that the limit also bounds
+        // the running time.
         self.charge_memory(self.store.len())?;
         Ok(true)
     }

@@ -31,10 +31,10 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
 
-/// The resource limits for opening an archive. Its own size is not limited, because data that is not read costs nothing.
+/// The resource limits for opening an archive. The size of the archive file is not limited, because unread data costs nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The maximum bytes to keep in memory: names, maps of sparse files, and data that has no random access.
+    /// The maximum bytes to keep in memory for entry names, sparse file maps, and decompressed data of formats that cannot seek.
     pub held: u64,
     /// The maximum bytes to decompress in advance, in addition to 200 times the archive's size. More indicates a decompression bomb.
     pub unpacked: u64,
@@ -120,7 +120,7 @@ impl ArchiveFormat {
 pub enum SkipReason {
     /// The entry's name escapes the archive (`../x`), is empty or is too long.
     Name,
-    /// A later entry has the same name. The last one wins, as it does when the archive is extracted.
+    /// A later entry has the same name and replaces this one, as it would when the archive is extracted.
     Earlier,
     /// The entry is a link whose target is not in the archive.
     Link,
@@ -162,7 +162,7 @@ pub struct SkippedEntries {
 pub struct OpenedArchive {
     pub store: Store,
     pub left_out: BTreeMap<SkipReason, SkippedEntries>,
-    /// The damage that ended the listing early. The store has the files before it.
+    /// The damage that ended the listing early. `store` contains only the files that precede the damage in the archive.
     pub damage: Option<ArchiveDamage>,
 }
 
@@ -242,7 +242,7 @@ pub fn open(
     open_with(name, file, limits, None, progress)
 }
 
-/// Like [`open`] with the default limits, but decompressed data that exceeds the memory goes to a temporary file if the host has one.
+/// Like [`open`] with the default limits. Decompressed data beyond the memory limit goes to a temporary file, if the platform has one.
 pub(crate) fn open_any_size(
     name: &str,
     file: Rc<dyn ReadAt>,
@@ -251,7 +251,7 @@ pub(crate) fn open_any_size(
     open_with(name, file, Limits::default(), TEMP_FILE, progress)
 }
 
-/// Reads a stream, such as an archive on standard input, as a store of one file. A large one is kept in a temporary file.
+/// Reads a stream, such as an archive on standard input, as a store of one file. A large stream is buffered in a temporary file.
 #[cfg(not(target_arch = "wasm32"))]
 pub fn open_stream(name: &str, mut stream: impl std::io::Read) -> std::io::Result<Store> {
     let limits = Limits {
@@ -304,8 +304,8 @@ fn open_with(
     Ok(listing.finish(damage))
 }
 
-/// Lists decompressed data, which is a tar archive or a single file. Damage in the compression is reported in preference to the damage in
-/// the tar archive that it causes.
+/// Lists decompressed data, which is a tar archive or a single file. If both the compression and the tar layer are damaged, the compression
+/// damage is reported, because it is the cause.
 fn list_decompressed(
     name: &str,
     plain: Rc<dyn ReadAt>,
@@ -332,7 +332,7 @@ struct ArchiveListing {
     limits: Limits,
     memory_bytes: u64,
     left_out: BTreeMap<SkipReason, SkippedEntries>,
-    /// Symbolic links. Their targets may come later in the archive.
+    /// The symbolic links. They are resolved last, because their targets may come later in the archive.
     links: Vec<Symlink>,
 }
 
@@ -347,7 +347,7 @@ impl ArchiveListing {
         }
     }
 
-    /// Charges one entry and `bytes` further bytes against the memory limit.
+    /// Counts the overhead of one archive entry plus `bytes` against the memory limit, and fails if the limit is exceeded.
     fn charge_memory(&mut self, bytes: usize) -> Result<(), ArchiveError> {
         // The estimated memory per entry: its path is stored in several lists, and the recovery result has a row for each file.
         const ENTRY_BYTES: u64 = 2048;
@@ -459,7 +459,7 @@ impl ArchiveListing {
     }
 
     fn finish(mut self, damage: Option<ArchiveDamage>) -> OpenedArchive {
-        // Archivers often overwrite all owners and modes. Only several different owners show that they are the original ones.
+        // Archivers often overwrite all owners and modes with one value. Trust them only if the files have several different owners.
         self.store.accesses.may_be_replaced = !self.store.accesses.has_several_owners();
         OpenedArchive {
             store: self.store,

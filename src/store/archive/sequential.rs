@@ -11,7 +11,7 @@ pub(super) struct BufferedReader {
     file: Rc<dyn ReadAt>,
     at: u64,
     buffer: RefCell<(u64, Vec<u8>)>,
-    /// The last read error. It is kept here because the archive crates do not pass it through.
+    /// The last read error. The decompression and zip crates do not preserve a `ReadError`, so callers retrieve it from this field.
     pub failed: Rc<RefCell<Option<ReadError>>>,
 }
 

@@ -5,7 +5,7 @@ use crate::decode::num::{u64_of, usize_of};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;
 
-/// The suffixes of a first part.
+/// The file name suffixes that identify the first part of a split archive, as in `store.tar.gz.aa`.
 const FIRST_SUFFIXES: [&str; 7] = ["aaa", "aa", "0000", "000", "001", "00", "01"];
 
 /// Replaces the parts of each split archive with one file. A missing part is reported as damage when the archive is read.

@@ -13,13 +13,13 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::rc::Rc;
 
 const PAGE: usize = 64 << 10;
-/// The maximum memory for pages if a temporary file is available.
+/// The maximum memory for buffered decompressed data. Further data goes to a temporary file, if the platform has one.
 const MEMORY_BEFORE_SPILL: u64 = 128 << 20;
 
 /// Creates a temporary file that has no name and disappears when it is closed.
 pub(crate) type TempFile = fn() -> io::Result<Box<dyn ScratchFile>>;
 
-/// The pages of all spools of one archive.
+/// Holds the decompressed data of all streams of one archive, in 64 KiB pages in memory or in a temporary file.
 pub(super) struct PageStorage {
     limits: Limits,
     temp_file: Option<TempFile>,
@@ -35,7 +35,7 @@ enum Page {
 }
 
 impl PageStorage {
-    /// Creates empty storage. `limits.unpacked` is the limit for all streams together.
+    /// Creates empty storage. `limits.unpacked` limits the decompressed size of all streams together.
     pub fn new(limits: Limits, temp_file: Option<TempFile>) -> Rc<Self> {
         Rc::new(Self {
             limits,
@@ -51,7 +51,7 @@ impl PageStorage {
         self.temp_file.is_some()
     }
 
-    /// Fails if `bytes` more would exceed the limit, so that a format that states its size is refused before it is decompressed.
+    /// Fails if `bytes` more decompressed bytes would exceed the limit. Data with a declared size can thus be refused before decompression.
     pub fn check_limit(&self, bytes: u64) -> Result<(), ArchiveError> {
         let limit = self.limits.unpacked;
         match self.unpacked.get().saturating_add(bytes) > limit {
@@ -122,7 +122,7 @@ fn temp_file_error(error: &io::Error) -> ReadError {
     }
 }
 
-/// The buffered content of one stream.
+/// The buffered content of a forward-only stream, which can then be read at any offset.
 pub(super) struct Spool {
     storage: Rc<PageStorage>,
     pages: Vec<Page>,
@@ -133,7 +133,7 @@ pub(super) struct Spool {
 }
 
 impl Spool {
-    /// Creates an empty spool whose pages go to `storage`.
+    /// Creates an empty stream buffer that keeps its pages in `storage`.
     pub fn new(storage: Rc<PageStorage>) -> Self {
         Self {
             storage,

@@ -59,7 +59,7 @@ impl ReadAt for FileSlice {
     }
 }
 
-/// An entry with its modification time, on which retention depends.
+/// An archive entry with its modification time, which the broker's retention uses to decide whether to delete the file.
 struct TimestampedFile {
     body: Rc<dyn ReadAt>,
     modified_ms: i64,

@@ -94,8 +94,8 @@ pub(super) fn decompress_xz(
     ))
 }
 
-/// Converts a decoder error into damage at the current input offset. If reading the input itself failed, it returns that read error
-/// instead.
+/// Converts a decoder error into archive damage at the current input offset. If the cause was a failed read of the input, returns the read
+/// error instead.
 fn locate_damage(
     input: &mut BufferedReader,
     size: u64,

@@ -51,7 +51,7 @@ pub(super) fn list_entries(
         };
         let block = headers.bytes_from(at, usize_of(BLOCK))?;
         let Some(block) = block.get(..usize_of(BLOCK)) else {
-            // A copy that was interrupted between two entries shows no damage, except that the closing zero blocks are missing.
+            // The closing zero blocks are missing. That is the only sign of a copy that was interrupted exactly between two entries.
             return damage(file.size(), "the archive's end is missing");
         };
         if is_zeros(block) {
@@ -115,7 +115,7 @@ struct TarEntry {
     kind: EntryType,
     name: String,
     link: String,
-    /// The offset of its data in the archive. `len` is the stored length.
+    /// The offset of the entry's data in the archive. `len` is the stored length.
     start: u64,
     len: u64,
 }
@@ -160,7 +160,8 @@ struct ExtendedHeader {
     sparse: Option<PaxSparse>,
 }
 
-/// The `GNU.sparse` PAX records. Version 1.0 puts the map before the data, and versions 0.0 and 0.1 put it in the header.
+/// The `GNU.sparse` PAX records of a sparse file. Version 1.0 puts the list of extents before the data. Versions 0.0 and 0.1 put the list
+/// in the header.
 #[derive(Default)]
 struct PaxSparse {
     has_map_before_data: bool,
@@ -202,7 +203,7 @@ impl ExtendedHeader {
                         }
                         "GNU.sparse.map" | "GNU.sparse.offset" | "GNU.sparse.numbytes" => {
                             let numbers = extension.value().unwrap_or_default().split(',');
-                            // A number that does not parse makes the map invalid.
+                            // An unparsable number becomes `u64::MAX`, so that the sparse file's list of extents is rejected later.
                             let numbers = numbers.map(|number| number.parse().unwrap_or(u64::MAX));
                             self.sparse_mut().map.extend(numbers);
                         }
@@ -326,8 +327,8 @@ fn add_entry(
     Ok(end)
 }
 
-/// Reads a sparse file in the old GNU format, and returns it with the size of its extra map blocks. The header lists four extents. Any
-/// others are in blocks after it, which the entry's size does not include.
+/// Reads a sparse file in the old GNU format. The header lists four extents, and any others are in extra blocks after the header. Also
+/// returns the size of those blocks, because the entry's size does not include them.
 fn read_gnu_sparse(
     file: &Rc<dyn ReadAt>,
     entry: &TarEntry,
@@ -365,7 +366,8 @@ fn read_gnu_sparse(
     Ok((sparse, map_bytes))
 }
 
-/// Reads a PAX 1.0 sparse file. Its map has one decimal number per line: the extent count, then each offset and length, padded to a block.
+/// Reads a PAX 1.0 sparse file. Its data starts with a list of decimal numbers, one per line and padded to a block: the extent count, then
+/// each extent's offset and length.
 fn read_pax_sparse(
     file: &Rc<dyn ReadAt>,
     entry: &TarEntry,
@@ -395,7 +397,7 @@ fn read_pax_sparse(
     build_sparse_file(file, data..end, &map, real_size)
 }
 
-/// Builds a sparse file from a map of offsets and lengths. The extents are stored consecutively in `data`.
+/// Builds a sparse file from the offset and length of each extent. The extents are stored consecutively in the archive range `data`.
 fn build_sparse_file(
     file: &Rc<dyn ReadAt>,
     data: Range<u64>,

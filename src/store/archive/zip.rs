@@ -14,8 +14,8 @@ use rawzip::time::{UtcDateTime, ZipDateTimeKind};
 use rawzip::{CompressionMethod, ZipArchive, ZipLocator};
 use std::rc::Rc;
 
-/// The total size of the entries whose checksums are verified on opening, so that a flipped bit in the archive is not mistaken for damage
-/// in the store. Beyond that, only deflated entries are verified, when they are read to their end.
+/// The maximum total size of the entries whose checksums are verified on opening. Verifying keeps a flipped bit in the archive from being
+/// mistaken for damage in the store. Further entries are verified only if they are deflated and are read to their end.
 const MAX_VERIFIED_BYTES: u64 = 64 << 20;
 
 /// The maximum expansion ratio of Deflate.
@@ -40,7 +40,8 @@ impl DirectoryEntry {
     }
 }
 
-/// Returns damage if `file` is the first or the last volume of a split zip file (`zip -s`), which cannot be read on its own.
+/// Reports the archive as damaged if `file` is the first or the last volume of a split zip file (`zip -s`). One volume cannot be read
+/// alone.
 pub(super) fn detect_split_volume(file: &dyn ReadAt) -> Result<Option<ArchiveDamage>, ReadError> {
     const END_RECORD_BYTES: u64 = 22;
     let is_first = read_up_to(file, 0, 4)? == b"PK\x07\x08";
@@ -191,7 +192,7 @@ fn open_entry(
                 start,
                 size,
             };
-            // A read error is reported later, when the entry is read.
+            // Only a checksum mismatch fails here. A read error is ignored for now, and is reported when the entry is read.
             if is_checked && part.crc().is_ok_and(|crc| crc != record.crc) {
                 return Err(EntryError::CorruptData(ArchiveDamage {
                     offset: start,

@@ -7,7 +7,7 @@ use crate::store::find::is_zeros;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// The approximate memory of one map entry.
+/// The approximate memory overhead of one cached range in the `BTreeMap`.
 const ENTRY_BYTES: u64 = 64;
 
 enum Extent {
@@ -24,11 +24,11 @@ impl Extent {
     }
 }
 
-/// Extents by their offset. They never overlap.
+/// The cached byte ranges of one file, keyed by start offset. They never overlap.
 #[derive(Default)]
 pub(super) struct Extents(BTreeMap<u64, Extent>);
 
-/// Returns the part of `buf`, which starts at file offset `offset`, that holds `range`.
+/// Returns the part of `buf` that corresponds to the file range `range`. `buf` starts at file offset `offset`.
 pub(super) fn slice_for_range<'b>(
     buf: &'b mut [u8],
     offset: u64,
@@ -39,7 +39,7 @@ pub(super) fn slice_for_range<'b>(
 }
 
 impl Extents {
-    /// Copies the known bytes into `buf`, and returns the ranges that are not known.
+    /// Copies the cached bytes at file offset `offset` into `buf`, and returns the file ranges that are not cached.
     pub fn fill(&self, offset: u64, buf: &mut [u8]) -> Vec<Range<u64>> {
         let end = offset.saturating_add(u64_of(buf.len()));
         let before = self.0.range(..offset).next_back();
@@ -70,8 +70,8 @@ impl Extents {
         gaps
     }
 
-    /// Caches bytes that were just read for an uncached range. Runs of zeros are always recorded, and other data only if `keep_data` is
-    /// set. Both are subject to `budget`.
+    /// Caches bytes that were just read from the file, as far as the memory budget allows. With `keep_data` false, only the ranges of zeros
+    /// are cached.
     pub fn insert(
         &mut self,
         mut offset: u64,
@@ -96,7 +96,7 @@ impl Extents {
     }
 
     fn insert_zeros(&mut self, offset: u64, len: u64, budget: &MemoryBudget) {
-        /// A run of zeros of at least this length is recorded even when the memory budget is used up, because it saves so much reading.
+        /// A range of zeros this long is cached even when the memory budget is used up, because a small entry then saves a large read.
         const LONG_RUN_BYTES: u64 = 128 << 10;
         if let Some((start, Extent::Zeros(before))) = self.0.range_mut(..offset).next_back()
             && start.saturating_add(*before) == offset
@@ -107,7 +107,7 @@ impl Extents {
         }
     }
 
-    /// Returns the end of the known run of zeros that contains `offset`, or `offset` itself if there is none.
+    /// If `offset` is in a cached range of zeros, returns the end of that range. Otherwise returns `offset`.
     pub fn skip_zeros(&self, offset: u64) -> u64 {
         match self.0.range(..=offset).next_back() {
             Some((start, Extent::Zeros(len))) => start.saturating_add(*len).max(offset),
@@ -115,7 +115,7 @@ impl Extents {
         }
     }
 
-    /// Returns the end of the last data that is kept.
+    /// Returns the file offset at which the last cached range of non-zero data ends.
     pub fn data_end(&self) -> u64 {
         let mut extents = self.0.iter();
         let last = extents.rfind(|(_, extent)| matches!(extent, Extent::Data(_)));

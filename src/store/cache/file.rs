@@ -11,12 +11,12 @@ use crate::store::{ReadAt, ReadError};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-/// The minimum size of unused space at the end of a file that is assumed to be zeros without reading it. Less space is simply read.
+/// The minimum length of a preallocated file's unused end for the cache to assume that it is zeros. A shorter end is simply read.
 const MIN_TAIL_BYTES: u64 = 2 << 20;
-/// A file below this size that starts with zeros is probably a table with scattered slots, such as a timer wheel. Sampling would miss its
-/// data, so its end is never assumed to be zeros.
+/// A file below this size that starts with zeros is probably a table with scattered slots, such as a timer wheel. Sample reads would miss
+/// the slots, so the cache never assumes that such a file ends in zeros.
 const MAX_TABLE_BYTES: u64 = 64 << 20;
-/// If less than this is left of the memory budget, the cache does not sample a large file to find out whether its data would fit.
+/// The minimum free cache memory for considering a large file. With less, the cache does not even estimate whether the file's data fits.
 const MIN_FREE_BYTES: u64 = 8 << 20;
 
 /// A file whose reads, scans and searches for the end of data go through the cache.
@@ -75,7 +75,7 @@ impl CachedFile {
                 return start;
             }
         }
-        // After a read error, no part of the file is treated as zeros. The caller then reads the range itself and gets the same error.
+        // After a read error, assume no trailing zeros. The caller then reads the range itself and gets the same error.
         let start = end_of_data(&*self.inner, 0).unwrap_or(size);
         self.tail.set_verified(start);
         start
@@ -88,8 +88,8 @@ impl ReadAt for CachedFile {
     }
 
     fn block(&self) -> usize {
-        /// The maximum read size for a file that is cached in memory. Larger reads would make a browser read far ahead, into the unused
-        /// space.
+        /// The maximum read size for a file that is cached in memory. Larger reads would make a browser read far ahead, into the
+        /// preallocated zeros.
         const IN_MEMORY: usize = 256 << 10;
         match self.fits.get() {
             Some(true) => self.inner.block().min(IN_MEMORY),
@@ -97,7 +97,7 @@ impl ReadAt for CachedFile {
         }
     }
 
-    /// Scan workers bypass the cache, so they are not used for a file whose data fits in memory.
+    /// Starts or replays a parallel scan. Returns `None` if the file's data fits in memory, because scan workers would bypass the cache.
     fn crew(&self, task: ScanTask) -> Option<StripeResults> {
         (!self.fits_in_memory()).then(|| self.scans.replay_or_scan(&self.inner, task, &self.shared))
     }
@@ -112,8 +112,8 @@ impl ReadAt for CachedFile {
         self.inner.at_hand(offset)
     }
 
-    /// Raises the memory budget for scan results by a quarter of the file's size. The many recoveries of a repair search can then replay
-    /// the scans, so that their cost stays proportional to the size of the log.
+    /// Raises the memory budget for cached scan results by a quarter of the file's size. A search for repair plans simulates many
+    /// recoveries, which can then reuse those results instead of each scanning the log again.
     fn expect_repeated_scans(&self) {
         if !self.has_raised_budget.replace(true) {
             self.shared

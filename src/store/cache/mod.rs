@@ -20,7 +20,7 @@ use file::CachedFile;
 use std::cell::Cell;
 use std::rc::Rc;
 
-/// The smallest file that is cached. A smaller one costs one short read, which the host's own cache serves.
+/// The size threshold for caching a file. A smaller file costs only one short read, which the operating system's cache serves.
 const MIN_FILE_BYTES: u64 = 64 << 10;
 const DATA_CAPACITY_BYTES: u64 = 64 << 20;
 const SCAN_CAPACITY_BYTES: u64 = 48 << 20;
@@ -40,7 +40,7 @@ impl MemoryBudget {
 struct SharedCacheState {
     data: MemoryBudget,
     scans: MemoryBudget,
-    /// Whether the unused space of a file may be assumed to be zeros without reading it; see [`Cache::assume_unused_space`].
+    /// Whether a preallocated file's unused end may be assumed to be zeros without reading it; see [`Cache::assume_unused_space`].
     may_assume: Cell<bool>,
 }
 
@@ -90,8 +90,8 @@ impl Cache {
         files.map(|(_, file)| file.tail.unverified_bytes()).sum()
     }
 
-    /// Reads up to `limit` of the bytes that are assumed to be zeros. Returns false if it finds data there, which invalidates the
-    /// provisional results.
+    /// Reads up to `limit` bytes of the file ends that are assumed to be zeros. Returns false on finding data, in which case recovery must
+    /// be simulated again.
     pub fn verify_zero_tails(&self, mut limit: u64) -> bool {
         let mut holds = true;
         for (_, file) in &self.files {
@@ -104,8 +104,7 @@ impl Cache {
         holds
     }
 
-    /// Returns the offset at which the trailing zeros start, for each file where that is verified. With `with_assumed`, it also includes
-    /// the offsets that are only assumed.
+    /// Returns each file's verified offset at which the trailing zeros start. With `with_assumed`, unverified estimates are included too.
     pub fn zero_tails(&self, with_assumed: bool) -> Vec<(StorePath, u64)> {
         let start = |file: &CachedFile| match with_assumed {
             true => file.tail.start(),
@@ -117,8 +116,8 @@ impl Cache {
             .collect()
     }
 
-    /// Takes over the offsets of trailing zeros that another cache found for the same files ([`Self::zero_tails`]), and treats them as
-    /// verified.
+    /// Imports the start offsets of trailing zeros that another cache found for the same files ([`Self::zero_tails`]). The offsets are
+    /// trusted without reading the files.
     pub fn adopt_zero_tails(&self, tails: &[(StorePath, u64)]) {
         for (path, start) in tails {
             let found = self.files.binary_search_by(|(other, _)| other.cmp(path));

@@ -9,18 +9,18 @@ use std::collections::HashMap;
 use std::ops::Range;
 use std::rc::Rc;
 
-/// The approximate memory of one run of records, without its scan output.
+/// The approximate memory overhead of one cached scan result, excluding the scanner's output bytes.
 const RUN_OVERHEAD_BYTES: u64 = 64;
 
-/// The recorded results of a parallel scan, from its start: as many as the caller consumed and the memory budget allows.
+/// The cached results of a parallel scan, in file order. They end where the caller stopped reading or the memory budget ran out.
 type ScanRecording = Rc<RefCell<Vec<VerifiedRun>>>;
 
-/// The recorded scans of one file, by scanner and range.
+/// The cached results of earlier scans of one file, keyed by scanner and byte range.
 #[derive(Default)]
 pub(super) struct ScanRecordings(RefCell<HashMap<(String, Range<u64>), ScanRecording>>);
 
 impl ScanRecordings {
-    /// Returns the results of a scan, replayed as far as they were recorded and then read from the file.
+    /// Returns the results of a scan. Results cached from an earlier scan come first, and the rest are read from the file.
     pub fn replay_or_scan(
         &self,
         file: &Rc<dyn ReadAt>,
@@ -29,8 +29,7 @@ impl ScanRecordings {
     ) -> StripeResults {
         let key = (task.look.in_words(), task.part.clone());
         let recording = self.0.borrow_mut().entry(key).or_default().clone();
-        // A scan without a recording starts immediately and not on first use, because callers start scans early to run them in the
-        // background.
+        // If no results are cached, start scanning now instead of lazily. Callers start scans early so that they run in the background.
         let is_new = recording.borrow().is_empty();
         Box::new(ScanReplay {
             live: is_new.then(|| start_scan(file, &task, 0)),
@@ -53,7 +52,7 @@ struct ScanReplay {
     next: usize,
     /// The highest end offset of any result so far, relative to the start of the scanned range.
     reached: u64,
-    /// The real scan of the file, which takes over when the recorded results run out.
+    /// The real scan of the file, which takes over when the cached results run out.
     live: Option<StripeResults>,
 }
 
@@ -96,13 +95,14 @@ impl ScanReplay {
     }
 }
 
-/// Restores a recorded run. Its scan output is kept compressed, because topics and properties repeat from record to record.
+/// Decompresses a cached scan result. Results are cached compressed, because topics and properties repeat from record to record.
 fn decompress_run(recorded: &VerifiedRun) -> Option<VerifiedRun> {
     let notes = lz4_flex::decompress_size_prepended(&recorded.notes).ok()?;
     Some(VerifiedRun { notes, ..*recorded })
 }
 
-/// Starts a scan `skip` bytes into a task. If the host has no workers, the calling thread scans, so that the results are still recorded.
+/// Starts scanning the task's range, `skip` bytes after its start. Without worker threads, the calling thread scans, so that there are
+/// still results to cache.
 fn start_scan(file: &Rc<dyn ReadAt>, task: &ScanTask, skip: u64) -> StripeResults {
     let rest = ScanTask {
         part: task.part.start.saturating_add(skip)..task.part.end,
@@ -120,7 +120,7 @@ fn start_scan(file: &Rc<dyn ReadAt>, task: &ScanTask, skip: u64) -> StripeResult
     }))
 }
 
-/// Scans a task as one stripe, up to its first invalid record. Reads start small, because most queue files hold little.
+/// Scans the task's whole range sequentially, up to the first invalid record. Reads start small, because most queue files hold little data.
 fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
     let mut walk = StripeScanState::new(task.clone());
     walk.begin(0..task.size());
@@ -131,7 +131,7 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
             let from = walk.wants()?;
             let len = block.min(usize_of(task.size().saturating_sub(from)));
             block = block.saturating_mul(2).min(file.block().max(block));
-            // A read error only ends this scan. The main scan then reads the same range itself, and reports the error.
+            // A read error only ends this scan. The recovery's own sequential scan then reads the same range, and reports the error.
             let offset = task.part.start.saturating_add(from);
             file.read_exact_at(offset, walk.input_buffer(len)).ok()?;
             if let Some(run) = walk.advance() {

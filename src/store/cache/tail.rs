@@ -15,7 +15,7 @@ const PROBE_BYTES: u64 = 16 << 10;
 enum TailState {
     #[default]
     Unknown,
-    /// The bytes in `start..verified_from` have not been read. All later ones are zeros.
+    /// The bytes in `start..verified_from` are assumed to be zeros but have not been read. All later bytes are known to be zeros.
     Assumed {
         start: u64,
         verified_from: u64,
@@ -65,7 +65,7 @@ impl ZeroTail {
         });
     }
 
-    /// Reads the last `bytes` unverified bytes. Returns false if they are not all zeros.
+    /// Reads the last `bytes` bytes of the range that is only assumed to be zeros. Returns false if they are not all zeros.
     pub fn verify(&self, file: &dyn ReadAt, bytes: u64) -> bool {
         let TailState::Assumed {
             start,

@@ -30,7 +30,7 @@ pub trait StripeScanner: Send + Sync {
     /// record.
     fn first_in(&self, bytes: &[u8], at: u64) -> Option<usize>;
 
-    /// Scans the valid records at the start of `sight`, and appends a summary of them to `notes`.
+    /// Scans the valid records at the start of the buffer `sight`, and appends a summary of them to the output `notes`.
     fn note(&self, sight: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress;
 
     /// Serializes the scanner, so that a web worker can rebuild it with [`crate::brokers::deserialize_scanner`].
@@ -39,8 +39,8 @@ pub trait StripeScanner: Send + Sync {
 
 /// The number of bytes of a record that [`StripeScanner::first_in`] may examine.
 pub const HEADER_BYTES: usize = 64;
-/// The longest record that a worker scans. Longer ones are left to the main scan, because a wrongly guessed record start may have any value
-/// in its length field.
+/// The longest record that a worker scans. A worker guesses where records start, so a larger length may be garbage. The caller's sequential
+/// scan handles longer records.
 pub const MAX_RECORD_BYTES: usize = 8 << 20;
 
 /// The buffered bytes that a scanner receives. They begin at the start of a record.
@@ -49,7 +49,7 @@ pub struct ScanBuffer<'b> {
     pub bytes: &'b [u8],
     /// The number of bytes from the start of the buffer to the end of the file.
     pub left: u64,
-    /// Records that start at or after this index belong to the next stripe.
+    /// Records that start at or after this index are outside this worker's part of the file, and must not be scanned.
     pub until: usize,
 }
 
@@ -57,11 +57,11 @@ pub struct ScanBuffer<'b> {
 pub struct ScanProgress {
     /// The total length of the valid records.
     pub good: usize,
-    /// The number of bytes of the next record that must be buffered to continue, or `None` if the scan of this stripe is over.
+    /// The number of bytes of the next record that must be buffered to continue, or `None` if this part of the file is finished.
     pub needs: Option<usize>,
 }
 
-/// A run of consecutive valid records, with the scanner's output for them.
+/// The byte range of consecutive valid records, with the scanner's output for them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VerifiedRun {
     pub start: u64,
@@ -70,7 +70,7 @@ pub struct VerifiedRun {
 }
 
 impl VerifiedRun {
-    /// Returns an empty run at an offset, which marks the end of a stripe.
+    /// Returns a result without records at offset `at`. Such a result marks the end of a worker's part of the file.
     pub fn empty_at(at: u64) -> Self {
         Self {
             start: at,
@@ -79,7 +79,7 @@ impl VerifiedRun {
         }
     }
 
-    /// Returns true if the run contains no record.
+    /// Returns true if the range contains no record.
     pub fn is_empty(&self) -> bool {
         self.start == self.stop
     }
@@ -100,17 +100,18 @@ impl ScanTask {
     }
 }
 
-/// The results of a parallel scan: the runs of each stripe in order, then an empty run at the stripe's end. Dropping it stops the workers.
+/// The results of a parallel scan, in file order. Each worker's part of the file yields its ranges of valid records, then an empty range as
+/// an end marker. Dropping the iterator stops the workers.
 pub type StripeResults = Box<dyn Iterator<Item = VerifiedRun>>;
 
-/// The parallel scan's answer for an offset: a run of verified records that starts there, or the offset before which it has no results.
+/// The result of looking up an offset in a parallel scan: the verified records that start there, or the offset of the next result.
 #[derive(Debug, PartialEq, Eq)]
 pub enum ScanOffer {
     Stretch(VerifiedRun),
     NothingBefore(u64),
 }
 
-/// A running parallel scan, from which the caller's sequential scan takes the runs of records that workers have already verified.
+/// A running parallel scan. The caller scans the file sequentially, and skips the ranges of records that workers have already verified.
 pub struct ParallelScan(Peekable<StripeResults>);
 
 impl ParallelScan {
@@ -144,7 +145,8 @@ impl ParallelScan {
         Some(Self(results.peekable()))
     }
 
-    /// Returns the run that starts exactly at `at`, or else the offset of the next result. Offsets must not decrease between calls.
+    /// Returns the verified records that start exactly at `at`, or else the offset of the next result. `at` must not decrease between
+    /// calls.
     pub fn offer_at(&mut self, at: u64) -> ScanOffer {
         let is_passed = |stretch: &VerifiedRun| stretch.start < at || stretch.stop == at;
         while self.0.next_if(is_passed).is_some() {}
@@ -213,7 +215,7 @@ pub(crate) mod tests {
             stop,
             ..VerifiedRun::empty_at(start)
         };
-        // The stripes are 100 bytes long. The second one guessed a start inside the body of the record that ends at 130.
+        // Each worker scans 100 bytes. The second worker wrongly guessed a record start at 105, inside the record that ends at 130.
         let noted = [(0, 130), (100, 100), (105, 120), (200, 200), (210, 250)];
         let results: StripeResults =
             Box::new(noted.map(|(start, stop)| stretch(start, stop)).into_iter());

@@ -9,24 +9,24 @@ use std::ops::Range;
 use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
 use std::sync::{Arc, Mutex, Weak};
 
-/// A pool of threads that scan the stripes of one file.
+/// A pool of threads that scan one file in parallel, one stripe (a fixed-size byte range) at a time.
 pub struct ScanThreadPool {
-    /// The worker state of the calling thread, which also scans stripes while it waits.
+    /// The scan state of the calling thread, which also scans parts of the file while it waits for results.
     own_worker: ScanWorker,
     jobs: Arc<Mutex<Receiver<StripeJob>>>,
     job_sender: Sender<StripeJob>,
-    /// The receivers for the results of the queued stripes, in file order. The last queued stripe ends at `queued_to`.
+    /// One result channel for each queued part of the file, in file order. The last queued part ends at `queued_to`.
     pending_results: VecDeque<Receiver<Vec<VerifiedRun>>>,
     queued_to: u64,
 }
 
 type StripeJob = (Range<u64>, SyncSender<Vec<VerifiedRun>>);
 
-/// The number of reads per stripe. It is large enough that finding the first record costs little in comparison.
+/// The size of a thread's part of the file, in read blocks. With this many, searching for the part's first record is a small overhead.
 const READS_PER_STRIPE: u64 = 16;
-/// The number of stripes that are queued per thread, so that no thread sleeps. Waking one costs as much as scanning a hundred messages.
+/// The number of file parts queued per thread, so that no thread sleeps. Waking a thread costs as much as scanning a hundred messages.
 const STRIPES_PER_THREAD: usize = 4;
-/// How far to read past the end of a stripe at first, to complete its last record. Most records are shorter than this.
+/// How far a thread first reads past the end of its part of the file, to complete the last record. Most records are shorter than this.
 const OVERRUN_BYTES: u64 = 4 << 10;
 
 impl ScanThreadPool {
@@ -76,7 +76,8 @@ impl ScanThreadPool {
         }
     }
 
-    /// Returns the results of the next stripe. The calling thread scans stripes instead of waiting, so one thread per core is enough.
+    /// Returns the scan results for the next part of the file. The calling thread scans queued parts instead of waiting, so one thread per
+    /// core is enough.
     fn next_stripe(&mut self) -> Option<Vec<VerifiedRun>> {
         self.queue_stripe();
         let receiver = self.pending_results.pop_front()?;
@@ -101,7 +102,7 @@ struct ScanWorker {
 }
 
 impl ScanWorker {
-    /// Scans stripes until the pool is dropped.
+    /// Scans queued parts of the file until the pool is dropped.
     fn run_jobs(mut self, jobs: &Weak<Mutex<Receiver<StripeJob>>>) {
         let next = || jobs.upgrade()?.lock().ok()?.recv().ok();
         while let Some(job) = next() {
@@ -119,17 +120,18 @@ impl ScanWorker {
             };
             let left = self.task.size().saturating_sub(from);
             let buffer = self.walk.input_buffer(usize_of(len.min(left)));
-            // A read error only ends this stripe. The main scan then reads the same range itself, and reports the error.
+            // A read error only ends this part of the parallel scan. The caller's sequential scan then reads the same range, and reports
+            // the error.
             let from = self.task.part.start.saturating_add(from);
             if self.file.read_exact_at(from, buffer).is_err() {
                 break;
             }
-            // Copy the output in one go. Letting the scanner write it bit by bit to fresh memory would stall on cache lines that another
-            // core read last.
+            // Clone the finished output from a reused buffer. Many small writes to newly allocated memory would stall on cache lines that
+            // another core read last.
             runs.extend(self.walk.advance().cloned());
         }
         runs.push(self.walk.end());
-        // The receiver is gone if the main scan has ended.
+        // Ignore a send error, which only means that the caller no longer needs the results.
         let _ = sender.send(runs);
     }
 }

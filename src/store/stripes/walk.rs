@@ -6,7 +6,7 @@ use crate::decode::num::{u64_of, usize_of};
 use crate::store::PAGE;
 use std::ops::Range;
 
-/// The state of scanning a stripe. It can be reused for further stripes, with the same buffer.
+/// The state of scanning one stripe (a worker's part of a file). The state and its buffer can be reused for further stripes.
 pub struct StripeScanState {
     task: ScanTask,
     stripe: Range<u64>,
@@ -40,7 +40,7 @@ impl StripeScanState {
         }
     }
 
-    /// Starts a new stripe.
+    /// Resets the state to scan the byte range `stripe` of the file.
     pub fn begin(&mut self, stripe: Range<u64>) {
         self.next = match stripe.start {
             0 => NextAction::Record { needs: 1 },
@@ -49,7 +49,7 @@ impl StripeScanState {
         (self.at, self.pending, self.stripe) = (stripe.start, 0..0, stripe);
     }
 
-    /// Returns the offset from which more bytes are needed, or `None` if the stripe is finished.
+    /// Returns the offset from which more bytes are needed, or `None` if this part of the file is finished.
     pub fn wants(&self) -> Option<u64> {
         let from = self.at.saturating_add(u64_of(self.pending.len()));
         let end = match self.next {
@@ -70,8 +70,8 @@ impl StripeScanState {
         if self.buffer.len() < capacity {
             self.buffer.resize(capacity, 0);
         }
-        // Move the unconsumed bytes to the front only if they are not there yet, so that a long record is copied once and then grows in
-        // place.
+        // Move the unconsumed bytes to the front of the buffer only if they are not there yet. A long record is then moved once, and later
+        // reads append to it.
         if kept == 0 || self.pending.start >= PAGE {
             let to = self.buffer.as_ptr().wrapping_add(kept).align_offset(PAGE);
             self.buffer.copy_within(self.pending.clone(), to);
@@ -107,7 +107,7 @@ impl StripeScanState {
         Some(&self.output).filter(|noted| !noted.is_empty())
     }
 
-    /// Returns the empty run that marks the end of this stripe.
+    /// Returns a result without records, which marks the end of this part of the file.
     pub fn end(&self) -> VerifiedRun {
         VerifiedRun::empty_at(self.stripe.end)
     }
