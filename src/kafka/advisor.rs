@@ -299,7 +299,7 @@ pub(super) fn scan_losses(
     })
 }
 
-/// Returns the folders of the partitions in which the repairs overwrite lost records with placeholder batches.
+/// Returns the folders of the partitions in which the repairs overwrite lost records with filler batches.
 fn partitions_with_filler(trial: &StartupTrial<'_>) -> BTreeSet<StorePath> {
     let remedies = trial
         .remedies

@@ -162,7 +162,7 @@ pub(crate) struct ProducerQuirks {
     pub keeps_one_batch: bool,
     /// A snapshot that is truncated or has an unknown version fails startup.
     pub bad_snapshot_is_fatal: bool,
-    /// If a snapshot lists a producer without a last batch, loading gives that producer a placeholder batch with no sequence numbers.
+    /// If a snapshot lists a producer without a last batch, loading gives that producer a filler batch with no sequence numbers.
     pub loads_placeholder_batch: bool,
     /// If true, a producer state rebuild looks up its end offset in every segment and stops reading there. If false, it does that lookup
     /// only in the segment that contains the end offset.

@@ -87,7 +87,7 @@ pub fn script(
     text.push_str("\ntrap - EXIT\nready\n");
     write_instructions(&mut text, plan, language);
     let is_named = |input: &InputFile| !reserved_names::is_broker_defined(input.path.as_str());
-    // Treat any plan that writes bytes as containing user data. The placeholder record that a repair writes over damage includes a topic
+    // Treat any plan that writes bytes as containing user data. The filler record that a repair writes over damage includes a topic
     // name.
     let writes = |step: &Edit| matches!(step, Edit::Write { .. });
     Script {

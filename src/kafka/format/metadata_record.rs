@@ -296,10 +296,10 @@ const CONTROL_TYPES: &[MetadataRecordType] = &[
     ),
 ];
 const FIRST_FLEXIBLE_CONTROL: usize = 2;
-/// The tag of a padding field. A storescope repair overwrites destroyed records with a placeholder batch, and uses this field to pad the
+/// The tag of a padding field. A storescope repair overwrites destroyed records with a filler batch, and uses this field to pad the
 /// batch to the same size. Kafka ignores tags that it does not know.
 pub(crate) const FILLER_TAG: u8 = 0x53;
-/// The first bytes of the padding field in a placeholder batch, which a storescope repair writes over destroyed records. These bytes
+/// The first bytes of the padding field in a filler batch, which a storescope repair writes over destroyed records. These bytes
 /// identify the placeholder later.
 pub(crate) const FILLER_MARK: &[u8] = b"lost";
 /// The type name of a snapshot's first record.

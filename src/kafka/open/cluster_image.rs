@@ -39,7 +39,7 @@ pub struct ClusterImage {
     /// True if a record refers to something, such as a topic, that no earlier record created. A controller fails when it replays that
     /// record.
     pub(crate) has_dangling_record: bool,
-    /// The number of destroyed metadata records that an earlier storescope repair replaced with placeholder records.
+    /// The number of destroyed metadata records that an earlier storescope repair replaced with filler records.
     pub(crate) replaced_records: u64,
 }
 
@@ -226,7 +226,7 @@ impl ClusterImage {
     }
 }
 
-/// Returns true if the record is the padded last record of a placeholder batch. A storescope repair writes such batches over destroyed
+/// Returns true if the record is the padded last record of a filler batch. A storescope repair writes such batches over destroyed
 /// records.
 fn is_filler(record: &MetadataRecord) -> bool {
     let last = record.members.as_ref().and_then(|members| members.last());

@@ -1,4 +1,4 @@
-//! Builds filler: placeholder batches that take the place of destroyed ones, so that recovery and consumers get past the damage.
+//! Builds filler: filler batches that take the place of destroyed ones, so that recovery and consumers get past the damage.
 //!
 //! Lost transaction markers come first, and empty batches cover the remaining bytes and offsets. If an empty batch does not fit, or the
 //! release has none, the filler is a message that repeats the previous offset. A consumer that has passed that offset discards it.
@@ -15,7 +15,7 @@ use crate::recovery::edit::{Edit, HexBytes};
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
 
-/// The maximum size of a placeholder batch that overwrites damage. Some releases treat a larger batch as corrupt.
+/// The maximum size of a filler batch that overwrites damage. Some releases treat a larger batch as corrupt.
 const MAX_FILLER_BYTES: u64 = 1_000_000;
 /// The size of a message with an empty key and no value.
 pub(super) const MIN_MESSAGE_BYTES: u64 = 26;
@@ -28,11 +28,11 @@ pub(super) struct SegmentHole {
     pub position: u64,
     /// The size in bytes, or `None` at the end of a segment, where any number of bytes can be appended.
     pub size: Option<u64>,
-    /// The missing offsets, which no intact batch has and which placeholder batches may use.
+    /// The missing offsets, which no intact batch has and which filler batches may use.
     pub offsets: Range<i64>,
 }
 
-/// Returns the edits that fill a destroyed range with the lost `markers` and placeholder batches. Markers for which the range has no free
+/// Returns the edits that fill a destroyed range with the lost `markers` and filler batches. Markers for which the range has no free
 /// offset or no space are left out.
 pub(super) fn fill_hole(
     store: &Store,
@@ -58,7 +58,7 @@ pub(super) fn fill_hole(
         .saturating_sub(MARKER_BYTES.saturating_mul(u64_of(placed.len())));
     let mut front = Vec::new();
     for (marker, offset) in placed {
-        // Pad the last marker to cover the rest of the range if no placeholder batch can follow it, for lack of space or of a free offset.
+        // Pad the last marker to cover the rest of the range if no filler batch can follow it, for lack of space or of a free offset.
         let is_last = offset.saturating_add(1) == next;
         let absorbs = is_last && (left < HEADER_U64 || next >= hole.offsets.end);
         let padding = if absorbs {

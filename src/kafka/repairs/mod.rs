@@ -106,7 +106,7 @@ fn refetch_metadata(request: &RecoveryOptions) -> Option<Repair> {
     is_broker.then(|| Repair::new("metadata-anew", edits))
 }
 
-/// The ids of the repairs that overwrite lost records with placeholder batches. The repaired log then differs from its other replicas.
+/// The ids of the repairs that overwrite lost records with filler batches. The repaired log then differs from its other replicas.
 pub(super) const FILLER_REPAIR_IDS: [&str; 2] = ["log-mended", "batch-emptied"];
 
 /// Returns the repairs that may save records, the least invasive first.

@@ -29,7 +29,7 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 /// The result of repairing a partition's segments.
 pub(super) struct SegmentRepairs {
     pub edits: Vec<Edit>,
-    /// The ranges into which placeholder batches or markers can be written, in log order: destroyed ranges, and the end of each segment.
+    /// The ranges into which filler batches or markers can be written, in log order: destroyed ranges, and the end of each segment.
     pub holes: Vec<SegmentHole>,
     /// The offsets of the records whose batch is intact again.
     pub restored: OffsetSet,

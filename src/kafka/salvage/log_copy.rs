@@ -193,7 +193,7 @@ fn to_log_item(range: KnownOffsetRange) -> LogItem {
         hash: u64::from(crc.unwrap_or(0)) | batch.size.wrapping_shl(32),
         epoch: epoch.into(),
         time_ms: header.max_timestamp().unwrap_or(0),
-        // Recognize a placeholder batch from a repair: it is empty or a marker, and lacks the leader epoch that every real batch has.
+        // Recognize a filler batch from a repair: it is empty or a marker, and lacks the leader epoch that every real batch has.
         is_filler: epoch < 0 && (records == 0 || batch.is_control()),
         place: Location::before(path, batch.position, batch.size),
     })

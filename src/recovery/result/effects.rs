@@ -22,7 +22,7 @@ pub struct Effects {
     pub offsets_shifted: u64,
     /// Messages in the broker's internal queues that get another offset. Other records and files refer to them by offset.
     pub internal_offsets_shifted: u64,
-    /// Placeholder messages that consumers can receive. A repair wrote them over destroyed messages.
+    /// Filler messages that consumers can receive. A repair wrote them over destroyed messages.
     pub fillers: u64,
     /// Log files that retention deletes unless its settings are changed.
     pub deleted_by_retention: u64,

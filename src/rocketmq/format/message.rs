@@ -96,11 +96,11 @@ pub enum Transaction {
     Rollback,
 }
 
-/// The `sysFlag` of a placeholder record with which a storescope repair replaces a destroyed message, at the same queue offset. No broker
+/// The `sysFlag` of a filler record with which a storescope repair replaces a destroyed message, at the same queue offset. No broker
 /// uses or checks the upper sixteen bits.
 pub(crate) const FILLER_FLAG: i32 = 0x5353 << 16;
 
-/// Returns true for a placeholder record that a storescope repair wrote over destroyed data. A placeholder has either `FILLER_FLAG` or, if
+/// Returns true for a filler record that a storescope repair wrote over destroyed data. A placeholder has either `FILLER_FLAG` or, if
 /// it belongs to no queue, the flag of a rolled-back transaction. No broker writes either flag.
 pub fn is_repair_filler(sys_flag: i32) -> bool {
     transaction(sys_flag) == Transaction::Rollback || sys_flag == FILLER_FLAG

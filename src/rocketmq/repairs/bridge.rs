@@ -37,7 +37,7 @@ struct DamagedRange {
 /// The id of a repair that overwrites damage with placeholder or blank records, so that the recovery scan can pass it. A repair that only
 /// restores records has the id `commit-log-restored`.
 pub(crate) const BRIDGE: &str = "bridge";
-/// The maximum size of a placeholder record that overwrites damage. The broker may not have enough memory to read a larger record.
+/// The maximum size of a filler record that overwrites damage. The broker may not have enough memory to read a larger record.
 const MAX_FILLER_SIZE: i64 = 4 << 20;
 /// The body size of a placeholder for a destroyed transaction op record. The body always fits, because the placeholder omits properties
 /// that took at least this much space in the original.
@@ -255,7 +255,7 @@ fn is_unroutable(record: &Record<'_>) -> bool {
             .any(is_in)
 }
 
-/// Builds the edits that replace one damaged range of the log with restored or placeholder records.
+/// Builds the edits that replace one damaged range of the log with restored or filler records.
 struct BridgeBuilder<'h, 'l> {
     damage: &'h DamagedRange,
     file_end: i64,
@@ -268,7 +268,7 @@ struct BridgeBuilder<'h, 'l> {
 }
 
 impl BridgeBuilder<'_, '_> {
-    /// Returns the size of the shortest valid placeholder record.
+    /// Returns the size of the shortest valid filler record.
     fn min_filler_size(&self) -> i64 {
         filler::min_filler_size("", self.with_property_crc)
     }
@@ -312,7 +312,7 @@ impl BridgeBuilder<'_, '_> {
         gap == 0 || gap >= self.min_filler_size()
     }
 
-    /// Writes a minimal placeholder record for each lost message whose log offset is unknown but may be in `from..to`. Returns the log
+    /// Writes a minimal filler record for each lost message whose log offset is unknown but may be in `from..to`. Returns the log
     /// offset at which the placeholders end.
     fn write_unplaced_fillers(&mut self, from: i64, to: i64) -> Result<i64, ReadError> {
         let mut at = from;
@@ -342,7 +342,7 @@ impl BridgeBuilder<'_, '_> {
         Ok(at)
     }
 
-    /// Covers a damaged range with restored or placeholder records. No queue entry points into the range, so its message boundaries are
+    /// Covers a damaged range with restored or filler records. No queue entry points into the range, so its message boundaries are
     /// unknown.
     fn fill_range(&mut self, from: i64, to: i64) -> Result<(), ReadError> {
         let mut at = self.write_unplaced_fillers(from, to)?;
@@ -370,7 +370,7 @@ impl BridgeBuilder<'_, '_> {
         }
     }
 
-    /// Restores the record at the log offset `at` if possible. Otherwise it writes a placeholder record of the same size.
+    /// Restores the record at the log offset `at` if possible. Otherwise it writes a filler record of the same size.
     fn restore_or_fill(
         &mut self,
         at: i64,

@@ -23,19 +23,19 @@ use crate::rocketmq::format::topics;
 
 /// The `sysFlag` of a rolled-back transaction (`MessageSysFlag.TRANSACTION_ROLLBACK_TYPE`).
 const ROLLED_BACK: i32 = 3 << 2;
-/// The number of bytes at the start of the old body that a placeholder record overwrites. With IPv6 hosts, the old header extends into
+/// The number of bytes at the start of the old body that a filler record overwrites. With IPv6 hosts, the old header extends into
 /// these bytes. Overwriting them also keeps applications from parsing the old body.
 const OVERWRITTEN_BODY_BYTES: usize = 24;
 /// The message property by which an application can recognise a placeholder for a destroyed message. It is omitted if it does not fit.
 const FILLER_PROPERTY: &str = "STORESCOPE_FILLER\u{1}true\u{2}";
 
-/// Describes a placeholder record that a repair writes over a destroyed message. [`Filler::patch`] turns it into the bytes to write.
+/// Describes a filler record that a repair writes over a destroyed message. [`Filler::patch`] turns it into the bytes to write.
 pub(super) struct Filler<'m> {
     /// The commit log offset.
     pub offset: i64,
     pub size: i64,
     pub store_timestamp: i64,
-    /// The lost message that this placeholder record replaces, or `None` for space that belongs to no known message.
+    /// The lost message that this filler record replaces, or `None` for space that belongs to no known message.
     pub message: Option<&'m Loss>,
     /// For a transaction op record, the queue offsets of the half messages that it marks as committed or rolled back.
     pub decided: &'m [i64],
@@ -50,7 +50,7 @@ pub(super) struct FillerPatch {
     pub back: Vec<u8>,
 }
 
-/// Returns the size of the shortest placeholder record that can take the queue offset of a destroyed message in `topic`.
+/// Returns the size of the shortest filler record that can take the queue offset of a destroyed message in `topic`.
 pub(super) fn min_filler_size(topic: &str, with_property_crc: bool) -> i64 {
     let crc = if with_property_crc {
         PROPERTY_CRC_LEN
@@ -84,7 +84,7 @@ fn required_properties(topic: &str) -> String {
 }
 
 impl Filler<'_> {
-    /// Returns the bytes to write over `old`, the damaged contents of the range, so that the range becomes this placeholder record.
+    /// Returns the bytes to write over `old`, the damaged contents of the range, so that the range becomes this filler record.
     pub fn patch(&self, old: &[u8]) -> FillerPatch {
         let fits =
             |message: &&Loss| self.size >= min_filler_size(&message.topic, self.with_property_crc);

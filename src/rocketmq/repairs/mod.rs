@@ -70,7 +70,7 @@ pub fn propose_repairs(
         bridge::bridge_damage(store, lost, options.force_verify_prop_crc, offsets_per_op)?;
     match replication::replication_role(store, request, options) {
         Replication::Follower => bridge = refetch::truncate_at_first_damage(store, lost),
-        // Write no placeholder records on a master. Its slave still has the destroyed messages, and placeholders would hide them
+        // Write no filler records on a master. Its slave still has the destroyed messages, and placeholders would hide them
         // permanently.
         Replication::Source if bridge.id == BRIDGE => bridge.edits.clear(),
         _ => {}

@@ -146,7 +146,7 @@ impl<'v> LossClassifier<'v> {
 
     fn emit(&mut self, loss: Loss, kind: LossKind) {
         // Do not report an intact bookkeeping record of the transaction and schedule topics, because nobody needs it any more. Do report a
-        // destroyed one, because a repair must write a placeholder record in its place.
+        // destroyed one, because a repair must write a filler record in its place.
         let is_spent = [topics::HALF, topics::OP, topics::SCHEDULE].contains(&loss.topic.as_str());
         if kind == LossKind::User || !is_spent || !loss.readable {
             (self.visit)(loss.with_kind(kind));

@@ -70,7 +70,7 @@ pub(crate) struct QueueDefects {
     pub blocking: u64,
     /// The number of undecodable entries that are in the half and op topics, which the broker's transaction check reads.
     pub blocking_transactions: u64,
-    /// The number of entries of user topics that point to a placeholder record, which a repair wrote in place of a destroyed message.
+    /// The number of entries of user topics that point to a filler record, which a repair wrote in place of a destroyed message.
     pub fillers: u64,
     /// The number of user messages whose queue offset changes during recovery.
     pub shifted: u64,
@@ -518,7 +518,7 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Counts the recovered queue entries that point to undecodable bytes or to a placeholder record written by a repair. `begins` is the
+    /// Counts the recovered queue entries that point to undecodable bytes or to a filler record written by a repair. `begins` is the
     /// first queue offset that the broker serves.
     fn count_defective_entries(
         &mut self,
