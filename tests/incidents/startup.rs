@@ -251,6 +251,9 @@ fn rocketmq_starts_without_saving_its_metadata_but_not_without_writing_abort() {
 #[test]
 fn whether_rocketmq_starts_without_access_depends_on_the_path_and_the_version() {
     let store = incident("rocketmq-4.9.7-killed");
+    let index = "index/20261225212652000";
+    fs::create_dir(store.store.join("index")).unwrap();
+    File::create(store.store.join(index)).unwrap();
     let owner = fs::metadata(&store.store).unwrap().uid() + 3000;
     for entry in walkdir::WalkDir::new(&store.store) {
         fs::set_permissions(entry.unwrap().path(), Permissions::from_mode(0o777)).unwrap();
@@ -274,9 +277,7 @@ fn whether_rocketmq_starts_without_access_depends_on_the_path_and_the_version() 
         assert_eq!(warning("rocketmq-4.9.7"), id, "{folder} {mode:o}");
         set_mode(&store, folder, 0o777);
     }
-    let mut index_files = fs::read_dir(store.store.join("index")).unwrap();
-    let index = index_files.next().unwrap().unwrap().path();
-    fs::set_permissions(index, Permissions::from_mode(0o444)).unwrap();
+    set_mode(&store, index, 0o444);
     assert_eq!(warning("rocketmq-4.9.7"), "owners-unsaved");
     assert_eq!(warning("rocketmq-5.3.3"), "owners-mixed");
 }
