@@ -14,30 +14,30 @@ mod user;
 
 pub use config::BrokerConf;
 pub use errors::{BadRequest, BadSetting};
-pub use file_use::{FileUse, FileUses};
+pub use file_use::{RequiredAccessLookup, RequiredFileAccess};
 pub use options::RecoveryOptions;
 pub use recovered::{BrowseContext, LogRecordSpan, RecordKind, RecoveryResult};
-pub use user::BrokerUser;
+pub use user::BrokerUnixUser;
 
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::filter::Filter;
 use crate::contents::rows::{
-    EntryList, EntryRow, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, LogScanProgress,
-    MessageDetails, MessageRow, PullRequest, PullResponse, ScanPosition,
+    EntryRow, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, LogScanProgress,
+    MessageDetails, MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList, ScanPosition,
 };
 use crate::decode::FieldTree;
 use crate::recovery::edit::Edit;
-use crate::recovery::lab_action::{LabMessage, UnflushedRange, WriteStage};
+use crate::recovery::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::outcome::{BrokerInfo, Outcome};
 use crate::recovery::result::plan::Repair;
-use crate::recovery::result::preview::Preview;
+use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::retention::RetentionForecast;
-use crate::recovery::server_log::HistoryPattern;
+use crate::recovery::server_log::PastEventLogPattern;
 use crate::recovery::versions::matrix;
 use crate::recovery::versions::release::ReleaseGroups;
 use crate::recovery::{Finding, Location, Progress};
@@ -95,8 +95,12 @@ pub trait Broker: Sync {
     }
 
     /// Returns how the broker uses each file of the store, and each folder that contains one.
-    fn file_uses<'s>(&self, _store: &'s Store, _request: &RecoveryOptions) -> FileUses<'s> {
-        Box::new(|_| FileUse::Unused)
+    fn file_uses<'s>(
+        &self,
+        _store: &'s Store,
+        _request: &RecoveryOptions,
+    ) -> RequiredAccessLookup<'s> {
+        Box::new(|_| RequiredFileAccess::Unused)
     }
 
     /// Arranges loose files into the layout of a store. It is called if no input folder is recognised as a store.
@@ -125,7 +129,7 @@ pub trait Broker: Sync {
     }
 
     /// Returns the patterns of server log lines that report an earlier truncation or deletion.
-    fn memories(&self) -> &'static [HistoryPattern] {
+    fn memories(&self) -> &'static [PastEventLogPattern] {
         &[]
     }
 
@@ -141,14 +145,22 @@ pub trait Broker: Sync {
     ) -> Result<RecoveryResult, BadRequest>;
 
     /// Returns a preview of the startup: the steps that come before the log is scanned.
-    fn foresee(&self, _store: &Store, _request: &RecoveryOptions) -> Result<Preview, BadRequest> {
-        Ok(Preview::default())
+    fn foresee(
+        &self,
+        _store: &Store,
+        _request: &RecoveryOptions,
+    ) -> Result<StartupPreview, BadRequest> {
+        Ok(StartupPreview::default())
     }
 
     /// Returns an early preview of the startup from file names and sizes. Only the store's top-level files can be read yet; all others
     /// appear empty.
-    fn glance(&self, _listed: &Store, _request: &RecoveryOptions) -> Result<Preview, BadRequest> {
-        Ok(Preview::default())
+    fn glance(
+        &self,
+        _listed: &Store,
+        _request: &RecoveryOptions,
+    ) -> Result<StartupPreview, BadRequest> {
+        Ok(StartupPreview::default())
     }
 
     /// Repeats the simulated startup to record its progress message by message within `range` of the log, for playback. About `limit`
@@ -251,7 +263,7 @@ pub trait Broker: Sync {
     }
 
     /// Returns the object that predicts a startup's effects on applications, or `None` if that is not implemented for this broker.
-    fn advisor(&self) -> Option<&dyn advisor::Advisor> {
+    fn advisor(&self) -> Option<&dyn advisor::StartupImpactAnalyzer> {
         None
     }
 
@@ -316,7 +328,7 @@ pub trait Broker: Sync {
         &self,
         _started: &RecoveryResult,
         _request: &RecoveryOptions,
-        _message: &LabMessage,
+        _message: &SimulatedMessageSpec,
         _until: WriteStage,
     ) -> Result<Option<Store>, BadRequest> {
         Ok(None)
@@ -418,9 +430,9 @@ pub trait Broker: Sync {
         _contents: BrowseContext<'_>,
         kind: LaneKind,
         name: &str,
-        image: Snapshot,
-    ) -> Result<EntryList, ReadError> {
-        Ok(EntryList {
+        image: StoreSnapshotPoint,
+    ) -> Result<QueueOrIndexEntryList, ReadError> {
+        Ok(QueueOrIndexEntryList {
             kind,
             name: name.to_owned(),
             image,
@@ -439,7 +451,7 @@ pub trait Broker: Sync {
     fn each_entry(
         &self,
         _contents: BrowseContext<'_>,
-        _list: &EntryList,
+        _list: &QueueOrIndexEntryList,
         _visit: &mut dyn FnMut(u64, EntryRow) -> bool,
     ) -> Result<(), ReadError> {
         Err(ReadError::unsupported(
@@ -452,7 +464,7 @@ pub trait Broker: Sync {
     fn entries(
         &self,
         contents: BrowseContext<'_>,
-        list: &EntryList,
+        list: &QueueOrIndexEntryList,
     ) -> Result<Vec<EntryRow>, ReadError> {
         let mut rows = Vec::new();
         self.each_entry(contents, list, &mut |_, row| {
@@ -466,7 +478,7 @@ pub trait Broker: Sync {
     fn first_wrong(
         &self,
         contents: BrowseContext<'_>,
-        list: &EntryList,
+        list: &QueueOrIndexEntryList,
     ) -> Result<Option<u64>, ReadError> {
         let mut found = None;
         self.each_entry(contents, list, &mut |row, entry| {
@@ -483,7 +495,7 @@ pub trait Broker: Sync {
         &self,
         _contents: BrowseContext<'_>,
         _key: &KeyQuery,
-        _image: Snapshot,
+        _image: StoreSnapshotPoint,
     ) -> Result<KeyQueryResult, ReadError> {
         Err(ReadError::unsupported(
             self.family().name,
@@ -496,7 +508,7 @@ pub trait Broker: Sync {
         &self,
         _contents: BrowseContext<'_>,
         _pull: &PullRequest,
-        _image: Snapshot,
+        _image: StoreSnapshotPoint,
     ) -> Result<PullResponse, ReadError> {
         Err(ReadError::unsupported(
             self.family().name,
@@ -509,7 +521,7 @@ pub trait Broker: Sync {
         &self,
         _contents: BrowseContext<'_>,
         _fetch: &FetchRequest,
-        _image: Snapshot,
+        _image: StoreSnapshotPoint,
     ) -> Result<FetchResponse, ReadError> {
         Err(ReadError::unsupported(
             self.family().name,

@@ -1,6 +1,6 @@
 //! The entry point of the library: lists the supported brokers, finds the store in the input files and runs operations on it.
 //!
-//! Call [`open`], then [`recover`], then any of [`losses`], [`consumer_offsets`] and [`check_recovered`].
+//! Call [`open`], then [`recover`], then any of [`losses`], [`consumer_offsets`] and [`check_store_with_outcome`].
 
 mod archives;
 pub mod message_search;
@@ -12,8 +12,9 @@ mod scanners;
 mod server_log;
 
 pub use operations::{
-    check, check_recovered, consumer_offsets, count_losses, first_hour_retention, losses,
-    parse_consumer_offsets, preview_from_listing, preview_startup, record_retention, recover,
+    add_retention_forecast, check, check_store_with_outcome, consumer_offsets, count_losses,
+    first_hour_retention, losses, parse_consumer_offsets, preview_from_listing, preview_startup,
+    recover,
 };
 pub use scanners::deserialize_scanner;
 
@@ -76,12 +77,19 @@ impl Brokers {
             let mut all = self.0.iter();
             all.find(|broker| broker.family().name.eq_ignore_ascii_case(family))
         });
-        family.map_or_else(|| self.detect(store, &StorePath::new("")), |broker| *broker)
+        family.map_or_else(
+            || self.detect_broker(store, &StorePath::new("")),
+            |broker| *broker,
+        )
     }
 
     /// Detects a mismatch between the requested broker and the store's files. Returns the broker that recognises the store, or `None` if
     /// `requested` recognises it or no broker does.
-    fn actual_broker(self, requested: &dyn Broker, store: &Store) -> Option<&'static dyn Broker> {
+    fn detect_mismatched_broker(
+        self,
+        requested: &dyn Broker,
+        store: &Store,
+    ) -> Option<&'static dyn Broker> {
         let root = StorePath::new("");
         if requested.recognises(store, &root) {
             return None;
@@ -96,7 +104,7 @@ impl Brokers {
         all.any(|broker| broker.recognises(input, folder))
     }
 
-    fn detect(self, input: &Store, folder: &StorePath) -> &'static dyn Broker {
+    fn detect_broker(self, input: &Store, folder: &StorePath) -> &'static dyn Broker {
         let mut all = self.0.iter();
         match all
             .find(|broker| broker.recognises(input, folder))
@@ -115,11 +123,11 @@ impl Brokers {
         request: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<OpenedStore, BadRequest> {
-        Ok(self.open_cached(input, request, progress)?.0)
+        Ok(self.open_with_read_cache(input, request, progress)?.0)
     }
 
     /// Like [`Self::open`], and also returns the cache that the files are read through.
-    pub(crate) fn open_cached(
+    pub(crate) fn open_with_read_cache(
         self,
         input: Store,
         request: &RecoveryOptions,
@@ -130,7 +138,10 @@ impl Brokers {
         let (mut input, mut findings) =
             archives::expand_archives(input, &has_store, &mut report_progress);
         if let Some(capsule) = capsule::open::open(&input) {
-            return Ok((from_capsule(capsule, &input, findings), Cache::default()));
+            return Ok((
+                opened_store_from_capsule(capsule, &input, findings),
+                Cache::default(),
+            ));
         }
         let folders = self.store_folders(&input);
         let conf = self.nearest_conf(&input, &folders, request);
@@ -146,7 +157,7 @@ impl Brokers {
             input.remove(&conf.file);
         }
         let server_log = self.read_server_log(&input, &folders);
-        let lesson = take_lesson(&mut input);
+        let lesson = extract_lesson_file(&mut input);
         let request = request.with_config(conf.as_ref());
         let mut opened = match &request.store {
             Some(name) => {
@@ -162,10 +173,10 @@ impl Brokers {
                 let mut opened = self.open_folder(&input, folder, &folders, &request, findings);
                 opened
                     .store
-                    .set_replicas(self.replicas_of(&input, &folders, folder, &request));
+                    .set_replicas(self.open_other_node_stores(&input, &folders, folder, &request));
                 opened
             }
-            None => self.open_first(input, &folders, &request, findings),
+            None => self.open_default_store(input, &folders, &request, findings),
         };
         if let Some((log, salvager)) = server_log
             .as_ref()
@@ -173,7 +184,7 @@ impl Brokers {
         {
             opened.findings.extend(salvager.logged_truncations(log));
         }
-        let cache = Cache::install(&mut opened.store);
+        let cache = Cache::wrap_store_files(&mut opened.store);
         let opened = OpenedStore {
             conf,
             own_log: server_log,
@@ -218,7 +229,9 @@ impl Brokers {
     /// Returns the text of the server log among the input files. The log file name of the first store's broker is tried first, then those
     /// of the other brokers.
     fn read_server_log(self, input: &Store, folders: &[StorePath]) -> Option<String> {
-        let likeliest = folders.first().map(|folder| self.detect(input, folder));
+        let likeliest = folders
+            .first()
+            .map(|folder| self.detect_broker(input, folder));
         let mut brokers = likeliest.iter().chain(self.0);
         brokers.find_map(|broker| server_log::read_server_log(input, broker.own_log()))
     }
@@ -233,7 +246,7 @@ impl Brokers {
         folders
     }
 
-    fn open_first(
+    fn open_default_store(
         self,
         input: Store,
         folders: &[StorePath],
@@ -242,7 +255,7 @@ impl Brokers {
     ) -> OpenedStore {
         let mut all = self.0.iter();
         if let Some(folder) = all.find_map(|broker| broker.whole(&input, folders)) {
-            return self.open_parts(&input, folder, folders, request, findings);
+            return self.open_multi_folder_store(&input, folder, folders, request, findings);
         }
         if let Some(folder) = folders.first() {
             return self.open_folder(&input, folder, folders, request, findings);
@@ -274,7 +287,7 @@ impl Brokers {
     }
 
     /// Opens a store whose parts are in several folders. `main` is one of `folders`.
-    fn open_parts(
+    fn open_multi_folder_store(
         self,
         input: &Store,
         main: &StorePath,
@@ -282,13 +295,13 @@ impl Brokers {
         request: &RecoveryOptions,
         findings: Vec<Finding>,
     ) -> OpenedStore {
-        let broker = self.detect(input, main);
+        let broker = self.detect_broker(input, main);
         let mut opened =
             self.open_folder(input, main, std::slice::from_ref(main), request, findings);
         if let Some((store, finding)) = broker.join(input, main, folders) {
             let others = folders.iter().filter(|folder| *folder != main);
             let owners = others.filter_map(|folder| {
-                owners::check_ownership(broker, input, folder, &store, request)
+                owners::check_file_permissions(broker, input, folder, &store, request)
             });
             opened.findings.extend(
                 owners
@@ -297,8 +310,8 @@ impl Brokers {
             );
             opened.store = store;
             let unlisted =
-                archives::report_unlisted(&mut opened.store, |path| broker.is_read(path));
-            history::merge(&mut opened.findings, &Vec::from_iter(unlisted));
+                archives::unreadable_path_findings(&mut opened.store, |path| broker.is_read(path));
+            history::append_new_findings(&mut opened.findings, &Vec::from_iter(unlisted));
         }
         opened
     }
@@ -311,12 +324,12 @@ impl Brokers {
         request: &RecoveryOptions,
         mut findings: Vec<Finding>,
     ) -> OpenedStore {
-        let broker = self.detect(input, folder);
+        let broker = self.detect_broker(input, folder);
         let (mut store, open_findings) = broker.open(input, folder, request);
         findings.extend(open_findings);
-        let owners = owners::check_ownership(broker, input, folder, &store, request);
+        let owners = owners::check_file_permissions(broker, input, folder, &store, request);
         findings.extend(owners);
-        findings.extend(archives::report_unlisted(&mut store, |path| {
+        findings.extend(archives::unreadable_path_findings(&mut store, |path| {
             broker.is_read(path)
         }));
         let stores: Vec<String> = folders.iter().map(display_path).collect();
@@ -344,7 +357,7 @@ impl Brokers {
 }
 
 /// Returns the store in a saved analysis (capsule), with the findings that were recorded when the original store was opened.
-fn from_capsule(
+fn opened_store_from_capsule(
     capsule: Result<Capsule, ReadError>,
     input: &Store,
     mut findings: Vec<Finding>,
@@ -367,7 +380,7 @@ fn from_capsule(
 }
 
 /// Parses the tutorial (lesson file) among the input files. The file is removed from the input, because it is not part of the store.
-fn take_lesson(input: &mut Store) -> Option<Result<Lesson, String>> {
+fn extract_lesson_file(input: &mut Store) -> Option<Result<Lesson, String>> {
     let (path, file) = input
         .files()
         .find(|(path, _)| path.name() == lesson::FILE)
@@ -376,7 +389,7 @@ fn take_lesson(input: &mut Store) -> Option<Result<Lesson, String>> {
     let mut text = vec![0; usize_of(file.size().min(MAX_LESSON_BYTES))];
     let read = file.read_exact_at(0, &mut text);
     Some(match read {
-        Ok(()) => Lesson::read(&text::decode(&text)),
+        Ok(()) => Lesson::read(&text::decode_text_file(&text)),
         Err(error) => Err(error.to_string()),
     })
 }
@@ -407,15 +420,18 @@ pub fn open(input: Store) -> OpenedStore {
 }
 
 /// Returns true if both sets of options select the same files and apply the same edits. An opened store can then be reused.
-pub fn opens_same_store(request: &RecoveryOptions, other: &RecoveryOptions) -> bool {
-    finds_same_files(request, other)
+pub fn options_open_same_store(request: &RecoveryOptions, other: &RecoveryOptions) -> bool {
+    options_select_same_files(request, other)
         && request.user == other.user
         && request.edits == other.edits
         && request.actions == other.actions
 }
 
 /// Returns true if both options select the same input files under the same paths.
-pub(crate) fn finds_same_files(request: &RecoveryOptions, other: &RecoveryOptions) -> bool {
+pub(crate) fn options_select_same_files(
+    request: &RecoveryOptions,
+    other: &RecoveryOptions,
+) -> bool {
     let mut settings = ALL.0.iter().flat_map(|broker| broker.opened_by());
     request.store == other.store
         && settings.all(|key| request.settings.get(*key) == other.settings.get(*key))
@@ -436,18 +452,18 @@ pub use crate::broker::{
 #[doc(hidden)]
 pub use crate::contents::filter;
 #[doc(hidden)]
-pub use check_recovered as check_with;
+pub use check_store_with_outcome as check_with;
 #[doc(hidden)]
 pub mod rows {
     pub use crate::contents::rows::{RecoveredLogState as Known, *};
 }
 #[doc(hidden)]
 pub use self::{
-    OpenedStore as Opened, broker_for as of, check_recovered as check_started,
-    consumer_offsets as positions, deserialize_scanner as look_from,
-    first_hour_retention as first_hour, message_search as hits, opens_same_store as opens_alike,
-    parse_consumer_offsets as read_positions, preview_from_listing as glance,
-    preview_startup as foresee, record_retention as clean_up,
+    OpenedStore as Opened, add_retention_forecast as clean_up, broker_for as of,
+    check_store_with_outcome as check_started, consumer_offsets as positions,
+    deserialize_scanner as look_from, first_hour_retention as first_hour, message_search as hits,
+    options_open_same_store as opens_alike, parse_consumer_offsets as read_positions,
+    preview_from_listing as glance, preview_startup as foresee,
 };
 #[doc(hidden)]
 impl Brokers {

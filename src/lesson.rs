@@ -36,7 +36,7 @@ pub struct Lesson {
     pub claim: Option<LocalizedText>,
     /// Experiments to run next on a copy of the store.
     #[serde(default, rename = "try")]
-    pub tries: Vec<Experiment>,
+    pub tries: Vec<SuggestedStoreEdits>,
 }
 
 /// One choice of the multiple-choice question. The choice is correct if the computed answer equals `is`, and `says` is its label.
@@ -50,7 +50,7 @@ pub struct AnswerChoice {
 /// An experiment: its label, and the edits to apply to a copy of the store.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Experiment {
+pub struct SuggestedStoreEdits {
     pub says: LocalizedText,
     pub edits: Vec<Edit>,
 }
@@ -100,8 +100,8 @@ impl Lesson {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    AnswerChoice as Choice, CONSUMER_OFFSETS_PREFIX as POSITIONS, Experiment as Try,
-    LocalizedText as Words,
+    AnswerChoice as Choice, CONSUMER_OFFSETS_PREFIX as POSITIONS, LocalizedText as Words,
+    SuggestedStoreEdits as Try,
 };
 #[doc(hidden)]
 impl LocalizedText {

@@ -34,7 +34,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! [`what_if::assessment::advise`] goes further: it tries repairs and returns the plans, best first.
+//! [`what_if::assessment::assess_and_record_advice`] goes further: it tries repairs and returns the plans, best first.
 //!
 //! # Guarantees
 //!

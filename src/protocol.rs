@@ -17,7 +17,7 @@ mod queries;
 pub use crate::contents::InspectedBytes;
 pub use chunking::{CHUNK_ITEMS, OutcomeChunk};
 pub use limits::{MAX_PAYLOAD_BYTES, MAX_RECORD_FIELDS};
-pub use messages::{BUILD, CapsuleSummary, Request, Response, StoreSummary, ZeroTails};
+pub use messages::{BUILD, CapsuleSummary, Request, Response, StoreSummary, TrailingZeroOffsets};
 pub use queries::{Answer, OutcomeDetail, Question, SearchProgress};
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.

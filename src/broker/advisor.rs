@@ -1,15 +1,15 @@
 //! The broker-specific analysis that storescope needs to recommend an action for a store.
 
 use super::{RecoveryOptions, RecoveryResult};
-use crate::recovery::result::effects::Effects;
+use crate::recovery::result::effects::StartupSideEffects;
 use crate::recovery::result::losses::Loss;
-use crate::recovery::result::plan::{Prerequisite, Repair};
+use crate::recovery::result::plan::{ManualPrerequisite, Repair};
 use crate::recovery::{Finding, Progress};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
 /// Predicts what applications will receive after a startup. For a broker without an advisor, the recommended action is "unknown".
-pub trait Advisor {
+pub trait StartupImpactAnalyzer {
     /// Returns the log files that this startup leaves unchanged and still serves. The search for lost messages can skip them.
     fn unaffected_files(
         &self,
@@ -20,7 +20,7 @@ pub trait Advisor {
     /// Passes every lost message to `visit`, and returns the startup's other effects on applications, such as redeliveries.
     fn impact(
         &self,
-        trial: &StartupTrial<'_>,
+        trial: &SimulatedStartup<'_>,
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<StartupImpact, ReadError>;
@@ -31,7 +31,7 @@ pub trait Advisor {
 }
 
 /// One simulated startup, on the input files or on a repaired copy of them.
-pub struct StartupTrial<'t> {
+pub struct SimulatedStartup<'t> {
     /// The input files.
     pub found: &'t Store,
     /// The input files that are searched for losses. For a large log, the files that startup does not affect are left out.
@@ -46,14 +46,14 @@ pub struct StartupTrial<'t> {
     pub time_ms: Option<i64>,
 }
 
-/// The effects of a [`StartupTrial`] on applications and operators, apart from lost messages.
+/// The effects of a [`SimulatedStartup`] on applications and operators, apart from lost messages.
 #[derive(Default)]
 pub struct StartupImpact {
     /// The number of locations at which a consumer cannot decode what it receives.
     pub blocking: u64,
-    pub effects: Effects,
+    pub effects: StartupSideEffects,
     pub notes: Vec<Finding>,
-    pub prerequisite: Option<Prerequisite>,
+    pub prerequisite: Option<ManualPrerequisite>,
     /// Settings that keep retention from deleting files soon after startup.
     pub retention: Vec<(String, String)>,
     /// True if restoring files from another replica is the better advice. That replica probably has the lost messages, but will not send

@@ -3,11 +3,11 @@
 use crate::store::StorePath;
 
 /// Says how a broker uses each path of one store.
-pub type FileUses<'s> = Box<dyn Fn(&StorePath) -> FileUse + 's>;
+pub type RequiredAccessLookup<'s> = Box<dyn Fn(&StorePath) -> RequiredFileAccess + 's>;
 
 /// How a broker uses a file or folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FileUse {
+pub enum RequiredFileAccess {
     /// The broker needs no access to the path, so its owner and mode do not matter.
     Unused,
     /// Startup fails unless the broker may read the file. It needs no write permission, because it only ever replaces the file by a rename.

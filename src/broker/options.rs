@@ -1,8 +1,8 @@
 //! The options for one simulated recovery.
 
-use super::{BrokerConf, BrokerUser};
+use super::{BrokerConf, BrokerUnixUser};
 use crate::recovery::edit::Edit;
-use crate::recovery::lab_action::LabAction;
+use crate::recovery::lab_action::SimulatedWriteOrFault;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,24 +27,24 @@ pub struct RecoveryOptions {
     pub edits: Vec<Edit>,
     /// Simulated writes and faults to apply after `edits`. The caller applies them with [`crate::what_if::lab::apply_actions`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub actions: Vec<LabAction>,
+    pub actions: Vec<SimulatedWriteOrFault>,
     /// The keys of `settings` that come from the broker's settings file, or `None` without such a file. An invalid value from the file is
     /// handled as the broker would handle it, whereas an invalid value from the user is an error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_settings: Option<BTreeSet<String>>,
     /// The user that runs the broker. Without it, the user is inferred from the owners of the files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub user: Option<BrokerUser>,
+    pub user: Option<BrokerUnixUser>,
 }
 
 impl RecoveryOptions {
     /// Returns true if recovery runs on the input files with no edits or simulated faults.
-    pub fn is_unmodified(&self) -> bool {
+    pub fn has_no_store_edits(&self) -> bool {
         self.edits.is_empty() && self.actions.is_empty()
     }
 
     /// Returns true if the setting `key` comes from the broker's configuration file and not from the user.
-    pub(crate) fn is_from_file(&self, key: &str) -> bool {
+    pub(crate) fn is_set_by_config_file(&self, key: &str) -> bool {
         self.file_settings
             .as_ref()
             .is_some_and(|keys| keys.contains(key))
@@ -90,7 +90,7 @@ impl RecoveryOptions {
 #[doc(hidden)]
 impl RecoveryOptions {
     pub fn is_as_dropped(&self) -> bool {
-        self.is_unmodified()
+        self.has_no_store_edits()
     }
     pub fn with(&self, conf: Option<&BrokerConf>) -> Self {
         self.with_config(conf)

@@ -64,15 +64,15 @@ pub struct ExportSummary {
 pub type LogCopies = BTreeMap<String, Box<dyn LogCopy>>;
 
 /// The contents of a log in offset order.
-pub type LogItems<'l> = Box<dyn Iterator<Item = Result<LogItem, ReadError>> + 'l>;
+pub type LogEntryIterator<'l> = Box<dyn Iterator<Item = Result<LogEntryOrDamage, ReadError>> + 'l>;
 
 /// One node's copy of a replicated log.
 pub trait LogCopy {
     /// Returns the start offset and the replication properties of this copy of the log, without reading its entries.
-    fn info(&self) -> LogInfo;
+    fn info(&self) -> LogReplicationInfo;
 
     /// Reads the copy from its start, past any damage.
-    fn items(&self) -> Result<LogItems<'_>, ReadError>;
+    fn items(&self) -> Result<LogEntryIterator<'_>, ReadError>;
 
     /// Returns the edits that write the missing entries of `gap` into this copy of the log, or `None` if they do not fit. `source` is the
     /// other node's store, from which the entries are read.
@@ -81,7 +81,7 @@ pub trait LogCopy {
 
 /// The start offset and the replication properties of one node's copy of a log.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct LogInfo {
+pub struct LogReplicationInfo {
     /// The offset at which the first file starts.
     pub start: i64,
     /// The offset up to which the log may be compacted. Each node compacts independently, so healthy copies may differ before this offset.
@@ -100,7 +100,7 @@ pub struct LogInfo {
 
 /// The next item in a scan of a log: an intact entry, or damage.
 #[derive(Clone, Debug)]
-pub enum LogItem {
+pub enum LogEntryOrDamage {
     Entry(LogEntry),
     /// Bytes that are not a valid entry, or a missing range. Consecutive `Damage` items count as one damaged range.
     Damage,

@@ -26,7 +26,7 @@ pub(super) fn expand_archives(
     let mut findings = Vec::new();
     let mut alone = extract_embedded_capsules(input);
     for _ in 0..MAX_DEPTH {
-        archive::join_parts(&mut alone);
+        archive::join_split_archives(&mut alone);
         let Some((path, file)) = only_file(&alone).filter(|(path, file)| {
             is_archive(path) || ArchiveFormat::by_content(&**file).is_ok_and(|kind| kind.is_some())
         }) else {
@@ -54,7 +54,7 @@ fn extract_embedded_capsules(input: Store) -> Store {
         let name = path.as_str().strip_suffix(".html")?;
         let mut page = vec![0; usize_of(file.size().min(MAX_PAGE_BYTES))];
         file.read_exact_at(0, &mut page).ok()?;
-        let zip = in_page::extract_zip(str::from_utf8(&page).ok()?)?;
+        let zip = in_page::extract_zip_from_html(str::from_utf8(&page).ok()?)?;
         Some((path.clone(), StorePath::new(&format!("{name}.zip")), zip))
     };
     let at_top = input
@@ -129,7 +129,7 @@ fn open_archive(
         len: size.saturating_sub(offset),
         why,
     };
-    match archive::open_any_size(path.name(), file.clone(), progress) {
+    match archive::open_with_disk_spill(path.name(), file.clone(), progress) {
         Ok(mut unpacked) => {
             report_archive_problems(path, size, &unpacked, findings);
             if let Some(damage) = unpacked.damage {
@@ -139,7 +139,7 @@ fn open_archive(
             Ok(unpacked.store)
         }
         Err(refused) => {
-            findings.push(refusal_finding(path, size, &refused));
+            findings.push(archive_error_finding(path, size, &refused));
             Err(unread(0, refused.to_string()))
         }
     }
@@ -200,7 +200,7 @@ fn report_archive_problems(
 }
 
 /// Returns the finding that explains why an archive was not opened.
-fn refusal_finding(path: &StorePath, size: u64, refused: &ArchiveError) -> Finding {
+fn archive_error_finding(path: &StorePath, size: u64, refused: &ArchiveError) -> Finding {
     let (id, facts) = match refused {
         ArchiveError::NoArchive => ("archive-none", facts! { path = path }),
         ArchiveError::Foreign { packer } => {
@@ -231,7 +231,7 @@ fn refusal_finding(path: &StorePath, size: u64, refused: &ArchiveError) -> Findi
 
 /// Returns findings for the paths that could not be listed or opened. Paths that the broker does not read are only informational, because
 /// most disks have an unreadable `lost+found`.
-pub(super) fn report_unlisted(
+pub(super) fn unreadable_path_findings(
     store: &mut Store,
     is_read: impl Fn(&StorePath) -> bool,
 ) -> Vec<Finding> {

@@ -34,7 +34,7 @@ impl Brokers {
     }
 
     /// Returns the stores of the other nodes in an input. `folders` are all its stores, and `chosen` is the one that is analysed.
-    pub(super) fn replicas_of(
+    pub(super) fn open_other_node_stores(
         self,
         input: &Store,
         folders: &[StorePath],

@@ -8,7 +8,7 @@ use crate::facts;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::outcome::{BrokerUsed, EndKind, SCHEMA, StartupEnd};
-use crate::recovery::result::preview::Preview;
+use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Fact, Finding, Outcome, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
@@ -22,14 +22,16 @@ pub fn recover(
     with_state: bool,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<RecoveryResult, BadRequest> {
-    if let Some(evidence) = Evidence::stored_for(store, request).filter(|_| !with_state) {
+    if let Some(evidence) =
+        Evidence::from_capsule_if_options_match(store, request).filter(|_| !with_state)
+    {
         return Ok(RecoveryResult::of(evidence.outcome.clone(), Vec::new()));
     }
     let broker = broker_for(store, request);
     let mut recovered = broker.recover(store, request, with_state, progress)?;
     let outcome = &mut recovered.outcome;
     let root = StorePath::new("");
-    if let Some(other) = ALL.actual_broker(broker, store) {
+    if let Some(other) = ALL.detect_mismatched_broker(broker, store) {
         outcome.end = StartupEnd {
             facts: facts! {
                 asked = Fact::word(broker.family().name),
@@ -51,16 +53,16 @@ pub fn recover(
 }
 
 /// Returns a preview to show while the log of a large store is scanned. Returns `None` for a small store, or if no step is known yet.
-pub fn preview_startup(store: &Store, request: &RecoveryOptions) -> Option<Preview> {
-    let is_large =
-        store.bytes() >= MIN_PREVIEW_BYTES && Evidence::stored_for(store, request).is_none();
+pub fn preview_startup(store: &Store, request: &RecoveryOptions) -> Option<StartupPreview> {
+    let is_large = store.bytes() >= MIN_PREVIEW_BYTES
+        && Evidence::from_capsule_if_options_match(store, request).is_none();
     let preview = is_large.then(|| broker_for(store, request).foresee(store, request).ok());
     preview.flatten().filter(|result| !result.steps.is_empty())
 }
 
 /// Returns an early preview of the startup from file names and sizes; see [`crate::broker::Broker::glance`]. Returns `None` if the files
 /// are not a store, or if the options include edits.
-pub fn preview_from_listing(input: Store, request: &RecoveryOptions) -> Option<Preview> {
+pub fn preview_from_listing(input: Store, request: &RecoveryOptions) -> Option<StartupPreview> {
     let opened = ALL.open(input, request, &mut |_| {}).ok()?;
     let (listed, request) = (&opened.store, request.with_config(opened.conf.as_ref()));
     let broker = broker_for(listed, &request);
@@ -68,7 +70,7 @@ pub fn preview_from_listing(input: Store, request: &RecoveryOptions) -> Option<P
         && opened.capsule.is_none()
         && broker.recognises(listed, &StorePath::new(""));
     let preview =
-        (is_its_store && request.is_unmodified()).then(|| broker.glance(listed, &request));
+        (is_its_store && request.has_no_store_edits()).then(|| broker.glance(listed, &request));
     preview?.ok().filter(|result| !result.steps.is_empty())
 }
 
@@ -111,13 +113,13 @@ impl Brokers {
         if !started.outcome.end.is_loaded() {
             return Ok(None);
         }
-        if let Some(evidence) = Evidence::stored_for(original, request)
+        if let Some(evidence) = Evidence::from_capsule_if_options_match(original, request)
             && let Some(losses) = &evidence.losses
         {
             losses.iter().cloned().for_each(visit);
             return Ok(evidence.outcome.losses);
         }
-        let mut count = LossCount::of_startup(&started.outcome);
+        let mut count = LossCount::from_torn_bytes(&started.outcome);
         let visit = &mut |loss| {
             count.add(&loss);
             visit(loss);
@@ -152,7 +154,11 @@ impl Brokers {
 }
 
 /// Adds the effect of retention in the first hour to the outcome. Does nothing unless the options give a startup time.
-pub fn record_retention(original: &Store, started: &mut RecoveryResult, request: &RecoveryOptions) {
+pub fn add_retention_forecast(
+    original: &Store,
+    started: &mut RecoveryResult,
+    request: &RecoveryOptions,
+) {
     if let Some(at) = request.at
         && let Some(clean_up) = first_hour_retention(original, started, request, at)
     {
@@ -170,7 +176,8 @@ pub fn first_hour_retention(
     request: &RecoveryOptions,
     at: i64,
 ) -> Option<RetentionForecast> {
-    let runs = started.outcome.end.is_loaded() && Evidence::stored_for(original, request).is_none();
+    let runs = started.outcome.end.is_loaded()
+        && Evidence::from_capsule_if_options_match(original, request).is_none();
     match runs.then(|| broker_for(original, request).clean_up(original, started, request, at))? {
         Err(error) if error.is_unsupported() => None,
         // On a read error, return an empty forecast, because the result of the startup itself is still valid.
@@ -184,8 +191,8 @@ pub fn consumer_offsets(
     started: &RecoveryResult,
     request: &RecoveryOptions,
 ) -> Result<ConsumerOffsets, ReadError> {
-    if let Some(result) =
-        Evidence::stored_for(original, request).and_then(|evidence| evidence.positions.clone())
+    if let Some(result) = Evidence::from_capsule_if_options_match(original, request)
+        .and_then(|evidence| evidence.positions.clone())
     {
         return Ok(result);
     }
@@ -217,7 +224,7 @@ pub fn check(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<CheckReport, BadRequest> {
     let recovered = recover(store, request, false, progress)?;
-    let checked = check_recovered(store, request, &recovered.outcome, progress)?;
+    let checked = check_store_with_outcome(store, request, &recovered.outcome, progress)?;
     Ok(CheckReport {
         // A read error can be ignored here, because the check has already reported it.
         losses: losses(store, &recovered, request, &mut drop, progress).unwrap_or_default(),
@@ -226,14 +233,14 @@ pub fn check(
 }
 
 /// Like [`check`], for a startup that has already been simulated. It does not count losses.
-pub fn check_recovered(
+pub fn check_store_with_outcome(
     store: &Store,
     request: &RecoveryOptions,
     outcome: &Outcome,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<CheckReport, BadRequest> {
-    if let Some(result) =
-        Evidence::stored_for(store, request).and_then(|evidence| evidence.checked.clone())
+    if let Some(result) = Evidence::from_capsule_if_options_match(store, request)
+        .and_then(|evidence| evidence.checked.clone())
     {
         return Ok(result);
     }

@@ -3,7 +3,7 @@
 //! No file says which user runs the broker. Unless the options name one, it is taken to be the user, other than root, who owns most of
 //! the files that the broker writes.
 
-use crate::broker::{Broker, BrokerUser, FileUse, RecoveryOptions};
+use crate::broker::{Broker, BrokerUnixUser, RecoveryOptions, RequiredFileAccess};
 use crate::facts;
 use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::{Fact, Finding, Location, Severity};
@@ -16,7 +16,7 @@ const ROOT: u32 = 0;
 
 /// Returns a finding if the broker's user lacks a file permission that the broker needs. `store` was opened from `folder` of the input. If
 /// the options name no user, an entirely read-only store is treated as a copy made for analysis, and gets only a note.
-pub(super) fn check_ownership(
+pub(super) fn check_file_permissions(
     broker: &dyn Broker,
     input: &Store,
     folder: &StorePath,
@@ -32,8 +32,9 @@ pub(super) fn check_ownership(
     match named {
         Some(user) if user.uid == ROOT => return None,
         None if accesses.may_be_replaced => return None,
-        None if accesses.is_uniform() => {
-            return (accesses.is_read_only_here || !top.allows(top.uid, top.gid)).then(read_only);
+        None if accesses.has_uniform_owner_and_mode() => {
+            return (accesses.is_read_only_here || !top.allows_read_and_write(top.uid, top.gid))
+                .then(read_only);
         }
         _ => {}
     }
@@ -41,17 +42,19 @@ pub(super) fn check_ownership(
     let inner = input.files().filter_map(|(path, _)| path.below(folder));
     let files: Vec<StorePath> = inner
         .map(StorePath::new)
-        .filter(|path| use_of(path) != FileUse::Unused)
+        .filter(|path| use_of(path) != RequiredFileAccess::Unused)
         .collect();
-    let written = files.iter().filter(|path| use_of(path) != FileUse::Read);
+    let written = files
+        .iter()
+        .filter(|path| use_of(path) != RequiredFileAccess::Read);
     let access = |path: &StorePath| match path.as_str() {
         "" => top,
         inner => accesses.get(&folder.join(inner)).unwrap_or(top),
     };
     let owners = written.clone().map(access);
     let (uid, gid) = match named {
-        Some(user) => (user.uid, likeliest_group(user, owners)),
-        None => likeliest_user(owners)?,
+        Some(user) => (user.uid, infer_broker_gid(user, owners)),
+        None => infer_broker_uid_and_gid(owners)?,
     };
     let permissions = Permissions {
         store,
@@ -65,7 +68,7 @@ pub(super) fn check_ownership(
     }
     let paths: BTreeSet<StorePath> = files
         .iter()
-        .flat_map(|file| with_folders_above(file))
+        .flat_map(|file| path_and_ancestors(file))
         .collect();
     let report = |id, denied: Vec<&StorePath>| {
         let first = *denied.first()?;
@@ -79,8 +82,8 @@ pub(super) fn check_ownership(
         let place = Some(Location::whole(first, 0));
         Some(Finding::new(id, Severity::Warning, place, facts))
     };
-    let stops_startup = |path: &&StorePath| permissions.stops_startup(path);
-    let fails_later = |path: &&StorePath| permissions.fails_later(path);
+    let stops_startup = |path: &&StorePath| permissions.denies_access_at_startup(path);
+    let fails_later = |path: &&StorePath| permissions.denies_access_after_startup(path);
     report(MIXED_OWNERS, paths.iter().filter(stops_startup).collect())
         .or_else(|| report(UNSAVED_STATE, paths.iter().filter(fails_later).collect()))
         .or_else(|| (accesses.is_read_only_here && named.is_none()).then(read_only))
@@ -89,14 +92,14 @@ pub(super) fn check_ownership(
 /// What the broker's user may do with the paths of a store.
 struct Permissions<'s> {
     store: &'s Store,
-    use_of: &'s dyn Fn(&StorePath) -> FileUse,
+    use_of: &'s dyn Fn(&StorePath) -> RequiredFileAccess,
     access: &'s dyn Fn(&StorePath) -> Ownership,
     uid: u32,
     gid: u32,
 }
 
 impl Permissions<'_> {
-    fn may(&self, path: &StorePath, allows: fn(Ownership, u32, u32) -> bool) -> bool {
+    fn has_permission(&self, path: &StorePath, allows: fn(Ownership, u32, u32) -> bool) -> bool {
         match (self.access)(path) {
             // If the broker's user appears to be root, the real user is unknown. Check each path against its own owner instead.
             own if self.uid == ROOT => allows(own, own.uid, own.gid),
@@ -105,36 +108,39 @@ impl Permissions<'_> {
     }
 
     fn may_read(&self, path: &StorePath) -> bool {
-        self.may(path, Ownership::allows_reading)
+        self.has_permission(path, Ownership::allows_reading)
     }
 
     fn may_write(&self, path: &StorePath) -> bool {
-        self.may(path, Ownership::allows)
+        self.has_permission(path, Ownership::allows_read_and_write)
     }
 
     /// Returns true if the broker does not see `path`. That happens when it may not list a parent folder and treats that folder as empty.
-    fn is_hidden(&self, path: &StorePath) -> bool {
+    fn is_in_unlistable_folder(&self, path: &StorePath) -> bool {
         let hides = |(depth, folder): (usize, StorePath)| {
             let is_open = match depth {
-                0 => self.may(&folder, Ownership::allows_listing),
+                0 => self.has_permission(&folder, Ownership::allows_listing),
                 _ => self.may_read(&folder),
             };
-            (self.use_of)(&folder) == FileUse::Scanned && !is_open
+            (self.use_of)(&folder) == RequiredFileAccess::Scanned && !is_open
         };
-        with_folders_above(path).skip(1).enumerate().any(hides)
+        path_and_ancestors(path).skip(1).enumerate().any(hides)
     }
 
     /// Returns true if startup fails for lack of a permission on `path`.
-    fn stops_startup(&self, path: &StorePath) -> bool {
+    fn denies_access_at_startup(&self, path: &StorePath) -> bool {
         match (self.use_of)(path) {
-            FileUse::Unused | FileUse::Scanned | FileUse::Optional => false,
-            FileUse::Read | FileUse::Extended => !self.may_read(path),
-            FileUse::Written => {
-                !(self.may_write(path) && self.may_read(&path.parent()) || self.is_hidden(path))
+            RequiredFileAccess::Unused
+            | RequiredFileAccess::Scanned
+            | RequiredFileAccess::Optional => false,
+            RequiredFileAccess::Read | RequiredFileAccess::Extended => !self.may_read(path),
+            RequiredFileAccess::Written => {
+                !(self.may_write(path) && self.may_read(&path.parent())
+                    || self.is_in_unlistable_folder(path))
             }
             // The broker reads the `.bak` file if the main file is unreadable, and fails if both are. Files in an unreadable folder just
             // count as missing.
-            FileUse::Saved => {
+            RequiredFileAccess::Saved => {
                 let backup = StorePath::new(&format!("{}.bak", path.as_str()));
                 let has_bad_backup = self.store.get(&backup).is_some() && !self.may_read(&backup);
                 has_bad_backup && !self.may_read(path) && self.may_read(&path.parent())
@@ -143,27 +149,27 @@ impl Permissions<'_> {
     }
 
     /// Returns true if a broker that has started lacks a permission on `path`.
-    fn fails_later(&self, path: &StorePath) -> bool {
-        use FileUse::{Extended, Optional, Saved, Scanned};
+    fn denies_access_after_startup(&self, path: &StorePath) -> bool {
+        use RequiredFileAccess::{Extended, Optional, Saved, Scanned};
         matches!((self.use_of)(path), Extended | Scanned | Saved | Optional)
             && !self.may_write(path)
     }
 }
 
 /// Yields a path and then each of its parent folders, up to the store's root.
-fn with_folders_above(path: &StorePath) -> impl Iterator<Item = StorePath> + use<> {
+fn path_and_ancestors(path: &StorePath) -> impl Iterator<Item = StorePath> + use<> {
     let parent = |path: &StorePath| (!path.as_str().is_empty()).then(|| path.parent());
     successors(Some(path.clone()), parent)
 }
 
-fn likeliest_group(user: BrokerUser, files: impl Iterator<Item = Ownership>) -> u32 {
-    let of_own_files = || likeliest_user(files.filter(|file| file.uid == user.uid));
+fn infer_broker_gid(user: BrokerUnixUser, files: impl Iterator<Item = Ownership>) -> u32 {
+    let of_own_files = || infer_broker_uid_and_gid(files.filter(|file| file.uid == user.uid));
     user.gid
         .or_else(|| of_own_files().map(|(_, gid)| gid))
         .unwrap_or(user.uid)
 }
 
-fn likeliest_user(files: impl Iterator<Item = Ownership>) -> Option<(u32, u32)> {
+fn infer_broker_uid_and_gid(files: impl Iterator<Item = Ownership>) -> Option<(u32, u32)> {
     let mut counts: BTreeMap<(u32, u32), usize> = BTreeMap::new();
     for file in files {
         let count = counts.entry((file.uid, file.gid)).or_default();
@@ -188,17 +194,19 @@ mod tests {
             list_only: 0,
         });
         assert_eq!(
-            likeliest_user([root, root, broker].into_iter()),
+            infer_broker_uid_and_gid([root, root, broker].into_iter()),
             Some((1000, 1000))
         );
-        assert!(broker.allows(1000, 1000) && !root.allows(1000, 1000));
+        assert!(
+            broker.allows_read_and_write(1000, 1000) && !root.allows_read_and_write(1000, 1000)
+        );
         assert!(
             Ownership {
                 gid: 1000,
                 mode: 0o664,
                 ..root
             }
-            .allows(1000, 1000)
+            .allows_read_and_write(1000, 1000)
         );
     }
 }

@@ -79,7 +79,7 @@ fn read_tail(file: &dyn ReadAt, max_bytes: u64) -> Option<String> {
     let mut tail = vec![0; usize_of(file.size().saturating_sub(from))];
     file.read_exact_at(0, &mut head).ok()?;
     file.read_exact_at(from, &mut tail).ok()?;
-    Some(text::decode_tail(&head, &tail))
+    Some(text::decode_text_file_tail(&head, &tail))
 }
 
 #[cfg(test)]

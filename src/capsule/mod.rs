@@ -96,7 +96,7 @@ fn first_version() -> usize {
 
 impl Manifest {
     /// Returns true if the saved analysis includes every byte of the store, so that any analysis can run again.
-    pub fn is_complete(&self) -> bool {
+    pub fn includes_all_store_bytes(&self) -> bool {
         self.files.iter().all(ManifestFile::is_complete)
     }
 
@@ -156,6 +156,6 @@ pub use self::{
 #[doc(hidden)]
 impl Manifest {
     pub fn is_whole(&self) -> bool {
-        self.is_complete()
+        self.includes_all_store_bytes()
     }
 }

@@ -77,7 +77,7 @@ fn read_capsule(
         let own_fingerprint = names::fingerprint(about.made, &encoded);
         match names::find_alias_table(input_files, &about, &evidence, &own_fingerprint) {
             Ok(table) => {
-                let mut names = Aliases::restoring(&table);
+                let mut names = Aliases::for_restoring_real_names(&table);
                 evidence.rename(&mut names);
                 about.apply_aliases(&mut names);
             }
@@ -86,9 +86,9 @@ fn read_capsule(
     }
     let (_, bytes) = part(BYTES_FILE)?;
     let evidence = Rc::new(evidence);
-    let mut store = build_store(&about, &bytes);
-    if !about.is_complete() {
-        store.attach(evidence.clone());
+    let mut store = store_from_included_ranges(&about, &bytes);
+    if !about.includes_all_store_bytes() {
+        store.attach_precomputed_results(evidence.clone());
     }
     Ok(Capsule {
         about,
@@ -97,7 +97,7 @@ fn read_capsule(
     })
 }
 
-fn build_store(about: &Manifest, bytes: &Rc<dyn ReadAt>) -> Store {
+fn store_from_included_ranges(about: &Manifest, bytes: &Rc<dyn ReadAt>) -> Store {
     let reason = match about.with_names {
         true => REASON_NOT_INCLUDED,
         false => REASON_REDACTED,

@@ -8,9 +8,9 @@ use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
 use crate::language::Language;
 use crate::recovery::Location;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::store::as_zip::write_zip;
-use crate::store::in_page::embed_zip;
+use crate::store::in_page::embed_zip_in_html;
 use crate::store::{ReadError, Store, StorePath};
 use crate::view_model::summary::edited_notice_from_findings;
 use std::collections::BTreeMap;
@@ -57,7 +57,7 @@ pub fn pack(
         files: Vec::new(),
     };
     let mut pieces = match with_names {
-        true => choose_ranges(store, &evidence),
+        true => choose_included_byte_ranges(store, &evidence),
         false => BTreeMap::new(),
     };
     let mut bytes = Vec::new();
@@ -134,7 +134,7 @@ impl PackedCapsule {
     pub fn write_page(&self, page: &str, mut to: impl Write) -> Result<(), String> {
         let mut zip = Vec::new();
         self.write(&mut zip)?;
-        let page = embed_zip(page, &zip).ok_or("this page cannot embed a capsule")?;
+        let page = embed_zip_in_html(page, &zip).ok_or("this page cannot embed a capsule")?;
         to.write_all(page.as_bytes())
             .map_err(|error| error.to_string())
     }
@@ -144,7 +144,7 @@ type RangesByFile = BTreeMap<StorePath, Vec<Range<u64>>>;
 
 /// Chooses the byte ranges to save with an analysis. A small store is included completely. For a large store, the order of priority is:
 /// small files, the positions of recovery steps, findings and lost messages, and both ends of each file.
-fn choose_ranges(store: &Store, evidence: &Evidence) -> RangesByFile {
+fn choose_included_byte_ranges(store: &Store, evidence: &Evidence) -> RangesByFile {
     let mut kept = RangesByFile::new();
     if store.bytes() <= MAX_INCLUDED_BYTES {
         for (path, file) in store.files().filter(|(_, file)| file.size() > 0) {
@@ -181,7 +181,7 @@ fn choose_ranges(store: &Store, evidence: &Evidence) -> RangesByFile {
     let findings = findings.filter_map(|finding| finding.place.as_ref());
     let lost = evidence.losses.iter().flatten();
     let lost = lost.filter_map(|loss| loss.place.as_ref());
-    let is_original = |place: &&Location| place.image == Snapshot::Before;
+    let is_original = |place: &&Location| place.image == StoreSnapshotPoint::Before;
     for Location {
         file,
         offset,

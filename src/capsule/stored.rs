@@ -8,7 +8,7 @@ use crate::evidence::Evidence;
 use rmpv::Value;
 
 /// The migration at index `n` turns version `n + 1` into version `n + 2`.
-const MIGRATIONS: [fn(&mut Value); 1] = [drop_withdrawn_plans];
+const MIGRATIONS: [fn(&mut Value); 1] = [drop_fake_clean_shutdown_plans];
 
 pub(super) const VERSION: usize = MIGRATIONS.len().saturating_add(1);
 
@@ -49,7 +49,7 @@ fn field_of_map<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
 
 /// Removes the repair plans that fake a clean shutdown of Kafka. Format version 1 could contain them. They are unsafe, because retention
 /// deletes live data after such a repair.
-fn drop_withdrawn_plans(evidence: &mut Value) {
+fn drop_fake_clean_shutdown_plans(evidence: &mut Value) {
     let is_withdrawn = |remedy: &Value| {
         let id = field_of_map(remedy, "id").and_then(Value::as_str);
         matches!(id, Some("flag-there" | "stopped-there"))

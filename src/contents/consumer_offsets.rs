@@ -33,10 +33,10 @@ pub struct ConsumerOffsets {
     pub dispatch: Option<DispatchLag>,
     /// The replication state, for a node in a controller's replica group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub replica: Option<ReplicaState>,
+    pub replica: Option<ReplicaEpochState>,
     /// Every file that contains consumer offsets, and whether this startup reads it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub sources: Vec<OffsetFile>,
+    pub sources: Vec<ConsumerOffsetFile>,
     pub findings: Vec<Finding>,
 }
 
@@ -94,7 +94,7 @@ pub struct LogEnds {
 /// The state that a node uses to compare its log with its master's.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct ReplicaState {
+pub struct ReplicaEpochState {
     /// The epochs as startup loads them.
     pub epochs: Epochs,
     /// The offset up to which the node knew the log to be replicated, limited to the end of the log.
@@ -103,7 +103,7 @@ pub struct ReplicaState {
     pub end: i64,
 }
 
-impl ReplicaState {
+impl ReplicaEpochState {
     /// Returns the epochs that this node sends to its slaves once it is master. The new `epoch` is appended, unless its number or its start
     /// (`log_end`) is not higher than the previous epoch's.
     pub fn as_master(&self, log_end: i64, epoch: i32) -> Epochs {
@@ -209,7 +209,7 @@ pub struct MessageSpan {
 /// A file that contains consumer offsets.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct OffsetFile {
+pub struct ConsumerOffsetFile {
     pub path: StorePath,
     /// True if startup loads the offsets from this file.
     pub taken: bool,
@@ -220,7 +220,7 @@ pub struct OffsetFile {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    ConsumerOffsets as Positions, DispatchLag as Dispatch, GroupProgress as GroupPosition,
-    MessageSpan as Span, NextDelivery as Next, OffsetFile as PositionFile, ReplicaState as Replica,
-    RetentionDeadline as Kept,
+    ConsumerOffsetFile as PositionFile, ConsumerOffsets as Positions, DispatchLag as Dispatch,
+    GroupProgress as GroupPosition, MessageSpan as Span, NextDelivery as Next,
+    ReplicaEpochState as Replica, RetentionDeadline as Kept,
 };

@@ -59,14 +59,14 @@ impl Epochs {
         newest_first.find_map(|(epoch, start)| {
             let is_same = master.0.get(epoch) == Some(start);
             is_same.then(|| {
-                self.end_of(*epoch, end)
-                    .min(master.end_of(*epoch, master_end))
+                self.end_offset_of_epoch(*epoch, end)
+                    .min(master.end_offset_of_epoch(*epoch, master_end))
             })
         })
     }
 
     /// Returns the end offset of an epoch. The last epoch ends at `log_end`, or at `i64::MAX` if the epoch starts after `log_end`.
-    fn end_of(&self, epoch: i32, log_end: i64) -> i64 {
+    fn end_offset_of_epoch(&self, epoch: i32, log_end: i64) -> i64 {
         let mut later = self.0.range(epoch..);
         let start = later.next().map_or(i64::MAX, |(_, start)| *start);
         match later.next() {

@@ -89,7 +89,7 @@ fn merge_ranges(sorted: &mut Vec<LossRange>, largest_gap: i64) {
 
 /// The losses of a topic, a partition or an entire log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RowLosses {
+pub struct DiagramRowLosses {
     pub classes: BTreeMap<LossClass, LossRanges>,
     /// The number of lost user messages.
     pub user: u64,
@@ -97,11 +97,11 @@ pub struct RowLosses {
     pub file: Option<StorePath>,
 }
 
-impl RowLosses {
+impl DiagramRowLosses {
     fn add(&mut self, loss: &Loss, class: LossClass, range: Option<(i64, i64)>) {
         let ranges = self.classes.entry(class).or_default();
         ranges.add(range, loss.messages());
-        if loss.is_user() {
+        if loss.is_user_message() {
             self.user = self.user.saturating_add(loss.messages());
         }
         if self.file.is_none() {
@@ -114,9 +114,9 @@ impl RowLosses {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LossMap {
     /// The key is a topic for queues (`Orders`), and a directory name for partitions (`orders-3`).
-    pub rows: BTreeMap<String, RowLosses>,
+    pub rows: BTreeMap<String, DiagramRowLosses>,
     /// The losses of all queues together, by commit log offset. Kafka partitions have no common offsets, so they are not counted here.
-    pub log: RowLosses,
+    pub log: DiagramRowLosses,
     /// The log offset and store time of the last lost message. The diagram's time axis needs this sample, because recovery reads no
     /// timestamps after the truncation point.
     pub last_time: Option<(i64, i64)>,

@@ -172,7 +172,8 @@ impl LostTopic {
 }
 
 /// A callback that reads the log again, and visits its losses in the same order as before.
-pub type RereadLosses<'a> = &'a mut dyn FnMut(&mut dyn FnMut(Loss)) -> Result<(), ReadError>;
+pub type RereadLossesCallback<'a> =
+    &'a mut dyn FnMut(&mut dyn FnMut(Loss)) -> Result<(), ReadError>;
 
 /// The lost messages of a store, in bounded memory. The rows near the last requested page are buffered, and the log is read again for
 /// any others.
@@ -198,7 +199,7 @@ impl LossTable {
         Self {
             topics: LostTopics::default(),
             map: LossMap::default(),
-            all: LossBuffer::around_rows(0..0, capacity),
+            all: LossBuffer::for_requested_rows(0..0, capacity),
             filtered: None,
             capacity,
         }
@@ -217,7 +218,7 @@ impl LossTable {
     pub fn each(
         &self,
         filter: &LossFilter,
-        again: RereadLosses<'_>,
+        again: RereadLossesCallback<'_>,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<(), ReadError> {
         let mut visit = |run| filter.matching_part(run).into_iter().for_each(&mut *visit);
@@ -234,7 +235,7 @@ impl LossTable {
         &mut self,
         filter: &LossFilter,
         rows: Range<u64>,
-        again: RereadLosses<'_>,
+        again: RereadLossesCallback<'_>,
     ) -> Result<LostRows, ReadError> {
         let is_all = *filter == LossFilter::default();
         let buffered = match &self.filtered {
@@ -246,7 +247,7 @@ impl LossTable {
         }
         // Free the old buffer first, so that at most two exist at a time.
         self.filtered = None;
-        let mut buffer = LossBuffer::around_rows(rows.clone(), self.capacity);
+        let mut buffer = LossBuffer::for_requested_rows(rows.clone(), self.capacity);
         self.each(filter, again, &mut |run| buffer.add(&run))?;
         let rows = buffer.rows(rows).unwrap_or_default();
         match is_all {
@@ -259,7 +260,7 @@ impl LossTable {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{LossTable as Lost, RereadLosses as Again};
+pub use self::{LossTable as Lost, RereadLossesCallback as Again};
 #[doc(hidden)]
 impl LossFilter {
     pub fn lets_through(&self, loss: &Loss) -> bool {

@@ -37,7 +37,7 @@ pub struct FailoverResult {
     pub positions_file: Option<String>,
     /// What the other node does with its log as this node's slave, if both are in a controller's replica group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub follower: Option<FollowerAction>,
+    pub follower: Option<SlaveTruncationAction>,
     /// True if only this node's consumer offset file was given, without its store, so that the node has no log to continue with.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_file: bool,
@@ -46,7 +46,7 @@ pub struct FailoverResult {
 /// What a slave does with its own log before it replicates from a new master.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum FollowerAction {
+pub enum SlaveTruncationAction {
     KeepsAll,
     /// The slave truncates at `offset` if a message starts there. Otherwise it fails and retries forever.
     Cuts {
@@ -66,7 +66,7 @@ pub enum FollowerAction {
     Unasked,
 }
 
-impl FollowerAction {
+impl SlaveTruncationAction {
     fn predict(slave: &ConsumerOffsets, master: &ConsumerOffsets) -> Option<Self> {
         let (own, theirs) = (slave.replica.as_ref()?, master.replica.as_ref()?);
         let end = own.end;
@@ -126,8 +126,8 @@ impl NodePairComparison {
             right: FailoverResult::new(right),
             ..Self::default()
         };
-        pair.left.follower = FollowerAction::predict(right, left);
-        pair.right.follower = FollowerAction::predict(left, right);
+        pair.left.follower = SlaveTruncationAction::predict(right, left);
+        pair.right.follower = SlaveTruncationAction::predict(left, right);
         // A replica of a commit log should have all of its queues. Kafka spreads partitions over nodes, so a partition that one node lacks
         // is not lost.
         let is_of_one = |of: &ConsumerOffsets| of.commit_log.is_some() || !of.knows_queues();
@@ -143,7 +143,7 @@ impl NodePairComparison {
         for queue in queues {
             let (ours, theirs) = (left_ends.get(queue), right_ends.get(queue));
             if both_know && (is_one_log || ours.is_some() && theirs.is_some()) {
-                pair.add_queue(queue, ours, theirs);
+                pair.compare_queue_ends(queue, ours, theirs);
             }
         }
         let positions = |of: &ConsumerOffsets| -> BTreeMap<(String, String, i32), i64> {
@@ -154,7 +154,10 @@ impl NodePairComparison {
         };
         let (left_at, right_at) = (positions(left), positions(right));
         let rows: BTreeSet<_> = left_at.keys().chain(right_at.keys()).collect();
-        let mut groups = [GroupLag::default(), GroupLag::default()];
+        let mut groups = [
+            GroupOffsetRollback::default(),
+            GroupOffsetRollback::default(),
+        ];
         for row in rows {
             let (ours, theirs) = (left_at.get(row).copied(), right_at.get(row).copied());
             if ours == theirs || !is_one_log && (ours.is_none() || theirs.is_none()) {
@@ -186,7 +189,7 @@ impl NodePairComparison {
         pair
     }
 
-    fn add_queue(
+    fn compare_queue_ends(
         &mut self,
         (topic, queue_id): &(String, i32),
         left: Option<&QueueEnds>,
@@ -262,13 +265,13 @@ impl FailoverResult {
 
 /// Accumulates how far one node's consumer groups lag behind the other's.
 #[derive(Default)]
-struct GroupLag {
+struct GroupOffsetRollback {
     back: BTreeSet<String>,
     without: BTreeSet<String>,
     again: i64,
 }
 
-impl GroupLag {
+impl GroupOffsetRollback {
     fn add_queue_offsets(&mut self, group: &str, here: Option<i64>, there: Option<i64>, end: i64) {
         match (here, there) {
             // Limit the count to the end of this node's queue, because this node has no later messages to redeliver.
@@ -294,7 +297,7 @@ impl GroupLag {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    FailoverResult as GoesOn, FollowerAction as Follower, NodePairComparison as NodePair,
+    FailoverResult as GoesOn, NodePairComparison as NodePair, SlaveTruncationAction as Follower,
 };
 #[doc(hidden)]
 impl FailoverResult {

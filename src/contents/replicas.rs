@@ -34,7 +34,7 @@ pub struct ComparedLog {
     pub leader: usize,
     /// The first offset at which two nodes have different intact content.
     pub diverges_at: Option<i64>,
-    pub nodes: Vec<ComparedCopy>,
+    pub nodes: Vec<ReplicaLogStatus>,
     /// The nodes elect the leader of this log, so an operator cannot simply appoint one.
     pub elected: bool,
     /// The log is the cluster's metadata, which the controllers reconcile by themselves.
@@ -44,7 +44,7 @@ pub struct ComparedLog {
 /// One node's copy of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct ComparedCopy {
+pub struct ReplicaLogStatus {
     /// The offsets that the copy spans. They are `None` if the node is not a replica of this log.
     pub start: Option<i64>,
     pub end: Option<i64>,
@@ -82,7 +82,7 @@ pub enum ReplicaFix {
 
 impl ComparedLog {
     /// Returns true if any node's copy must catch up, be replaced or be repaired.
-    pub fn differs(&self) -> bool {
+    pub fn has_replica_needing_fix(&self) -> bool {
         self.nodes.iter().any(|copy| copy.fix != ReplicaFix::None)
     }
 }
@@ -92,12 +92,12 @@ impl ReplicaComparison {
     pub fn differing_logs(&self) -> impl Iterator<Item = &ComparedLog> + Clone {
         self.logs
             .iter()
-            .filter(|log| log.differs() && !log.metadata)
+            .filter(|log| log.has_replica_needing_fix() && !log.metadata)
     }
 
     /// Returns true if the nodes differ in a way that their end offsets alone do not show.
     pub fn differs_in_content(&self) -> bool {
-        let is_hidden = |copy: &ComparedCopy| copy.damaged > 0 || copy.fix > ReplicaFix::Fetch;
+        let is_hidden = |copy: &ReplicaLogStatus| copy.damaged > 0 || copy.fix > ReplicaFix::Fetch;
         self.differing_logs()
             .any(|log| log.diverges_at.is_some() || log.nodes.iter().any(is_hidden))
     }

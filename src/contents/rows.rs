@@ -9,9 +9,11 @@ mod messages;
 mod pull;
 mod recovered_log;
 
-pub use entries::{EntryList, EntryRow, EntryRun, TargetMessage};
+pub use entries::{EntryRow, FileEntryRange, QueueOrIndexEntryList, TargetMessage};
 pub use fetch::{FetchFrom, FetchRequest, FetchResponse, FetchStep};
-pub use key_lookup::{ChainEntry, HashSlot, IndexFileSearch, KeyMatch, KeyQuery, KeyQueryResult};
+pub use key_lookup::{
+    HashChainEntry, HashSlot, IndexFileSearch, KeyMatch, KeyQuery, KeyQueryResult,
+};
 pub use messages::{
     Batch, BatchRecord, InternalRecord, LogScanProgress, Message, MessageDetails, MessageRow,
     PayloadPart, RowContent, ScanPosition, TextPrefix,
@@ -43,11 +45,12 @@ impl Explanation {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    ChainEntry as Link, EntryList as List, EntryRun as Piece, Explanation as Why,
-    FetchRequest as FetchAsked, FetchResponse as Fetched, FetchStep as Looked, HashSlot as Slot,
+    Explanation as Why, FetchRequest as FetchAsked, FetchResponse as Fetched, FetchStep as Looked,
+    FileEntryRange as Piece, HashChainEntry as Link, HashSlot as Slot,
     IndexFileSearch as FileLookUp, InternalRecord as Means, KeyMatch as Found,
     KeyQuery as KeyAsked, KeyQueryResult as LookUp, LogScanProgress as ReadTo,
     MessageDetails as OpenMessage, PayloadPart as Part, PullRequest as PullAsked,
-    PullResponse as Pull, PulledEntry as Pulled, RecoveredLogState as AfterStart,
-    RowContent as What, ScanPosition as At, TargetMessage as Target, TextPrefix as Beginning,
+    PullResponse as Pull, PulledEntry as Pulled, QueueOrIndexEntryList as List,
+    RecoveredLogState as AfterStart, RowContent as What, ScanPosition as At,
+    TargetMessage as Target, TextPrefix as Beginning,
 };

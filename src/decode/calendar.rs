@@ -23,7 +23,7 @@ pub fn date_from_days(days: i64) -> (i64, i64, i64) {
 }
 
 /// Returns the days from 1970-01-01 to the first day of a month, or `None` if the month is invalid or the result overflows.
-pub(crate) fn days_to_month(year: i64, month: i64) -> Option<i64> {
+pub(crate) fn epoch_days_at_month_start(year: i64, month: i64) -> Option<i64> {
     let years = year.checked_sub(EPOCH.year().into())?;
     let in_cycle = i16::try_from(years.rem_euclid(CYCLE_YEARS)).ok()?;
     let month = i8::try_from(month).ok()?;
@@ -63,11 +63,11 @@ mod tests {
     fn a_month_converts_to_days_and_back() {
         for year in [0, 1900, 1969, 1970, 2000, 2369, 2370, 10_000, 292_278_994] {
             for month in 1..=12 {
-                let days = days_to_month(year, month).unwrap();
+                let days = epoch_days_at_month_start(year, month).unwrap();
                 assert_eq!(date_from_days(days), (year, month, 1));
             }
         }
-        assert_eq!(days_to_month(2024, 13), None);
-        assert_eq!(days_to_month(i64::MAX, 1), None);
+        assert_eq!(epoch_days_at_month_start(2024, 13), None);
+        assert_eq!(epoch_days_at_month_start(i64::MAX, 1), None);
     }
 }

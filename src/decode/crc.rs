@@ -36,7 +36,11 @@ pub fn flipped_bit(polynomial: u32, difference: u32, len: usize) -> Option<(usiz
 /// position and the bits that changed, or `None` unless exactly one byte fits.
 ///
 /// Other damage is mistaken for a single changed byte with a probability of `len` in 2²⁴, so callers should limit `len`.
-pub(crate) fn changed_byte(polynomial: u32, difference: u32, len: usize) -> Option<(usize, u8)> {
+pub(crate) fn locate_single_corrupt_byte(
+    polynomial: u32,
+    difference: u32,
+    len: usize,
+) -> Option<(usize, u8)> {
     let mut remainder = difference;
     let mut candidates = (0..len).rev().filter_map(|position| {
         // Runs the checksum's shift register backwards over one byte.
@@ -61,12 +65,12 @@ mod tests {
             damaged[position] ^= bits;
             let difference = crc32c::crc32c(&written) ^ crc32c::crc32c(&damaged);
             assert_eq!(
-                super::changed_byte(super::CASTAGNOLI, difference, 256),
+                super::locate_single_corrupt_byte(super::CASTAGNOLI, difference, 256),
                 Some((position, bits))
             );
         }
         assert_eq!(
-            super::changed_byte(super::CASTAGNOLI, 0x1234_5678, 256),
+            super::locate_single_corrupt_byte(super::CASTAGNOLI, 0x1234_5678, 256),
             None
         );
     }

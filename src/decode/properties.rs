@@ -16,7 +16,7 @@ pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
         if line.is_empty() || line.starts_with(['#', '!']) {
             continue;
         }
-        while is_continued(&line) {
+        while ends_with_line_continuation(&line) {
             line.pop();
             let Some(next) = lines.next() else { break };
             line.push_str(next.trim_start_matches(BLANKS));
@@ -32,14 +32,14 @@ pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
 const MALFORMED: char = '\u{fffd}';
 
 /// Returns true if a parsed value had a malformed `\u` escape, which makes Java reject the entire file.
-pub(crate) fn is_malformed(value: &str) -> bool {
+pub(crate) fn has_malformed_unicode_escape(value: &str) -> bool {
     value.contains(MALFORMED)
 }
 
 const BLANKS: [char; 3] = [' ', '\t', '\u{c}'];
 
 /// Returns true if the line continues on the next one, because it ends in an odd number of backslashes.
-fn is_continued(line: &str) -> bool {
+fn ends_with_line_continuation(line: &str) -> bool {
     let backslashes = line.chars().rev().take_while(|letter| *letter == '\\');
     backslashes.count() & 1 == 1
 }

@@ -6,13 +6,13 @@ use encoding_rs::{Encoding, GB18030, UTF_8};
 use std::borrow::Cow;
 
 /// Decodes a file. Without a byte order mark, each line is UTF-8 if it can be, and GBK otherwise.
-pub(crate) fn decode(bytes: &[u8]) -> String {
+pub(crate) fn decode_text_file(bytes: &[u8]) -> String {
     let (encoding, mark_len) = encoding_of(bytes);
     decode_as(encoding, bytes.get(mark_len..).unwrap_or_default())
 }
 
 /// Decodes the end of a file that starts with `head`. For UTF-16, `tail` must start at an even offset.
-pub(crate) fn decode_tail(head: &[u8], tail: &[u8]) -> String {
+pub(crate) fn decode_text_file_tail(head: &[u8], tail: &[u8]) -> String {
     let text = decode_as(encoding_of(head).0, tail);
     text.strip_prefix('\u{feff}')
         .map(str::to_owned)
@@ -66,8 +66,8 @@ mod tests {
             GB18030.encode(text).0.into(),
         ];
         for bytes in forms {
-            assert_eq!(decode(&bytes), text);
-            assert_eq!(decode_tail(&bytes, &bytes), text);
+            assert_eq!(decode_text_file(&bytes), text);
+            assert_eq!(decode_text_file_tail(&bytes, &bytes), text);
         }
     }
 

@@ -10,11 +10,11 @@
 
 use crate::decode::hex;
 use crate::recovery::edit::HexBytes;
-use crate::recovery::replay::fact::{Fact, Facts, NameKind};
+use crate::recovery::replay::fact::{Fact, Facts, UserDataKind};
 use crate::recovery::replay::map::{Lane, LaneKind, StoreMap};
 use crate::recovery::replay::reserved_names::{self, NameOrigin};
 use crate::recovery::replay::trace::{Change, Location, LogLine, Mark, Step};
-use crate::recovery::result::difference::VerdictPart;
+use crate::recovery::result::difference::ComparedVerdictField;
 use crate::recovery::result::outcome::{AlternativeReleases, OptionsUsed, Outcome, StartupEnd};
 use crate::recovery::{Finding, Hazard};
 use crate::store::{ReadError, StorePath};
@@ -30,7 +30,7 @@ const NUMBER_PREFIX: &str = "number-";
 /// Maps each placeholder in a redacted report, such as `topic-1`, to the real name. The table is needed to undo a redaction.
 pub type AliasTable = BTreeMap<String, String>;
 
-/// Redacts a report by replacing real names with aliases such as `topic-1`. An instance from [`Aliases::restoring`] does the reverse.
+/// Redacts a report by replacing real names with aliases such as `topic-1`. An instance from [`Aliases::for_restoring_real_names`] does the reverse.
 #[derive(Default)]
 pub struct Aliases {
     /// The replacement for each name.
@@ -49,7 +49,7 @@ pub struct Aliases {
 
 impl Aliases {
     /// Creates an instance that undoes a redaction, by replacing the placeholders in `table` with the real names.
-    pub fn restoring(table: &AliasTable) -> Self {
+    pub fn for_restoring_real_names(table: &AliasTable) -> Self {
         let pairs = table.iter();
         Self {
             names: pairs
@@ -110,11 +110,11 @@ impl Aliases {
         *advice = None;
         let aliases = self;
         for partition in partitions.iter() {
-            aliases.register_partition(&partition.name);
+            aliases.assign_partition_folder_alias(&partition.name);
         }
         // Redact the queues before the files and steps, so that the placeholders `topic-1`, `topic-2` follow the order of the queue list.
         for lane in lanes {
-            aliases.replace_in_lane(lane);
+            aliases.replace_queue_or_file_name(lane);
         }
         for file in map_files {
             aliases.replace_in_path(&mut file.path);
@@ -137,12 +137,12 @@ impl Aliases {
         *marks = std::mem::take(marks)
             .into_iter()
             .map(|(mut mark, moved)| {
-                aliases.replace_in_mark(&mut mark);
+                aliases.replace_partition_in_offset_name(&mut mark);
                 (mark, moved)
             })
             .collect();
         for value in settings.values_mut() {
-            aliases.replace_in_fact(value);
+            aliases.replace_in_text_argument(value);
         }
         aliases.replace_in_end(end);
         for AlternativeReleases {
@@ -153,8 +153,8 @@ impl Aliases {
         {
             aliases.replace_in_end(end);
             for differs in differs {
-                if let VerdictPart::Mark { mark, .. } = differs {
-                    aliases.replace_in_mark(mark);
+                if let ComparedVerdictField::Mark { mark, .. } = differs {
+                    aliases.replace_partition_in_offset_name(mark);
                 }
             }
         }
@@ -172,7 +172,7 @@ impl Aliases {
     }
 
     /// Assigns a partition folder its redacted name, which is built from the redacted topic name: `Pay-0` becomes `topic-1-0`.
-    fn register_partition(&mut self, name: &str) {
+    fn assign_partition_folder_alias(&mut self, name: &str) {
         /// The allowed number of digits in a partition number. A longer number may be user data, such as a phone number.
         const DIGITS: std::ops::RangeInclusive<usize> = 1..=5;
         let folder = name.rsplit('/').next().unwrap_or(name);
@@ -215,7 +215,7 @@ impl Aliases {
         alias
     }
 
-    fn replace_in_lane(&mut self, lane: &mut Lane) {
+    fn replace_queue_or_file_name(&mut self, lane: &mut Lane) {
         lane.name = match lane.kind {
             LaneKind::Queue => self.queue_alias(&lane.name),
             LaneKind::Log | LaneKind::Index => self.path_alias(&lane.name),
@@ -239,7 +239,7 @@ impl Aliases {
 
     /// Redacts or restores the partition in the name of an offset, such as `Pay-0 logEndOffset`. A name without a partition, such as
     /// `processOffset`, is unchanged.
-    fn replace_in_mark(&mut self, mark: &mut Mark) {
+    fn replace_partition_in_offset_name(&mut self, mark: &mut Mark) {
         let (of, word) = mark.0.rsplit_once(' ').unwrap_or(("", &mark.0));
         let is_word = word.bytes().all(|byte| byte.is_ascii_alphabetic());
         if of.is_empty() && is_word {
@@ -265,7 +265,7 @@ impl Aliases {
     }
 
     fn path_alias(&mut self, path: &str) -> String {
-        let parts: Vec<String> = reserved_names::classify_components(path)
+        let parts: Vec<String> = reserved_names::classify_path_components(path)
             .map(|(part, origin)| match origin {
                 NameOrigin::Brokers => part.to_owned(),
                 NameOrigin::Topics => self.topic_alias(part),
@@ -288,7 +288,7 @@ impl Aliases {
             changes,
             log,
         } = step;
-        self.replace_in_facts(facts);
+        self.replace_in_text_arguments(facts);
         if let Some(place) = place {
             self.replace_in_location(place);
         }
@@ -298,8 +298,8 @@ impl Aliases {
         for change in changes {
             match change {
                 Change::Created { path, .. } => self.replace_in_path(path),
-                Change::Mark { mark, .. } => self.replace_in_mark(mark),
-                Change::NewLane { lane } => self.replace_in_lane(lane),
+                Change::Mark { mark, .. } => self.replace_partition_in_offset_name(mark),
+                Change::NewLane { lane } => self.replace_queue_or_file_name(lane),
                 Change::Wrote { .. }
                 | Change::Deleted { .. }
                 | Change::Verified { .. }
@@ -317,14 +317,14 @@ impl Aliases {
             line.text += original.get(copied_to..named.at).unwrap_or_default();
             copied_to = named.at.saturating_add(named.name.to_string().len());
             named.at = line.text.len();
-            self.replace_in_fact(&mut named.name);
+            self.replace_in_text_argument(&mut named.name);
             line.text += &named.name.to_string();
         }
         line.text += original.get(copied_to..).unwrap_or_default();
     }
 
     /// Zeroes the bytes that a repair plan writes, because they may contain a message. When undoing a redaction, puts the bytes back.
-    pub fn replace_written_bytes(&mut self, bytes: &mut HexBytes) {
+    pub fn redact_or_restore_repair_bytes(&mut self, bytes: &mut HexBytes) {
         self.writes = self.writes.saturating_add(1);
         let alias = format!("bytes-{}", self.writes);
         if self.is_restoring {
@@ -350,7 +350,7 @@ impl Aliases {
             depends_on: _,
         } = finding;
         sentence.clear();
-        self.replace_in_facts(facts);
+        self.replace_in_text_arguments(facts);
         let hazard_locations = hazard.iter_mut().flat_map(
             |Hazard {
                  releases: _,
@@ -376,7 +376,7 @@ impl Aliases {
             unread,
         } = end;
         sentence.clear();
-        self.replace_in_facts(facts);
+        self.replace_in_text_arguments(facts);
         if let Some(unread) = unread {
             self.replace_in_read_error(unread);
         }
@@ -389,20 +389,20 @@ impl Aliases {
     }
 
     /// Redacts or restores the arguments of a message template. Arguments without user data stay unchanged.
-    pub fn replace_in_facts(&mut self, facts: &mut Facts) {
+    pub fn replace_in_text_arguments(&mut self, facts: &mut Facts) {
         for (_, fact) in facts.iter_mut() {
-            self.replace_in_fact(fact);
+            self.replace_in_text_argument(fact);
         }
     }
 
-    fn replace_in_fact(&mut self, fact: &mut Fact) {
+    fn replace_in_text_argument(&mut self, fact: &mut Fact) {
         *fact = match fact {
             Fact::Int(_) | Fact::Word(_) => return,
-            Fact::Name(NameKind::Path, path) => Fact::path(self.path_alias(path)),
-            Fact::Name(NameKind::Topic, topic) => Fact::topic(self.topic_alias(topic)),
-            Fact::Name(NameKind::Queue, label) => Fact::queue(self.queue_alias(label)),
-            Fact::Name(NameKind::Group, group) => Fact::group(self.group_alias(group)),
-            Fact::Name(NameKind::Text, text) => self.text_alias(text),
+            Fact::Name(UserDataKind::Path, path) => Fact::path(self.path_alias(path)),
+            Fact::Name(UserDataKind::Topic, topic) => Fact::topic(self.topic_alias(topic)),
+            Fact::Name(UserDataKind::Queue, label) => Fact::queue(self.queue_alias(label)),
+            Fact::Name(UserDataKind::Group, group) => Fact::group(self.group_alias(group)),
+            Fact::Name(UserDataKind::Text, text) => self.text_alias(text),
             Fact::Content(number) => self.number_alias(*number),
         };
     }
@@ -435,10 +435,10 @@ pub use self::AliasTable as Table;
 #[doc(hidden)]
 impl Aliases {
     pub fn back(table: &AliasTable) -> Self {
-        Self::restoring(table)
+        Self::for_restoring_real_names(table)
     }
     pub fn written(&mut self, bytes: &mut HexBytes) {
-        self.replace_written_bytes(bytes)
+        self.redact_or_restore_repair_bytes(bytes)
     }
     pub fn unread(&mut self, unread: &mut ReadError) {
         self.replace_in_read_error(unread)
@@ -468,7 +468,7 @@ impl Aliases {
         self.replace_in_finding(finding)
     }
     pub fn facts(&mut self, facts: &mut Facts) {
-        self.replace_in_facts(facts)
+        self.replace_in_text_arguments(facts)
     }
 }
 
@@ -490,7 +490,7 @@ mod tests {
         assert_eq!(aliases.queue_alias("a/b/0 #17"), "topic-2/0 #17");
         let mut facts =
             facts! { queue = Fact::queue("Pay/7"), text = Fact::text("4111 1111"), found = 5i64 };
-        aliases.replace_in_facts(&mut facts);
+        aliases.replace_in_text_arguments(&mut facts);
         assert_eq!(
             facts,
             facts! { queue = "topic-1/7", text = "name-1", found = 5i64 }
@@ -519,7 +519,7 @@ mod tests {
             line.text,
             "load $STORE/consumequeue/topic-1/0 of name-1, number-1 is not number-2"
         );
-        Aliases::restoring(&aliases.table()).replace_in_log_line(&mut line);
+        Aliases::for_restoring_real_names(&aliases.table()).replace_in_log_line(&mut line);
         assert_eq!(line, was);
     }
 
@@ -528,7 +528,7 @@ mod tests {
         let mut aliases = Aliases::default();
         let mut marked = |name: &'static str| {
             let mut mark = Mark::new(name);
-            aliases.replace_in_mark(&mut mark);
+            aliases.replace_partition_in_offset_name(&mut mark);
             mark.0.into_owned()
         };
         assert_eq!(marked("processOffset"), "processOffset");
@@ -539,13 +539,13 @@ mod tests {
     #[test]
     fn a_partition_uses_its_topic_alias_and_is_restored() {
         let mut aliases = Aliases::default();
-        aliases.register_partition("Pay-0");
+        aliases.assign_partition_folder_alias("Pay-0");
         // This number is too long to be a partition number.
-        aliases.register_partition("Pay-13800138000");
+        aliases.assign_partition_folder_alias("Pay-13800138000");
         assert_eq!(aliases.topic_alias("Pay"), "topic-1");
         assert_eq!(aliases.path_alias("Pay-0/1.log"), "topic-1-0/name-1");
         assert_eq!(aliases.path_alias("Pay-13800138000"), "name-2");
-        let mut names = Aliases::restoring(&aliases.table());
+        let mut names = Aliases::for_restoring_real_names(&aliases.table());
         assert_eq!(names.path_alias("topic-1-0/1.log"), "Pay-0/1.log");
     }
 

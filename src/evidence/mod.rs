@@ -66,19 +66,24 @@ impl Evidence {
 
     /// Returns the saved results of a store that was opened from a saved analysis with partial file contents. Returns `None` for any other
     /// store, or if the results were computed with other options.
-    pub fn stored_for<'s>(store: &'s Store, request: &RecoveryOptions) -> Option<&'s Self> {
-        let evidence: &Self = store.attachment()?;
-        evidence.matches_request(request).then_some(evidence)
+    pub fn from_capsule_if_options_match<'s>(
+        store: &'s Store,
+        request: &RecoveryOptions,
+    ) -> Option<&'s Self> {
+        let evidence: &Self = store.precomputed_results()?;
+        evidence
+            .was_computed_with_options(request)
+            .then_some(evidence)
     }
 
     /// Returns true if these results were computed with the options in `request`. The startup time is ignored, because it defaults to the
     /// current time and so would never match.
-    fn matches_request(&self, request: &RecoveryOptions) -> bool {
+    fn was_computed_with_options(&self, request: &RecoveryOptions) -> bool {
         let broker = &self.outcome.broker;
         let is_release = |release: &String| *release == broker.release_option(&broker.release);
         let used = &self.outcome.options.settings;
         let mut settings = request.settings.iter();
-        request.is_unmodified()
+        request.has_no_store_edits()
             && request.release.as_ref().is_none_or(is_release)
             && (request.topics.is_empty() || request.topics == self.asked.topics)
             && settings.all(|(key, value)| {
@@ -96,6 +101,6 @@ impl Evidence {
         Self::from_outcome(outcome)
     }
     pub fn of<'s>(store: &'s Store, request: &RecoveryOptions) -> Option<&'s Self> {
-        Self::stored_for(store, request)
+        Self::from_capsule_if_options_match(store, request)
     }
 }

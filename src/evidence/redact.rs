@@ -3,7 +3,9 @@
 use super::Evidence;
 use super::aliases::Aliases;
 use crate::broker::RecoveryOptions;
-use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, OffsetFile, QueueEnds};
+use crate::contents::consumer_offsets::{
+    ConsumerOffsetFile, ConsumerOffsets, GroupProgress, QueueEnds,
+};
 use crate::contents::rows::Explanation;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::check_report::CheckReport;
@@ -137,7 +139,7 @@ fn apply_aliases_to_plan(plan: &mut Plan, aliases: &mut Aliases) {
         match edit {
             Edit::Create { path, bytes } | Edit::Write { path, bytes, .. } => {
                 aliases.replace_in_path(path);
-                aliases.replace_written_bytes(bytes);
+                aliases.redact_or_restore_repair_bytes(bytes);
             }
             Edit::Delete { path } | Edit::Truncate { path, .. } | Edit::Restore { path } => {
                 aliases.replace_in_path(path);
@@ -173,16 +175,16 @@ fn apply_aliases_to_offsets(positions: &mut ConsumerOffsets, aliases: &mut Alias
     {
         *group = aliases.group_alias(group);
         *topic = aliases.topic_alias(topic);
-        aliases.replace_in_facts(&mut next.why.facts);
+        aliases.replace_in_text_arguments(&mut next.why.facts);
     }
-    for OffsetFile {
+    for ConsumerOffsetFile {
         path,
         taken: _,
         why: Explanation { id: _, facts },
     } in sources
     {
         aliases.replace_in_path(path);
-        aliases.replace_in_facts(facts);
+        aliases.replace_in_text_arguments(facts);
     }
     for finding in findings {
         aliases.replace_in_finding(finding);

@@ -1,20 +1,20 @@
 //! Assesses the impact of a Kafka startup on applications: the records that consumers lose, receive twice or get stuck at.
 
 use super::analysis::consumer::{LoadedBroker, ServedPartition};
-use super::analysis::losses::{self, CommittedRanges, ConsumerDefects};
+use super::analysis::losses::{self, CommittedOffsetRanges, ConsumerVisibleProblems};
 use super::analysis::{hanging, retention, stray};
 use super::format::layout::{self, DirSuffix};
 use super::{consumer_offsets, repairs};
-use crate::broker::advisor::{Advisor, StartupImpact, StartupTrial};
+use crate::broker::advisor::{SimulatedStartup, StartupImpact, StartupImpactAnalyzer};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
 use crate::recovery::edit::Edit;
 use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::effects::{Effects, Replication};
+use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::recovery::result::losses::Loss;
-use crate::recovery::result::plan::Prerequisite;
+use crate::recovery::result::plan::ManualPrerequisite;
 use crate::recovery::retention::{DeletionReason, RetentionForecast};
 use crate::recovery::{Finding, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
@@ -44,10 +44,10 @@ const PREREQUISITES: &[(&str, AdvisedAction)] = &[
     (stray::ALREADY_STRAY, AdvisedAction::Start),
 ];
 
-/// Kafka's implementation of [`Advisor`], which measures the impact of a repair plan.
+/// Kafka's implementation of [`StartupImpactAnalyzer`], which measures the impact of a repair plan.
 pub(super) struct KafkaAdvisor;
 
-impl Advisor for KafkaAdvisor {
+impl StartupImpactAnalyzer for KafkaAdvisor {
     fn unaffected_files(
         &self,
         original: &Store,
@@ -81,8 +81,9 @@ impl Advisor for KafkaAdvisor {
                 .map_or(segments.len(), |first| first.saturating_sub(1));
             for segment in segments.iter().take(kept) {
                 unaffected.extend(
-                    layout::SEGMENT_EXTENSIONS
-                        .map(|ending| layout::segment_file(&log.dir, segment.base, ending, "")),
+                    layout::SEGMENT_EXTENSIONS.map(|ending| {
+                        layout::segment_file_path(&log.dir, segment.base, ending, "")
+                    }),
                 );
             }
         }
@@ -91,7 +92,7 @@ impl Advisor for KafkaAdvisor {
 
     fn impact(
         &self,
-        trial: &StartupTrial<'_>,
+        trial: &SimulatedStartup<'_>,
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<StartupImpact, ReadError> {
@@ -109,7 +110,7 @@ impl Advisor for KafkaAdvisor {
             .collect();
         let replication = |dir: &StorePath| {
             logs.get(dir)
-                .map_or(Replication::Unknown, |log| log.replication)
+                .map_or(ReplicationRole::Unknown, |log| log.replication)
         };
         let (mut refetched, mut lost) = (BTreeSet::new(), BTreeSet::new());
         let visit = &mut |loss: Loss| {
@@ -130,7 +131,7 @@ impl Advisor for KafkaAdvisor {
         refetched.extend(
             truncated
                 .map(|fate| StorePath::new(&fate.name))
-                .filter(|dir| replication(dir) == Replication::Follower),
+                .filter(|dir| replication(dir) == ReplicationRole::Follower),
         );
 
         let mut positions =
@@ -143,7 +144,7 @@ impl Advisor for KafkaAdvisor {
         }
         let forecast = request
             .at
-            .map(|at| retention::predict_deletions(trial.edited, trial.started, at))
+            .map(|at| retention::predict_retention_deletions(trial.edited, trial.started, at))
             .unwrap_or_default();
         let metadata_truncated = outcome
             .findings
@@ -153,7 +154,7 @@ impl Advisor for KafkaAdvisor {
             .filter(|_| !loaded.has_other_controllers)
             .and_then(|finding| finding.facts.get("offsets")?.as_number());
         let filled = partitions_with_filler(trial);
-        let effects = Effects {
+        let effects = StartupSideEffects {
             redelivered: positions.delivered_twice(),
             aborted_delivered: scanned.defects.aborted_delivered,
             committed_hidden: scanned.defects.committed_hidden,
@@ -169,12 +170,12 @@ impl Advisor for KafkaAdvisor {
             replicas_diverge: u64_of(
                 filled
                     .iter()
-                    .filter(|dir| replication(dir) == Replication::Source)
+                    .filter(|dir| replication(dir) == ReplicationRole::Source)
                     .count(),
             ),
             metadata_lost: pos_of(metadata_lost.unwrap_or(0))
                 .saturating_add(loaded.replaced_metadata),
-            ..Effects::default()
+            ..StartupSideEffects::default()
         };
 
         let mut notes = scanned.defects.notes;
@@ -188,7 +189,7 @@ impl Advisor for KafkaAdvisor {
         if metadata_truncated.is_some() && loaded.has_other_controllers {
             notes.push(note("plan-needs-controllers", facts! {}));
         }
-        let is_unknown = |dir: &StorePath| replication(dir) == Replication::Unknown;
+        let is_unknown = |dir: &StorePath| replication(dir) == ReplicationRole::Unknown;
         if filled.iter().any(is_unknown) {
             notes.push(note("plan-only-without-replicas", facts! {}));
         } else if trial.remedies.is_empty()
@@ -203,7 +204,7 @@ impl Advisor for KafkaAdvisor {
             LOG_SHORT | "k-not-here" => finding
                 .place
                 .as_ref()
-                .is_some_and(|place| replication(&place.file) == Replication::Follower),
+                .is_some_and(|place| replication(&place.file) == ReplicationRole::Follower),
             _ => false,
         };
         let findings = outcome
@@ -211,12 +212,12 @@ impl Advisor for KafkaAdvisor {
             .iter()
             .chain(&forecast.findings)
             .chain(&positions.findings);
-        let prerequisite = Prerequisite::first(
+        let prerequisite = ManualPrerequisite::most_urgent(
             PREREQUISITES,
             findings.filter(|finding| !is_resent(finding)),
         );
         let prerequisite = lost_metadata_advice(trial, loaded).or(prerequisite);
-        let unread = unconsumed_expiry_advice(&forecast, &logs, &scanned.committed);
+        let unread = advice_for_expiring_unread_records(&forecast, &logs, &scanned.committed);
         let is_urgent = prerequisite
             .as_ref()
             .is_some_and(|first| first.action != AdvisedAction::Start);
@@ -233,7 +234,7 @@ impl Advisor for KafkaAdvisor {
                 .collect(),
             prefers_restore: lost
                 .iter()
-                .any(|dir| replication(dir) == Replication::Source),
+                .any(|dir| replication(dir) == ReplicationRole::Source),
         })
     }
 
@@ -250,11 +251,11 @@ impl Advisor for KafkaAdvisor {
 
 /// The result of reading every partition as a consumer would.
 #[derive(Default)]
-pub(super) struct LossScan {
+pub(super) struct LossScanResult {
     /// The number of locations at which a consumer cannot decode what it receives.
     pub blocking: u64,
-    defects: ConsumerDefects,
-    committed: CommittedRanges,
+    defects: ConsumerVisibleProblems,
+    committed: CommittedOffsetRanges,
 }
 
 /// Reads every partition as a consumer would after startup, and passes every lost record to `visit`.
@@ -264,12 +265,12 @@ pub(super) fn scan_losses(
     request: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
-) -> Result<LossScan, ReadError> {
+) -> Result<LossScanResult, ReadError> {
     let Some(loaded) = started.memory.downcast_ref::<LoadedBroker>() else {
-        return Ok(LossScan::default());
+        return Ok(LossScanResult::default());
     };
     let committed =
-        consumer_offsets::committed_offsets(original, request, loaded.policy.coordinator)?;
+        consumer_offsets::committed_offset_ranges(original, request, loaded.policy.coordinator)?;
     // Keep one loss per file location, because a damaged batch may claim millions of records.
     let mut damaged: Vec<Loss> = Vec::new();
     let visit = &mut |loss: Loss| {
@@ -279,7 +280,7 @@ pub(super) fn scan_losses(
         }
         visit(loss);
     };
-    let defects = losses::scan_consumer_view(original, started, &committed, visit, progress)?;
+    let defects = losses::scan_losses_as_consumer(original, started, &committed, visit, progress)?;
     // Keep only damage in partitions where a consumer gets stuck. Other damage, such as after the log end offset, blocks no consumer.
     damaged.retain(|loss| {
         loss.place
@@ -287,12 +288,14 @@ pub(super) fn scan_losses(
             .is_some_and(|place| defects.stopping.contains(&place.file.parent()))
     });
     let blocking = match started.stages.last().filter(|_| !damaged.is_empty()) {
-        Some(last) => {
-            repairs::count_stuck_locations(&last.after.to_store(), &loaded.policy, &damaged)?
-        }
+        Some(last) => repairs::count_consumer_blocking_batches(
+            &last.after.to_store(),
+            &loaded.policy,
+            &damaged,
+        )?,
         None => 0,
     };
-    Ok(LossScan {
+    Ok(LossScanResult {
         blocking,
         defects,
         committed,
@@ -300,7 +303,7 @@ pub(super) fn scan_losses(
 }
 
 /// Returns the folders of the partitions in which the repairs overwrite lost records with filler batches.
-fn partitions_with_filler(trial: &StartupTrial<'_>) -> BTreeSet<StorePath> {
+fn partitions_with_filler(trial: &SimulatedStartup<'_>) -> BTreeSet<StorePath> {
     let remedies = trial
         .remedies
         .iter()
@@ -314,10 +317,13 @@ fn partitions_with_filler(trial: &StartupTrial<'_>) -> BTreeSet<StorePath> {
 }
 
 /// Advises restoring the metadata log if an earlier startup renamed every partition to `-stray` because their metadata was lost.
-fn lost_metadata_advice(trial: &StartupTrial<'_>, loaded: &LoadedBroker) -> Option<Prerequisite> {
+fn lost_metadata_advice(
+    trial: &SimulatedStartup<'_>,
+    loaded: &LoadedBroker,
+) -> Option<ManualPrerequisite> {
     let mut findings = trial.started.outcome.findings.iter();
     let strays = findings.find(|finding| finding.id == stray::ALREADY_STRAY)?;
-    stray::has_lost_topic_metadata(trial.edited, loaded).then(|| Prerequisite {
+    stray::has_lost_topic_metadata(trial.edited, loaded).then(|| ManualPrerequisite {
         action: AdvisedAction::Restore,
         finding: Finding {
             id: "k-topics-forgotten".to_owned(),
@@ -327,11 +333,11 @@ fn lost_metadata_advice(trial: &StartupTrial<'_>, loaded: &LoadedBroker) -> Opti
 }
 
 /// Advises changing the retention settings before startup if retention would delete records that a group has not consumed yet.
-fn unconsumed_expiry_advice(
+fn advice_for_expiring_unread_records(
     forecast: &RetentionForecast,
     logs: &BTreeMap<&StorePath, &ServedPartition>,
-    committed: &CommittedRanges,
-) -> Option<Prerequisite> {
+    committed: &CommittedOffsetRanges,
+) -> Option<ManualPrerequisite> {
     let is_unread = |path: &StorePath| {
         let log = logs
             .get(&path.parent())
@@ -353,7 +359,7 @@ fn unconsumed_expiry_advice(
         .findings
         .iter()
         .find(|finding| finding.id == RETENTION)?;
-    Some(Prerequisite {
+    Some(ManualPrerequisite {
         action: AdvisedAction::Configure,
         finding: finding.clone(),
     })

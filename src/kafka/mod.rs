@@ -38,36 +38,36 @@ mod salvage;
 pub mod startup;
 pub mod writing;
 
-use crate::broker::advisor::Advisor;
+use crate::broker::advisor::StartupImpactAnalyzer;
 use crate::broker::salvage::Salvager;
 use crate::broker::{
-    self, BadRequest, BrokerConf, BrowseContext, FileUses, LogRecordSpan, RecoveryOptions,
-    RecoveryResult,
+    self, BadRequest, BrokerConf, BrowseContext, LogRecordSpan, RecoveryOptions, RecoveryResult,
+    RequiredAccessLookup,
 };
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::filter::Filter;
 use crate::contents::rows::{
-    EntryList, EntryRow, FetchRequest, FetchResponse, LogScanProgress, MessageDetails, MessageRow,
-    ScanPosition,
+    EntryRow, FetchRequest, FetchResponse, LogScanProgress, MessageDetails, MessageRow,
+    QueueOrIndexEntryList, ScanPosition,
 };
 use crate::decode::FieldTree;
 use crate::recovery::edit::Edit;
-use crate::recovery::lab_action::{LabMessage, UnflushedRange, WriteStage};
+use crate::recovery::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
 use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::outcome::{BrokerInfo, Outcome};
 use crate::recovery::result::plan::Repair;
-use crate::recovery::result::preview::Preview;
+use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::retention::RetentionForecast;
-use crate::recovery::server_log::HistoryPattern;
+use crate::recovery::server_log::PastEventLogPattern;
 use crate::recovery::versions::matrix;
 use crate::recovery::versions::release::ReleaseGroups;
 use crate::recovery::{Finding, Location, Progress};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use open::detect_version::detect_release;
-use release::{Policy, Release};
+use release::{Release, ReleaseBehavior};
 use std::collections::BTreeSet;
 
 /// The Kafka implementation of [`crate::broker::Broker`].
@@ -83,7 +83,7 @@ impl broker::Broker for Kafka {
     }
 
     fn whole<'f>(&self, input: &Store, folders: &'f [StorePath]) -> Option<&'f StorePath> {
-        open::directories::main_directory(input, folders)
+        open::directories::main_directory_if_mergeable(input, folders)
     }
 
     fn join(
@@ -92,7 +92,9 @@ impl broker::Broker for Kafka {
         main: &StorePath,
         folders: &[StorePath],
     ) -> Option<(Store, Finding)> {
-        Some(open::directories::join(input, main, folders))
+        Some(open::directories::merge_log_directories(
+            input, main, folders,
+        ))
     }
 
     fn open(
@@ -105,8 +107,8 @@ impl broker::Broker for Kafka {
             open::ids::is_readable(input, file)
         });
         let twice = open::cluster::duplicate_partition_finding(input, folder);
-        let ids = open::ids::conflicting_dir_finding(input, folder);
-        let hidden = open::missing_files::hidden_files_missing(input, folder);
+        let ids = open::ids::conflicting_dir_ids_finding(input, folder);
+        let hidden = open::missing_files::missing_hidden_files_finding(input, folder);
         (
             input.rooted_at(folder),
             other
@@ -119,13 +121,17 @@ impl broker::Broker for Kafka {
     }
 
     fn is_read(&self, path: &StorePath) -> bool {
-        format::layout::is_read(path)
+        format::layout::is_read_by_broker(path)
     }
 
-    fn file_uses<'s>(&self, store: &'s Store, request: &RecoveryOptions) -> FileUses<'s> {
+    fn file_uses<'s>(
+        &self,
+        store: &'s Store,
+        request: &RecoveryOptions,
+    ) -> RequiredAccessLookup<'s> {
         let chosen = Release::choose(request.release.as_deref(), store, detect_release);
         let release = chosen.map_or_else(|_| Release::assumed(), |(release, _)| release);
-        open::file_use::file_uses(store, &release.known.policy())
+        open::file_use::file_access_classifier(store, &release.known.recovery_behavior())
     }
 
     fn gather(&self, input: &Store) -> Option<(Store, Vec<Finding>)> {
@@ -148,7 +154,7 @@ impl broker::Broker for Kafka {
         startup::server_log::NAME
     }
 
-    fn memories(&self) -> &'static [HistoryPattern] {
+    fn memories(&self) -> &'static [PastEventLogPattern] {
         analysis::history_patterns::ALL
     }
 
@@ -171,14 +177,22 @@ impl broker::Broker for Kafka {
         Ok(recovered)
     }
 
-    fn foresee(&self, store: &Store, request: &RecoveryOptions) -> Result<Preview, BadRequest> {
+    fn foresee(
+        &self,
+        store: &Store,
+        request: &RecoveryOptions,
+    ) -> Result<StartupPreview, BadRequest> {
         let (release, _) = Release::choose(request.release.as_deref(), store, detect_release)?;
         Ok(analysis::preview(store, request, &release)?)
     }
 
     /// Previews startup from file names and sizes alone, so the number of bytes to read is left unknown. File contents may point to a later
     /// release than the names do. If that is possible, only the first step, the check for the clean shutdown file, is returned.
-    fn glance(&self, listed: &Store, request: &RecoveryOptions) -> Result<Preview, BadRequest> {
+    fn glance(
+        &self,
+        listed: &Store,
+        request: &RecoveryOptions,
+    ) -> Result<StartupPreview, BadRequest> {
         let (release, _) = Release::choose(request.release.as_deref(), listed, detect_release)?;
         let mut preview = analysis::preview(listed, request, &release)?;
         preview.reads = None;
@@ -190,7 +204,7 @@ impl broker::Broker for Kafka {
     }
 
     fn matrix(&self) -> Vec<matrix::TestedRelease> {
-        matrix::parse_table(include_str!("../../docs/releases/kafka.tsv"))
+        matrix::parse_release_test_table(include_str!("../../docs/releases/kafka.tsv"))
     }
 
     fn courses(&self, store: &Store) -> ReleaseGroups {
@@ -231,7 +245,7 @@ impl broker::Broker for Kafka {
         _asked: &RecoveryOptions,
         at: i64,
     ) -> Result<RetentionForecast, ReadError> {
-        Ok(analysis::retention::predict_deletions(
+        Ok(analysis::retention::predict_retention_deletions(
             original, started, at,
         ))
     }
@@ -268,7 +282,7 @@ impl broker::Broker for Kafka {
                 store,
                 request,
                 outcome,
-                &policy(store, request)?,
+                &release_policy(store, request)?,
             )
             .ok()?,
         }
@@ -278,7 +292,7 @@ impl broker::Broker for Kafka {
         Some(&salvage::KafkaSalvager)
     }
 
-    fn advisor(&self) -> Option<&dyn Advisor> {
+    fn advisor(&self) -> Option<&dyn StartupImpactAnalyzer> {
         Some(&advisor::KafkaAdvisor)
     }
 
@@ -288,7 +302,7 @@ impl broker::Broker for Kafka {
         request: &RecoveryOptions,
         damaged: &[Loss],
     ) -> Result<Vec<Repair>, ReadError> {
-        let policy = policy(store, request);
+        let policy = release_policy(store, request);
         policy.map_or(Ok(Vec::new()), |policy| {
             repairs::available_repairs(store, request, &policy, damaged)
         })
@@ -311,7 +325,7 @@ impl broker::Broker for Kafka {
         &self,
         started: &RecoveryResult,
         request: &RecoveryOptions,
-        message: &LabMessage,
+        message: &SimulatedMessageSpec,
         until: WriteStage,
     ) -> Result<Option<Store>, BadRequest> {
         writing::append::simulate_append(started, request, message, until)
@@ -395,8 +409,8 @@ impl broker::Broker for Kafka {
         contents: BrowseContext<'_>,
         kind: LaneKind,
         name: &str,
-        image: Snapshot,
-    ) -> Result<EntryList, ReadError> {
+        image: StoreSnapshotPoint,
+    ) -> Result<QueueOrIndexEntryList, ReadError> {
         contents::entries::list(contents.store, kind, name, image)
     }
 
@@ -407,7 +421,7 @@ impl broker::Broker for Kafka {
     fn each_entry(
         &self,
         contents: BrowseContext<'_>,
-        list: &EntryList,
+        list: &QueueOrIndexEntryList,
         visit: &mut dyn FnMut(u64, EntryRow) -> bool,
     ) -> Result<(), ReadError> {
         let BrowseContext {
@@ -422,7 +436,7 @@ impl broker::Broker for Kafka {
         &self,
         contents: BrowseContext<'_>,
         fetch: &FetchRequest,
-        image: Snapshot,
+        image: StoreSnapshotPoint,
     ) -> Result<FetchResponse, ReadError> {
         let BrowseContext {
             store,
@@ -434,9 +448,11 @@ impl broker::Broker for Kafka {
 }
 
 /// Returns the version-specific recovery behaviour of the requested or detected Kafka release, or `None` if no release can be chosen.
-fn policy(store: &Store, request: &RecoveryOptions) -> Option<Policy> {
+fn release_policy(store: &Store, request: &RecoveryOptions) -> Option<ReleaseBehavior> {
     let chosen = Release::choose(request.release.as_deref(), store, detect_release);
-    chosen.ok().map(|(release, _)| release.known.policy())
+    chosen
+        .ok()
+        .map(|(release, _)| release.known.recovery_behavior())
 }
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.

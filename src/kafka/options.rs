@@ -4,7 +4,7 @@ pub(crate) mod constraints;
 pub(crate) mod file;
 
 use super::format::layout;
-use super::release::Policy;
+use super::release::ReleaseBehavior;
 pub use crate::broker::BadSetting;
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
@@ -108,7 +108,7 @@ impl TopicSettings {
     };
 
     /// Applies a setting given under its topic-level or broker-level name. Returns false if recovery does not use the setting.
-    fn set(&mut self, key: &str, value: &str) -> Result<bool, BadSetting> {
+    fn apply_setting(&mut self, key: &str, value: &str) -> Result<bool, BadSetting> {
         let bad = |takes| BadSetting {
             key: key.to_owned(),
             value: value.to_owned(),
@@ -161,7 +161,7 @@ impl TopicSettings {
         Ok(true)
     }
 
-    fn segment_config(&self, policy: &Policy) -> SegmentConfig {
+    fn segment_config(&self, policy: &ReleaseBehavior) -> SegmentConfig {
         SegmentConfig {
             index_interval_bytes: self.index_interval_bytes,
             segment_index_bytes: pos_of(self.segment_index_bytes),
@@ -191,7 +191,7 @@ impl Options {
     }
 
     /// Returns the segment settings of a topic.
-    pub(super) fn segment_config(&self, topic: &str, policy: &Policy) -> SegmentConfig {
+    pub(super) fn segment_config(&self, topic: &str, policy: &ReleaseBehavior) -> SegmentConfig {
         self.topic_settings(topic).segment_config(policy)
     }
 
@@ -211,7 +211,7 @@ impl Options {
         let mut running = self.default;
         for (key, value) in of_broker {
             if !request.settings.contains_key(key) {
-                let _ = running.set(key, value);
+                let _ = running.apply_setting(key, value);
             }
         }
         // Take only the retention settings from the dynamic broker configs, because the broker applies those configs after it has loaded
@@ -221,14 +221,14 @@ impl Options {
             let mut settings = self.default.for_topic(topic);
             let set = [of_topics.get(topic), request.topics.get(topic)];
             for (key, value) in set.into_iter().flatten().flatten() {
-                let _ = settings.set(key, value);
+                let _ = settings.apply_setting(key, value);
             }
             self.topics.insert(topic.clone(), settings);
         }
     }
 
     /// Marks topics as compacted, unless they already have settings of their own.
-    pub(super) fn mark_compacted(&mut self, topics: impl Iterator<Item = String>) {
+    pub(super) fn mark_topics_compacted(&mut self, topics: impl Iterator<Item = String>) {
         for topic in topics {
             let mut settings = self.default;
             settings.retention.deletes = false;
@@ -255,16 +255,17 @@ impl Options {
     }
 
     /// Returns how long committed offsets are retained, in milliseconds.
-    pub(super) fn offsets_retention(&self, policy: &Policy) -> i64 {
+    pub(super) fn offsets_retention_ms(&self, policy: &ReleaseBehavior) -> i64 {
         let minutes = self.offsets_retention;
-        minutes.map_or(policy.coordinator.default_retention_ms(), |minutes| {
-            minutes.saturating_mul(60_000)
-        })
+        minutes.map_or(
+            policy.coordinator.default_offsets_retention_ms(),
+            |minutes| minutes.saturating_mul(60_000),
+        )
     }
 }
 
 /// Resolves the settings of a recovery from the request, the evidence in the files and Kafka's defaults.
-pub(super) fn resolve(
+pub(super) fn resolve_settings(
     request: &RecoveryOptions,
     store: &Store,
 ) -> Result<ResolvedOptions, BadSetting> {
@@ -285,7 +286,7 @@ pub(super) fn resolve(
         // Skip lines of `server.properties` that are unused or invalid, and simulate startup without them.
         // An invalid line would make the broker exit, which is reported separately.
         let is_used = SETTINGS.contains(&key.as_str());
-        if request.is_from_file(key)
+        if request.is_set_by_config_file(key)
             && (!is_used || file::violated_constraint(key, value, request).is_some())
         {
             continue;
@@ -298,7 +299,7 @@ pub(super) fn resolve(
             expirations.insert(*known, parse_positive(key, value)?);
             continue;
         }
-        if default.set(key, value)? {
+        if default.apply_setting(key, value)? {
             let topic_key = key.strip_prefix("log.").unwrap_or(key);
             assumed.remove(topic_key);
             match key.as_str() {
@@ -314,7 +315,9 @@ pub(super) fn resolve(
     for (topic, given) in &request.topics {
         let mut settings = default.for_topic(topic);
         for (key, value) in given {
-            if !settings.set(key, value)? && !IRRELEVANT_TOPIC_SETTINGS.contains(&key.as_str()) {
+            if !settings.apply_setting(key, value)?
+                && !IRRELEVANT_TOPIC_SETTINGS.contains(&key.as_str())
+            {
                 ignored.push(key.clone());
             }
         }

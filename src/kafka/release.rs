@@ -45,7 +45,7 @@
 
 use super::format::layout;
 use super::rules;
-use crate::recovery::result::outcome::{BrokerInfo, LogUnit};
+use crate::recovery::result::outcome::{BrokerInfo, LogEntryKind};
 use crate::recovery::versions::release::{self, RuleSetVersions};
 
 /// A Kafka version that the user asked for, such as `3.9.2`, together with the supported release whose recovery is simulated for it.
@@ -103,7 +103,7 @@ pub(crate) enum SwapFileHandling {
 
 /// When a segment's offset and time indexes are memory-mapped. Mapping creates a missing index, and closing trims it to its entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum IndexMapping {
+pub(crate) enum IndexMmapTiming {
     /// The indexes are mapped when the segment is opened, and checked before recovery. A corrupt index is deleted and rebuilt, and so is a
     /// missing offset index.
     AtOnceOrRebuilt,
@@ -115,7 +115,7 @@ pub(crate) enum IndexMapping {
     Lazy,
 }
 
-impl IndexMapping {
+impl IndexMmapTiming {
     /// Returns true if the release runs a sanity check on the indexes when it opens a segment.
     pub fn are_checked(self) -> bool {
         matches!(self, Self::AtOnceOrRebuilt | Self::AtOnce)
@@ -124,7 +124,7 @@ impl IndexMapping {
 
 /// Which offset of a batch the offset index stores, and how the index is searched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum OffsetIndexing {
+pub(crate) enum OffsetIndexMode {
     /// The index stores each batch's first offset, narrowed to 32 bits without a check. An index counts as corrupt if its last offset
     /// equals the base offset. The trailing zeros that every crash leaves in an index meet that condition.
     First,
@@ -136,7 +136,7 @@ pub(crate) enum OffsetIndexing {
 
 /// How a release loads the leader epoch checkpoint, and how it handles an out-of-order epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum EpochLoading {
+pub(crate) enum LeaderEpochLoadingMode {
     /// All entries of the file are accepted. An epoch found in the log is skipped if it begins before the last entry.
     Appended,
     /// All entries of the file are accepted. An out-of-order epoch found in the log removes the later entries.
@@ -184,7 +184,7 @@ pub(crate) enum ReplaySnapshotPolicy {
 
 /// The hash table implementation that holds the producers. It determines their order in a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ProducerHashTable {
+pub(crate) enum ProducerHashTableKind {
     Scala2_12,
     Scala2_13,
     Java,
@@ -192,7 +192,7 @@ pub(crate) enum ProducerHashTable {
 
 /// The differences in recovery behaviour among releases before 0.11, which have neither leader epochs nor producer state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct LegacyPolicy {
+pub(crate) struct LegacyReleaseBehavior {
     /// A missing offset index is rebuilt from the log. Otherwise it stays empty.
     pub rebuilds_missing_index: bool,
     pub has_time_index: bool,
@@ -222,7 +222,7 @@ pub(crate) enum DeletedDirParsing {
 
 /// How a release's group coordinator reads `__consumer_offsets`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum CoordinatorPolicy {
+pub(crate) enum GroupCoordinatorBehavior {
     /// 0.8: only offset commits exist. Commits that were read before damage are kept.
     Offsets,
     /// 0.9 and 0.10.0: group metadata exists too, and each commit has its own expiry time. Commits read before damage are kept.
@@ -237,7 +237,7 @@ pub(crate) enum CoordinatorPolicy {
     Shards,
 }
 
-impl CoordinatorPolicy {
+impl GroupCoordinatorBehavior {
     /// Returns true if the coordinator knows the record type, which is the first two bytes of the key.
     pub fn knows_record_type(self, kind: i16) -> bool {
         match self {
@@ -268,7 +268,7 @@ impl CoordinatorPolicy {
     }
 
     /// Returns the default of `offsets.retention.minutes`, in milliseconds.
-    pub fn default_retention_ms(self) -> i64 {
+    pub fn default_offsets_retention_ms(self) -> i64 {
         const DAY: i64 = 86_400_000;
         match self {
             Self::Offsets | Self::OffsetsAndGroups | Self::PerCommitExpiry => DAY,
@@ -279,16 +279,16 @@ impl CoordinatorPolicy {
 
 /// Every behaviour in which one release's recovery differs from another's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Policy {
+pub(crate) struct ReleaseBehavior {
     /// The release, which selects the wording of `server.log`. Recovery decisions use the other fields.
     pub release: SupportedRelease,
-    pub old: Option<LegacyPolicy>,
+    pub old: Option<LegacyReleaseBehavior>,
     pub read_mode: SegmentReadMode,
-    pub entries: OffsetIndexing,
+    pub entries: OffsetIndexMode,
     pub producer_quirks: ProducerQuirks,
     /// An empty log begins at the checkpointed log start offset. Otherwise it begins at 0.
     pub begins_at_log_start: bool,
-    pub epochs: EpochLoading,
+    pub epochs: LeaderEpochLoadingMode,
     /// When a segment is split during loading, its original files stay on disk with the `.deleted` suffix.
     pub split_leaves_files: bool,
     /// Invalid UTF-8 in a text file is decoded as replacement characters instead of causing an error.
@@ -318,7 +318,7 @@ pub(crate) struct Policy {
     /// If true, producer snapshots also get the `.deleted` suffix when recovery deletes all segments of a log. If false, those snapshots
     /// are removed directly.
     pub marks_all_snapshots: bool,
-    pub indexes: IndexMapping,
+    pub indexes: IndexMmapTiming,
     /// The lowest leader epoch that segment recovery restores.
     pub first_epoch: i32,
     /// If true, the producer state rebuild before a segment's recovery replays each earlier segment from empty producer entries. State from
@@ -326,7 +326,7 @@ pub(crate) struct Policy {
     pub replays_by_segment: bool,
     /// A transaction marker whose producer has no open transaction completes an empty transaction that begins at the marker.
     pub ends_empty_transactions: bool,
-    pub table: ProducerHashTable,
+    pub table: ProducerHashTableKind,
     /// If true, transaction markers keep a producer's state alive. If false, the state is dropped with the producer's last data record, and
     /// markers do not update the producer's last timestamp.
     pub markers_keep_producers: bool,
@@ -365,13 +365,13 @@ pub(crate) struct Policy {
     pub renames_strays: bool,
     /// The topic id and the local log start offset are part of a log's state.
     pub has_local_log_start: bool,
-    pub coordinator: CoordinatorPolicy,
+    pub coordinator: GroupCoordinatorBehavior,
 }
 
-impl Policy {
+impl ReleaseBehavior {
     /// Returns true if a segment whose offsets overflow its indexes is split.
     pub fn splits_overflowed_segments(&self) -> bool {
-        self.entries != OffsetIndexing::First
+        self.entries != OffsetIndexMode::First
     }
 
     /// Returns true if segments have a time index, as they do from 0.10.1.
@@ -480,12 +480,12 @@ impl release::ReleaseRuleSet for SupportedRelease {
     fn decides_like(self, other: Self) -> bool {
         // Some fields describe only the running broker and do not affect startup. They get fixed values, so that the comparison ignores
         // them.
-        let start = |known: Self| Policy {
+        let start = |known: Self| ReleaseBehavior {
             release: self,
             searches_by_base: false,
             reads_from_base: false,
-            coordinator: CoordinatorPolicy::Shards,
-            ..known.policy()
+            coordinator: GroupCoordinatorBehavior::Shards,
+            ..known.recovery_behavior()
         };
         let rules = |known: Self| {
             let number = known.number();
@@ -498,12 +498,12 @@ impl release::ReleaseRuleSet for SupportedRelease {
 
 impl SupportedRelease {
     /// Returns the flags and modes that describe how this release's recovery behaves.
-    pub(crate) fn policy(self) -> Policy {
-        let of_2_8 = Policy {
+    pub(crate) fn recovery_behavior(self) -> ReleaseBehavior {
+        let of_2_8 = ReleaseBehavior {
             release: self,
             old: None,
             read_mode: SegmentReadMode::BatchesWithLenientZstd,
-            entries: OffsetIndexing::LastFromEnd,
+            entries: OffsetIndexMode::LastFromEnd,
             producer_quirks: ProducerQuirks {
                 counts_own_transactions: false,
                 counts_sequences: false,
@@ -516,7 +516,7 @@ impl SupportedRelease {
                 reads_each_segment_to_offset: false,
             },
             begins_at_log_start: true,
-            epochs: EpochLoading::OneByOne,
+            epochs: LeaderEpochLoadingMode::OneByOne,
             split_leaves_files: false,
             tolerates_invalid_utf8: false,
             knows_future: true,
@@ -531,11 +531,11 @@ impl SupportedRelease {
             epochs_from_rebuilds: false,
             marks_snapshots: false,
             marks_all_snapshots: false,
-            indexes: IndexMapping::Lazy,
+            indexes: IndexMmapTiming::Lazy,
             first_epoch: 0,
             replays_by_segment: false,
             ends_empty_transactions: false,
-            table: ProducerHashTable::Scala2_13,
+            table: ProducerHashTableKind::Scala2_13,
             markers_keep_producers: true,
             logs_every_missing_index: true,
             bad_number_is_malformed: true,
@@ -553,10 +553,10 @@ impl SupportedRelease {
             knows_stray: false,
             renames_strays: false,
             has_local_log_start: false,
-            coordinator: CoordinatorPolicy::Manager,
+            coordinator: GroupCoordinatorBehavior::Manager,
         };
-        let of_3_9 = Policy {
-            table: ProducerHashTable::Java,
+        let of_3_9 = ReleaseBehavior {
+            table: ProducerHashTableKind::Java,
             read_mode: SegmentReadMode::Batches,
             swap: SwapFileHandling::Renamed,
             epochs_begin_at_first_segment: false,
@@ -575,38 +575,38 @@ impl SupportedRelease {
             knows_stray: true,
             renames_strays: true,
             has_local_log_start: true,
-            coordinator: CoordinatorPolicy::ManagerSkippingUnknown,
+            coordinator: GroupCoordinatorBehavior::ManagerSkippingUnknown,
             ..of_2_8
         };
-        let of_3_6 = Policy {
+        let of_3_6 = ReleaseBehavior {
             clean_shutdown_content: "",
             epochs_flush_later: false,
             renames_strays: false,
             ..of_3_9
         };
-        let of_3_5 = Policy {
+        let of_3_5 = ReleaseBehavior {
             knows_stray: false,
             ..of_3_6
         };
-        let of_3_4 = Policy {
-            table: ProducerHashTable::Scala2_13,
+        let of_3_4 = ReleaseBehavior {
+            table: ProducerHashTableKind::Scala2_13,
             read_mode: SegmentReadMode::BatchesWithLenientZstd,
             knows_remote_cache: false,
-            coordinator: CoordinatorPolicy::Manager,
+            coordinator: GroupCoordinatorBehavior::Manager,
             ..of_3_5
         };
-        let of_3_1 = Policy {
+        let of_3_1 = ReleaseBehavior {
             logs_every_missing_index: true,
             continues_after_storage_exception: false,
             ..of_3_4
         };
-        let of_4_3 = Policy {
+        let of_4_3 = ReleaseBehavior {
             searches_by_base: true,
             reads_from_base: true,
-            coordinator: CoordinatorPolicy::Shards,
+            coordinator: GroupCoordinatorBehavior::Shards,
             ..of_3_9
         };
-        let of_2_7 = Policy {
+        let of_2_7 = ReleaseBehavior {
             removes_shutdown_file_after_loading: true,
             advances_recovery_point: true,
             clears_state_with_segments: false,
@@ -615,19 +615,19 @@ impl SupportedRelease {
             ends_empty_transactions: true,
             ..of_2_8
         };
-        let of_2_6 = Policy {
-            epochs: EpochLoading::FileUnchecked,
+        let of_2_6 = ReleaseBehavior {
+            epochs: LeaderEpochLoadingMode::FileUnchecked,
             ..of_2_7
         };
-        let of_2_6_0 = Policy {
+        let of_2_6_0 = ReleaseBehavior {
             first_epoch: 1,
             ..of_2_6
         };
-        let of_2_5 = Policy {
-            indexes: IndexMapping::LazyOrOnClose,
+        let of_2_5 = ReleaseBehavior {
+            indexes: IndexMmapTiming::LazyOrOnClose,
             ..of_2_6_0
         };
-        let of_2_4 = Policy {
+        let of_2_4 = ReleaseBehavior {
             markers_keep_producers: false,
             producer_quirks: ProducerQuirks {
                 loads_placeholder_batch: true,
@@ -635,19 +635,19 @@ impl SupportedRelease {
             },
             ..of_2_5
         };
-        let of_2_3 = Policy {
-            table: ProducerHashTable::Scala2_12,
+        let of_2_3 = ReleaseBehavior {
+            table: ProducerHashTableKind::Scala2_12,
             producer_quirks: ProducerQuirks {
                 reads_each_segment_to_offset: true,
                 ..of_2_4.producer_quirks
             },
             ..of_2_4
         };
-        let of_2_2 = Policy {
-            indexes: IndexMapping::AtOnce,
+        let of_2_2 = ReleaseBehavior {
+            indexes: IndexMmapTiming::AtOnce,
             ..of_2_3
         };
-        let of_2_1 = Policy {
+        let of_2_1 = ReleaseBehavior {
             begins_at_log_start: false,
             producer_quirks: ProducerQuirks {
                 counts_own_transactions: true,
@@ -655,7 +655,7 @@ impl SupportedRelease {
             },
             ..of_2_2
         };
-        let of_2_1_0 = Policy {
+        let of_2_1_0 = ReleaseBehavior {
             first_epoch: 0,
             producer_quirks: ProducerQuirks {
                 counts_sequences: true,
@@ -663,19 +663,19 @@ impl SupportedRelease {
             },
             ..of_2_1
         };
-        let of_2_0 = Policy {
+        let of_2_0 = ReleaseBehavior {
             read_mode: SegmentReadMode::BatchesWithoutZstd,
-            entries: OffsetIndexing::Last,
+            entries: OffsetIndexMode::Last,
             tolerates_invalid_utf8: true,
             producer_quirks: ProducerQuirks {
                 shortens_snapshots: true,
                 ..of_2_1_0.producer_quirks
             },
-            coordinator: CoordinatorPolicy::PerCommitExpiry,
+            coordinator: GroupCoordinatorBehavior::PerCommitExpiry,
             ..of_2_1_0
         };
-        let of_2_0_0 = Policy {
-            epochs: EpochLoading::Appended,
+        let of_2_0_0 = ReleaseBehavior {
+            epochs: LeaderEpochLoadingMode::Appended,
             split_leaves_files: true,
             producer_quirks: ProducerQuirks {
                 empty_marker_throws: true,
@@ -683,24 +683,24 @@ impl SupportedRelease {
             },
             ..of_2_0
         };
-        let of_1_1 = Policy {
-            entries: OffsetIndexing::First,
+        let of_1_1 = ReleaseBehavior {
+            entries: OffsetIndexMode::First,
             producer_quirks: ProducerQuirks {
                 replay: ReplaySnapshotPolicy::WithoutLogEnd,
                 ..of_2_0_0.producer_quirks
             },
             ..of_2_0_0
         };
-        let of_1_1_0 = Policy {
+        let of_1_1_0 = ReleaseBehavior {
             read_mode: SegmentReadMode::BatchesOfAnySize,
             ..of_1_1
         };
-        let of_1_0 = Policy {
-            indexes: IndexMapping::AtOnceOrRebuilt,
+        let of_1_0 = ReleaseBehavior {
+            indexes: IndexMmapTiming::AtOnceOrRebuilt,
             knows_future: false,
             ..of_1_1_0
         };
-        let of_0_11 = Policy {
+        let of_0_11 = ReleaseBehavior {
             takes_directories_offline: false,
             reads_end_of_deleted: true,
             advances_recovery_point: false,
@@ -711,7 +711,7 @@ impl SupportedRelease {
             },
             ..of_1_0
         };
-        let old_of_0_10 = LegacyPolicy {
+        let old_of_0_10 = LegacyReleaseBehavior {
             rebuilds_missing_index: true,
             has_time_index: true,
             creates_empty_time_index: true,
@@ -721,37 +721,37 @@ impl SupportedRelease {
             checks_indexes_first: true,
             bad_checkpoint_is_fatal: false,
         };
-        let of_0_10 = Policy {
+        let of_0_10 = ReleaseBehavior {
             old: Some(old_of_0_10),
             read_mode: SegmentReadMode::Messages,
-            entries: OffsetIndexing::First,
+            entries: OffsetIndexMode::First,
             tolerates_invalid_utf8: true,
             takes_directories_offline: false,
             checks_max_message_size: true,
             removes_shutdown_file_after_loading: true,
             metadata_topic: None,
-            coordinator: CoordinatorPolicy::PerCommitExpiry,
+            coordinator: GroupCoordinatorBehavior::PerCommitExpiry,
             ..of_2_8
         };
-        let old_of_0_10_1 = LegacyPolicy {
+        let old_of_0_10_1 = LegacyReleaseBehavior {
             creates_empty_time_index: false,
             deleted: DeletedDirParsing::Unknown,
             ..old_of_0_10
         };
-        let of_0_10_1 = Policy {
+        let of_0_10_1 = ReleaseBehavior {
             old: Some(old_of_0_10_1),
             read_mode: SegmentReadMode::MessagesUntilShortLength,
             ..of_0_10
         };
-        let old_of_0_10_0 = LegacyPolicy {
+        let old_of_0_10_0 = LegacyReleaseBehavior {
             rebuilds_missing_index: false,
             has_time_index: false,
             checks_size_first: false,
             ..old_of_0_10_1
         };
         match self {
-            Self::R0_8_2 => Policy {
-                old: Some(LegacyPolicy {
+            Self::R0_8_2 => ReleaseBehavior {
+                old: Some(LegacyReleaseBehavior {
                     rebuilds_missing_index: true,
                     replaces_swapped: false,
                     checks_indexes_first: false,
@@ -759,30 +759,30 @@ impl SupportedRelease {
                     ..old_of_0_10_0
                 }),
                 read_mode: SegmentReadMode::EagerV0Messages,
-                coordinator: CoordinatorPolicy::Offsets,
+                coordinator: GroupCoordinatorBehavior::Offsets,
                 ..of_0_10_1
             },
-            Self::R0_9_0 => Policy {
+            Self::R0_9_0 => ReleaseBehavior {
                 old: Some(old_of_0_10_0),
                 read_mode: SegmentReadMode::LazyV0Messages,
-                coordinator: CoordinatorPolicy::OffsetsAndGroups,
+                coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
                 ..of_0_10_1
             },
-            Self::R0_10_0_0 => Policy {
+            Self::R0_10_0_0 => ReleaseBehavior {
                 old: Some(old_of_0_10_0),
                 read_mode: SegmentReadMode::MessagesWithLazyV0,
-                coordinator: CoordinatorPolicy::OffsetsAndGroups,
+                coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
                 ..of_0_10_1
             },
-            Self::R0_10_0 => Policy {
+            Self::R0_10_0 => ReleaseBehavior {
                 old: Some(old_of_0_10_0),
                 read_mode: SegmentReadMode::MessagesOfOneMagic,
-                coordinator: CoordinatorPolicy::OffsetsAndGroups,
+                coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
                 ..of_0_10_1
             },
             Self::R0_10_1 => of_0_10_1,
-            Self::R0_10_2_1 => Policy {
-                old: Some(LegacyPolicy {
+            Self::R0_10_2_1 => ReleaseBehavior {
+                old: Some(LegacyReleaseBehavior {
                     deleted: DeletedDirParsing::ToFirstDot,
                     ..old_of_0_10
                 }),
@@ -790,7 +790,7 @@ impl SupportedRelease {
                 ..of_0_10
             },
             Self::R0_10_2 => of_0_10,
-            Self::R0_11_0_0 => Policy {
+            Self::R0_11_0_0 => ReleaseBehavior {
                 producer_quirks: ProducerQuirks {
                     bad_snapshot_is_fatal: true,
                     ..of_0_11.producer_quirks
@@ -813,30 +813,30 @@ impl SupportedRelease {
             Self::R2_6_3 => of_2_6,
             Self::R2_7_2 => of_2_7,
             Self::R2_8_2 => of_2_8,
-            Self::R3_0_2 => Policy {
+            Self::R3_0_2 => ReleaseBehavior {
                 marks_all_snapshots: true,
                 bad_number_is_malformed: true,
                 ..of_3_1
             },
             Self::R3_1_2 => of_3_1,
-            Self::R3_2_0 => Policy {
+            Self::R3_2_0 => ReleaseBehavior {
                 continues_after_storage_exception: false,
                 ..of_3_4
             },
             Self::R3_4_1 => of_3_4,
             Self::R3_5_2 => of_3_5,
             Self::R3_6_2 => of_3_6,
-            Self::R3_7_2 => Policy {
+            Self::R3_7_2 => ReleaseBehavior {
                 epochs_flush_later: false,
                 ..of_3_9
             },
             Self::R3_9_2 => of_3_9,
-            Self::R4_0_2 => Policy {
+            Self::R4_0_2 => ReleaseBehavior {
                 searches_by_base: false,
                 ..of_4_3
             },
             Self::R4_3_2 => of_4_3,
-            Self::R4_4_0 => Policy {
+            Self::R4_4_0 => ReleaseBehavior {
                 reads_only_first_version_byte: false,
                 ..of_4_3
             },
@@ -874,12 +874,12 @@ pub(crate) enum SegmentReadMode {
 impl SegmentReadMode {
     /// Returns true if the release predates record batches and reads only v0 and v1 messages.
     pub fn is_legacy(self) -> bool {
-        self.ends_at_short_length()
+        self.stops_at_undersized_message()
             || matches!(self, Self::Messages | Self::MessagesAcceptingTruncation)
     }
 
     /// Returns true if a length below the minimum ends the segment without an error.
-    pub fn ends_at_short_length(self) -> bool {
+    pub fn stops_at_undersized_message(self) -> bool {
         matches!(
             self,
             Self::MessagesUntilShortLength
@@ -899,7 +899,7 @@ impl SegmentReadMode {
 /// Kafka's name and the few traits that code shared with RocketMQ needs, such as the name of the clean shutdown file.
 pub static BROKER_INFO: BrokerInfo = BrokerInfo {
     name: "Kafka",
-    log: LogUnit::Records,
+    log: LogEntryKind::Records,
     rebuilds_entries: false,
     stop_file: Some(layout::CLEAN_SHUTDOWN_FILE),
 };

@@ -19,7 +19,7 @@ use crate::recovery::{Facts, Finding};
 use serde::{Deserialize, Serialize};
 
 /// A table of keys and templates, sorted by key.
-type Texts = &'static [(&'static str, &'static str)];
+type TextTable = &'static [(&'static str, &'static str)];
 
 // The build script generates the tables FIRST_ENGLISH, MORE_ENGLISH and CHINESE.
 include!(concat!(env!("OUT_DIR"), "/texts.rs"));
@@ -61,12 +61,15 @@ impl Language {
         }
     }
 
-    fn text_tables(self) -> impl Iterator<Item = Texts> {
-        let first: &[Texts] = match self {
+    fn text_tables(self) -> impl Iterator<Item = TextTable> {
+        let first: &[TextTable] = match self {
             Self::English => &[FIRST_ENGLISH],
             Self::Chinese => &[],
         };
-        first.iter().copied().chain(fetched::available_tables(self))
+        first
+            .iter()
+            .copied()
+            .chain(fetched::on_demand_text_tables(self))
     }
 
     /// Returns every available key with its template.
@@ -112,7 +115,7 @@ impl Language {
     }
 }
 
-fn find_in_tables(mut parts: impl Iterator<Item = Texts>, key: &str) -> Option<&'static str> {
+fn find_in_tables(mut parts: impl Iterator<Item = TextTable>, key: &str) -> Option<&'static str> {
     parts.find_map(|texts| {
         let at = texts.binary_search_by(|(name, _)| (*name).cmp(key)).ok()?;
         texts.get(at).map(|(_, text)| *text)

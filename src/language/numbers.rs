@@ -74,7 +74,7 @@ pub fn hex(number: i64) -> String {
 }
 
 /// Formats a duration: `< 1 s`, `40 s`, `12 min`, `3 h 5 min`.
-pub fn duration(seconds: i64) -> String {
+pub fn format_duration(seconds: i64) -> String {
     let minutes = seconds / 60;
     match (seconds, minutes) {
         (..1, _) => "<\u{a0}1\u{a0}s".to_owned(),
@@ -98,7 +98,7 @@ pub fn time_of_day(ms: i64) -> String {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{duration as lasting, time_of_day as clock};
+pub use self::{format_duration as lasting, time_of_day as clock};
 
 #[cfg(test)]
 mod tests {
@@ -132,7 +132,7 @@ mod tests {
             (7199, "119 min"),
             (11_100, "3 h 5 min"),
         ] {
-            assert_eq!(with_spaces(&duration(seconds)), text);
+            assert_eq!(with_spaces(&format_duration(seconds)), text);
         }
     }
 

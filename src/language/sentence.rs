@@ -126,7 +126,7 @@ pub fn fill(template: &str, facts: &Facts, language: Language) -> Sentence {
             }
             TemplateToken::Slot { name, format } => match facts.get(name) {
                 Some(fact) => {
-                    let (text, title) = format_fact(fact, format, language);
+                    let (text, title) = format_slot_value(fact, format, language);
                     sentence.push(style, &text, title);
                 }
                 None => sentence.push(style, &format!("{{{name}}}"), None),
@@ -201,7 +201,7 @@ fn tokenize(template: &str) -> Vec<TemplateToken<'_>> {
     tokens
 }
 
-fn format_fact(fact: &Fact, format: &str, language: Language) -> (String, Option<String>) {
+fn format_slot_value(fact: &Fact, format: &str, language: Language) -> (String, Option<String>) {
     let number = match fact.value() {
         FactValue::Number(number) => number,
         FactValue::Text(text) if format == "file" => return short_file_name(text),

@@ -5,7 +5,7 @@ use crate::broker::{BrokerConf, RecoveryOptions};
 use crate::contents::loss_map::LossMap;
 use crate::lesson::Lesson;
 use crate::recovery::result::losses::LossCount;
-use crate::recovery::result::preview::Preview;
+use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::{Facts, Finding};
 use crate::store::StorePath;
 use crate::view_model::results::overview::Overview;
@@ -47,7 +47,7 @@ pub enum Request {
     Ask { id: u32, question: Question },
     /// Forwards a [`Response::ZeroTails`] from the worker that ran the recovery, so that this worker need not read the files' trailing
     /// zeros.
-    ZeroTails(Box<ZeroTails>),
+    ZeroTails(Box<TrailingZeroOffsets>),
 }
 
 /// A message from a worker to the page.
@@ -67,7 +67,7 @@ pub enum Response {
         of: u64,
     },
     /// A preview to show while a large log is scanned.
-    Foreseen(Box<Preview>),
+    Foreseen(Box<StartupPreview>),
     Part(OutcomeChunk),
     /// All chunks of the recovery result have been sent.
     Recovered {
@@ -97,7 +97,7 @@ pub enum Response {
     Revised,
     /// All preallocated file space that was assumed to be zeros has been read, so the latest recovery result is final.
     Verified,
-    ZeroTails(Box<ZeroTails>),
+    ZeroTails(Box<TrailingZeroOffsets>),
     /// The offset ranges of the lost messages, for the diagram. It is sent just before [`Response::Counted`].
     LossMap(Box<LossMap>),
     /// The progress of the long-running query `id`: `bytes` out of `of` bytes have been processed.
@@ -122,7 +122,7 @@ pub enum Response {
 
 /// The offset at which the trailing zeros of each preallocated file start. With these offsets, other workers need not read the zeros again.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct ZeroTails {
+pub struct TrailingZeroOffsets {
     /// The options that the store was opened with.
     pub asked: RecoveryOptions,
     pub starts: Vec<(StorePath, u64)>,

@@ -9,17 +9,17 @@ use crate::contents::loss_table::{LossFilter, LostRows, LostTopic};
 use crate::contents::node_pair::NodePairComparison;
 use crate::contents::replicas::ReplicaComparison;
 use crate::contents::rows::{
-    EntryList, EntryRow, Explanation, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult,
-    LogScanProgress, MessageDetails, MessageRow, PullRequest, PullResponse,
+    EntryRow, Explanation, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, LogScanProgress,
+    MessageDetails, MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList,
 };
 use crate::language::Language;
 use crate::recovery::edit::Edit;
 use crate::recovery::lab_action::PowerLossRisk;
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::sub_steps::{SubStepRange, SubSteps};
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::plan::{ExpectedResult, Plan, Repair};
+use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
 use crate::recovery::server_log::ServerLogCheck;
 use crate::recovery::versions::matrix;
 use crate::recovery::{Location, Step};
@@ -28,7 +28,7 @@ use crate::report::loss_export::ExportFormat;
 use crate::report::script::Script;
 use crate::store::find::SearchResult;
 use crate::store::{ReadError, StorePath};
-use crate::view_model::compare::side_by_side::Comparison;
+use crate::view_model::compare::side_by_side::RecoveryComparison;
 use crate::what_if::{OutcomeSummary, WhatIf};
 use serde::{Deserialize, Serialize};
 
@@ -86,7 +86,7 @@ pub enum Question {
     /// Renders a repair plan as a shell script. All files are read to compute their checksums.
     Script {
         plan: Box<Plan>,
-        as_it_is: ExpectedResult,
+        as_it_is: ExpectedPlanResult,
         language: Language,
     },
     /// Exports the store with these edits applied, as an archive. The answer is a download URL.
@@ -121,23 +121,29 @@ pub enum Question {
     List {
         kind: LaneKind,
         name: String,
-        image: Snapshot,
+        image: StoreSnapshotPoint,
     },
     /// Returns the name of the queue or index (as `kind` selects) that the file of `place` belongs to.
     ListOf { kind: LaneKind, place: Location },
     /// Returns the entries of a consume queue or an index file, or a range of those entries.
-    Entries { list: EntryList },
+    Entries { list: QueueOrIndexEntryList },
     /// Returns the row number of the first invalid entry of a consume queue or an index file.
-    FirstWrong { list: EntryList },
+    FirstWrong { list: QueueOrIndexEntryList },
     /// Simulates a query by key.
-    LookUp { key: KeyQuery, image: Snapshot },
+    LookUp {
+        key: KeyQuery,
+        image: StoreSnapshotPoint,
+    },
     /// Simulates a fetch from a partition.
     Fetch {
         fetch: FetchRequest,
-        image: Snapshot,
+        image: StoreSnapshotPoint,
     },
     /// Simulates a pull from a consume queue.
-    Pull { pull: PullRequest, image: Snapshot },
+    Pull {
+        pull: PullRequest,
+        image: StoreSnapshotPoint,
+    },
     /// Returns a range of the lost messages. If they have not been counted yet, the entire log is read first.
     Losses {
         filter: Box<LossFilter>,
@@ -170,7 +176,7 @@ impl Question {
 
     /// Returns the stage of the store (before or after recovery) that the question needs. The page uses the stage to choose a worker,
     /// because only the worker that ran the recovery has the recovered files.
-    pub fn snapshot(&self) -> Snapshot {
+    pub fn required_snapshot(&self) -> StoreSnapshotPoint {
         match self {
             Self::Look { place, .. } => place.image,
             Self::Records { .. }
@@ -178,15 +184,15 @@ impl Question {
             | Self::Check
             | Self::OtherNode { .. }
             | Self::Replicas
-            | Self::WhatIf(_) => Snapshot::Before,
+            | Self::WhatIf(_) => StoreSnapshotPoint::Before,
             // Only the worker that ran the recovery can redact a report. The JSON copy for other workers does not say which values are user
             // data.
-            Self::Report(_) => Snapshot::AfterReput,
+            Self::Report(_) => StoreSnapshotPoint::AfterReput,
             // Only the recovering worker has the broker's log lines, because they are not forwarded to other workers.
-            Self::OwnLog { .. } | Self::Json => Snapshot::AfterReput,
+            Self::OwnLog { .. } | Self::Json => StoreSnapshotPoint::AfterReput,
             // The worker that ran the recovery answers, because another worker would have to receive all recovery steps first.
-            Self::StepsOf { .. } => Snapshot::AfterReput,
-            Self::Courses | Self::Matrix | Self::Beside(_) => Snapshot::Before,
+            Self::StepsOf { .. } => StoreSnapshotPoint::AfterReput,
+            Self::Courses | Self::Matrix | Self::Beside(_) => StoreSnapshotPoint::Before,
             // The worker that ran the recovery answers, because it has cached the result, the repair plans and the file contents.
             Self::Plans
             | Self::PlansNow
@@ -196,13 +202,15 @@ impl Question {
             | Self::Archive { .. }
             | Self::Capsule { .. }
             | Self::Messages(_)
-            | Self::Link => Snapshot::AfterReput,
+            | Self::Link => StoreSnapshotPoint::AfterReput,
             // These questions repeat the startup or its loss analysis. Only the worker that ran the recovery has the necessary state.
             Self::Moments { .. }
             | Self::Losses { .. }
             | Self::LostTopics
-            | Self::LossLines { .. } => Snapshot::AfterReput,
-            Self::Find { .. } | Self::Rows { .. } | Self::RowOf { .. } => Snapshot::Before,
+            | Self::LossLines { .. } => StoreSnapshotPoint::AfterReput,
+            Self::Find { .. } | Self::Rows { .. } | Self::RowOf { .. } => {
+                StoreSnapshotPoint::Before
+            }
             Self::Open { place } | Self::ListOf { place, .. } | Self::Seek { place, .. } => {
                 place.image
             }
@@ -242,7 +250,7 @@ pub enum Answer {
     /// Versions such as `4.9.3`, oldest first, grouped by recovery behaviour.
     Courses(Vec<Vec<String>>),
     Matrix(Vec<matrix::TestedRelease>),
-    Beside(Result<Box<Comparison>, String>),
+    Beside(Result<Box<RecoveryComparison>, String>),
     Plans(Result<Vec<Plan>, String>),
     Remedies(Result<Vec<Repair>, String>),
     /// The script, and the download URL of its .zip file.
@@ -258,7 +266,7 @@ pub enum Answer {
     Rows(Result<Vec<MessageRow>, ReadError>),
     RowOf(Result<Option<u64>, ReadError>),
     Open(Result<Box<MessageDetails>, ReadError>),
-    List(Result<EntryList, ReadError>),
+    List(Result<QueueOrIndexEntryList, ReadError>),
     ListOf(Option<String>),
     Entries(Result<Vec<EntryRow>, ReadError>),
     FirstWrong(Result<Option<u64>, ReadError>),
@@ -298,8 +306,8 @@ pub struct SearchProgress {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 impl Question {
-    pub fn image(&self) -> Snapshot {
-        self.snapshot()
+    pub fn image(&self) -> StoreSnapshotPoint {
+        self.required_snapshot()
     }
 }
 #[doc(hidden)]

@@ -2,7 +2,7 @@
 
 use super::replay::fact::{Fact, Facts};
 use super::replay::trace::{Location, RuleId};
-use crate::decode::properties::is_malformed;
+use crate::decode::properties::has_malformed_unicode_escape;
 use crate::facts;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -118,14 +118,16 @@ impl Finding {
 
     /// Returns a finding if a value in the settings file has a malformed `\u` escape, which makes the broker exit.
     pub(crate) fn malformed_setting(settings: &BTreeMap<String, String>) -> Option<Self> {
-        let (key, _) = settings.iter().find(|(_, value)| is_malformed(value))?;
+        let (key, _) = settings
+            .iter()
+            .find(|(_, value)| has_malformed_unicode_escape(value))?;
         let facts = facts! { key = Fact::word(key.clone()) };
         Some(Self::startup_blocker("setting-escape", None, facts))
     }
 
     /// Creates the finding that the broker exits because the setting `given` requires the setting `needs`. Both are written as in a
     /// configuration file.
-    pub(crate) fn unmet_setting(given: &'static str, needs: &'static str) -> Self {
+    pub(crate) fn unmet_setting_dependency(given: &'static str, needs: &'static str) -> Self {
         Self::startup_blocker(
             "setting-unmet",
             None,

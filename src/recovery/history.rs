@@ -20,7 +20,7 @@ pub(crate) const PARTITION_LOGGED: &str = "k-truncated-in-log";
 pub(crate) const MAX_LISTED: usize = 20;
 
 /// Returns the finding that best describes an earlier truncation. It prefers a finding whose truncated data can still be exported.
-pub(crate) fn main_finding<'f>(
+pub(crate) fn main_earlier_truncation_finding<'f>(
     findings: impl Iterator<Item = &'f Finding> + Clone,
 ) -> Option<&'f Finding> {
     let ids = [
@@ -36,7 +36,7 @@ pub(crate) fn main_finding<'f>(
 }
 
 /// Returns the number of truncated messages that are still intact on disk, according to a finding about an earlier truncation.
-pub(crate) fn intact_messages(finding: &Finding) -> u64 {
+pub(crate) fn intact_truncated_message_count(finding: &Finding) -> u64 {
     let intact = finding.facts.get("intact").and_then(Fact::as_number);
     intact.map_or(0, i64::unsigned_abs)
 }
@@ -44,17 +44,18 @@ pub(crate) fn intact_messages(finding: &Finding) -> u64 {
 impl Outcome {
     /// Returns true if the findings show that an earlier startup truncated a log.
     pub fn was_truncated_earlier(&self) -> bool {
-        main_finding(self.findings.iter()).is_some()
+        main_earlier_truncation_finding(self.findings.iter()).is_some()
     }
 
     /// Returns true if messages that an earlier startup truncated can still be exported.
-    pub fn has_truncated_survivors(&self) -> bool {
-        main_finding(self.findings.iter()).is_some_and(|finding| intact_messages(finding) > 0)
+    pub fn has_exportable_truncated_messages(&self) -> bool {
+        main_earlier_truncation_finding(self.findings.iter())
+            .is_some_and(|finding| intact_truncated_message_count(finding) > 0)
     }
 }
 
 /// Appends the findings in `history` whose id does not occur in `findings` yet.
-pub(crate) fn merge(findings: &mut Vec<Finding>, history: &[Finding]) {
+pub(crate) fn append_new_findings(findings: &mut Vec<Finding>, history: &[Finding]) {
     let is_new = |finding: &&Finding| !findings.iter().any(|known| known.id == finding.id);
     let new: Vec<Finding> = history.iter().filter(is_new).cloned().collect();
     findings.extend(new);

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 /// A simulated write or fault that the user applies to a copy of a store in the crash lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "do", rename_all = "camelCase")]
-pub enum LabAction {
+pub enum SimulatedWriteOrFault {
     /// Truncates the file, as a partial copy or an unflushed tail would.
     Cut { file: StorePath, at: u64 },
     Flip {
@@ -59,7 +59,7 @@ pub enum LabAction {
     Empty,
     /// Starts a broker on the copy, which stores messages and then shuts down or crashes. It has no effect if the broker does not start.
     Live {
-        message: LabMessage,
+        message: SimulatedMessageSpec,
         until: WriteStage,
     },
 }
@@ -67,7 +67,7 @@ pub enum LabAction {
 /// The messages that the user asks a simulated broker to store.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct LabMessage {
+pub struct SimulatedMessageSpec {
     pub topic: String,
     /// The queue or partition number.
     pub queue: i32,
@@ -90,7 +90,7 @@ fn is_zero(delay: &u8) -> bool {
     *delay == 0
 }
 
-impl LabMessage {
+impl SimulatedMessageSpec {
     /// Returns the body of the message with this zero-based number. If there are several, each body ends with its own number.
     pub fn body_of(&self, number: u32) -> String {
         match self.count {
@@ -132,7 +132,7 @@ pub enum SurvivingPages {
 /// The unit in which the operating system writes data back, in bytes.
 pub const PAGE: u64 = 4096;
 
-impl LabAction {
+impl SimulatedWriteOrFault {
     /// Returns the file that the action affects, or `None` if it affects the entire store.
     pub fn file(&self) -> Option<&StorePath> {
         match self {
@@ -221,8 +221,8 @@ impl PowerLossRisk {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    LabAction as Action, LabMessage as Message, PowerLossRisk as AtRisk, SurvivingPages as Kept,
-    UnflushedRange as Unforced, WriteStage as Until, Xorshift as Chance,
+    PowerLossRisk as AtRisk, SimulatedMessageSpec as Message, SimulatedWriteOrFault as Action,
+    SurvivingPages as Kept, UnflushedRange as Unforced, WriteStage as Until, Xorshift as Chance,
 };
 
 #[cfg(test)]

@@ -3,15 +3,15 @@
 use super::document::{
     Block, Document, MAX_ROWS, count_cell, join_sentences, monospace, optional_count_cell,
 };
-use super::{Report, consequences};
+use super::{ReportContext, consequences};
 use crate::evidence::inputs;
 use crate::facts;
 use crate::language::{Language, Sentence, numbers};
 use crate::recovery::replay::rule::{Phase, StepKind};
-use crate::recovery::replay::trace::{Mark, Snapshot};
+use crate::recovery::replay::trace::{Mark, StoreSnapshotPoint};
 use crate::recovery::result::outcome::{Fate, FileFate, SettingSource};
 use crate::recovery::{Finding, Severity, Step};
-use crate::view_model::common::broker_terms::broker_key;
+use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::common::steps;
 use crate::view_model::compare::side_by_side;
 use crate::view_model::layout::map_table::fate_id;
@@ -24,14 +24,14 @@ const MAX_INPUT_ROWS: usize = 1000;
 const STEPS_PER_RULE: usize = 3;
 
 /// Adds the appendix to the document.
-pub(super) fn write_appendix(report: &Report<'_>, document: &mut Document) {
-    document.push(Block::Appendix(report.text("report.appendix")));
+pub(super) fn write_appendix(report: &ReportContext<'_>, document: &mut Document) {
+    document.push(Block::Appendix(report.translate("report.appendix")));
     consequences::write_consequences(report, document);
     write_findings(report, document);
     write_check_results(report, document);
     write_decisive_steps(report, document);
     write_byte_totals(report, document);
-    write_named_offsets(report, document);
+    write_offsets_before_and_after(report, document);
     let others = side_by_side::describe_other_releases(report.outcome, report.language);
     let others = others.into_iter().map(|other| [other]);
     document.titled_table("report.versions", ["report.difference"], others, 10);
@@ -52,7 +52,7 @@ fn finding_rows(
             .place
             .as_ref()
             .map(|place| match (place.image, place.offset) {
-                (Snapshot::Missing, _) | (_, 0) => monospace(place.file.as_str()),
+                (StoreSnapshotPoint::Missing, _) | (_, 0) => monospace(place.file.as_str()),
                 _ => monospace(&format!("{}:{}", place.file, place.offset)),
             });
         let severity = Sentence::plain(text::severity_label(finding.severity, language));
@@ -66,7 +66,7 @@ fn finding_rows(
 
 const FINDING_COLUMNS: [&str; 3] = ["report.severity", "report.finding", "report.place"];
 
-fn write_findings(report: &Report<'_>, document: &mut Document) {
+fn write_findings(report: &ReportContext<'_>, document: &mut Document) {
     let all = report
         .outcome
         .findings
@@ -77,10 +77,10 @@ fn write_findings(report: &Report<'_>, document: &mut Document) {
 }
 
 /// Lists every error and the first warnings from the store's integrity check, except for findings that the recovery already reported.
-fn write_check_results(report: &Report<'_>, document: &mut Document) {
+fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
     document.heading("report.check");
     let Some(checked) = &report.evidence.checked else {
-        return document.add_text("report.check.not-run", &facts! {});
+        return document.add_translated_paragraph("report.check.not-run", &facts! {});
     };
     let is_listed = |finding: &Finding| {
         let mut listed = report.outcome.findings.iter();
@@ -97,15 +97,15 @@ fn write_check_results(report: &Report<'_>, document: &mut Document) {
     let facts = facts! {
         messages = checked.seen.messages, errors = errors, warnings = serious.len().saturating_sub(errors),
     };
-    document.add_text(
-        &broker_key(report.outcome, "report.check.found", report.language),
+    document.add_translated_paragraph(
+        &broker_specific_text_key(report.outcome, "report.check.found", report.language),
         &facts,
     );
     let rows = finding_rows(serious, report.language);
     document.table(FINDING_COLUMNS, rows, errors.saturating_add(MAX_ROWS));
 }
 
-fn write_decisive_steps(report: &Report<'_>, document: &mut Document) {
+fn write_decisive_steps(report: &ReportContext<'_>, document: &mut Document) {
     let (outcome, language) = (report.outcome, report.language);
     let deciding = selection::deciding_step(outcome);
     let is_decisive = |step: &&Step| {
@@ -136,7 +136,7 @@ fn write_decisive_steps(report: &Report<'_>, document: &mut Document) {
             .map_or(0, |total| total.saturating_sub(nth));
         let more = (nth == limit_for(step) && more > 0)
             .then(|| language.sentence("report.more-steps", &facts! { n = more }));
-        let does = steps::sentence(step, language).ended(report.text("verdict.full-stop"));
+        let does = steps::sentence(step, language).ended(report.translate("verdict.full-stop"));
         let fault = steps::describe_known_bug(outcome, &step.rule, language).filter(|_| nth == 1);
         let source = outcome
             .rules
@@ -158,7 +158,7 @@ fn write_decisive_steps(report: &Report<'_>, document: &mut Document) {
     document.titled_table("report.steps", columns, rows, usize::MAX);
 }
 
-fn write_byte_totals(report: &Report<'_>, document: &mut Document) {
+fn write_byte_totals(report: &ReportContext<'_>, document: &mut Document) {
     let ledger = &report.outcome.ledger;
     let parts = [
         ("report.ledger.kept", ledger.kept),
@@ -170,8 +170,12 @@ fn write_byte_totals(report: &Report<'_>, document: &mut Document) {
         ("report.ledger.total", ledger.total),
     ];
     let present = parts.into_iter().filter(|(_, amount)| amount.bytes > 0);
-    let rows =
-        present.map(|(key, amount)| [Sentence::plain(report.text(key)), count_cell(amount.bytes)]);
+    let rows = present.map(|(key, amount)| {
+        [
+            Sentence::plain(report.translate(key)),
+            count_cell(amount.bytes),
+        ]
+    });
     document.titled_table(
         "report.ledger",
         ["report.part", "#report.bytes"],
@@ -182,7 +186,7 @@ fn write_byte_totals(report: &Report<'_>, document: &mut Document) {
 
 /// Lists the broker's named offsets and timestamps, such as processOffset, before and after recovery. Kafka has several per partition, so
 /// for Kafka only those that change are listed.
-fn write_named_offsets(report: &Report<'_>, document: &mut Document) {
+fn write_offsets_before_and_after(report: &ReportContext<'_>, document: &mut Document) {
     let outcome = report.outcome;
     let shown = |mark: &Mark, value: Option<i64>| match value {
         Some(time) if mark.is_time() => Sentence::plain(&report.language.time(time)),
@@ -209,7 +213,7 @@ fn write_named_offsets(report: &Report<'_>, document: &mut Document) {
 }
 
 /// Lists the files that prevent startup or that recovery changes. Log files come before the files that are derived from them.
-fn write_changed_files(report: &Report<'_>, document: &mut Document) {
+fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
     let files = report.outcome.files.iter();
     let mut files: Vec<&FileFate> = files
         .filter(|file| !matches!(file.fate, Fate::Kept | Fate::Ignored))
@@ -241,7 +245,7 @@ fn write_changed_files(report: &Report<'_>, document: &mut Document) {
     document.titled_table("report.files", columns, rows, MAX_ROWS);
 }
 
-fn write_settings(report: &Report<'_>, document: &mut Document) {
+fn write_settings(report: &ReportContext<'_>, document: &mut Document) {
     let options = &report.outcome.options;
     let rows = options.settings.iter().map(|(key, value)| {
         let from = match options.assumed.get(key) {
@@ -252,19 +256,19 @@ fn write_settings(report: &Report<'_>, document: &mut Document) {
         [
             monospace(key),
             Sentence::plain(&value.to_string()),
-            Sentence::plain(report.text(from)),
+            Sentence::plain(report.translate(from)),
         ]
     });
     let columns = ["report.setting", "report.value", "report.from"];
     document.titled_table("report.settings", columns, rows, usize::MAX);
 }
 
-fn write_input_files(report: &Report<'_>, document: &mut Document) {
+fn write_input_files(report: &ReportContext<'_>, document: &mut Document) {
     let Some(inputs) = &report.evidence.inputs else {
         return;
     };
     document.heading("report.inputs");
-    document.add_text("report.digest", &facts! { digest = inputs::digest(inputs) });
+    document.add_translated_paragraph("report.digest", &facts! { digest = inputs::digest(inputs) });
     let rows = inputs.iter();
     let rows = rows.map(|input| {
         [

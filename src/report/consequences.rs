@@ -1,6 +1,6 @@
 //! The report's sections on consequences (lost messages, affected consumers and repair plans), and the notes of the report's author.
 
-use super::Report;
+use super::ReportContext;
 use super::document::{Document, MAX_ROWS, count_cell, join_sentences, monospace};
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
@@ -35,9 +35,9 @@ impl AuthorNotes {
 }
 
 /// Adds the lost messages by topic, the affected consumer groups and the plans to the appendix.
-pub(super) fn write_consequences(report: &Report<'_>, document: &mut Document) {
+pub(super) fn write_consequences(report: &ReportContext<'_>, document: &mut Document) {
     let rows = report.lost_topics.iter();
-    let rows = rows.map(|topic| topic_row(topic, report.language));
+    let rows = rows.map(|topic| lost_topic_row(topic, report.language));
     let columns = [
         "report.topic",
         "#report.lost",
@@ -46,11 +46,11 @@ pub(super) fn write_consequences(report: &Report<'_>, document: &mut Document) {
         "report.stored",
     ];
     document.titled_table("report.topics", columns, rows, usize::MAX);
-    write_consumers(report, document);
+    write_affected_consumers(report, document);
     write_plans(report, document);
 }
 
-fn topic_row(topic: &LostTopic, language: Language) -> [Sentence; 5] {
+fn lost_topic_row(topic: &LostTopic, language: Language) -> [Sentence; 5] {
     const QUEUES: usize = 8;
     let span = topic.stored.map(|(from, to)| {
         let key = if from == to {
@@ -72,7 +72,7 @@ fn topic_row(topic: &LostTopic, language: Language) -> [Sentence; 5] {
 }
 
 /// Lists the incidents that affect consumers, then each group that receives messages again or skips some.
-fn write_consumers(report: &Report<'_>, document: &mut Document) {
+fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document) {
     let (Some(all), language) = (&report.evidence.positions, report.language) else {
         return;
     };
@@ -102,7 +102,7 @@ fn write_consumers(report: &Report<'_>, document: &mut Document) {
             (true, false) => "report.concerned-none",
             _ => "report.concerned-waiting",
         };
-        document.add_text(key, &facts! {});
+        document.add_translated_paragraph(key, &facts! {});
     }
     document.list(incidents);
     document.table(
@@ -112,7 +112,7 @@ fn write_consumers(report: &Report<'_>, document: &mut Document) {
     );
 }
 
-fn write_plans(report: &Report<'_>, document: &mut Document) {
+fn write_plans(report: &ReportContext<'_>, document: &mut Document) {
     let language = report.language;
     let all = report.evidence.plans.as_deref().unwrap_or_default();
     let Some(as_it_is) = all.iter().find(|plan| plan.is_unrepaired()) else {
@@ -120,7 +120,8 @@ fn write_plans(report: &Report<'_>, document: &mut Document) {
     };
     let rows = all.iter().map(|plan| {
         let why = plans::describe_result(plan, &as_it_is.expect, language).into_iter();
-        let result = join_sentences(why.chain(plans::describe_costs(plan, language)));
+        let result =
+            join_sentences(why.chain(plans::describe_caveats_and_side_effects(plan, language)));
         [join_sentences(plans::instructions(plan, language)), result]
     });
     document.titled_table(

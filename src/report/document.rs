@@ -52,7 +52,7 @@ impl Document {
     }
 
     /// Adds a paragraph from the translated template `key`, with `facts` filling its placeholders.
-    pub fn add_text(&mut self, key: &str, facts: &Facts) {
+    pub fn add_translated_paragraph(&mut self, key: &str, facts: &Facts) {
         self.paragraph([self.language.sentence(key, facts)]);
     }
 
@@ -92,7 +92,7 @@ impl Document {
         self.push(Block::Table(columns.into(), shown));
         let more = rows.count();
         if more > 0 {
-            self.add_text("report.more", &facts! { n = more });
+            self.add_translated_paragraph("report.more", &facts! { n = more });
         }
     }
 

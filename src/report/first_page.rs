@@ -1,6 +1,6 @@
 //! The first page of a report, written for any reader: what happened, the cause, the impact and the action to take.
 
-use super::Report;
+use super::ReportContext;
 use super::document::{Block, Document, count_cell, optional_count_cell};
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
@@ -8,7 +8,7 @@ use crate::language::{Sentence, numbers};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::{Fact, Facts};
-use crate::view_model::common::broker_terms::broker_key;
+use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::results::{consumer_offsets, plans};
 use crate::view_model::summary::{Summary, edited_notice, summary};
 
@@ -25,7 +25,7 @@ const MAX_WARNINGS: usize = 6;
 const MAX_TOPICS: usize = 3;
 
 /// Adds the first page to the document.
-pub(super) fn write_first_page(report: &Report<'_>, document: &mut Document) {
+pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Document) {
     let (evidence, language) = (report.evidence, report.language);
     let plans = evidence.plans.as_deref();
     let summary = summary(report.outcome, plans, &evidence.first_hour, language);
@@ -49,13 +49,13 @@ pub(super) fn write_first_page(report: &Report<'_>, document: &mut Document) {
     if has_result {
         write_impact(report, &summary, document);
     }
-    write_action(report, &summary, document);
+    write_recommended_action(report, &summary, document);
     if has_result {
         document.push(Block::Picture);
     }
 }
 
-fn metadata_lines(report: &Report<'_>) -> Vec<(&'static str, String)> {
+fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
     let broker = &report.outcome.broker;
     let mut release = format!("{} {}", broker.family, broker.release);
     if broker.found != "asked" {
@@ -76,20 +76,20 @@ fn metadata_lines(report: &Report<'_>) -> Vec<(&'static str, String)> {
     ];
     let known = lines.into_iter();
     known
-        .filter_map(|(key, value)| Some((report.text(key), value?)))
+        .filter_map(|(key, value)| Some((report.translate(key), value?)))
         .collect()
 }
 
-fn broker_sentence(report: &Report<'_>, key: &str, facts: &Facts) -> Sentence {
-    let key = broker_key(report.outcome, key, report.language);
+fn broker_specific_sentence(report: &ReportContext<'_>, key: &str, facts: &Facts) -> Sentence {
+    let key = broker_specific_text_key(report.outcome, key, report.language);
     report.language.sentence(&key, facts)
 }
 
-fn write_what_happened(report: &Report<'_>, is_edited: bool, document: &mut Document) {
+fn write_what_happened(report: &ReportContext<'_>, is_edited: bool, document: &mut Document) {
     let outcome = report.outcome;
     let shutdown = outcome.trace.steps.iter().find_map(|step| {
         let (_, key) = SHUTDOWN_RULES.iter().find(|(rule, _)| step.rule == *rule)?;
-        Some(broker_sentence(report, key, &facts! {}))
+        Some(broker_specific_sentence(report, key, &facts! {}))
     });
     let method = if is_edited {
         "report.method-edited"
@@ -97,30 +97,32 @@ fn write_what_happened(report: &Report<'_>, is_edited: bool, document: &mut Docu
         "report.method"
     };
     document.heading("report.happened");
-    document.paragraph(
-        shutdown
-            .into_iter()
-            .chain([broker_sentence(report, method, &facts! {})]),
-    );
+    document.paragraph(shutdown.into_iter().chain([broker_specific_sentence(
+        report,
+        method,
+        &facts! {},
+    )]));
 }
 
-fn write_impact(report: &Report<'_>, summary: &Summary, document: &mut Document) {
+fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
     let (outcome, language) = (report.outcome, report.language);
     let losses = outcome.losses.unwrap_or_default();
-    let lost = losses.user().saturating_sub(losses.user_refetched());
+    let lost = losses
+        .lost_user_messages()
+        .saturating_sub(losses.refetched_user_messages());
     let key = match outcome.losses {
         _ if outcome.end.kind != EndKind::Started => "report.impact.down",
         None => "report.impact.unknown",
-        Some(_) if lost > 0 && losses.user_readable() == 0 => "report.impact.missing",
+        Some(_) if lost > 0 && losses.intact_lost_user_messages() == 0 => "report.impact.missing",
         Some(_) if lost > 0 => "report.impact.loses",
-        Some(_) if losses.user_refetched() > 0 => "report.impact.refetches",
+        Some(_) if losses.refetched_user_messages() > 0 => "report.impact.refetches",
         Some(_) if losses.torn_bytes > 0 => "report.impact.torn",
         Some(_) => "report.impact.none",
     };
-    let facts = facts! { n = lost, refetched = losses.user_refetched(), bytes = losses.torn_bytes };
-    let mut sentences = vec![broker_sentence(report, key, &facts)];
+    let facts = facts! { n = lost, refetched = losses.refetched_user_messages(), bytes = losses.torn_bytes };
+    let mut sentences = vec![broker_specific_sentence(report, key, &facts)];
     if outcome.end.kind == EndKind::Started {
-        sentences.extend(affected_topics(report, &report.lost_topics));
+        sentences.extend(describe_affected_topics(report, &report.lost_topics));
     }
     document.heading("report.impact");
     document.paragraph(sentences);
@@ -132,14 +134,14 @@ fn write_impact(report: &Report<'_>, summary: &Summary, document: &mut Document)
     let mut warnings: Vec<_> = summary.warnings.iter().collect();
     warnings.sort_by_key(|warning| !warning.finding.is_later());
     let more = warnings.len().saturating_sub(MAX_WARNINGS);
-    let more =
-        (more > 0).then(|| broker_sentence(report, "report.more-warnings", &facts! { n = more }));
+    let more = (more > 0)
+        .then(|| broker_specific_sentence(report, "report.more-warnings", &facts! { n = more }));
     let consumers = report.evidence.positions.iter();
     let serious: Vec<String> = consumers
         .flat_map(|all| consumer_offsets::serious_incident_labels(all, language))
         .collect();
     let consumers = (!serious.is_empty()).then(|| {
-        Sentence::plain(report.text("positions.consumers"))
+        Sentence::plain(report.translate("positions.consumers"))
             .then(Sentence::plain(&serious.join(" · ")))
     });
     let shown = warnings
@@ -150,11 +152,11 @@ fn write_impact(report: &Report<'_>, summary: &Summary, document: &mut Document)
 }
 
 /// Says when the lost messages were stored, and which topics lose the most.
-fn affected_topics(report: &Report<'_>, topics: &[LostTopic]) -> Vec<Sentence> {
+fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) -> Vec<Sentence> {
     let spans = topics.iter().filter_map(|topic| topic.stored);
     let span = spans.reduce(|(from, to), (first, last)| (from.min(first), to.max(last)));
     let when = span.map(|(from, to)| {
-        broker_sentence(
+        broker_specific_sentence(
             report,
             "report.impact.stored",
             &facts! { from = from, to = to },
@@ -169,16 +171,20 @@ fn affected_topics(report: &Report<'_>, topics: &[LostTopic]) -> Vec<Sentence> {
         1..=MAX_TOPICS => "report.impact.topics",
         _ => "report.impact.most-topics",
     };
-    let names = Fact::text(names.join(report.text("losses.and")));
-    let which = broker_sentence(report, key, &facts! { n = topics.len(), names = names });
+    let names = Fact::text(names.join(report.translate("losses.and")));
+    let which = broker_specific_sentence(report, key, &facts! { n = topics.len(), names = names });
     when.into_iter().chain([which]).collect()
 }
 
-fn write_action(report: &Report<'_>, summary: &Summary, document: &mut Document) {
+fn write_recommended_action(
+    report: &ReportContext<'_>,
+    summary: &Summary,
+    document: &mut Document,
+) {
     let language = report.language;
     document.heading("report.action");
     let start = (summary.action == AdvisedAction::Start)
-        .then(|| broker_sentence(report, "report.start", &facts! {}));
+        .then(|| broker_specific_sentence(report, "report.start", &facts! {}));
     document.paragraph(start.into_iter().chain(summary.fix.clone()));
     let best = report
         .evidence
@@ -186,7 +192,7 @@ fn write_action(report: &Report<'_>, summary: &Summary, document: &mut Document)
         .as_deref()
         .and_then(plans::best_repair);
     if let Some(best) = best.filter(|_| summary.action == AdvisedAction::Repair) {
-        let how = broker_sentence(report, "report.how", &facts! {});
+        let how = broker_specific_sentence(report, "report.how", &facts! {});
         document.paragraph(plans::instructions(best, language).into_iter().chain([how]));
     }
     document.list(summary.conditions.clone());

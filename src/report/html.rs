@@ -1,15 +1,18 @@
 //! Renders a report as one HTML file. It has no scripts or external resources, and has styles for light mode, dark mode and print.
 
-use super::Report;
+use super::ReportContext;
 use super::document::{Block, Column};
-use super::markup::{STYLE, escaped};
+use super::markup::{STYLE, escape_html};
 use super::picture;
 use crate::language::{Sentence, TextSpan, TextStyle};
 
 /// Returns the report as a complete HTML document.
-pub(super) fn render(report: &Report<'_>) -> String {
-    let (title, lang) = (escaped(report.text("report.title")), report.language.tag());
-    let blocks = report.blocks();
+pub(super) fn render(report: &ReportContext<'_>) -> String {
+    let (title, lang) = (
+        escape_html(report.translate("report.title")),
+        report.language.tag(),
+    );
+    let blocks = report.build_document_blocks();
     let body: Vec<String> = blocks.iter().map(|one| render_block(report, one)).collect();
     let body = body.join("\n");
     format!(
@@ -21,15 +24,15 @@ pub(super) fn render(report: &Report<'_>) -> String {
     )
 }
 
-fn render_block(report: &Report<'_>, block: &Block) -> String {
+fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
     match block {
         Block::Notice(text) => format!("<p class=\"edited\">{}</p>", render_sentence(text)),
         Block::Metadata(lines) => {
             let line = |(label, value): &(&str, String)| {
                 format!(
                     "<div><dt>{}</dt><dd>{}</dd></div>",
-                    escaped(label),
-                    escaped(value)
+                    escape_html(label),
+                    escape_html(value)
                 )
             };
             format!(
@@ -44,7 +47,7 @@ fn render_block(report: &Report<'_>, block: &Block) -> String {
                 render_sentence(text)
             )
         }
-        Block::Heading(text) => format!("<h2>{}</h2>", escaped(text)),
+        Block::Heading(text) => format!("<h2>{}</h2>", escape_html(text)),
         Block::Paragraph(text) => format!("<p>{}</p>", render_sentence(text)),
         Block::Prose(text) => render_prose(text),
         Block::List(items) => {
@@ -55,7 +58,7 @@ fn render_block(report: &Report<'_>, block: &Block) -> String {
         }
         Block::Table(columns, rows) => render_table(columns, rows),
         Block::Picture => render_picture(report),
-        Block::Appendix(text) => format!("<h2 class=\"appendix\">{}</h2>", escaped(text)),
+        Block::Appendix(text) => format!("<h2 class=\"appendix\">{}</h2>", escape_html(text)),
         Block::Footer(text) => format!("<footer>{}</footer>", render_sentence(text)),
     }
 }
@@ -64,7 +67,7 @@ fn render_block(report: &Report<'_>, block: &Block) -> String {
 fn render_prose(text: &str) -> String {
     let parts = text.split("\n\n").map(str::trim);
     let paragraph = |part: &str| {
-        let lines: Vec<_> = part.lines().map(escaped).collect();
+        let lines: Vec<_> = part.lines().map(escape_html).collect();
         format!("<p class=\"said\">{}</p>", lines.join("<br>"))
     };
     parts
@@ -73,11 +76,11 @@ fn render_prose(text: &str) -> String {
         .collect()
 }
 
-fn render_picture(report: &Report<'_>) -> String {
-    let heading = escaped(report.text("report.picture"));
+fn render_picture(report: &ReportContext<'_>) -> String {
+    let heading = escape_html(report.translate("report.picture"));
     format!(
         "<section class=\"picture\"><h2>{heading}</h2>{}</section>",
-        picture::inline_html(report)
+        picture::diagram_with_legend_html(report)
     )
 }
 
@@ -93,7 +96,7 @@ fn render_table(columns: &[Column], rows: &[Vec<Sentence>]) -> String {
         format!(
             "<th scope=\"col\"{}>{}</th>",
             class(column),
-            escaped(column.title)
+            escape_html(column.title)
         )
     };
     let row = |cells: &Vec<Sentence>| {
@@ -111,9 +114,9 @@ fn render_table(columns: &[Column], rows: &[Vec<Sentence>]) -> String {
 
 fn render_sentence(sentence: &Sentence) -> String {
     let span = |span: &TextSpan| {
-        let text = escaped(&span.text);
+        let text = escape_html(&span.text);
         let text = match &span.title {
-            Some(title) => format!("<span title=\"{}\">{text}</span>", escaped(title)),
+            Some(title) => format!("<span title=\"{}\">{text}</span>", escape_html(title)),
             None => text.into_owned(),
         };
         match span.look {

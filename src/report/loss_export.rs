@@ -25,7 +25,7 @@ impl ExportFormat {
     }
 
     /// Formats the notice that the store was edited, as a line that goes above the header.
-    pub fn notice(self, notice: &str) -> String {
+    pub fn format_notice_line(self, notice: &str) -> String {
         match self {
             Self::Json => serde_json::json!({ "edited": notice }).to_string(),
             Self::Csv => csv_cell(&format!("# {notice}")).into_owned(),

@@ -1,27 +1,27 @@
 //! Renders a report as Markdown for issue trackers and chats. The diagram, if there is one, is a separate file that the text links to.
 
-use super::Report;
+use super::ReportContext;
 use super::document::{Block, Column};
 use crate::language::escape::is_control_or_bidi;
 use crate::language::{Sentence, TextStyle};
 
 /// Returns the report as Markdown.
-pub(super) fn render(report: &Report<'_>) -> String {
-    let mut parts = vec![format!("# {}", report.text("report.title"))];
+pub(super) fn render(report: &ReportContext<'_>) -> String {
+    let mut parts = vec![format!("# {}", report.translate("report.title"))];
     parts.extend(
         report
-            .blocks()
+            .build_document_blocks()
             .iter()
             .filter_map(|one| render_block(report, one)),
     );
     parts.join("\n\n") + "\n"
 }
 
-fn render_block(report: &Report<'_>, block: &Block) -> Option<String> {
+fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
     Some(match block {
         Block::Notice(notice) => format!("> {}", render_sentence(notice)),
         Block::Metadata(about) => {
-            let colon = report.text("verdict.colon");
+            let colon = report.translate("verdict.colon");
             join_lines(about.iter().map(|(label, value)| {
                 format!("- {}{colon}{}", render_text(label), render_text(value))
             }))
@@ -38,7 +38,7 @@ fn render_block(report: &Report<'_>, block: &Block) -> Option<String> {
         Block::Table(columns, rows) => render_table(columns, rows),
         Block::Picture => {
             let file = report.options.picture.as_ref()?;
-            format!("![{}]({file})", report.text("report.picture"))
+            format!("![{}]({file})", report.translate("report.picture"))
         }
         Block::Appendix(heading) => format!("# {heading}"),
         Block::Footer(footer) => format!("---\n{}", render_sentence(footer)),
@@ -73,13 +73,13 @@ fn render_text(text: &str) -> String {
         let bare = word.trim_end_matches([',', '.']);
         match would_be_autolinked(word) {
             true => code_span(bare) + word.get(bare.len()..).unwrap_or_default(),
-            false => escaped(word),
+            false => escape_markdown(word),
         }
     };
     text.split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
 
-fn escaped(text: &str) -> String {
+fn escape_markdown(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match c {

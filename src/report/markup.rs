@@ -6,7 +6,7 @@ use std::borrow::Cow;
 pub(super) const STYLE: &str = concat!(include_str!("style.css"), include_str!("picture.css"));
 
 /// Escapes a text for an element or an attribute. Control and bidirectional characters become the replacement character.
-pub(super) fn escaped(text: &str) -> Cow<'_, str> {
+pub(super) fn escape_html(text: &str) -> Cow<'_, str> {
     let special = |c: char| matches!(c, '&' | '<' | '>' | '"' | '\'') || is_control_or_bidi(c);
     if !text.contains(special) {
         return Cow::Borrowed(text);
@@ -27,7 +27,7 @@ pub(super) fn escaped(text: &str) -> Cow<'_, str> {
 }
 
 /// Returns an SVG file with a line of text above the picture.
-pub(super) fn with_caption(svg: &str, caption: &str) -> String {
+pub(super) fn svg_with_caption(svg: &str, caption: &str) -> String {
     let size = svg.split_once("viewBox=\"0 0 ").and_then(|(_, rest)| {
         let (width, height) = rest.split_once('"')?.0.split_once(' ')?;
         Some((width.parse::<f64>().ok()?, height.parse::<f64>().ok()?))
@@ -37,20 +37,20 @@ pub(super) fn with_caption(svg: &str, caption: &str) -> String {
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {}\">\n<text y=\"16\" class=\"name\">{}</text>\n{inner}</svg>\n",
         height + 28.0,
-        escaped(caption)
+        escape_html(caption)
     )
 }
 
 #[cfg(test)]
 mod tests {
-    use super::escaped;
+    use super::escape_html;
 
     #[test]
     fn markup_and_control_characters_are_escaped() {
         assert_eq!(
-            escaped("<script>alert('x')</script>&\"\u{202e}\0"),
+            escape_html("<script>alert('x')</script>&\"\u{202e}\0"),
             "&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;&amp;&quot;\u{fffd}\u{fffd}"
         );
-        assert_eq!(escaped("commitlog/0"), "commitlog/0");
+        assert_eq!(escape_html("commitlog/0"), "commitlog/0");
     }
 }

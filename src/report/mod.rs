@@ -34,7 +34,7 @@ use crate::facts;
 use crate::language::Language;
 use crate::language::escape::escape_control_keeping_lines;
 use crate::recovery::Outcome;
-use crate::recovery::replay::map::MapState;
+use crate::recovery::replay::map::StoreStateAtStep;
 use crate::store::StorePath;
 use crate::view_model::advice;
 use crate::view_model::summary::edited_notice;
@@ -99,15 +99,18 @@ pub fn report(mut evidence: Evidence, options: &ReportOptions) -> String {
     if !options.with_names {
         evidence.redact(&mut Aliases::default());
     }
-    evidence.outcome.advice = Some(advice::advice(&evidence.outcome, evidence.plans.as_deref()));
+    evidence.outcome.advice = Some(advice::advice_for_json(
+        &evidence.outcome,
+        evidence.plans.as_deref(),
+    ));
     match options.format {
-        Format::Html => html::render(&Report::new(&evidence, options)),
-        Format::Markdown => markdown::render(&Report::new(&evidence, options)),
+        Format::Html => html::render(&ReportContext::new(&evidence, options)),
+        Format::Markdown => markdown::render(&ReportContext::new(&evidence, options)),
         Format::Json => render_json(evidence, options),
         Format::Svg => {
-            let picture = picture::standalone_svg(&Report::new(&evidence, options));
+            let picture = picture::standalone_svg(&ReportContext::new(&evidence, options));
             match edited_notice(&evidence.outcome, options.language) {
-                Some(notice) => markup::with_caption(&picture, &notice.to_string()),
+                Some(notice) => markup::svg_with_caption(&picture, &notice.to_string()),
                 None => picture,
             }
         }
@@ -166,18 +169,18 @@ fn render_json(evidence: Evidence, options: &ReportOptions) -> String {
 }
 
 /// The inputs of all renderers of a report.
-struct Report<'r> {
+struct ReportContext<'r> {
     language: Language,
     evidence: &'r Evidence,
     outcome: &'r Outcome,
     options: &'r ReportOptions,
     /// The state of the store's files and queues after the last recovery step.
-    last: MapState,
+    last: StoreStateAtStep,
     /// The lost user messages by topic, the most affected topic first.
     lost_topics: Vec<LostTopic>,
 }
 
-impl<'r> Report<'r> {
+impl<'r> ReportContext<'r> {
     fn new(evidence: &'r Evidence, options: &'r ReportOptions) -> Self {
         let outcome = &evidence.outcome;
         let from_rows = || {
@@ -186,7 +189,7 @@ impl<'r> Report<'r> {
                 .losses
                 .iter()
                 .flatten()
-                .filter(|loss| loss.is_user())
+                .filter(|loss| loss.is_user_message())
             {
                 topics.add(loss, &outcome.map.clock);
             }
@@ -202,11 +205,11 @@ impl<'r> Report<'r> {
         }
     }
 
-    fn text(&self, key: &'static str) -> &'static str {
+    fn translate(&self, key: &'static str) -> &'static str {
         self.language.text(key)
     }
 
-    fn blocks(&self) -> Vec<Block> {
+    fn build_document_blocks(&self) -> Vec<Block> {
         let mut document = Document {
             language: self.language,
             blocks: Vec::new(),

@@ -1,18 +1,18 @@
 //! The result diagram as SVG text for a report.
 
-use super::Report;
-use super::markup::{STYLE, escaped};
+use super::ReportContext;
+use super::markup::{STYLE, escape_html};
 use crate::view_model::diagram::data::DiagramData;
 use crate::view_model::diagram::paint::{self, Paint};
 use crate::view_model::diagram::svg::Element;
-use crate::view_model::diagram::{self, Diagram, DiagramInput, OpenFolds};
+use crate::view_model::diagram::{self, Diagram, DiagramInput, ExpandedRowGroups};
 use crate::view_model::layout::timeline::TimelineLayout;
 
 /// The width of the diagram in pixels, chosen to print well on A4 and Letter paper.
 const WIDTH: f64 = 1000.0;
 
 /// Returns the diagram as a complete SVG file, which sites such as GitHub can show inside a Markdown report.
-pub(super) fn standalone_svg(report: &Report<'_>) -> String {
+pub(super) fn standalone_svg(report: &ReportContext<'_>) -> String {
     let style = format!("<style>{STYLE}</style>");
     render_svg(
         &result_diagram(report),
@@ -22,23 +22,27 @@ pub(super) fn standalone_svg(report: &Report<'_>) -> String {
 }
 
 /// Returns the legend and the diagram as HTML.
-pub(super) fn inline_html(report: &Report<'_>) -> String {
+pub(super) fn diagram_with_legend_html(report: &ReportContext<'_>) -> String {
     let diagram = result_diagram(report);
     let item = |paint: Paint| {
         format!(
             "<li><svg width=\"12\" height=\"12\" aria-hidden=\"true\"><rect width=\"12\" height=\"12\" rx=\"2\" fill=\"{}\"/></svg>{}</li>",
             paint.fill(),
-            report.language.text(paint.legend())
+            report.language.text(paint.legend_text_key())
         )
     };
-    let legend: String = diagram.paints().into_iter().map(item).collect();
+    let legend: String = diagram
+        .fills_needing_legend()
+        .into_iter()
+        .map(item)
+        .collect();
     format!(
         "<ul class=\"legend\">{legend}</ul>\n{}",
         render_svg(&diagram, "", "")
     )
 }
 
-fn result_diagram(report: &Report<'_>) -> Diagram {
+fn result_diagram(report: &ReportContext<'_>) -> Diagram {
     let timeline_layout = TimelineLayout::new(report.outcome, &report.last);
     let losses = report.evidence.losses.iter().flatten().collect();
     let input = DiagramInput {
@@ -48,15 +52,18 @@ fn result_diagram(report: &Report<'_>) -> Diagram {
         data: &DiagramData::new(report.outcome, &timeline_layout, &report.last, losses),
         language: report.language,
     };
-    diagram::draw_result(&input, OpenFolds::default(), WIDTH)
+    diagram::draw_result(&input, ExpandedRowGroups::default(), WIDTH)
 }
 
 fn render_svg(diagram: &Diagram, namespace: &str, style: &str) -> String {
-    let (height, label) = (diagram.height, escaped(&diagram.label));
+    let (height, label) = (diagram.height, escape_html(&diagram.label));
     let mut out = format!(
         "<svg{namespace} viewBox=\"0 0 {WIDTH} {height}\" role=\"img\" aria-label=\"{label}\">\n{style}"
     );
-    for element in [&paint::patterns()].into_iter().chain(&diagram.elements) {
+    for element in [&paint::fill_pattern_definitions()]
+        .into_iter()
+        .chain(&diagram.elements)
+    {
         write_element(element, &mut out);
         out.push('\n');
     }
@@ -72,9 +79,9 @@ fn write_element(element: &Element, out: &mut String) {
         .iter()
         .filter(|(name, _)| !name.starts_with("aria-"))
     {
-        out.extend([" ", name, "=\"", &escaped(value), "\""]);
+        out.extend([" ", name, "=\"", &escape_html(value), "\""]);
     }
-    out.extend([">", &escaped(&element.text)]);
+    out.extend([">", &escape_html(&element.text)]);
     for child in &element.children {
         write_element(child, out);
     }

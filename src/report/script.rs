@@ -11,7 +11,7 @@ use crate::language::escape::{escape_control, is_control_or_bidi};
 use crate::language::{Language, Sentence};
 use crate::recovery::edit::Edit;
 use crate::recovery::replay::reserved_names;
-use crate::recovery::result::plan::{ExpectedResult, Plan};
+use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 use crate::store::StorePath;
 use crate::store::as_zip::write_zip;
 use crate::view_model::results::plans;
@@ -53,7 +53,7 @@ pub fn write_script_zip(script: &Script, plan: &Plan, to: impl Write) -> Result<
 /// Generates the script for a plan. `store` is the store's path, if it is known. `inputs` are the files that were analysed.
 pub fn script(
     plan: &Plan,
-    as_it_is: &ExpectedResult,
+    as_it_is: &ExpectedPlanResult,
     store: Option<&str>,
     inputs: &[InputFile],
     language: Language,
@@ -62,7 +62,7 @@ pub fn script(
     let to_do = plans::instructions(plan, language);
     let head = [
         plans::describe_result(plan, as_it_is, language),
-        plans::describe_costs(plan, language),
+        plans::describe_caveats_and_side_effects(plan, language),
     ];
     for sentence in to_do.iter().chain(head.iter().flatten()) {
         let _ = writeln!(text, "# {}", escape_control(&sentence.to_string()));
@@ -82,11 +82,11 @@ pub fn script(
     let _ = writeln!(text, "no_more_than {}", data_files.count());
     text.push_str("\nwhat='A repair step failed. Is the disk full?'\n");
     for step in plan.steps() {
-        write_step(&mut text, step);
+        append_edit_commands(&mut text, step);
     }
     text.push_str("\ntrap - EXIT\nready\n");
-    write_instructions(&mut text, plan, language);
-    let is_named = |input: &InputFile| !reserved_names::is_broker_defined(input.path.as_str());
+    append_startup_instructions(&mut text, plan, language);
+    let is_named = |input: &InputFile| !reserved_names::is_broker_defined_path(input.path.as_str());
     // Treat any plan that writes bytes as containing user data. The filler record that a repair writes over damage includes a topic
     // name.
     let writes = |step: &Edit| matches!(step, Edit::Write { .. });
@@ -105,7 +105,7 @@ fn is_configuration(name: &str) -> bool {
 }
 
 /// Adds commands that print how to start the broker on the copy. Each setting has its own line, to be pasted into the configuration.
-fn write_instructions(text: &mut String, plan: &Plan, language: Language) {
+fn append_startup_instructions(text: &mut String, plan: &Plan, language: Language) {
     let say = |text: &mut String, sentence: Sentence| {
         let _ = writeln!(
             text,
@@ -142,7 +142,7 @@ fn write_instructions(text: &mut String, plan: &Plan, language: Language) {
         .iter()
         .map(|line| language.sentence("plan.expect-log", &facts! { line = &line.text }));
     let keep = language.sentence("script.keep-original", &facts! {});
-    for sentence in plans::describe_costs(plan, language)
+    for sentence in plans::describe_caveats_and_side_effects(plan, language)
         .into_iter()
         .chain([keep])
         .chain(log)
@@ -246,7 +246,7 @@ put() {
 }
 "#;
 
-fn write_step(text: &mut String, step: &Edit) {
+fn append_edit_commands(text: &mut String, step: &Edit) {
     let path = |path: &StorePath| shell_quote(&format!("./{path}"));
     let _ = match step {
         Edit::Delete { path: gone } => writeln!(text, "rm -rf {}", path(gone)),
@@ -259,7 +259,7 @@ fn write_step(text: &mut String, step: &Edit) {
                 let _ = writeln!(text, "folder {}", shell_quote(folder));
             }
             let _ = writeln!(text, "create {}", shell_quote(name));
-            write_bytes(text, new, 0, &bytes.0);
+            append_byte_write_commands(text, new, 0, &bytes.0);
             Ok(())
         }
         Edit::Truncate { path: file, length } => {
@@ -270,7 +270,7 @@ fn write_step(text: &mut String, step: &Edit) {
             offset,
             bytes,
         } => {
-            write_bytes(text, file, *offset, &bytes.0);
+            append_byte_write_commands(text, file, *offset, &bytes.0);
             Ok(())
         }
         Edit::Rename { path: from, to } => writeln!(text, "mv {} {}", path(from), path(to)),
@@ -280,7 +280,7 @@ fn write_step(text: &mut String, step: &Edit) {
 }
 
 /// Adds commands that write `bytes` at `offset`. The bytes are split into chunks to keep the script's lines short.
-fn write_bytes(text: &mut String, path: &StorePath, offset: u64, bytes: &[u8]) {
+fn append_byte_write_commands(text: &mut String, path: &StorePath, offset: u64, bytes: &[u8]) {
     const BYTES_PER_LINE: usize = 512;
     let mut at = offset;
     for part in bytes.chunks(BYTES_PER_LINE) {

@@ -26,7 +26,7 @@ use std::collections::BTreeMap;
 const TOLERANCE_MS: i64 = 60_000;
 
 /// Adds a finding to the recovery outcome for each delay level whose offset in `delayOffset.json` is wrong.
-pub(super) fn add_findings(
+pub(super) fn add_wrong_delay_offset_findings(
     original: &Store,
     started: &mut RecoveryResult,
     release: &Release,
@@ -36,7 +36,7 @@ pub(super) fn add_findings(
         return Ok(());
     };
     let outcome = &started.outcome;
-    let stored = config::delay_offsets(original, release.known)?;
+    let stored = config::read_delay_queue_offsets(original, release.known)?;
     let offset = |queue: i32| stored.get(&queue).copied().unwrap_or(0);
     let last_write = outcome.map.clock.last().map(|(_, time)| *time);
     // Truncation removes delivered messages and shortens queues, so `delayOffset.json` cannot be checked until the log is repaired.
@@ -50,12 +50,13 @@ pub(super) fn add_findings(
         .any(|hazard| hazard.id == "hazard-delivered-again");
     let mut correct_offsets = BTreeMap::new();
     for queue in queues.map(|queue| queue.id).filter(|_| !is_truncated) {
-        if is_file_lost || is_implausible(&running, queue, offset(queue), last_write)? {
+        if is_file_lost || is_delay_offset_implausible(&running, queue, offset(queue), last_write)?
+        {
             correct_offsets.insert(queue, None);
         }
     }
     if !correct_offsets.is_empty() {
-        scan_deliveries(original, &mut correct_offsets)?;
+        derive_delay_offsets_from_log(original, &mut correct_offsets)?;
     }
     let path = layout::delay_offset_file();
     let mut findings = Vec::new();
@@ -96,7 +97,7 @@ pub(super) fn add_findings(
 
 /// Returns true if a stored delay offset cannot be right: it is after the end of its queue, it follows a message that was not yet due, or
 /// it points to a message that was long overdue.
-fn is_implausible(
+fn is_delay_offset_implausible(
     running: &RunningBroker<'_>,
     queue: i32,
     offset: i64,
@@ -116,7 +117,7 @@ fn is_implausible(
 
 /// Derives the correct offset of each delay queue in `correct_offsets` from the log. That is the offset after the queue's last delivered
 /// message, or its first offset if none was delivered. A queue without a message in the log keeps `None`.
-fn scan_deliveries(
+fn derive_delay_offsets_from_log(
     original: &Store,
     correct_offsets: &mut BTreeMap<i32, Option<i64>>,
 ) -> Result<(), ReadError> {
@@ -140,8 +141,8 @@ fn scan_deliveries(
     })
 }
 
-/// Returns the repair that writes `delayOffset.json` with the correct offsets, as determined by [`add_findings`].
-pub(super) fn correction_repair(
+/// Returns the repair that writes `delayOffset.json` with the correct offsets, as determined by [`add_wrong_delay_offset_findings`].
+pub(super) fn delay_offset_file_repair(
     store: &Store,
     outcome: &Outcome,
     release: SupportedRelease,
@@ -155,7 +156,9 @@ pub(super) fn correction_repair(
     });
     let corrections: Vec<(i64, i64)> = corrections.collect();
     corrections.first()?;
-    let stored = config::delay_offsets(store, release).ok()?.into_iter();
+    let stored = config::read_delay_queue_offsets(store, release)
+        .ok()?
+        .into_iter();
     let stored = stored.map(|(queue, offset)| (i64::from(queue).saturating_add(1), offset));
     let levels: BTreeMap<i64, i64> = stored.chain(corrections).collect();
     let entries: Vec<String> = levels

@@ -43,29 +43,29 @@ pub mod startup;
 pub mod timer;
 pub mod writing;
 
-use crate::broker::advisor::Advisor;
+use crate::broker::advisor::StartupImpactAnalyzer;
 use crate::broker::salvage::Salvager;
 use crate::broker::{
-    self, BadRequest, BrokerConf, BrowseContext, FileUses, LogRecordSpan, RecoveryOptions,
-    RecoveryResult,
+    self, BadRequest, BrokerConf, BrowseContext, LogRecordSpan, RecoveryOptions, RecoveryResult,
+    RequiredAccessLookup,
 };
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::filter::Filter;
 use crate::contents::rows::{
-    EntryList, EntryRow, KeyQuery, KeyQueryResult, LogScanProgress, MessageDetails, MessageRow,
-    PullRequest, PullResponse, ScanPosition,
+    EntryRow, KeyQuery, KeyQueryResult, LogScanProgress, MessageDetails, MessageRow, PullRequest,
+    PullResponse, QueueOrIndexEntryList, ScanPosition,
 };
 use crate::decode::FieldTree;
 use crate::recovery::edit::Edit;
-use crate::recovery::lab_action::{LabMessage, UnflushedRange, WriteStage};
+use crate::recovery::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::sub_steps::{SubStepRange, SubSteps};
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::outcome::{BrokerInfo, Outcome};
 use crate::recovery::result::plan::Repair;
-use crate::recovery::result::preview::Preview;
+use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::versions::matrix;
 use crate::recovery::versions::release::ReleaseGroups;
@@ -114,14 +114,18 @@ impl broker::Broker for RocketMq {
         format::layout::is_read(path)
     }
 
-    fn file_uses<'s>(&self, store: &'s Store, request: &RecoveryOptions) -> FileUses<'s> {
+    fn file_uses<'s>(
+        &self,
+        store: &'s Store,
+        request: &RecoveryOptions,
+    ) -> RequiredAccessLookup<'s> {
         let chosen = Release::choose(request.release.as_deref(), store, detect_version);
         let needs_index = chosen.is_ok_and(|(release, _)| release.is_since("5.1.0"));
         Box::new(move |path| open::file_use::required_access(store, path, needs_index))
     }
 
     fn gather(&self, input: &Store) -> Option<(Store, Vec<Finding>)> {
-        Some(open::loose_files::place_loose_files(input))
+        Some(open::loose_files::sort_files_into_store_layout(input))
     }
 
     fn find_conf(&self, input: &Store) -> Option<BrokerConf> {
@@ -133,7 +137,7 @@ impl broker::Broker for RocketMq {
     }
 
     fn missing(&self, store: &Store) -> Vec<StorePath> {
-        open::parts::missing_parts(store)
+        open::parts::paths_omitted_from_input(store)
     }
 
     fn own_log(&self) -> &'static str {
@@ -159,31 +163,41 @@ impl broker::Broker for RocketMq {
         )?;
         // Ignore read errors in these additional analyses, so that the result of the startup is still reported.
         let _ = timer::simulate_recovery(store, &mut recovered, request, &release);
-        let _ = redelivery::add_findings(store, &mut recovered, &release);
+        let _ = redelivery::add_duplicate_delivery_findings(store, &mut recovered, &release);
         let is_slave =
             open::replication::is_fixed_slave(store, request, &options_of(store, request));
         if !is_slave {
-            let _ = delay_offsets::add_findings(store, &mut recovered, &release);
+            let _ = delay_offsets::add_wrong_delay_offset_findings(store, &mut recovered, &release);
         }
         let findings = &mut recovered.outcome.findings;
         if is_slave {
             findings
                 .retain(|finding| !redelivery::MASTER_ONLY_FINDINGS.contains(&finding.id.as_str()));
         }
-        if open::parts::missing_parts(store).contains(&format::layout::consume_queue_dir()) {
-            findings.retain(open::parts::is_valid_without_queues);
+        if open::parts::paths_omitted_from_input(store)
+            .contains(&format::layout::consume_queue_dir())
+        {
+            findings.retain(open::parts::finding_applies_without_queues);
         }
         findings.splice(0..0, signs);
         Ok(recovered)
     }
 
-    fn foresee(&self, store: &Store, request: &RecoveryOptions) -> Result<Preview, BadRequest> {
+    fn foresee(
+        &self,
+        store: &Store,
+        request: &RecoveryOptions,
+    ) -> Result<StartupPreview, BadRequest> {
         let (release, _) = Release::choose(request.release.as_deref(), store, detect_version)?;
         let request = &*options::file::with_detected_release(request, &release);
         Ok(analysis::preview(store, request, &release)?)
     }
 
-    fn glance(&self, listed: &Store, request: &RecoveryOptions) -> Result<Preview, BadRequest> {
+    fn glance(
+        &self,
+        listed: &Store,
+        request: &RecoveryOptions,
+    ) -> Result<StartupPreview, BadRequest> {
         let (release, _) = Release::choose(request.release.as_deref(), listed, detect_version)?;
         let request = &*options::file::with_detected_release(request, &release);
         Ok(analysis::preview_from_listing(listed, request, &release)?)
@@ -199,13 +213,13 @@ impl broker::Broker for RocketMq {
     ) -> Result<SubSteps, BadRequest> {
         let (release, _) = Release::choose(request.release.as_deref(), store, detect_version)?;
         let request = &*options::file::with_detected_release(request, &release);
-        Ok(analysis::record_sub_steps(
+        Ok(analysis::record_playback_sub_steps(
             store, request, &release, range, limit, progress,
         )?)
     }
 
     fn matrix(&self) -> Vec<matrix::TestedRelease> {
-        matrix::parse_table(include_str!("../../docs/releases/rocketmq.tsv"))
+        matrix::parse_release_test_table(include_str!("../../docs/releases/rocketmq.tsv"))
     }
 
     fn courses(&self, store: &Store) -> ReleaseGroups {
@@ -239,7 +253,10 @@ impl broker::Broker for RocketMq {
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
-        Ok(advisor::annotated_losses(original, recovered, request, visit, progress)?.blocking)
+        Ok(
+            advisor::visit_annotated_losses(original, recovered, request, visit, progress)?
+                .blocking,
+        )
     }
 
     fn clean_up(
@@ -251,7 +268,9 @@ impl broker::Broker for RocketMq {
     ) -> Result<RetentionForecast, ReadError> {
         let release =
             Release::choose_or_newest(request.release.as_deref(), original, detect_version);
-        analysis::retention::forecast_after_startup(original, recovered, request, &release, at)
+        analysis::retention::forecast_retention_after_startup(
+            original, recovered, request, &release, at,
+        )
     }
 
     fn positions(
@@ -285,7 +304,7 @@ impl broker::Broker for RocketMq {
         Some(&salvage::RocketMqSalvager)
     }
 
-    fn advisor(&self) -> Option<&dyn Advisor> {
+    fn advisor(&self) -> Option<&dyn StartupImpactAnalyzer> {
         Some(&advisor::RocketMqAdvisor)
     }
 
@@ -297,11 +316,11 @@ impl broker::Broker for RocketMq {
     ) -> Option<Repair> {
         let needed = repairs::required_repair(store, outcome, &options_of(store, request)).ok()?;
         let release = Release::parse(&outcome.broker.release).ok()?;
-        let mut remedy =
-            needed.or_else(|| delay_offsets::correction_repair(store, outcome, release.known))?;
+        let mut remedy = needed
+            .or_else(|| delay_offsets::delay_offset_file_repair(store, outcome, release.known))?;
         for edit in &mut remedy.edits {
             if let Edit::Set { setting, .. } = edit
-                && let Some(old) = options::file::old_spelling(setting, &release)
+                && let Some(old) = options::file::legacy_setting_name(setting, &release)
             {
                 old.clone_into(setting);
             }
@@ -314,7 +333,7 @@ impl broker::Broker for RocketMq {
         store: &Store,
         request: &RecoveryOptions,
     ) -> Result<Vec<Repair>, ReadError> {
-        Ok(repairs::startup_shortcuts(
+        Ok(repairs::repairs_for_faster_startup(
             store,
             &options_of(store, request),
         ))
@@ -353,7 +372,7 @@ impl broker::Broker for RocketMq {
         &self,
         recovered: &RecoveryResult,
         request: &RecoveryOptions,
-        message: &LabMessage,
+        message: &SimulatedMessageSpec,
         until: WriteStage,
     ) -> Result<Option<Store>, BadRequest> {
         writing::simulate_writes::simulate_writes(recovered, request, message, until)
@@ -407,7 +426,7 @@ impl broker::Broker for RocketMq {
         request: &RecoveryOptions,
         place: &Location,
     ) -> Result<MessageDetails, ReadError> {
-        contents::messages::open_message(store, place, &options_of(store, request))
+        contents::messages::read_message_details(store, place, &options_of(store, request))
     }
 
     fn fields(
@@ -434,8 +453,8 @@ impl broker::Broker for RocketMq {
         contents: BrowseContext<'_>,
         kind: LaneKind,
         name: &str,
-        image: Snapshot,
-    ) -> Result<EntryList, ReadError> {
+        image: StoreSnapshotPoint,
+    ) -> Result<QueueOrIndexEntryList, ReadError> {
         let BrowseContext {
             store,
             asked: request,
@@ -452,7 +471,7 @@ impl broker::Broker for RocketMq {
     fn each_entry(
         &self,
         contents: BrowseContext<'_>,
-        list: &EntryList,
+        list: &QueueOrIndexEntryList,
         visit: &mut dyn FnMut(u64, EntryRow) -> bool,
     ) -> Result<(), ReadError> {
         let BrowseContext {
@@ -467,7 +486,7 @@ impl broker::Broker for RocketMq {
         &self,
         contents: BrowseContext<'_>,
         key: &KeyQuery,
-        image: Snapshot,
+        image: StoreSnapshotPoint,
     ) -> Result<KeyQueryResult, ReadError> {
         let BrowseContext {
             store,
@@ -481,7 +500,7 @@ impl broker::Broker for RocketMq {
         &self,
         contents: BrowseContext<'_>,
         pull: &PullRequest,
-        image: Snapshot,
+        image: StoreSnapshotPoint,
     ) -> Result<PullResponse, ReadError> {
         let BrowseContext {
             store,
@@ -496,7 +515,7 @@ impl broker::Broker for RocketMq {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use analysis::{record_sub_steps as moments, simulate_startup as recover_without};
+pub use analysis::{record_playback_sub_steps as moments, simulate_startup as recover_without};
 #[doc(hidden)]
 pub use contents::{entries, inspect, look_up, messages};
 #[doc(hidden)]

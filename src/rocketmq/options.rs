@@ -385,7 +385,7 @@ impl Options {
         match key {
             "mappedFileSizeCommitLog" => self.mapped_file_size_commit_log = size()?,
             "mappedFileSizeConsumeQueue" => {
-                self.mapped_file_size_consume_queue = round_up_to_units(size()?)
+                self.mapped_file_size_consume_queue = round_up_to_entry_size(size()?)
             }
             "maxHashSlotNum" => self.max_hash_slot_num = size()?,
             "maxIndexNum" => self.max_index_num = size()?,
@@ -487,7 +487,7 @@ pub(crate) fn is_hour_list(delete_when: &str) -> bool {
 }
 
 /// Rounds a queue file size up to a multiple of the entry size, as `getMappedFileSizeConsumeQueue` does.
-fn round_up_to_units(size: i32) -> i32 {
+fn round_up_to_entry_size(size: i32) -> i32 {
     let units = num::java_div(i64::from(size).saturating_add(19), 20);
     num::java_int(units.saturating_mul(20))
 }
@@ -561,7 +561,7 @@ pub fn resolve_options(
     if let Some(size) =
         most_common_file_size(store, layout, |role| matches!(role, FileRole::Queue { .. }))
     {
-        options.mapped_file_size_consume_queue = round_up_to_units(size);
+        options.mapped_file_size_consume_queue = round_up_to_entry_size(size);
         assumed.insert(
             "mappedFileSizeConsumeQueue".to_owned(),
             SettingSource::Files,
@@ -573,14 +573,16 @@ pub fn resolve_options(
         options.timer.mapped_file_size_timer_log = size;
     }
     let default_size = index_size(options.max_hash_slot_num, options.max_index_num);
-    if let Some((slots, entries)) = index_geometry::infer_geometry(store, layout, default_size) {
+    if let Some((slots, entries)) =
+        index_geometry::infer_slot_and_entry_counts(store, layout, default_size)
+    {
         options.max_hash_slot_num = slots;
         options.max_index_num = entries;
         assumed.insert("maxHashSlotNum".to_owned(), SettingSource::Files);
         assumed.insert("maxIndexNum".to_owned(), SettingSource::Files);
     }
     let mut ignored = Vec::new();
-    let resolved = file::resolve(request, &options);
+    let resolved = file::resolve_effective_settings(request, &options);
     for (key, value) in &resolved.settings {
         if options.set(key, value)? {
             if assumed.remove(key).is_some() && resolved.defaulted.contains(&key.as_str()) {

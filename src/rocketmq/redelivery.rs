@@ -16,7 +16,7 @@ use super::startup::metadata::config;
 use crate::broker::RecoveryResult;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
-use crate::store::overlay::LastFileWindow;
+use crate::store::overlay::LastUsedFileReadBuffer;
 use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -40,7 +40,7 @@ pub(crate) const MASTER_ONLY_FINDINGS: [&str; 6] = [
 const MAX_STAGED_MESSAGES: i64 = 200_000;
 
 /// Adds a finding to the outcome for each kind of message that will be delivered twice.
-pub(crate) fn add_findings(
+pub(crate) fn add_duplicate_delivery_findings(
     original: &Store,
     started: &mut RecoveryResult,
     release: &Release,
@@ -51,7 +51,7 @@ pub(crate) fn add_findings(
     };
     let mut reader = QueueReader {
         running,
-        window: LastFileWindow::default(),
+        window: LastUsedFileReadBuffer::default(),
     };
     let outcome = &started.outcome;
     let mut findings = Vec::new();
@@ -61,8 +61,10 @@ pub(crate) fn add_findings(
         .all(|hazard| hazard.id != "hazard-delivered-again")
     {
         let last_write = outcome.map.clock.last().map_or(0, |(_, time)| *time);
-        let staged = reader
-            .due_delayed_messages(&config::delay_offsets(original, release.known)?, last_write)?;
+        let staged = reader.due_delayed_messages(
+            &config::read_delay_queue_offsets(original, release.known)?,
+            last_write,
+        )?;
         findings.extend(reader.find_duplicates(DELAYED_TWICE, staged)?);
     }
     if running.offset_range(topics::HALF, 0).max_offset > 0 {
@@ -74,7 +76,7 @@ pub(crate) fn add_findings(
 }
 
 /// A delayed or half message that the broker will store under its real topic after startup.
-struct StagedMessage {
+struct DelayedOrHalfMessage {
     /// The real topic and queue.
     queue: (String, i32),
     key: Vec<u8>,
@@ -83,7 +85,7 @@ struct StagedMessage {
     place: Location,
 }
 
-impl StagedMessage {
+impl DelayedOrHalfMessage {
     fn from_record(record: &Record<'_>, due: i64) -> Option<Self> {
         let property = |name| property_value(record.properties, name);
         let queue_id = message::decode_text(property("REAL_QID")?).parse().ok()?;
@@ -102,7 +104,7 @@ impl StagedMessage {
 /// Reads messages through the consume queues of the started broker.
 struct QueueReader<'r> {
     running: RunningBroker<'r>,
-    window: LastFileWindow<'r>,
+    window: LastUsedFileReadBuffer<'r>,
 }
 
 impl QueueReader<'_> {
@@ -136,7 +138,7 @@ impl QueueReader<'_> {
         &mut self,
         delivered: &BTreeMap<i32, i64>,
         last_write: i64,
-    ) -> Result<Vec<StagedMessage>, ReadError> {
+    ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
         let running = self.running;
         let mut staged = Vec::new();
         for queue in running
@@ -156,7 +158,9 @@ impl QueueReader<'_> {
                     break;
                 };
                 let record = self.read(topics::SCHEDULE, queue.id, offset)?;
-                staged.extend(record.and_then(|record| StagedMessage::from_record(&record, due)));
+                staged.extend(
+                    record.and_then(|record| DelayedOrHalfMessage::from_record(&record, due)),
+                );
             }
         }
         Ok(staged)
@@ -167,7 +171,7 @@ impl QueueReader<'_> {
         &mut self,
         original: &Store,
         release: &Release,
-    ) -> Result<Vec<StagedMessage>, ReadError> {
+    ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
         let loaded = config::load(original, release.known)?;
         let file = loaded
             .iter()
@@ -184,7 +188,7 @@ impl QueueReader<'_> {
         let mut decided = BTreeSet::new();
         for offset in self.offsets_to_read(topics::OP, 0, stored(topics::OP)) {
             if let Some(op) = self.read(topics::OP, 0, offset)? {
-                decided.extend(topics::decided_offsets(op.body()));
+                decided.extend(topics::parse_resolved_half_offsets(op.body()));
             }
         }
         let mut staged = Vec::new();
@@ -193,7 +197,7 @@ impl QueueReader<'_> {
             .filter(|offset| !decided.contains(offset))
         {
             let record = self.read(topics::HALF, 0, offset)?;
-            staged.extend(record.and_then(|record| StagedMessage::from_record(&record, 0)));
+            staged.extend(record.and_then(|record| DelayedOrHalfMessage::from_record(&record, 0)));
         }
         Ok(staged)
     }
@@ -203,13 +207,13 @@ impl QueueReader<'_> {
     fn find_duplicates(
         &mut self,
         id: &str,
-        staged: Vec<StagedMessage>,
+        staged: Vec<DelayedOrHalfMessage>,
     ) -> Result<Option<Finding>, ReadError> {
-        let mut by_queue: BTreeMap<&(String, i32), Vec<&StagedMessage>> = BTreeMap::new();
+        let mut by_queue: BTreeMap<&(String, i32), Vec<&DelayedOrHalfMessage>> = BTreeMap::new();
         for message in &staged {
             by_queue.entry(&message.queue).or_default().push(message);
         }
-        let mut twice: Vec<&StagedMessage> = Vec::new();
+        let mut twice: Vec<&DelayedOrHalfMessage> = Vec::new();
         for ((topic, queue_id), messages) in by_queue {
             let since = messages
                 .iter()

@@ -29,7 +29,7 @@
 
 use super::format::layout;
 use super::rules;
-use crate::recovery::result::outcome::{BrokerInfo, LogUnit};
+use crate::recovery::result::outcome::{BrokerInfo, LogEntryKind};
 use crate::recovery::versions::release::{self, RuleSetVersions};
 
 /// A RocketMQ version such as `4.9.3`, together with the supported release whose recovery behaviour is simulated for it.
@@ -62,7 +62,7 @@ pub enum SupportedRelease {
 
 /// How normal recovery (after a clean shutdown) chooses the commit log file at which its scan starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NormalStartFile {
+pub enum CleanShutdownScanStart {
     ThirdLastFile,
     /// The last file that starts at or before the highest log offset that any queue reaches.
     FileAtQueues,
@@ -72,7 +72,7 @@ pub enum NormalStartFile {
 
 /// How recovery after a crash chooses the commit log file at which its scan starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CrashStartFile {
+pub enum CrashRecoveryScanStart {
     /// Compares the store time of a file's first message with the checkpoint's timestamps.
     StoreTime,
     /// Compares store times, but requires a valid first message and goes back at most `commitLogRecoverMaxNum` files.
@@ -169,8 +169,8 @@ const CONFIG_FILES_5X: &[&str] = &[
 /// The recovery behaviour that differs between releases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Policy {
-    pub normal_start: NormalStartFile,
-    pub match_test: CrashStartFile,
+    pub normal_start: CleanShutdownScanStart,
+    pub match_test: CrashRecoveryScanStart,
     pub normal_dispatch: NormalDispatch,
     pub truncation: TruncationOrder,
     pub reput_start: ReputStart,
@@ -205,8 +205,8 @@ pub struct Policy {
 }
 
 const R4_9: Policy = Policy {
-    normal_start: NormalStartFile::ThirdLastFile,
-    match_test: CrashStartFile::StoreTime,
+    normal_start: CleanShutdownScanStart::ThirdLastFile,
+    match_test: CrashRecoveryScanStart::StoreTime,
     normal_dispatch: NormalDispatch::Nothing,
     truncation: TruncationOrder::LogThenQueues,
     reput_start: ReputStart::FurthestQueue,
@@ -295,7 +295,7 @@ const R5_2: Policy = Policy {
 };
 
 const R5_3: Policy = Policy {
-    normal_start: NormalStartFile::FileAtQueues,
+    normal_start: CleanShutdownScanStart::FileAtQueues,
     normal_dispatch: NormalDispatch::BehindQueues,
     timer_keeps_to_queue: true,
     rocksdb_moves_checkpoint: false,
@@ -303,8 +303,8 @@ const R5_3: Policy = Policy {
 };
 
 const R5_4: Policy = Policy {
-    normal_start: NormalStartFile::MessageAtQueues,
-    match_test: CrashStartFile::StoreTimeOfGoodMessage,
+    normal_start: CleanShutdownScanStart::MessageAtQueues,
+    match_test: CrashRecoveryScanStart::StoreTimeOfGoodMessage,
     truncation: TruncationOrder::QueuesMeasuredAgainThenLog,
     config: ConfigFilePolicy {
         files: CONFIG_FILES_5X,
@@ -315,7 +315,7 @@ const R5_4: Policy = Policy {
 };
 
 const R5_5: Policy = Policy {
-    match_test: CrashStartFile::PhysicalOffset,
+    match_test: CrashRecoveryScanStart::PhysicalOffset,
     checkpoint_longs: 6,
     ..R5_4
 };
@@ -411,7 +411,7 @@ impl SupportedRelease {
 /// The static description of RocketMQ that broker-independent code uses.
 pub static BROKER_INFO: BrokerInfo = BrokerInfo {
     name: "RocketMQ",
-    log: LogUnit::Messages,
+    log: LogEntryKind::Messages,
     rebuilds_entries: true,
     stop_file: Some(layout::ABORT),
 };
@@ -419,8 +419,8 @@ pub static BROKER_INFO: BrokerInfo = BrokerInfo {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    BROKER_INFO as FAMILY, ConfigFilePolicy as Config, CrashStartFile as MatchTest,
-    DelayLevelsLoadPhase as DelayLevelsRead, NormalStartFile as NormalStart,
+    BROKER_INFO as FAMILY, CleanShutdownScanStart as NormalStart, ConfigFilePolicy as Config,
+    CrashRecoveryScanStart as MatchTest, DelayLevelsLoadPhase as DelayLevelsRead,
     SupportedRelease as Known, TruncationOrder as Truncation,
 };
 

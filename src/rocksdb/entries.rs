@@ -15,12 +15,12 @@ pub struct MergedEntries<'f> {
     next_in_memtable: Peekable<Range<'f, Vec<u8>, Option<Vec<u8>>>>,
     tables: &'f [Rc<Table>],
     /// The current entry of each table, ordered by key and then from the newest to the oldest.
-    heads: BinaryHeap<Reverse<TableHead>>,
+    heads: BinaryHeap<Reverse<TableMergeHeapEntry>>,
     at: Vec<Option<TablePosition>>,
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct TableHead {
+struct TableMergeHeapEntry {
     key: Vec<u8>,
     sequence: Reverse<u64>,
     table: usize,
@@ -50,7 +50,7 @@ impl<'f> MergedEntries<'f> {
 
     fn set_position(&mut self, no: usize, table: &Table, at: TablePosition) -> DatabaseResult<()> {
         if let Some(change) = table.change(&at)? {
-            self.heads.push(Reverse(TableHead {
+            self.heads.push(Reverse(TableMergeHeapEntry {
                 key: change.key.to_vec(),
                 sequence: Reverse(change.sequence),
                 table: no,

@@ -16,7 +16,7 @@
 
 use super::record_log::{NextRecord, RecordLog};
 use super::varint::SliceReader;
-use super::{DamageKind, DatabaseResult, damaged};
+use super::{DamageKind, DatabaseResult, damaged_file_error};
 use crate::decode::num::usize_of;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
@@ -57,18 +57,18 @@ impl Manifest {
     pub fn read(store: &Store, folder: &StorePath) -> DatabaseResult<Self> {
         let current = folder.join("CURRENT");
         let Some(file) = store.get(&current) else {
-            return Self::without_current(store, folder);
+            return Self::empty_unless_wal_exists(store, folder);
         };
         let mut name = vec![0; usize_of(file.size().min(1 << 10))];
         file.read_exact_at(0, &mut name)
             .map_err(|error| error.in_file(current.as_str()))?;
         let name = String::from_utf8(name).unwrap_or_default();
         let Some(name) = name.strip_suffix('\n') else {
-            return damaged(&current, DamageKind::Form);
+            return damaged_file_error(&current, DamageKind::Form);
         };
         let path = folder.join(name);
         let Some(file) = store.get(&path) else {
-            return damaged(&path, DamageKind::Missing);
+            return damaged_file_error(&path, DamageKind::Missing);
         };
         let mut log = RecordLog::of(&**file);
         let mut manifest = Self::default();
@@ -82,11 +82,11 @@ impl Manifest {
                 .map_err(|error| error.in_file(path.as_str()))?;
             let record = match next {
                 NextRecord::Record(record) => record,
-                NextRecord::Damaged => return damaged(&path, DamageKind::Checksum),
+                NextRecord::Damaged => return damaged_file_error(&path, DamageKind::Checksum),
                 NextRecord::End { .. } => break,
             };
             let Some(edit) = VersionEdit::decode(&record) else {
-                return damaged(&path, DamageKind::Form);
+                return damaged_file_error(&path, DamageKind::Form);
             };
             let remaining_in_group = edit.remaining_in_group.unwrap_or(0);
             atomic_group.push(edit);
@@ -98,20 +98,20 @@ impl Manifest {
                 known[1] |= edit.has_next_file;
                 known[2] |= edit.has_last_sequence;
                 if !manifest.apply(edit) {
-                    return damaged(&path, DamageKind::Form);
+                    return damaged_file_error(&path, DamageKind::Form);
                 }
             }
         }
         if known.contains(&false) {
-            return damaged(&path, DamageKind::Form);
+            return damaged_file_error(&path, DamageKind::Form);
         }
         Ok(manifest)
     }
 
     /// Handles a database folder without a `CURRENT` file. RocksDB creates an empty database there, or fails if a write-ahead log exists.
-    fn without_current(store: &Store, folder: &StorePath) -> DatabaseResult<Self> {
+    fn empty_unless_wal_exists(store: &Store, folder: &StorePath) -> DatabaseResult<Self> {
         match write_ahead_logs(store, folder).first_key_value() {
-            Some((_, log)) => damaged(log, DamageKind::Left),
+            Some((_, log)) => damaged_file_error(log, DamageKind::Left),
             None => Ok(Self::default()),
         }
     }

@@ -86,7 +86,7 @@ impl From<ReadError> for DatabaseError {
 pub type DatabaseResult<T> = Result<T, DatabaseError>;
 
 /// Returns the error for a damaged file.
-pub(crate) fn damaged<T>(file: &StorePath, why: DamageKind) -> DatabaseResult<T> {
+pub(crate) fn damaged_file_error<T>(file: &StorePath, why: DamageKind) -> DatabaseResult<T> {
     Err(DatabaseError::Damaged {
         file: file.clone(),
         why,
@@ -126,7 +126,7 @@ impl Database {
                 .families
                 .is_some_and(|known| !known.contains(&family.name.as_str()))
             {
-                return damaged(&folder.join("CURRENT"), DamageKind::Family);
+                return damaged_file_error(&folder.join("CURRENT"), DamageKind::Family);
             }
             let mut tables = Vec::with_capacity(family.tables.len());
             for (number, size) in family.tables {

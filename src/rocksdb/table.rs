@@ -13,7 +13,7 @@
 
 use super::block::{self, Block, ValueEncoding};
 use super::varint::{SliceReader, masked_crc};
-use super::{DamageKind, DatabaseError, DatabaseResult, damaged};
+use super::{DamageKind, DatabaseError, DatabaseResult, damaged_file_error};
 use crate::decode::num::usize_of;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::cell::RefCell;
@@ -69,16 +69,16 @@ impl Table {
     pub fn open(store: &Store, folder: &StorePath, number: u64, size: u64) -> DatabaseResult<Self> {
         let path = folder.join(&format!("{number:06}.sst"));
         let Some(file) = store.get(&path).cloned() else {
-            return damaged(&path, DamageKind::Missing);
+            return damaged_file_error(&path, DamageKind::Missing);
         };
         if file.size() != size || size < FOOTER {
-            return damaged(&path, DamageKind::Length);
+            return damaged_file_error(&path, DamageKind::Length);
         }
         let mut footer = [0; 53];
         file.read_exact_at(size.saturating_sub(FOOTER), &mut footer)
             .map_err(|error| error.in_file(path.as_str()))?;
         let Some((checksum, metaindex, index)) = read_footer(&footer) else {
-            return damaged(&path, DamageKind::Form);
+            return damaged_file_error(&path, DamageKind::Form);
         };
         let mut table = Self {
             path,
@@ -102,7 +102,7 @@ impl Table {
             property.is_some_and(|entry| entry.value.iter().any(|byte| *byte != 0))
         };
         if is_set(b"rocksdb.block.based.table.index.type") {
-            return damaged(&table.path, DamageKind::NotKnown);
+            return damaged_file_error(&table.path, DamageKind::NotKnown);
         }
         let values = match is_set(b"rocksdb.index.value.is.delta.encoded") {
             true => ValueEncoding::Places,
@@ -119,7 +119,7 @@ impl Table {
                 separator,
                 BlockHandle::decode(&mut SliceReader(entry.value)),
             ) else {
-                return damaged(&table.path, DamageKind::Form);
+                return damaged_file_error(&table.path, DamageKind::Form);
             };
             let separator = separator.to_vec();
             table.index.push(IndexEntry {
@@ -133,7 +133,7 @@ impl Table {
                 .iter()
             {
                 let Some((from, sequence, _)) = split_internal_key(entry.key) else {
-                    return damaged(&table.path, DamageKind::Form);
+                    return damaged_file_error(&table.path, DamageKind::Form);
                 };
                 table.deleted.push(RangeTombstone {
                     from: from.to_vec(),
@@ -148,7 +148,7 @@ impl Table {
     fn read_block(&self, handle: BlockHandle, values: ValueEncoding) -> DatabaseResult<Block> {
         let total = handle.size.saturating_add(TRAILER);
         if handle.offset.saturating_add(total) > self.file.size() {
-            return damaged(&self.path, DamageKind::Form);
+            return damaged_file_error(&self.path, DamageKind::Form);
         }
         let mut bytes = vec![0; usize_of(total)];
         self.file
@@ -158,10 +158,10 @@ impl Table {
             bytes.truncate(bytes.len().saturating_sub(4));
             bytes.last().copied()
         }) else {
-            return damaged(&self.path, DamageKind::Form);
+            return damaged_file_error(&self.path, DamageKind::Form);
         };
         if self.has_crc && masked_crc(crc32c::crc32c(&bytes)) != u32::from_le_bytes(stored) {
-            return damaged(&self.path, DamageKind::Checksum);
+            return damaged_file_error(&self.path, DamageKind::Checksum);
         }
         if kind == BZIP2 {
             // The real broker can decompress bzip2, so report a limit of storescope and not damage.
@@ -256,7 +256,7 @@ impl Table {
         });
         match known {
             Some(change) => Ok(Some(change)),
-            None => damaged(&self.path, DamageKind::NotKnown),
+            None => damaged_file_error(&self.path, DamageKind::NotKnown),
         }
     }
 

@@ -11,7 +11,7 @@
 use super::manifest::{self, Manifest};
 use super::record_log::{NextRecord, RecordLog};
 use super::varint::SliceReader;
-use super::{DamageKind, DatabaseResult, damaged};
+use super::{DamageKind, DatabaseResult, damaged_file_error};
 use crate::decode::num::usize_of;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
@@ -86,8 +86,8 @@ pub fn replay(
                 break;
             }
             expected = batch.sequence.checked_add(u64::from(batch.count));
-            let Some(changes) = batch.changes() else {
-                return damaged(&path, DamageKind::Form);
+            let Some(changes) = batch.decode_operations() else {
+                return damaged_file_error(&path, DamageKind::Form);
             };
             for (family, change) in changes {
                 let known = manifest.families.get(&family);
@@ -102,7 +102,7 @@ pub fn replay(
             && corrupt_log.is_some_and(|corrupt_log| family.log_number > corrupt_log)
     };
     if manifest.families.len() > 1 && manifest.families.values().any(is_ahead) {
-        return damaged(&folder.join("CURRENT"), DamageKind::Ahead);
+        return damaged_file_error(&folder.join("CURRENT"), DamageKind::Ahead);
     }
     Ok(recent)
 }
@@ -149,7 +149,7 @@ impl<'a> WriteBatch<'a> {
     }
 
     /// Returns the changes with their column family ids, or `None` if one is incomplete or has an unknown type.
-    fn changes(&self) -> Option<Vec<(u64, BatchOperation<'a>)>> {
+    fn decode_operations(&self) -> Option<Vec<(u64, BatchOperation<'a>)>> {
         let mut rest = self.changes;
         let count = usize_of(u64::from(self.count)).min(rest.0.len());
         let mut changes = Vec::with_capacity(count);

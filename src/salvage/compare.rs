@@ -1,12 +1,12 @@
 //! Compares the logs of several nodes entry by entry, and works out which node should lead and whether the others can catch up.
 
-use super::merge::{CopyCursor, LogMerge};
+use super::merge::{LockstepLogReader, ReplicaLogCursor};
 use super::salvager_for;
 use crate::broker::RecoveryOptions;
-use crate::broker::salvage::{LogCopies, LogCopy, LogEntry, LogInfo};
+use crate::broker::salvage::{LogCopies, LogCopy, LogEntry, LogReplicationInfo};
 use crate::brokers;
 use crate::contents::replicas::{
-    ComparedCopy, ComparedLog, ComparedNode, ReplicaComparison, ReplicaFix,
+    ComparedLog, ComparedNode, ReplicaComparison, ReplicaFix, ReplicaLogStatus,
 };
 use crate::contents::rows::Explanation;
 use crate::facts;
@@ -26,7 +26,7 @@ pub struct Node {
 }
 
 /// Compares the nodes whose folders are all in one input. The text key of an error is `nodes.<id>`.
-pub(crate) fn compare_input(
+pub(crate) fn compare_nodes_in_input(
     input: Store,
     request: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
@@ -147,7 +147,7 @@ pub fn compare(
 /// The state of one node's copy of a log, accumulated while the copies are compared.
 struct ReplicaStats {
     node: usize,
-    info: LogInfo,
+    info: LogReplicationInfo,
     /// The end of the log after startup, or `None` if the node does not start.
     kept_end: Option<i64>,
     last: Option<LogEntry>,
@@ -163,11 +163,11 @@ struct ReplicaStats {
 /// The entries of another copy that one copy does not have.
 struct MissingEntries {
     first: i64,
-    fork: Option<Fork>,
+    fork: Option<LogDivergence>,
 }
 
 /// The offset at which two copies diverge: from there on, they have different entries at the same offsets.
-struct Fork {
+struct LogDivergence {
     offset: i64,
     /// True if the two entries at `offset` belong to different leader epochs, which lets a follower detect the divergence.
     is_between_epochs: bool,
@@ -176,7 +176,7 @@ struct Fork {
 }
 
 impl ReplicaStats {
-    fn new(node: usize, info: LogInfo, kept_end: Option<i64>) -> Self {
+    fn new(node: usize, info: LogReplicationInfo, kept_end: Option<i64>) -> Self {
         Self {
             node,
             info,
@@ -191,28 +191,35 @@ impl ReplicaStats {
         }
     }
 
-    fn end(&self) -> i64 {
+    fn log_end_before_startup(&self) -> i64 {
         self.last.as_ref().map_or(self.info.start, |last| last.end)
     }
 
     /// Returns the end offset of the log after startup. If the node cannot start yet, the log is assumed to be truncated at its first
     /// damage.
     fn end_once_started(&self) -> i64 {
-        self.kept_end.or(self.first_damage).unwrap_or(self.end())
+        self.kept_end
+            .or(self.first_damage)
+            .unwrap_or(self.log_end_before_startup())
     }
 
-    fn keeps_everything(&self) -> bool {
-        self.end_once_started() >= self.end()
+    fn startup_keeps_all_entries(&self) -> bool {
+        self.end_once_started() >= self.log_end_before_startup()
     }
 
     /// Records that this copy lacks an entry of the copy on `node`.
-    fn record_missing_entry(&mut self, node: usize, entry: &LogEntry, cursor: &CopyCursor<'_>) {
+    fn record_missing_entry(
+        &mut self,
+        node: usize,
+        entry: &LogEntry,
+        cursor: &ReplicaLogCursor<'_>,
+    ) {
         let shortfall = self.lacks.entry(node).or_insert(MissingEntries {
             first: entry.offset,
             fork: None,
         });
-        if let Some(own) = cursor.overlapping(entry).filter(|own| !own.is_filler) {
-            shortfall.fork.get_or_insert(Fork {
+        if let Some(own) = cursor.overlapping_entry(entry).filter(|own| !own.is_filler) {
+            shortfall.fork.get_or_insert(LogDivergence {
                 offset: entry.offset,
                 is_between_epochs: own.epoch != entry.epoch,
                 messages: 0,
@@ -271,7 +278,7 @@ impl CopiesComparison {
             replicas,
             diverges_at: None,
         };
-        let mut merge = LogMerge::new(
+        let mut merge = LockstepLogReader::new(
             copies
                 .iter()
                 .map(|copy| copy.items())
@@ -334,7 +341,7 @@ impl CopiesComparison {
         node: usize,
         entry: &LogEntry,
         is_counted: bool,
-        merge: &LogMerge<'_>,
+        merge: &LockstepLogReader<'_>,
     ) {
         let messages = if is_counted { 0 } else { entry.messages };
         for (replica, cursor) in self
@@ -349,7 +356,7 @@ impl CopiesComparison {
             }
             replica.missing = replica.missing.saturating_add(messages);
             replica.record_missing_entry(node, entry, cursor);
-            if cursor.overlapping(entry).is_some() {
+            if cursor.overlapping_entry(entry).is_some() {
                 self.diverges_at.get_or_insert(entry.offset);
             }
         }
@@ -369,13 +376,13 @@ impl CopiesComparison {
         });
         let completeness = (
             replica.lacks.is_empty(),
-            replica.end(),
+            replica.log_end_before_startup(),
             Reverse(replica.missing),
         );
         (
             history,
             completeness,
-            replica.keeps_everything(),
+            replica.startup_keeps_all_entries(),
             replica.info.is_master,
             Reverse(replica.older),
         )
@@ -404,10 +411,10 @@ impl CopiesComparison {
             (self.leader_rank(replica), Reverse(tie_break))
         })?;
         let copy = |node: usize| match self.replicas.iter().find(|replica| replica.node == node) {
-            Some(replica) => compared_copy(replica, leader),
-            None => ComparedCopy {
+            Some(replica) => compare_replica_with_leader(replica, leader),
+            None => ReplicaLogStatus {
                 catches_up: true,
-                ..ComparedCopy::default()
+                ..ReplicaLogStatus::default()
             },
         };
         Some(ComparedLog {
@@ -427,15 +434,15 @@ impl CopiesComparison {
     }
 }
 
-fn compared_copy(replica: &ReplicaStats, leader: &ReplicaStats) -> ComparedCopy {
+fn compare_replica_with_leader(replica: &ReplicaStats, leader: &ReplicaStats) -> ReplicaLogStatus {
     let fork = leader
         .lacks
         .get(&replica.node)
         .and_then(|lacks| lacks.fork.as_ref());
     let is_leader = replica.node == leader.node;
-    let is_complete = replica.keeps_everything();
+    let is_complete = replica.startup_keeps_all_entries();
     let catches_up = if is_leader {
-        replica.keeps_everything()
+        replica.startup_keeps_all_entries()
     } else {
         replica.catches_up_with(leader)
     };
@@ -456,9 +463,9 @@ fn compared_copy(replica: &ReplicaStats, leader: &ReplicaStats) -> ComparedCopy 
         false if catches_up => ReplicaFix::Fetch,
         false => ReplicaFix::Replace,
     };
-    ComparedCopy {
+    ReplicaLogStatus {
         start: Some(replica.info.start),
-        end: Some(replica.end()),
+        end: Some(replica.log_end_before_startup()),
         end_after_startup: replica.kept_end,
         missing: replica.missing,
         older: replica.older,

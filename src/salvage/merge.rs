@@ -1,13 +1,13 @@
 //! Reads several copies of a log side by side in offset order, with one entry of each in memory.
 
-use crate::broker::salvage::{LogEntry, LogItem, LogItems};
+use crate::broker::salvage::{LogEntry, LogEntryIterator, LogEntryOrDamage};
 use crate::store::ReadError;
 
 /// The read position in one node's copy of a log, while several copies are read side by side in offset order.
-pub(super) struct CopyCursor<'l> {
-    items: LogItems<'l>,
+pub(super) struct ReplicaLogCursor<'l> {
+    items: LogEntryIterator<'l>,
     upcoming: Option<LogEntry>,
-    /// The last entry at or before the current offset. It may be a placeholder that a repair wrote over destroyed entries.
+    /// The last entry at or before the current offset. It may be a filler that a repair wrote over destroyed entries.
     pub latest: Option<LogEntry>,
     /// The number of damaged ranges up to the next entry.
     pub damaged: u64,
@@ -17,13 +17,13 @@ pub(super) struct CopyCursor<'l> {
     pub is_in_damage: bool,
 }
 
-impl CopyCursor<'_> {
+impl ReplicaLogCursor<'_> {
     fn read_ahead(&mut self) -> Result<(), ReadError> {
         let end = self.latest.as_ref().map_or(i64::MIN, |latest| latest.end);
         self.is_in_damage = false;
         for item in &mut self.items {
             match item? {
-                LogItem::Entry(entry) if entry.offset >= end => {
+                LogEntryOrDamage::Entry(entry) if entry.offset >= end => {
                     self.upcoming = Some(entry);
                     break;
                 }
@@ -38,7 +38,7 @@ impl CopyCursor<'_> {
         Ok(())
     }
 
-    /// Returns the entry that starts at `offset`, unless it is a placeholder that a repair wrote.
+    /// Returns the entry that starts at `offset`, unless it is a filler that a repair wrote.
     pub fn entry_at(&self, offset: i64) -> Option<&LogEntry> {
         self.latest
             .as_ref()
@@ -51,22 +51,22 @@ impl CopyCursor<'_> {
             .is_some_and(|entry| entry.hash == other.hash)
     }
 
-    /// Returns an entry of this copy whose offsets overlap those of `other`. It may be a placeholder that a repair wrote.
-    pub fn overlapping(&self, other: &LogEntry) -> Option<&LogEntry> {
+    /// Returns an entry of this copy whose offsets overlap those of `other`. It may be a filler that a repair wrote.
+    pub fn overlapping_entry(&self, other: &LogEntry) -> Option<&LogEntry> {
         let mut near = self.latest.iter().chain(&self.upcoming);
         near.find(|entry| entry.offset < other.end && other.offset < entry.end)
     }
 }
 
 /// The cursors of all copies, which advance together.
-pub(super) struct LogMerge<'l> {
-    pub copies: Vec<CopyCursor<'l>>,
+pub(super) struct LockstepLogReader<'l> {
+    pub copies: Vec<ReplicaLogCursor<'l>>,
 }
 
-impl<'l> LogMerge<'l> {
-    pub fn new(copies: impl IntoIterator<Item = LogItems<'l>>) -> Result<Self, ReadError> {
+impl<'l> LockstepLogReader<'l> {
+    pub fn new(copies: impl IntoIterator<Item = LogEntryIterator<'l>>) -> Result<Self, ReadError> {
         let cursor = |items| {
-            let mut cursor = CopyCursor {
+            let mut cursor = ReplicaLogCursor {
                 items,
                 upcoming: None,
                 latest: None,

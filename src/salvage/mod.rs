@@ -4,9 +4,9 @@ mod compare;
 mod merge;
 mod repair;
 
-pub(crate) use compare::compare_input;
+pub(crate) use compare::compare_nodes_in_input;
 pub use compare::{Node, compare};
-pub(crate) use repair::copy_from_replicas;
+pub(crate) use repair::plan_repair_from_replicas;
 
 use crate::broker::salvage::{ExportSelection, ExportSummary, Salvager};
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -16,7 +16,7 @@ use crate::recovery::Progress;
 use crate::store::{ReadError, Store};
 
 /// Passes each selected intact message to `line` as one JSON object, in log order. `started` is the simulated startup on `store`.
-pub fn export(
+pub fn export_intact_messages(
     store: &Store,
     started: &RecoveryResult,
     request: &RecoveryOptions,
@@ -39,7 +39,7 @@ fn salvager_for(
         why: why.to_owned(),
     };
     store.is_listed()?;
-    if Evidence::stored_for(store, request).is_some() {
+    if Evidence::from_capsule_if_options_match(store, request).is_some() {
         return Err(error(
             "this capsule holds only the analysis; use the store itself",
         ));

@@ -2,7 +2,7 @@
 //!
 //! A range is copied only if both logs agree up to it, so a node with a different history is never used as a source.
 
-use super::merge::LogMerge;
+use super::merge::LockstepLogReader;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{LogCopy, LogGap};
 use crate::brokers;
@@ -15,7 +15,7 @@ use crate::store::{ReadError, Store};
 const MAX_COPIED_BYTES: u64 = 8 << 20;
 
 /// Returns the repair that fills the gaps of `store` from its replicas, or `None` if they have nothing that fits.
-pub(crate) fn copy_from_replicas(
+pub(crate) fn plan_repair_from_replicas(
     store: &Store,
     request: &RecoveryOptions,
 ) -> Result<Option<Repair>, ReadError> {
@@ -60,7 +60,7 @@ fn fillable_gaps(
         .start
         .max(info.compacted_to)
         .max(source.info().compacted_to);
-    let mut merge = LogMerge::new([target.items()?, source.items()?])?;
+    let mut merge = LockstepLogReader::new([target.items()?, source.items()?])?;
     let (mut gaps, mut gap, mut gap_bytes) = (Vec::new(), LogGap::default(), 0u64);
     let (mut has_common_entry, mut ends_in_damage) = (false, false);
     let mut keep = |gap: LogGap, bytes: u64, budget: &mut u64| {
@@ -81,7 +81,10 @@ fn fillable_gaps(
             .entry_at(offset)
             .filter(|_| offset >= first_comparable);
         if let Some(entry) = theirs.filter(|entry| !own.has_entry(entry)) {
-            if own.overlapping(entry).is_some_and(|own| !own.is_filler) {
+            if own
+                .overlapping_entry(entry)
+                .is_some_and(|own| !own.is_filler)
+            {
                 // The logs have diverged, so discard the current gap: its entries may already belong to the other node's different history.
                 gap.entries.clear();
                 break;

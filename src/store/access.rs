@@ -17,7 +17,7 @@ pub(crate) struct Ownership {
 
 impl Ownership {
     /// Returns true if a user who is not root may read and write the file.
-    pub fn allows(self, uid: u32, gid: u32) -> bool {
+    pub fn allows_read_and_write(self, uid: u32, gid: u32) -> bool {
         self.grants(uid, gid, 0o666)
     }
 
@@ -83,13 +83,13 @@ impl OwnershipMap {
     }
 
     /// Returns true if all paths have the same owner and mode.
-    pub fn is_uniform(&self) -> bool {
+    pub fn has_uniform_owner_and_mode(&self) -> bool {
         self.differing.len() <= 1
     }
 
     /// Returns the ownership of a path, or `None` if the host reported none.
     pub fn get(&self, path: &StorePath) -> Option<Ownership> {
-        if self.is_uniform() {
+        if self.has_uniform_owner_and_mode() {
             return self.differing.values().next().copied();
         }
         let folder = |path: &StorePath| (!path.as_str().is_empty()).then(|| path.parent());

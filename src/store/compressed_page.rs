@@ -51,7 +51,7 @@ impl CompressedPage {
         for (no, column) in columns.iter_mut().enumerate() {
             let words = words.iter().skip(no).step_by(row);
             let words: Vec<u32> = words.map(|word| u32::from_be_bytes(*word)).collect();
-            *column = ColumnEncoding::write(&words, &mut bits);
+            *column = ColumnEncoding::choose_and_encode(&words, &mut bits);
         }
         let bits = bits.finish();
         let is_small = bits.len().saturating_mul(8) <= page.len() / 2;
@@ -92,7 +92,7 @@ impl CompressedPage {
 }
 
 impl ColumnEncoding {
-    fn write(words: &[u32], bits: &mut BitWriter) -> Self {
+    fn choose_and_encode(words: &[u32], bits: &mut BitWriter) -> Self {
         let mut column = Self::plain_encoding(words);
         let delta_coded = Self::delta_encoding(words);
         if delta_coded.width < column.width {

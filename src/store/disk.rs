@@ -24,7 +24,7 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
         .map(escape_name)
         .unwrap_or_default();
     let mut store = Store::new(&name);
-    let open = Arc::new(OpenFiles::default());
+    let open = Arc::new(FileHandleCache::default());
     let file = |path: &Path, meta: &Metadata| -> io::Result<Rc<dyn ReadAt>> {
         // Check now that the file is readable. A broker memory-maps all of its files at startup, so even a file that it never reads must be
         // readable.
@@ -43,7 +43,7 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
         return Ok(store);
     }
     fs::read_dir(root)?;
-    store.set_disk(disk_usage(root));
+    store.set_disk_usage(disk_usage(root));
     #[cfg(unix)]
     store.accesses.record(&StorePath::new(""), &meta);
     #[cfg(target_os = "linux")]
@@ -118,7 +118,7 @@ fn record_unlisted(store: &mut Store, inner: StorePath, path: &Path, error: &io:
 }
 
 /// Lists only the names in a folder, two levels deep. All files appear empty.
-pub fn list_names(root: &Path) -> Store {
+pub fn list_two_levels_of_names(root: &Path) -> Store {
     let mut store = Store::new("");
     let entries = WalkDir::new(root)
         .min_depth(1)
@@ -310,9 +310,9 @@ impl FileId {
 
 /// The most recently used file handles. A process may usually open only 1,024 files, and a store can have more.
 #[derive(Default)]
-struct OpenFiles(Mutex<VecDeque<(FileId, Arc<File>)>>);
+struct FileHandleCache(Mutex<VecDeque<(FileId, Arc<File>)>>);
 
-impl OpenFiles {
+impl FileHandleCache {
     const MAX_OPEN: usize = 32;
 
     fn get(&self, id: &FileId, open: impl FnOnce() -> io::Result<File>) -> io::Result<Arc<File>> {
@@ -336,7 +336,7 @@ struct DiskFile {
     size: u64,
     modified: Option<i64>,
     id: FileId,
-    open: Arc<OpenFiles>,
+    open: Arc<FileHandleCache>,
 }
 
 impl DiskFile {
@@ -469,4 +469,4 @@ fn read_exact_at(mut file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()>
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{contains_path as reaches, list_names as outline};
+pub use self::{contains_path as reaches, list_two_levels_of_names as outline};

@@ -1,6 +1,6 @@
 //! Searches a file for a byte sequence, or for the end of its data.
 
-use super::stripes::{ParallelScan, ScanBuffer, ScanOffer, ScanProgress, StripeScanner};
+use super::stripes::{ParallelScan, ParallelScanLookup, ScanBuffer, ScanProgress, StripeScanner};
 use super::{PAGE, ReadAt, ReadError, ReadWindow};
 use crate::decode::num::{u64_of, usize_of};
 use std::ops::Range;
@@ -90,7 +90,10 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64,
 }
 
 /// Like [`end_of_data_before`], for a range that is expected to contain only zeros: one parallel scan reads all of it.
-pub(crate) fn end_of_data_in(file: &dyn ReadAt, part: Range<u64>) -> Result<u64, ReadError> {
+pub(crate) fn end_of_data_expecting_zeros(
+    file: &dyn ReadAt,
+    part: Range<u64>,
+) -> Result<u64, ReadError> {
     let end = trailing_hole_start(file, part.start, part.end);
     match find_end_in_parallel(file, part.start..end) {
         Some(found) => Ok(found),
@@ -126,7 +129,7 @@ fn find_end_in_parallel(file: &dyn ReadAt, part: Range<u64>) -> Option<u64> {
     let mut stripes = ParallelScan::start_in_range(file, part.clone(), DataEndScanner)?;
     let (mut at, mut found) = (part.start, part.start);
     while at < part.end {
-        let ScanOffer::Stretch(run) = stripes.offer_at(at) else {
+        let ParallelScanLookup::Stretch(run) = stripes.offer_at(at) else {
             return None;
         };
         if let data @ 1.. = u64::from_le_bytes(*run.notes.first_chunk()?) {

@@ -10,19 +10,19 @@ use base64::prelude::BASE64_STANDARD;
 const SLOT_TAG: &str = r#"<script type="text/plain" id="capsule-inside">"#;
 
 /// Returns the HTML page with `zip` embedded in base64, replacing any earlier zip. Returns `None` if the page has no element for a zip.
-pub fn embed_zip(page: &str, zip: &[u8]) -> Option<String> {
-    let (before, _, after) = split_at_slot(page)?;
+pub fn embed_zip_in_html(page: &str, zip: &[u8]) -> Option<String> {
+    let (before, _, after) = split_html_around_embedded_zip(page)?;
     Some([before, SLOT_TAG, &BASE64_STANDARD.encode(zip), after].concat())
 }
 
 /// Returns the zip file embedded in the HTML page. Returns `None` if the element that holds the zip is missing, empty or not valid base64.
-pub fn extract_zip(page: &str) -> Option<Vec<u8>> {
-    let (_, inside, _) = split_at_slot(page)?;
+pub fn extract_zip_from_html(page: &str) -> Option<Vec<u8>> {
+    let (_, inside, _) = split_html_around_embedded_zip(page)?;
     let zip = BASE64_STANDARD.decode(inside).ok()?;
     (!zip.is_empty()).then_some(zip)
 }
 
-fn split_at_slot(page: &str) -> Option<(&str, &str, &str)> {
+fn split_html_around_embedded_zip(page: &str) -> Option<(&str, &str, &str)> {
     let (before, rest) = page.split_once(SLOT_TAG)?;
     let (inside, after) = rest.split_at_checked(rest.find('<')?)?;
     Some((before, inside, after))
@@ -30,7 +30,7 @@ fn split_at_slot(page: &str) -> Option<(&str, &str, &str)> {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{embed_zip as put_in, extract_zip as take_out};
+pub use self::{embed_zip_in_html as put_in, extract_zip_from_html as take_out};
 
 #[cfg(test)]
 mod tests {
@@ -44,26 +44,26 @@ mod tests {
     fn an_embedded_zip_is_extracted_unchanged_and_cannot_inject_markup() {
         // Base64 keeps markup in the content from reaching the page.
         let zip = b"PK</script><img onerror=alert(1)>";
-        let filled = embed_zip(PAGE, zip).unwrap();
-        assert_eq!(extract_zip(&filled).unwrap(), zip);
+        let filled = embed_zip_in_html(PAGE, zip).unwrap();
+        assert_eq!(extract_zip_from_html(&filled).unwrap(), zip);
         assert_eq!(filled.matches("</script>").count(), 2);
         assert!(!filled.contains("onerror"));
 
         // Embedding a second zip file replaces the first.
-        let again = embed_zip(&filled, b"another").unwrap();
-        assert_eq!(extract_zip(&again).unwrap(), b"another");
-        assert_eq!(embed_zip(&again, b"").unwrap(), PAGE);
+        let again = embed_zip_in_html(&filled, b"another").unwrap();
+        assert_eq!(extract_zip_from_html(&again).unwrap(), b"another");
+        assert_eq!(embed_zip_in_html(&again, b"").unwrap(), PAGE);
     }
 
     #[test]
     fn a_missing_empty_or_invalid_slot_gives_none() {
-        assert_eq!(embed_zip("<p>a report</p>", b"zip"), None);
-        assert_eq!(extract_zip("<p>a report</p>"), None);
-        assert_eq!(extract_zip(PAGE), None);
+        assert_eq!(embed_zip_in_html("<p>a report</p>", b"zip"), None);
+        assert_eq!(extract_zip_from_html("<p>a report</p>"), None);
+        assert_eq!(extract_zip_from_html(PAGE), None);
         assert_eq!(
-            extract_zip(&PAGE.replace("></script>\n", ">?</script>\n")),
+            extract_zip_from_html(&PAGE.replace("></script>\n", ">?</script>\n")),
             None
         );
-        assert_eq!(embed_zip(SLOT_TAG, b"zip"), None);
+        assert_eq!(embed_zip_in_html(SLOT_TAG, b"zip"), None);
     }
 }

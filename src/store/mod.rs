@@ -20,7 +20,7 @@ mod window;
 
 pub(crate) use read_at::ScratchFile;
 pub(crate) use read_at::read_range;
-pub use read_at::{DatedFile, ReadAt, ReadError};
+pub use read_at::{MemoryFileWithMtime, ReadAt, ReadError};
 pub use window::{PAGE, ReadWindow};
 
 use serde::{Deserialize, Serialize};
@@ -198,7 +198,7 @@ impl Store {
     }
 
     /// Sets the usage of the store's disk.
-    pub fn set_disk(&mut self, disk: Option<DiskUsage>) {
+    pub fn set_disk_usage(&mut self, disk: Option<DiskUsage>) {
         self.disk = disk;
     }
 
@@ -230,12 +230,12 @@ impl Store {
     }
 
     /// Attaches precomputed results to the store and its clones. Adding or removing a file discards them.
-    pub fn attach(&mut self, results: Rc<dyn Any>) {
+    pub fn attach_precomputed_results(&mut self, results: Rc<dyn Any>) {
         self.attachment = Some(results);
     }
 
     /// Returns the attached results, if they have the type `T`.
-    pub fn attachment<T: 'static>(&self) -> Option<&T> {
+    pub fn precomputed_results<T: 'static>(&self) -> Option<&T> {
         self.attachment.as_ref()?.downcast_ref()
     }
 
@@ -394,19 +394,19 @@ impl Store {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    DatedFile as Dated, DirEntry as Entry, DiskUsage as Disk, ReadWindow as Window,
+    DirEntry as Entry, DiskUsage as Disk, MemoryFileWithMtime as Dated, ReadWindow as Window,
     partial_file as pieces,
 };
 #[doc(hidden)]
 impl Store {
     pub fn lie_on(&mut self, disk: Option<DiskUsage>) {
-        self.set_disk(disk)
+        self.set_disk_usage(disk)
     }
     pub fn tell(&mut self, results: Rc<dyn Any>) {
-        self.attach(results)
+        self.attach_precomputed_results(results)
     }
     pub fn told<T: 'static>(&self) -> Option<&T> {
-        self.attachment()
+        self.precomputed_results()
     }
 }
 

@@ -7,7 +7,7 @@
 //! only what changes afterwards.
 
 use super::compressed_page::CompressedPage;
-use super::stripes::{ScanTask, StripeResults, VerifiedRun};
+use super::stripes::{ScanTask, StripeResults, VerifiedRecordRange};
 use super::{DiskUsage, ReadAt, ReadError, ReadWindow, Store, StorePath};
 use crate::decode::num::{u64_of, usize_of};
 use std::borrow::Cow;
@@ -25,7 +25,7 @@ struct OverlayFile {
     path: StorePath,
     /// The size of the input file, or `None` for a file that the simulation created.
     size_before: Option<u64>,
-    /// The content of all pages that have not been written: the input file, or its replacement from [`Overlay::replace_base`].
+    /// The content of all pages that have not been written: the input file, or its replacement from [`Overlay::replace_file_content`].
     base: Option<Rc<dyn ReadAt>>,
     /// The length of the part of `base` that is still visible. If the file was truncated and extended again, the bytes after this offset
     /// are zeros.
@@ -234,7 +234,7 @@ impl ReadAt for OverlayFile {
             .as_ref()
             .filter(|_| task.part.end <= self.base_end)?;
         let (file, from) = (self.clone(), task.part.start);
-        let counts = move |run: &VerifiedRun| {
+        let counts = move |run: &VerifiedRecordRange| {
             let [start, stop] = [run.start, run.stop].map(|at| at.saturating_add(from));
             run.is_empty() || !file.is_written_in(start..stop)
         };
@@ -378,7 +378,7 @@ impl Overlay {
     }
 
     /// Replaces the entire content of a file. `bytes` can generate its data on demand, so content that is rarely read costs no memory.
-    pub fn replace_base(&mut self, file: FileNo, bytes: Rc<dyn ReadAt>) {
+    pub fn replace_file_content(&mut self, file: FileNo, bytes: Rc<dyn ReadAt>) {
         if let Some(file) = self.files.get_mut(file.0) {
             file.size = bytes.size();
             file.base_end = file.size;
@@ -521,7 +521,7 @@ impl Overlay {
     /// Returns the store with all changes applied. Unchanged files are shared with the input.
     pub fn to_store(&self) -> Store {
         let mut store = Store::new(&self.name);
-        store.set_disk(self.disk);
+        store.set_disk_usage(self.disk);
         for dir in &self.dirs {
             store.insert_dir(dir.clone());
         }
@@ -533,9 +533,9 @@ impl Overlay {
 
 /// Keeps a read buffer for the most recently used file, for random reads that tend to stay in one file.
 #[derive(Default)]
-pub struct LastFileWindow<'o>(Option<(FileNo, ReadWindow<'o>)>);
+pub struct LastUsedFileReadBuffer<'o>(Option<(FileNo, ReadWindow<'o>)>);
 
-impl<'o> LastFileWindow<'o> {
+impl<'o> LastUsedFileReadBuffer<'o> {
     /// Returns the read buffer for `file`. A buffer for any other file is discarded.
     pub fn of(&mut self, disk: &'o Overlay, file: FileNo) -> &mut ReadWindow<'o> {
         self.0.take_if(|(last, _)| *last != file);
@@ -544,10 +544,10 @@ impl<'o> LastFileWindow<'o> {
     }
 }
 
-struct NoFile;
-static NO_FILE: NoFile = NoFile;
+struct MissingFileReader;
+static NO_FILE: MissingFileReader = MissingFileReader;
 
-impl ReadAt for NoFile {
+impl ReadAt for MissingFileReader {
     fn size(&self) -> u64 {
         0
     }
@@ -567,14 +567,14 @@ impl ReadAt for NoFile {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::LastFileWindow as LastFile;
+pub use self::LastUsedFileReadBuffer as LastFile;
 #[doc(hidden)]
 impl Overlay {
     pub fn keep_aside(&mut self, path: StorePath, bytes: Rc<dyn ReadAt>) -> FileNo {
         self.add_scratch_file(path, bytes)
     }
     pub fn put_below(&mut self, file: FileNo, bytes: Rc<dyn ReadAt>) {
-        self.replace_base(file, bytes)
+        self.replace_file_content(file, bytes)
     }
 }
 

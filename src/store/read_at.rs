@@ -113,12 +113,12 @@ impl fmt::Display for ReadError {
 impl std::error::Error for ReadError {}
 
 /// A file in memory with a modification time.
-pub struct DatedFile {
+pub struct MemoryFileWithMtime {
     pub bytes: Vec<u8>,
     pub modified: i64,
 }
 
-impl ReadAt for DatedFile {
+impl ReadAt for MemoryFileWithMtime {
     fn size(&self) -> u64 {
         self.bytes.size()
     }

@@ -22,15 +22,15 @@ pub const PAGE: usize = 4 << 10;
 impl<'f> ReadWindow<'f> {
     /// Creates a read buffer for a sequential scan. The read size grows as the scan continues.
     pub fn scan(file: &'f dyn ReadAt) -> Self {
-        Self::with_block_range(file, FIRST_SCAN_BYTES, file.block())
+        Self::with_growing_read_size(file, FIRST_SCAN_BYTES, file.block())
     }
 
     /// Like [`Self::scan`], but starts with one page. It is for scanning thousands of files that may each hold only a few records.
     pub fn growing(file: &'f dyn ReadAt) -> Self {
-        Self::with_block_range(file, PAGE, file.block())
+        Self::with_growing_read_size(file, PAGE, file.block())
     }
 
-    fn with_block_range(file: &'f dyn ReadAt, first: usize, largest: usize) -> Self {
+    fn with_growing_read_size(file: &'f dyn ReadAt, first: usize, largest: usize) -> Self {
         Self {
             largest,
             ..Self::with_block(file, first.min(largest))
@@ -50,11 +50,11 @@ impl<'f> ReadWindow<'f> {
     }
 
     /// Creates a read buffer for one of `files` files that are read side by side. Together, their buffers take about 16 MiB at most.
-    pub fn one_of_many(file: &'f dyn ReadAt, files: usize) -> Self {
+    pub fn with_share_of_memory_budget(file: &'f dyn ReadAt, files: usize) -> Self {
         const TOGETHER: usize = 16 << 20;
         let share = TOGETHER.checked_div(files).unwrap_or(TOGETHER);
         let largest = share.clamp(1 << 10, 256 << 10);
-        Self::with_block_range(file, PAGE, largest)
+        Self::with_growing_read_size(file, PAGE, largest)
     }
 
     /// Creates a read buffer with a fixed read size.
@@ -166,7 +166,7 @@ impl<'f> ReadWindow<'f> {
         self.bytes_at(offset, want)
     }
     pub fn along(file: &'f dyn ReadAt, files: usize) -> Self {
-        Self::one_of_many(file, files)
+        Self::with_share_of_memory_budget(file, files)
     }
     pub fn over<'g>(self, file: &'g dyn ReadAt) -> ReadWindow<'g> {
         self.reuse_for(file)

@@ -7,7 +7,7 @@ use crate::recovery::result::advice::{Advice, AdvisedAction};
 use crate::recovery::result::plan::Plan;
 
 /// Returns the `advice` member of the JSON output. `plans` are the repair plans, best first, or `None` if they could not be assessed.
-pub fn advice(outcome: &Outcome, plans: Option<&[Plan]>) -> Advice {
+pub fn advice_for_json(outcome: &Outcome, plans: Option<&[Plan]>) -> Advice {
     Advice {
         action: AdvisedAction::of(outcome, plans),
         sentence: sentence(outcome, plans, Language::English).to_string(),

@@ -6,14 +6,14 @@ use crate::recovery::replay::map::{Lane, LaneKind, MapFile, StoreMap};
 use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::replay::trace::{LaneEnd, LaneMove, Mark};
 use crate::recovery::result::outcome::{
-    Amount, BeforeAfter, BrokerInfo, BrokerUsed, EntryCounts, Ledger, LogUnit, Outcome,
+    Amount, BeforeAfter, BrokerInfo, BrokerUsed, EntryCounts, Ledger, LogEntryKind, Outcome,
 };
 use crate::recovery::{Change, Facts, Location, Step, Trace};
 use crate::store::StorePath;
 
 static BROKER_INFO: BrokerInfo = BrokerInfo {
     name: "RocketMQ",
-    log: LogUnit::Messages,
+    log: LogEntryKind::Messages,
     rebuilds_entries: true,
     stop_file: Some("abort"),
 };

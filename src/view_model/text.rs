@@ -155,8 +155,12 @@ pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
         line(plain_text(&sentence));
     }
     let (read, rebuilt) = (outcome.ledger.read_bytes(), outcome.counts.rebuilt());
-    let how_long =
-        startup_time::describe_work(read, rebuilt, startup_time::DEFAULT_DISK_SPEED, language);
+    let how_long = startup_time::describe_startup_work_and_time(
+        read,
+        rebuilt,
+        startup_time::DEFAULT_DISK_SPEED,
+        language,
+    );
     line(plain_text(&how_long));
     if let Some(cause) = startup_time::describe_scan_start(outcome, language) {
         line(plain_text(&cause));
@@ -195,7 +199,7 @@ pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     lines
 }
 
-fn final_store_state(outcome: &Outcome) -> crate::recovery::replay::map::MapState {
+fn final_store_state(outcome: &Outcome) -> crate::recovery::replay::map::StoreStateAtStep {
     outcome.map.at(&outcome.trace, u32::MAX)
 }
 

@@ -43,7 +43,7 @@ impl AssessmentScope {
 
     /// Adjusts the scope for a report or a saved analysis. These also list plans that only shorten the startup, unless the log is large and
     /// is not read in full.
-    pub(crate) fn for_evidence(self, outcome: &Outcome) -> Self {
+    pub(crate) fn for_report_or_capsule(self, outcome: &Outcome) -> Self {
         Self {
             faster_plans: self.whole_log || outcome.ledger.total.bytes <= LARGE_LOG_BYTES,
             ..self
@@ -51,7 +51,7 @@ impl AssessmentScope {
     }
 }
 
-/// Counts the losses of a startup as [`assess`] does, without trying any plan. `original` is the store before any edit.
+/// Counts the losses of a startup as [`evaluate_repair_plans`] does, without trying any plan. `original` is the store before any edit.
 pub(crate) fn count_losses(
     original: &Store,
     started: &RecoveryResult,
@@ -69,7 +69,7 @@ pub(crate) fn visit_losses(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Option<LossCount>, ReadError> {
-    let skipped = skipped_files(original, started, request)?;
+    let skipped = files_skipped_in_loss_search(original, started, request)?;
     let count = brokers::losses(
         &without_files(original, &skipped),
         started,
@@ -84,7 +84,7 @@ pub(crate) fn visit_losses(
     }))
 }
 
-/// Counts the losses as [`assess`] does, and writes the counts into the outcome. A file that cannot be read adds a finding.
+/// Counts the losses as [`evaluate_repair_plans`] does, and writes the counts into the outcome. A file that cannot be read adds a finding.
 pub fn record_losses(
     original: &Store,
     started: &mut RecoveryResult,
@@ -97,7 +97,7 @@ pub fn record_losses(
 }
 
 /// Returns the files of a large log that need not be searched for losses.
-fn skipped_files(
+fn files_skipped_in_loss_search(
     store: &Store,
     started: &RecoveryResult,
     request: &RecoveryOptions,
@@ -111,7 +111,7 @@ fn skipped_files(
 }
 
 /// Returns the plans for a store, best first. `visit` receives the losses of `started`, the startup on the unrepaired store.
-pub fn assess(
+pub fn evaluate_repair_plans(
     store: &Store,
     started: &RecoveryResult,
     request: &RecoveryOptions,
@@ -120,14 +120,14 @@ pub fn assess(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<Plan>, SimulationError> {
     // A capsule (a saved analysis) without all bytes of the store cannot be assessed again, so return the plans that were saved in it.
-    if let Some(evidence) = Evidence::stored_for(store, request) {
+    if let Some(evidence) = Evidence::from_capsule_if_options_match(store, request) {
         evidence.losses.iter().flatten().cloned().for_each(visit);
         return Ok(evidence.plans.clone().unwrap_or_default());
     }
     let (outcome, broker) = (&started.outcome, brokers::broker_for(store, request));
     let skipped = match scope.whole_log {
         true => BTreeSet::new(),
-        false => skipped_files(store, started, request)?,
+        false => files_skipped_in_loss_search(store, started, request)?,
     };
     let is_thorough = scope.whole_log || skipped.is_empty() && !outcome.has_many_files();
     let used = &outcome.broker;
@@ -169,14 +169,14 @@ pub fn find_plans(
         faster_plans: true,
         ..AssessmentScope::default()
     };
-    assess(store, started, request, scope, &mut drop, progress)
+    evaluate_repair_plans(store, started, request, scope, &mut drop, progress)
 }
 
 /// Assesses the store, and writes the count of losses and the advice into the outcome.
 ///
 /// If the assessment fails, the outcome gets the advice "unknown" and a finding that says why. If the startup could not be simulated, no
 /// plans are returned.
-pub fn advise(
+pub fn assess_and_record_advice(
     store: &Store,
     started: &mut RecoveryResult,
     request: &RecoveryOptions,
@@ -186,25 +186,25 @@ pub fn advise(
 ) -> Result<Vec<Plan>, SimulationError> {
     let plans = match started.outcome.end.kind {
         EndKind::Unreadable => Ok(Vec::new()),
-        _ => assess(store, started, request, scope, visit, progress),
+        _ => evaluate_repair_plans(store, started, request, scope, visit, progress),
     };
     record_assessment(&mut started.outcome, plans.as_deref());
     plans
 }
 
-/// Writes the result of [`assess`] into an outcome.
+/// Writes the result of [`evaluate_repair_plans`] into an outcome.
 pub(super) fn record_assessment(outcome: &mut Outcome, plans: Result<&[Plan], &SimulationError>) {
     match plans {
         Ok(plans) => {
             if let Some(unrepaired) = plans.iter().find(|plan| plan.is_unrepaired()) {
                 outcome.losses = unrepaired.expect.losses;
-                history::merge(&mut outcome.findings, &unrepaired.history);
+                history::append_new_findings(&mut outcome.findings, &unrepaired.history);
             }
         }
         Err(SimulationError::Unread(error)) => record_read_error(outcome, error),
         Err(SimulationError::Asked(_)) => {}
     }
-    outcome.advice = Some(advice::advice(outcome, plans.ok()));
+    outcome.advice = Some(advice::advice_for_json(outcome, plans.ok()));
 }
 
 fn record_read_error(outcome: &mut Outcome, error: &ReadError) {

@@ -1,6 +1,6 @@
 //! Runs every analysis of a store and collects the results as [`Evidence`], for a report or a capsule.
 
-use super::assessment::{AssessmentScope, assess, record_assessment};
+use super::assessment::{AssessmentScope, evaluate_repair_plans, record_assessment};
 use super::{SimulationError, try_other_releases};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
@@ -41,16 +41,16 @@ pub fn collect_evidence_in_scope(
     scope: AssessmentScope,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Evidence, SimulationError> {
-    if let Some(evidence) = Evidence::stored_for(store, request) {
+    if let Some(evidence) = Evidence::from_capsule_if_options_match(store, request) {
         return Ok(evidence.clone());
     }
     let started = brokers::recover(store, request, false, progress)?;
-    let scope = scope.for_evidence(&started.outcome);
+    let scope = scope.for_report_or_capsule(&started.outcome);
     let assessment = Assessment::new(store, &started, request, scope, progress);
     evidence_from_assessment(store, found, request, started, &assessment, progress)
 }
 
-/// The result of [`assess`] with the losses that it found, in a bounded size that is suitable for caching.
+/// The result of [`evaluate_repair_plans`] with the losses that it found, in a bounded size that is suitable for caching.
 pub(crate) struct Assessment {
     pub plans: Result<Vec<Plan>, SimulationError>,
     /// The losses of the unrepaired store. After the first [`MAX_INDIVIDUAL_LOSSES`], consecutive ones are merged.
@@ -74,7 +74,7 @@ impl Assessment {
         let visit = &mut |loss| lost.add(loss);
         let plans = match started.outcome.end.kind {
             EndKind::Unreadable => Ok(Vec::new()),
-            _ => assess(store, started, request, scope, visit, progress),
+            _ => evaluate_repair_plans(store, started, request, scope, visit, progress),
         };
         Self {
             plans,
@@ -107,7 +107,8 @@ pub(crate) fn evidence_from_assessment(
     let plans = plans.filter(|_| has_verdict);
     let known = (is_read && is_small).then_some(());
     let checked = known.and_then(|()| {
-        let checked = brokers::check_recovered(store, request, &started.outcome, progress).ok()?;
+        let checked =
+            brokers::check_store_with_outcome(store, request, &started.outcome, progress).ok()?;
         Some(CheckReport {
             losses: started.outcome.losses,
             ..checked
@@ -146,7 +147,7 @@ pub(crate) fn evidence_from_assessment(
 
 /// Recounts the losses of an edited store against `original`, the files before the edits. The counts then include the messages that the
 /// edits destroyed.
-pub(crate) fn recount_against_original(
+pub(crate) fn recount_losses_against_original(
     evidence: &mut Evidence,
     original: &Store,
     started: &RecoveryResult,
@@ -184,7 +185,7 @@ impl LossRunCollector {
     }
 
     fn add(&mut self, loss: Loss) {
-        if loss.is_user() {
+        if loss.is_user_message() {
             self.topics.add(&loss, &self.clock);
         }
         let extra = if loss.readable {
@@ -205,7 +206,7 @@ impl LossRunCollector {
             .entry((loss.topic.clone(), loss.slot.queue_number()));
         let runs = runs.or_default();
         match runs.last_mut() {
-            Some(run) if continues_run(run, &loss) => {
+            Some(run) if extends_loss_range(run, &loss) => {
                 run.more = run.more.saturating_add(loss.more).saturating_add(1);
             }
             // Start a new range of losses, with only the fields that all messages in a range share.
@@ -234,7 +235,7 @@ impl LossRunCollector {
 }
 
 /// Returns true if `next` directly follows the lost messages of `run` in their queue, and is lost in the same way.
-fn continues_run(run: &Loss, next: &Loss) -> bool {
+fn extends_loss_range(run: &Loss, next: &Loss) -> bool {
     let run_length = run.more.saturating_add(1);
     let alike = |loss: &Loss| {
         (

@@ -11,14 +11,15 @@ use crate::decode::{FieldRow, Value};
 use crate::recovery::Location;
 use crate::recovery::edit::{Edit, HexBytes, apply};
 use crate::recovery::lab_action::{
-    LabAction, LabMessage, SurvivingPages, UnflushedRange, WriteStage, Xorshift, garbage,
+    SimulatedMessageSpec, SimulatedWriteOrFault, SurvivingPages, UnflushedRange, WriteStage,
+    Xorshift, garbage,
 };
 use crate::recovery::result::outcome::EndKind;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
 /// A copy of a store after simulated writes and faults have been applied to it.
 #[derive(Clone)]
-pub struct LabResult {
+pub struct FaultInjectionResult {
     pub store: Store,
     /// The store against which losses are counted: the state after the last simulated writes, or else the initial store.
     pub held: Store,
@@ -28,25 +29,25 @@ pub struct LabResult {
 pub fn apply_actions(
     store: &Store,
     request: &RecoveryOptions,
-    actions: &[LabAction],
-) -> Result<LabResult, SimulationError> {
+    actions: &[SimulatedWriteOrFault],
+) -> Result<FaultInjectionResult, SimulationError> {
     // Detect the broker first, because an action may delete the files that identify it.
     let broker = brokers::broker_for(store, request);
     let (mut now, mut baseline) = (store.clone(), store.clone());
     for action in actions {
         match action {
-            LabAction::Empty => {
+            SimulatedWriteOrFault::Empty => {
                 now = apply(&now, &broker.emptied(&now))?;
                 baseline = now.clone();
             }
-            LabAction::Live { message, until } => {
+            SimulatedWriteOrFault::Live { message, until } => {
                 now = simulate_writes(broker, &now, request, message, *until)?;
                 baseline = now.clone();
             }
             damage => now = apply(&now, &action_to_edits(broker, &now, request, damage)?)?,
         }
     }
-    Ok(LabResult {
+    Ok(FaultInjectionResult {
         store: now,
         held: baseline,
     })
@@ -57,7 +58,7 @@ fn simulate_writes(
     broker: &dyn Broker,
     store: &Store,
     request: &RecoveryOptions,
-    message: &LabMessage,
+    message: &SimulatedMessageSpec,
     until: WriteStage,
 ) -> Result<Store, SimulationError> {
     let started = broker.recover(store, request, false, &mut |_| {})?;
@@ -73,15 +74,15 @@ fn action_to_edits(
     broker: &dyn Broker,
     store: &Store,
     request: &RecoveryOptions,
-    action: &LabAction,
+    action: &SimulatedWriteOrFault,
 ) -> Result<Vec<Edit>, ReadError> {
     let Some(path) = action.file() else {
         return Ok(Vec::new());
     };
     let Some(file) = store.get(path) else {
         return Ok(match action {
-            LabAction::Create { .. } => vec![empty_file_edit(path)],
-            LabAction::Delete { .. } => vec![Edit::delete(path.clone())],
+            SimulatedWriteOrFault::Create { .. } => vec![empty_file_edit(path)],
+            SimulatedWriteOrFault::Delete { .. } => vec![Edit::delete(path.clone())],
             _ => Vec::new(),
         });
     };
@@ -98,26 +99,28 @@ fn action_to_edits(
         }]
     };
     Ok(match action {
-        LabAction::Cut { at, .. } if *at < size => vec![truncate_edit(path, *at)],
-        LabAction::Flip { at, bit, .. } if *at < size => {
+        SimulatedWriteOrFault::Cut { at, .. } if *at < size => vec![truncate_edit(path, *at)],
+        SimulatedWriteOrFault::Flip { at, bit, .. } if *at < size => {
             let mut byte = [0];
             file.read_exact_at(*at, &mut byte)?;
             let [byte] = byte;
             let bit = 1u8.checked_shl(u32::from(*bit)).unwrap_or(0);
             write(*at, vec![byte ^ bit])
         }
-        LabAction::Zero {
+        SimulatedWriteOrFault::Zero {
             at,
             length: Some(length),
             ..
         } if at.saturating_add(*length) < size => write(*at, vec![0; usize_of(*length)]),
-        LabAction::Zero { at, .. } if *at < size => zero_to_end(path, *at, size),
-        LabAction::Garbage {
+        SimulatedWriteOrFault::Zero { at, .. } if *at < size => {
+            zero_file_tail_edits(path, *at, size)
+        }
+        SimulatedWriteOrFault::Garbage {
             at, length, seed, ..
         } if *at < size => write(*at, garbage(*seed, usize_of((*length).min(size)))),
-        LabAction::Delete { .. } => vec![Edit::delete(path.clone())],
-        LabAction::Create { .. } => vec![empty_file_edit(path)],
-        LabAction::Swap { with, .. } if store.get(with).is_some() && with != path => {
+        SimulatedWriteOrFault::Delete { .. } => vec![Edit::delete(path.clone())],
+        SimulatedWriteOrFault::Create { .. } => vec![empty_file_edit(path)],
+        SimulatedWriteOrFault::Swap { with, .. } if store.get(with).is_some() && with != path => {
             let temporary = path.parent().join(SWAP_TEMP_NAME);
             let rename = |path: &StorePath, to: &StorePath| Edit::Rename {
                 path: path.clone(),
@@ -129,7 +132,7 @@ fn action_to_edits(
                 rename(&temporary, with),
             ]
         }
-        LabAction::Set {
+        SimulatedWriteOrFault::Set {
             at, field, value, ..
         } => {
             let fields = broker.fields(store, request, &Location::before(path, *at, 0))?;
@@ -140,7 +143,7 @@ fn action_to_edits(
                 None => Vec::new(),
             }
         }
-        LabAction::Checksum { at, .. } => {
+        SimulatedWriteOrFault::Checksum { at, .. } => {
             let fields = broker.fields(store, request, &Location::before(path, *at, 0))?;
             let right = |row: &FieldRow| match row.value {
                 Value::Differs { computed, .. } => {
@@ -150,7 +153,7 @@ fn action_to_edits(
             };
             fields.rows.iter().filter_map(right).flatten().collect()
         }
-        LabAction::PowerLoss { at, kept, .. } => {
+        SimulatedWriteOrFault::PowerLoss { at, kept, .. } => {
             let place = Location::before(path, *at, 0);
             let written = broker.unforced(store, request, &place)?;
             let mut edits = Vec::new();
@@ -168,13 +171,13 @@ fn action_to_edits(
             }
             edits
         }
-        LabAction::Cut { .. }
-        | LabAction::Flip { .. }
-        | LabAction::Zero { .. }
-        | LabAction::Garbage { .. }
-        | LabAction::Swap { .. }
-        | LabAction::Empty
-        | LabAction::Live { .. } => Vec::new(),
+        SimulatedWriteOrFault::Cut { .. }
+        | SimulatedWriteOrFault::Flip { .. }
+        | SimulatedWriteOrFault::Zero { .. }
+        | SimulatedWriteOrFault::Garbage { .. }
+        | SimulatedWriteOrFault::Swap { .. }
+        | SimulatedWriteOrFault::Empty
+        | SimulatedWriteOrFault::Live { .. } => Vec::new(),
     })
 }
 
@@ -196,7 +199,7 @@ fn empty_file_edit(path: &StorePath) -> Edit {
 }
 
 /// Returns edits that zero a file from `at` to its end, without holding the zeros in memory.
-fn zero_to_end(path: &StorePath, at: u64, size: u64) -> Vec<Edit> {
+fn zero_file_tail_edits(path: &StorePath, at: u64, size: u64) -> Vec<Edit> {
     vec![truncate_edit(path, at), truncate_edit(path, size)]
 }
 
@@ -284,4 +287,4 @@ fn discard_unflushed_pages(
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{LabResult as Left, apply_actions as after};
+pub use self::{FaultInjectionResult as Left, apply_actions as after};

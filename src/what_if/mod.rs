@@ -15,13 +15,13 @@ use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::evidence::Evidence;
 use crate::recovery::edit;
-use crate::recovery::result::difference::{VerdictPart, verdict_differences};
+use crate::recovery::result::difference::{ComparedVerdictField, verdict_differences};
 use crate::recovery::result::outcome::{
     AlternativeReleases, BrokerUsed, EndKind, EntryCounts, LARGE_LOG_BYTES, Ledger, StartupEnd,
 };
 use crate::recovery::{Outcome, Progress};
 use crate::store::{ReadError, Store};
-use crate::view_model::compare::side_by_side::Comparison;
+use crate::view_model::compare::side_by_side::RecoveryComparison;
 use crate::view_model::text;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -70,7 +70,7 @@ pub struct OutcomeSummary {
     pub ledger: Ledger,
     pub counts: EntryCounts,
     /// How the verdict differs from that of the baseline startup, which is the left side of each difference.
-    pub differs: Vec<VerdictPart>,
+    pub differs: Vec<ComparedVerdictField>,
 }
 
 impl OutcomeSummary {
@@ -101,7 +101,7 @@ impl WhatIf {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<RecoveryResult, SimulationError> {
         let edited = edit::apply(store, &self.edits)?;
-        let request = with_settings(&self.asked, &self.edits);
+        let request = options_with_setting_edits(&self.asked, &self.edits);
         Ok(brokers::recover(&edited, &request, false, progress)?)
     }
 
@@ -111,9 +111,9 @@ impl WhatIf {
         store: &Store,
         outcome: &Outcome,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Comparison, SimulationError> {
+    ) -> Result<RecoveryComparison, SimulationError> {
         let mut other = self.recover(store, progress)?;
-        let request = with_settings(&self.asked, &self.edits);
+        let request = options_with_setting_edits(&self.asked, &self.edits);
         // Count the losses of this scenario too, so that they can be compared with the baseline's. For a small log, a read error becomes a
         // finding.
         match other.outcome.ledger.total.bytes {
@@ -125,7 +125,7 @@ impl WhatIf {
             }
         }
         text::fill_sentences(&mut other.outcome);
-        Ok(Comparison::new(outcome, other.outcome))
+        Ok(RecoveryComparison::new(outcome, other.outcome))
     }
 
     /// Returns the scenario that changes only the version.
@@ -141,7 +141,7 @@ impl WhatIf {
 }
 
 /// Returns the options with every `Edit::Set` in `edits` applied. These edits change broker settings, which are not in the store's files.
-fn with_settings(request: &RecoveryOptions, edits: &[Edit]) -> RecoveryOptions {
+fn options_with_setting_edits(request: &RecoveryOptions, edits: &[Edit]) -> RecoveryOptions {
     let mut request = request.clone();
     for edit in edits {
         if let Edit::Set { setting, value } = edit {
@@ -183,7 +183,7 @@ pub fn try_other_releases(
     outcome: &Outcome,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<AlternativeReleases>, SimulationError> {
-    let stored = Evidence::stored_for(store, request)
+    let stored = Evidence::from_capsule_if_options_match(store, request)
         .filter(|stored| stored.asked.release == request.release);
     if let Some(evidence) = stored {
         return Ok(evidence.outcome.candidates.clone());
@@ -236,7 +236,7 @@ impl WhatIf {
         store: &Store,
         outcome: &Outcome,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Comparison, SimulationError> {
+    ) -> Result<RecoveryComparison, SimulationError> {
         self.compare(store, outcome, progress)
     }
     pub fn under(request: &RecoveryOptions, release: String) -> Self {

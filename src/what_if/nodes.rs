@@ -60,12 +60,12 @@ fn parse_offsets_json(
         return Ok(None);
     }
     file.read_exact_at(0, &mut head).map_err(in_file)?;
-    if !text::decode(&head).trim_start().starts_with('{') {
+    if !text::decode_text_file(&head).trim_start().starts_with('{') {
         return Ok(None);
     }
     let mut text = vec![0; usize_of(file.size())];
     file.read_exact_at(0, &mut text).map_err(in_file)?;
-    let text = text::decode(&text);
+    let text = text::decode_text_file(&text);
     let read = serde_json::from_str::<ConsumerOffsets>(&text).ok();
     let is_ours = |read: &ConsumerOffsets| read.schema == SCHEMA;
     let brokers_own = || brokers::parse_consumer_offsets(path, text.trim_start());

@@ -4,14 +4,14 @@
 //! recovered by the same code as the store itself. The search ends at the first plan that cannot be improved, or after 32 combinations.
 
 use super::SimulationError;
-use super::ranking::{dominates, is_ideal, rank_plans};
+use super::ranking::{dominates, has_no_avoidable_harm, rank_plans};
 use super::trial::{PlanSimulator, SimulatedPlan, without_files};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::losses::Loss;
-use crate::recovery::result::plan::{ExpectedResult, Plan, Repair};
+use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
 use crate::salvage;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
@@ -41,7 +41,7 @@ pub fn available_repairs(
 }
 
 /// The data directory that the shell script for a repair plan copies and edits.
-pub struct ScriptTarget<'s> {
+pub struct RepairScriptDirectory<'s> {
     /// The directory's folder in the input, if the store was joined from several directories.
     pub folder: Option<&'s StorePath>,
     pub files: &'s Store,
@@ -50,12 +50,12 @@ pub struct ScriptTarget<'s> {
 }
 
 /// Returns the directory that a plan changes. A script copies one directory, so it is an error if the plan changes several.
-pub fn script_target<'s>(
+pub fn repair_script_directory<'s>(
     store: &'s Store,
     request: &RecoveryOptions,
     plan: &Plan,
-) -> Result<ScriptTarget<'s>, String> {
-    let mut target = ScriptTarget {
+) -> Result<RepairScriptDirectory<'s>, String> {
+    let mut target = RepairScriptDirectory {
         folder: None,
         files: store,
         plan: plan.clone(),
@@ -100,7 +100,7 @@ fn collect_if_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
 }
 
 /// Returns true if the lost message was stored in one of these log files.
-fn is_in_files(loss: &Loss, store: &Store, files: &BTreeSet<StorePath>) -> bool {
+fn is_loss_in_files(loss: &Loss, store: &Store, files: &BTreeSet<StorePath>) -> bool {
     // A destroyed message has only a log offset. The name of a log file is the offset at which it starts.
     let last_end = || {
         let last = files.last()?;
@@ -144,7 +144,7 @@ impl PlanSearch<'_> {
                     collect_if_damaged(&mut damaged, &loss);
                     // If a loss is in a file that the repair simulations would skip, make them search all files. Otherwise they would miss
                     // that loss, and every repair would seem to save the message.
-                    if loss.fate.is_loss() && is_in_files(&loss, original, &postponed) {
+                    if loss.fate.is_loss() && is_loss_in_files(&loss, original, &postponed) {
                         postponed.clear();
                     }
                     visit(loss);
@@ -164,7 +164,7 @@ impl PlanSearch<'_> {
         let mut repairs = Vec::new();
         let (mut unavoidable, prefers_restore) =
             self.search_repairs(base, &mut damaged, &mut repairs)?;
-        if let Some(copy) = salvage::copy_from_replicas(original, &request)? {
+        if let Some(copy) = salvage::plan_repair_from_replicas(original, &request)? {
             let mut remaining = Vec::new();
             let copied = self.simulate_plan(&[copy], 0, &mut |loss| {
                 collect_if_damaged(&mut remaining, &loss)
@@ -185,7 +185,7 @@ impl PlanSearch<'_> {
             .simulator
             .broker
             .to_put_back(original, &request, &damaged);
-        offer_restore(&mut plans, files, prefers_restore);
+        add_restore_from_backup_plan(&mut plans, files, prefers_restore);
         Ok(plans)
     }
 
@@ -212,7 +212,7 @@ impl PlanSearch<'_> {
                 self.simulate_plan(&needed, 0, &mut |loss| collect_if_damaged(damaged, &loss))?;
         }
         let mut unavoidable = 0;
-        if !is_ideal(&base.plan, 0) {
+        if !has_no_avoidable_harm(&base.plan, 0) {
             // Trying repairs scans the same files many times, so let the cache keep more scan results. Memory stays bounded, because a
             // thorough search runs only on logs of at most 2 GiB.
             let files = self.simulator.original.files().filter(|_| self.is_thorough);
@@ -246,13 +246,13 @@ impl PlanSearch<'_> {
             .sum::<u64>();
         let restored = remedies.iter().map(|remedy| remedy.restores).sum();
         let unavoidable = destroyed.min(losses.lost()).saturating_sub(restored);
-        if is_ideal(base, unavoidable) {
+        if has_no_avoidable_harm(base, unavoidable) {
             return Ok(unavoidable);
         }
         for some in subsets(&remedies).take(MAX_COMBINATIONS) {
             let all: Vec<Repair> = base.remedies.iter().chain(some).cloned().collect();
             let plan = self.simulate_plan(&all, unavoidable, &mut drop)?.plan;
-            let is_done = is_ideal(&plan, unavoidable);
+            let is_done = has_no_avoidable_harm(&plan, unavoidable);
             tried.push(plan);
             if is_done {
                 break;
@@ -283,14 +283,16 @@ impl PlanSearch<'_> {
         plan: &mut Plan,
         unavoidable: u64,
     ) -> Result<(), SimulationError> {
-        if self.other_versions.is_empty() || !is_ideal(plan, unavoidable) {
+        if self.other_versions.is_empty() || !has_no_avoidable_harm(plan, unavoidable) {
             return Ok(());
         }
         let (edited, mut request) = self.simulator.apply_repairs(&plan.remedies)?;
         for version in &self.other_versions {
             request.release = Some(version.clone());
             let started = self.simulator.recover(&edited, &request)?;
-            let lost = self.simulator.permanently_lost(&started, &request)?;
+            let lost = self
+                .simulator
+                .count_permanently_lost_messages(&started, &request)?;
             if lost.is_none_or(|lost| lost > unavoidable) {
                 let broker = &started.outcome.broker;
                 plan.elsewhere
@@ -320,7 +322,7 @@ impl PlanSearch<'_> {
             plan.expect.lost_by_crash = crash.lost;
             plan.expect.destroyed = best.expect.destroyed;
             self.try_other_versions(&mut plan, unavoidable)?;
-            if is_ideal(&plan, unavoidable) && dominates(&plan, best) {
+            if has_no_avoidable_harm(&plan, unavoidable) && dominates(&plan, best) {
                 let started = self.simulator.recover(&edited, &request)?;
                 if crash.truncated
                     <= self
@@ -340,7 +342,11 @@ impl PlanSearch<'_> {
 ///
 /// The restore plan comes first if it is the recommended one. Otherwise it comes second, as an alternative for operators who have such a
 /// copy.
-fn offer_restore(plans: &mut Vec<Plan>, mut files: BTreeSet<StorePath>, prefers_restore: bool) {
+fn add_restore_from_backup_plan(
+    plans: &mut Vec<Plan>,
+    mut files: BTreeSet<StorePath>,
+    prefers_restore: bool,
+) {
     let Some(best) = plans.first() else {
         return;
     };
@@ -358,9 +364,9 @@ fn offer_restore(plans: &mut Vec<Plan>, mut files: BTreeSet<StorePath>, prefers_
     let edits = files.into_iter().map(|path| Edit::Restore { path });
     let restore = Plan {
         remedies: vec![Repair::new("restore", edits.collect())],
-        expect: ExpectedResult {
+        expect: ExpectedPlanResult {
             starts: true,
-            ..ExpectedResult::default()
+            ..ExpectedPlanResult::default()
         },
         ..Plan::default()
     };

@@ -29,7 +29,7 @@ fn ranking_key(plan: &Plan) -> [u64; 13] {
 }
 
 /// Returns true if no plan can be better: this one loses at most `unavoidable` messages, and has no side effect that a repair could remove.
-pub(super) fn is_ideal(plan: &Plan, unavoidable: u64) -> bool {
+pub(super) fn has_no_avoidable_harm(plan: &Plan, unavoidable: u64) -> bool {
     let expect = &plan.expect;
     let effects = expect.effects.unwrap_or_default();
     let avoidable = [
@@ -53,7 +53,7 @@ pub(super) fn is_ideal(plan: &Plan, unavoidable: u64) -> bool {
 
 /// Returns true if `plan` delivers more aborted records, or shifts more internal queue offsets, than starting without repairs. No number of
 /// saved messages justifies either.
-fn is_unsafe(plan: &Plan, unrepaired: &Plan) -> bool {
+fn causes_unacceptable_harm(plan: &Plan, unrepaired: &Plan) -> bool {
     let [after, before] = [plan, unrepaired].map(|plan| plan.expect.effects.unwrap_or_default());
     after.aborted_delivered > before.aborted_delivered
         || after.internal_offsets_shifted > before.internal_offsets_shifted
@@ -72,7 +72,7 @@ pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> 
     repairs.retain(|plan| {
         let helps = ranking_key(plan) < ranking_key(&unrepaired)
             || plan.copies_from_replica() && dominates(plan, &unrepaired);
-        plan.expect.starts && helps && !is_unsafe(plan, &unrepaired)
+        plan.expect.starts && helps && !causes_unacceptable_harm(plan, &unrepaired)
     });
     // If two plans do equal harm, prefer the one that copies data from a replica's files. The repaired node then has the data even if no
     // other node is running.
@@ -96,24 +96,24 @@ pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::result::effects::Effects;
+    use crate::recovery::result::effects::StartupSideEffects;
     use crate::recovery::result::losses::LossCount;
-    use crate::recovery::result::plan::{ExpectedResult, Repair};
+    use crate::recovery::result::plan::{ExpectedPlanResult, Repair};
 
-    fn plan(id: &str, cut: u64, effects: Effects) -> Plan {
+    fn plan(id: &str, cut: u64, effects: StartupSideEffects) -> Plan {
         Plan {
             remedies: id
                 .split_whitespace()
                 .map(|id| Repair::new(id, Vec::new()))
                 .collect(),
-            expect: ExpectedResult {
+            expect: ExpectedPlanResult {
                 starts: true,
                 losses: Some(LossCount {
                     cut,
                     ..LossCount::default()
                 }),
                 effects: Some(effects),
-                ..ExpectedResult::default()
+                ..ExpectedPlanResult::default()
             },
             ..Plan::default()
         }
@@ -121,11 +121,11 @@ mod tests {
 
     #[test]
     fn dominated_and_unsafe_plans_are_dropped_and_a_trade_off_stays() {
-        let none = Effects::default();
+        let none = StartupSideEffects::default();
         let early = plan(
             "early",
             1,
-            Effects {
+            StartupSideEffects {
                 delivered_early: 3,
                 ..none
             },
@@ -138,7 +138,7 @@ mod tests {
             plan(
                 "shows-aborted",
                 0,
-                Effects {
+                StartupSideEffects {
                     aborted_delivered: 1,
                     ..none
                 },
@@ -146,7 +146,7 @@ mod tests {
             plan(
                 "shifts",
                 0,
-                Effects {
+                StartupSideEffects {
                     internal_offsets_shifted: 1,
                     ..none
                 },

@@ -1,7 +1,7 @@
 //! Simulates one way to start a broker, and records its result as a [`Plan`].
 
-use super::{SimulationError, with_settings};
-use crate::broker::advisor::{StartupImpact, StartupTrial};
+use super::{SimulationError, options_with_setting_edits};
+use crate::broker::advisor::{SimulatedStartup, StartupImpact};
 use crate::broker::{Broker, RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::recovery::Progress;
@@ -9,7 +9,7 @@ use crate::recovery::edit::{self, Edit};
 use crate::recovery::replay::trace::{LogLevel, LogLine};
 use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::outcome::{EndKind, Outcome, StageName};
-use crate::recovery::result::plan::{ExpectedResult, NEVER_READY, Plan, Repair};
+use crate::recovery::result::plan::{ExpectedPlanResult, NEVER_READY, Plan, Repair};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -56,7 +56,7 @@ impl PlanSimulator<'_> {
         let steps: Vec<Edit> = steps.cloned().collect();
         Ok((
             edit::apply(self.original, &steps)?,
-            with_settings(&self.options, &steps),
+            options_with_setting_edits(&self.options, &steps),
         ))
     }
 
@@ -104,19 +104,19 @@ impl PlanSimulator<'_> {
         let (mut impact, mut losses) = (StartupImpact::default(), None);
         let mut first_losses = Vec::new();
         if outcome.end.is_loaded() {
-            let mut count = LossCount::of_startup(outcome);
+            let mut count = LossCount::from_torn_bytes(outcome);
             let visit = &mut |loss: Loss| {
                 // If any file was skipped, do not count deletions by retention. Skipped files would wrongly look as if retention had
                 // deleted them.
                 if loss.fate.is_loss() || self.skipped.is_empty() {
                     count.add(&loss);
                     if remedies.is_empty() {
-                        loss.keep_if_first(&mut first_losses);
+                        loss.keep_if_best_example(&mut first_losses);
                     }
                     visit(loss);
                 }
             };
-            let trial = StartupTrial {
+            let trial = SimulatedStartup {
                 found: self.original,
                 examined: &examined,
                 edited,
@@ -143,7 +143,7 @@ impl PlanSimulator<'_> {
         let beside = outcome.end.beside.then(|| "beside".to_owned());
         let plan = Plan {
             remedies: remedies.to_vec(),
-            expect: ExpectedResult {
+            expect: ExpectedPlanResult {
                 starts: outcome.end.is_loaded(),
                 losses,
                 rebuilt: outcome.counts.rebuilt(),
@@ -153,13 +153,13 @@ impl PlanSimulator<'_> {
                 effects: advisor.map(|_| impact.effects),
                 unexamined_bytes: total_log_bytes(outcome, self.original)
                     .saturating_sub(total_log_bytes(outcome, &examined)),
-                ..ExpectedResult::default()
+                ..ExpectedPlanResult::default()
             },
             lacks: never_ready
                 .or(beside)
                 .or(needs.as_ref().map(|remedy| remedy.id.clone())),
             elsewhere: Vec::new(),
-            log: first_warnings(outcome),
+            log: first_distinct_log_warnings(outcome),
             notes: impact.notes,
             prerequisite: impact.prerequisite,
             first_losses,
@@ -189,7 +189,7 @@ impl PlanSimulator<'_> {
     }
 
     /// Counts the messages that a startup loses and that no replica sends again. Returns `None` if the broker does not start.
-    pub fn permanently_lost(
+    pub fn count_permanently_lost_messages(
         &self,
         started: &RecoveryResult,
         request: &RecoveryOptions,
@@ -201,9 +201,9 @@ impl PlanSimulator<'_> {
             &mut drop,
             &mut |_| {},
         )?;
-        Ok(ExpectedResult {
+        Ok(ExpectedPlanResult {
             losses,
-            ..ExpectedResult::default()
+            ..ExpectedPlanResult::default()
         }
         .permanently_lost())
     }
@@ -222,9 +222,11 @@ impl PlanSimulator<'_> {
             return Ok(SecondCrashCost::default());
         };
         let steps: Vec<Edit> = plan.steps().cloned().collect();
-        let request = with_settings(&self.options, &steps);
+        let request = options_with_setting_edits(&self.options, &steps);
         let again = self.recover(&running.after.to_store(), &request)?;
-        let lost = self.permanently_lost(&again, &request)?.unwrap_or(0);
+        let lost = self
+            .count_permanently_lost_messages(&again, &request)?
+            .unwrap_or(0);
         let ledger = again.outcome.ledger;
         let truncated = [ledger.cut_readable, ledger.cut_unreadable, ledger.unwritten];
         Ok(SecondCrashCost {
@@ -255,7 +257,7 @@ fn total_log_bytes(outcome: &Outcome, store: &Store) -> u64 {
 }
 
 /// Returns the first warnings and errors in the broker's log, one of each kind.
-fn first_warnings(outcome: &Outcome) -> Vec<LogLine> {
+fn first_distinct_log_warnings(outcome: &Outcome) -> Vec<LogLine> {
     const MAX_WARNINGS: usize = 8;
     let lines = outcome.trace.steps.iter().flat_map(|step| &step.log);
     let mut warnings: Vec<LogLine> = Vec::new();

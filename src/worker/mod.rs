@@ -18,7 +18,7 @@ use crate::contents::loss_table::LossTable;
 use crate::decode::num::u64_of;
 use crate::protocol::{
     Answer, BUILD, CapsuleSummary, OutcomeChunk, Question, Request, Response, StoreSummary,
-    ZeroTails,
+    TrailingZeroOffsets,
 };
 use crate::recovery::edit;
 use crate::recovery::result::losses::LossCount;
@@ -50,7 +50,7 @@ pub trait Host: 'static {
     fn now(&self) -> i64;
     /// Returns the memory that this program uses, in bytes.
     fn memory(&self) -> f64;
-    /// Returns true if the host calls [`RequestHandler::verify_slice`] between requests. The handler may then send an early result that
+    /// Returns true if the host calls [`RequestHandler::verify_next_trailing_zeros_chunk`] between requests. The handler may then send an early result that
     /// assumes zeros in preallocated file space, and verify the zeros later.
     fn has_idle_time(&self) -> bool {
         false
@@ -64,7 +64,7 @@ pub struct RequestHandler<H: Host> {
     /// The chunks of another worker's recovery result that have arrived so far. [`Request::Learn`] signals that they are complete.
     received_outcome: Option<Outcome>,
     /// The offset at which each file's trailing zeros start. Another worker found them, or this one did before the store was edited.
-    zero_tails: Option<Box<ZeroTails>>,
+    zero_tails: Option<Box<TrailingZeroOffsets>>,
 }
 
 const NOTHING_OPEN: &str = "no store is open";
@@ -105,10 +105,12 @@ impl<H: Host> RequestHandler<H> {
                 let has_idle_time = self.host.has_idle_time();
                 let open = self.open_with_options(&asked, true)?;
                 let is_large = open.input.bytes() >= verify::MIN_STORE_BYTES;
-                open.cache.assume_unused_space(has_idle_time && is_large);
-                let recovered = self.recover(asked);
+                open.cache
+                    .set_assume_trailing_zeros(has_idle_time && is_large);
+                let recovered = self.recover_and_send_results(asked);
                 if let Some(open) = &self.open {
-                    open.cache.assume_unused_space(open.verification.is_some());
+                    open.cache
+                        .set_assume_trailing_zeros(open.verification.is_some());
                 }
                 recovered?;
             }
@@ -130,22 +132,22 @@ impl<H: Host> RequestHandler<H> {
                     .ok_or("no outcome was received")?;
                 let outcome = Outcome { losses, ..received };
                 self.open_with_options(&asked, false)?
-                    .adopt_outcome(outcome, &asked);
+                    .set_outcome_from_other_worker(outcome, &asked);
             }
             Request::Ask { id, question } => self.answer_question(id, question)?,
             Request::ZeroTails(tails) => {
                 self.zero_tails = Some(tails);
-                self.adopt_zero_tails();
+                self.import_trailing_zero_offsets();
             }
         }
         Ok(())
     }
 
-    fn adopt_zero_tails(&self) {
+    fn import_trailing_zero_offsets(&self) {
         if let (Some(open), Some(tails)) = (&self.open, &self.zero_tails)
-            && brokers::finds_same_files(&open.options, &tails.asked)
+            && brokers::options_select_same_files(&open.options, &tails.asked)
         {
-            open.cache.adopt_zero_tails(&tails.starts);
+            open.cache.import_trailing_zero_offsets(&tails.starts);
         }
     }
 
@@ -196,8 +198,11 @@ impl<H: Host> RequestHandler<H> {
                         .and_then(|open| open.options.release.clone()),
                     ..RecoveryOptions::default()
                 };
-                let comparison =
-                    salvage::compare_input(self.host.dropped()?, &request, &mut report_progress);
+                let comparison = salvage::compare_nodes_in_input(
+                    self.host.dropped()?,
+                    &request,
+                    &mut report_progress,
+                );
                 (Answer::Replicas(comparison.map(Box::new)), None)
             }
             store_question => {
@@ -230,7 +235,7 @@ impl<H: Host> RequestHandler<H> {
         let is_open = self
             .open
             .as_ref()
-            .is_some_and(|open| brokers::opens_same_store(&open.options, request));
+            .is_some_and(|open| brokers::options_open_same_store(&open.options, request));
         if !is_open {
             if read_all {
                 self.host.expect_reading();
@@ -243,7 +248,7 @@ impl<H: Host> RequestHandler<H> {
                 &mut silent
             };
             let (opened, cache) = brokers::ALL
-                .open_cached(self.host.dropped()?, request, progress)
+                .open_with_read_cache(self.host.dropped()?, request, progress)
                 .map_err(|bad| bad.to_string())?;
             let edited =
                 edit::apply(&opened.store, &request.edits).map_err(|error| error.to_string())?;
@@ -267,7 +272,7 @@ impl<H: Host> RequestHandler<H> {
                 conf: opened.conf.clone(),
                 lesson: opened.lesson,
                 capsule: opened.capsule.map(|about| CapsuleSummary {
-                    is_whole: about.is_complete(),
+                    is_whole: about.includes_all_store_bytes(),
                     with_names: about.with_names,
                     facts: about.facts(),
                 }),
@@ -277,9 +282,9 @@ impl<H: Host> RequestHandler<H> {
                 .as_ref()
                 .filter(|_| read_all && self.host.has_idle_time())
             {
-                self.zero_tails = Some(Box::new(ZeroTails {
+                self.zero_tails = Some(Box::new(TrailingZeroOffsets {
                     asked: before.options.clone(),
-                    starts: before.cache.zero_tails(false),
+                    starts: before.cache.trailing_zero_offsets(false),
                     verified: true,
                 }));
             }
@@ -305,12 +310,12 @@ impl<H: Host> RequestHandler<H> {
                 lost: Ok(LossTable::default()),
                 browse_state: BrowseState::default(),
             });
-            self.adopt_zero_tails();
+            self.import_trailing_zero_offsets();
         }
         self.open.as_mut().ok_or_else(|| NOTHING_OPEN.to_owned())
     }
 
-    fn recover(&mut self, request: RecoveryOptions) -> Result<(), String> {
+    fn recover_and_send_results(&mut self, request: RecoveryOptions) -> Result<(), String> {
         let open = self.open.as_mut().ok_or(NOTHING_OPEN)?;
         let request = request.with_config(open.conf.as_ref());
         if let Some(preview) = brokers::preview_startup(&open.store, &request) {
@@ -331,7 +336,7 @@ impl<H: Host> RequestHandler<H> {
         let memory = self.host.memory();
         open.options = request.clone();
         self.report_verification();
-        self.share_zero_tails();
+        self.send_trailing_zero_offsets();
         self.send(&Response::Recovered { overview, memory });
         let open = self.open.as_mut().ok_or(NOTHING_OPEN)?;
         for stage in &recovered.stages {
@@ -351,7 +356,7 @@ impl<H: Host> RequestHandler<H> {
         if is_small {
             self.count_losses();
         } else {
-            let (losses, sentence) = open.count_affected_losses(&mut report_progress);
+            let (losses, sentence) = open.count_losses_in_affected_files(&mut report_progress);
             self.report_verification();
             self.send_losses(losses, sentence);
         }

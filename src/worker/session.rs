@@ -2,20 +2,20 @@
 
 use super::NOTHING_OPEN;
 use super::browse::BrowseState;
-use super::verify::Verification;
+use super::verify::TrailingZerosCheckProgress;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{Broker, BrokerConf, RecoveryOptions, RecoveryResult};
 use crate::capsule::pack::pack;
 use crate::contents::InspectedBytes;
 use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::loss_table::{LossFilter, LossTable, RereadLosses};
+use crate::contents::loss_table::{LossFilter, LossTable, RereadLossesCallback};
 use crate::decode::num::usize_of;
 use crate::evidence::{Evidence, inputs};
 use crate::language::{Language, Sentence};
 use crate::protocol::{Answer, Question};
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::lab_action::PowerLossRisk;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::result::plan::Plan;
@@ -29,7 +29,9 @@ use crate::store::{ReadError, Store};
 use crate::view_model::browse::file_rows;
 use crate::view_model::{advice, summary, text};
 use crate::what_if::assessment::{AssessmentScope, visit_losses};
-use crate::what_if::evidence::{Assessment, evidence_from_assessment, recount_against_original};
+use crate::what_if::evidence::{
+    Assessment, evidence_from_assessment, recount_losses_against_original,
+};
 use crate::what_if::{self, OutcomeSummary};
 use crate::{brokers, salvage};
 use base64::Engine;
@@ -59,7 +61,7 @@ pub struct StoreSession {
     pub browse_state: BrowseState,
     pub cache: Cache,
     /// The progress of verifying preallocated file space that was assumed to be zeros. `None` if there is nothing to verify.
-    pub verification: Option<Verification>,
+    pub verification: Option<TrailingZerosCheckProgress>,
     /// The cached repair plans and losses of the store, each with the parameters that they were computed for.
     pub assessments: Vec<(AssessmentScope, Rc<Assessment>)>,
 }
@@ -74,7 +76,7 @@ const MAX_LOST_TOPICS: usize = 50;
 
 impl StoreSession {
     /// Stores the result of a recovery that another worker ran, so that this worker can answer questions about it.
-    pub fn adopt_outcome(&mut self, outcome: Outcome, request: &RecoveryOptions) {
+    pub fn set_outcome_from_other_worker(&mut self, outcome: Outcome, request: &RecoveryOptions) {
         let with_conf = request.with_config(self.conf.as_ref());
         // With unchanged options, `outcome` only adds detail to the current result, so the cached search and recovery stay valid.
         if self.outcome.is_none() || self.options != with_conf {
@@ -99,12 +101,12 @@ impl StoreSession {
         let count = brokers::losses(&self.baseline, &started, &self.options, keep, progress);
         let losses = count.clone().unwrap_or_default();
         self.lost = count.map(|_| lost);
-        Some(self.record_losses(losses))
+        Some(self.update_outcome_with_losses(losses))
     }
 
     /// Counts the lost messages only in the files that startup affects. The rest of a large log is read when the user opens the list of
     /// losses.
-    pub fn count_affected_losses(
+    pub fn count_losses_in_affected_files(
         &mut self,
         progress: &mut dyn FnMut(Progress),
     ) -> (Option<LossCount>, String) {
@@ -115,10 +117,13 @@ impl StoreSession {
         };
         let losses = self.recovered.as_ref().and_then(count);
         self.lost = Ok(lost);
-        self.record_losses(losses)
+        self.update_outcome_with_losses(losses)
     }
 
-    fn record_losses(&mut self, losses: Option<LossCount>) -> (Option<LossCount>, String) {
+    fn update_outcome_with_losses(
+        &mut self,
+        losses: Option<LossCount>,
+    ) -> (Option<LossCount>, String) {
         let mut sentence = String::new();
         if let Some(outcome) = &mut self.outcome {
             outcome.losses = losses;
@@ -130,7 +135,7 @@ impl StoreSession {
 
     /// Returns the repair plans and losses of the open store. The result is cached, and reused if a later call's `scope` needs nothing
     /// more.
-    fn assessment(
+    fn cached_plans_and_losses(
         &mut self,
         scope: AssessmentScope,
         progress: &mut dyn FnMut(Progress),
@@ -159,24 +164,24 @@ impl StoreSession {
         scope: AssessmentScope,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Vec<Plan>, String> {
-        let plans = self.assessment(scope, progress)?.plans.clone();
+        let plans = self.cached_plans_and_losses(scope, progress)?.plans.clone();
         plans.map_err(|error| error.to_string())
     }
 
     /// Returns all analysis results, for a report or for saving to a file. `request` may add a startup time to the open store's options.
-    fn evidence(
+    fn collect_report_data(
         &mut self,
         request: &RecoveryOptions,
         now: i64,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Evidence, String> {
-        if let Some(evidence) = Evidence::stored_for(&self.store, request) {
+        if let Some(evidence) = Evidence::from_capsule_if_options_match(&self.store, request) {
             return Ok(evidence.clone());
         }
         let started = brokers::recover(&self.store, request, false, progress);
         let started = started.map_err(|bad| bad.to_string())?;
-        let scope = AssessmentScope::at(now).for_evidence(&started.outcome);
-        let assessment = self.assessment(scope, progress)?;
+        let scope = AssessmentScope::at(now).for_report_or_capsule(&started.outcome);
+        let assessment = self.cached_plans_and_losses(scope, progress)?;
         let findings = &self.findings;
         let evidence = evidence_from_assessment(
             &self.store,
@@ -187,10 +192,16 @@ impl StoreSession {
             progress,
         );
         let mut evidence = evidence.map_err(|error| error.to_string())?;
-        if !request.is_unmodified() {
+        if !request.has_no_store_edits() {
             let started = self.cached_recovery(progress)?;
-            recount_against_original(&mut evidence, &self.baseline, &started, request, progress)
-                .map_err(|error| error.to_string())?;
+            recount_losses_against_original(
+                &mut evidence,
+                &self.baseline,
+                &started,
+                request,
+                progress,
+            )
+            .map_err(|error| error.to_string())?;
         }
         Ok(evidence)
     }
@@ -210,17 +221,17 @@ impl StoreSession {
         brokers::broker_for(&self.store, &self.options)
     }
 
-    fn snapshot(&self, image: Snapshot) -> Option<&Store> {
+    fn snapshot(&self, image: StoreSnapshotPoint) -> Option<&Store> {
         match image {
-            Snapshot::Before => Some(&self.store),
-            Snapshot::AfterLoad => self.after_load.as_ref(),
-            Snapshot::AfterReput => self.after_reput.as_ref(),
-            Snapshot::Missing => None,
+            StoreSnapshotPoint::Before => Some(&self.store),
+            StoreSnapshotPoint::AfterLoad => self.after_load.as_ref(),
+            StoreSnapshotPoint::AfterReput => self.after_reput.as_ref(),
+            StoreSnapshotPoint::Missing => None,
         }
     }
 
     /// Returns the options, with `now` as the startup time unless one was given.
-    fn options_at(&self, now: i64) -> RecoveryOptions {
+    fn options_with_default_startup_time(&self, now: i64) -> RecoveryOptions {
         RecoveryOptions {
             at: self.options.at.or(Some(now)),
             ..self.options.clone()
@@ -233,7 +244,11 @@ impl StoreSession {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ConsumerOffsets, String> {
         let started = self.cached_recovery(progress)?;
-        let positions = brokers::consumer_offsets(&self.baseline, &started, &self.options_at(now));
+        let positions = brokers::consumer_offsets(
+            &self.baseline,
+            &started,
+            &self.options_with_default_startup_time(now),
+        );
         positions.map_err(|error| error.to_string())
     }
 
@@ -275,8 +290,12 @@ impl StoreSession {
             }
             Question::Check => {
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                let checked =
-                    brokers::check_recovered(&self.store, &self.options, outcome, progress);
+                let checked = brokers::check_store_with_outcome(
+                    &self.store,
+                    &self.options,
+                    outcome,
+                    progress,
+                );
                 Answer::Check(Box::new(checked.map_err(|bad| bad.to_string())?))
             }
             Question::Positions => {
@@ -305,14 +324,17 @@ impl StoreSession {
                     .then(|| self.plans(AssessmentScope::at(now), progress).ok())
                     .flatten();
                 for plan in plans.iter().flatten() {
-                    crate::recovery::history::merge(&mut outcome.findings, &plan.history);
+                    crate::recovery::history::append_new_findings(
+                        &mut outcome.findings,
+                        &plan.history,
+                    );
                 }
                 text::fill_finding_sentences(&mut outcome.findings);
-                outcome.advice = Some(advice::advice(&outcome, plans.as_deref()));
+                outcome.advice = Some(advice::advice_for_json(&outcome, plans.as_deref()));
                 Answer::Json(text::outcome_json(&outcome))
             }
             Question::Report(wanted) => {
-                let evidence = self.evidence(&self.options.clone(), now, progress)?;
+                let evidence = self.collect_report_data(&self.options.clone(), now, progress)?;
                 Answer::Report(report::report(evidence, &wanted))
             }
             Question::Moments { stretch } => {
@@ -334,7 +356,7 @@ impl StoreSession {
             Question::Beside(mut what_if) => {
                 what_if.asked = what_if.asked.with_config(self.conf.as_ref());
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                let store = match what_if.asked.is_unmodified() {
+                let store = match what_if.asked.has_no_store_edits() {
                     true => &self.input,
                     false => &self.store,
                 };
@@ -386,7 +408,8 @@ impl StoreSession {
                 as_it_is,
                 language,
             } => {
-                let target = what_if::plans::script_target(&self.store, &self.options, &plan);
+                let target =
+                    what_if::plans::repair_script_directory(&self.store, &self.options, &plan);
                 let files = target.and_then(|target| {
                     Ok((
                         inputs::checksum_files(target.files, progress)
@@ -408,7 +431,7 @@ impl StoreSession {
             }
             Question::Archive { steps } => {
                 let mut tar = F::default();
-                let archive = self.export_archive(&steps, now, &mut tar, progress);
+                let archive = self.export_edited_store_as_tar(&steps, now, &mut tar, progress);
                 *file = archive.is_ok().then_some(tar);
                 Answer::Archive(archive)
             }
@@ -433,11 +456,11 @@ impl StoreSession {
             browse_question => {
                 // If the startup failed before it reached the requested stage, browse an empty store.
                 let none = Store::default();
-                let store = match browse_question.snapshot() {
-                    Snapshot::Before => &self.store,
-                    Snapshot::AfterLoad => self.after_load.as_ref().unwrap_or(&none),
-                    Snapshot::AfterReput => self.after_reput.as_ref().unwrap_or(&none),
-                    Snapshot::Missing => &none,
+                let store = match browse_question.required_snapshot() {
+                    StoreSnapshotPoint::Before => &self.store,
+                    StoreSnapshotPoint::AfterLoad => self.after_load.as_ref().unwrap_or(&none),
+                    StoreSnapshotPoint::AfterReput => self.after_reput.as_ref().unwrap_or(&none),
+                    StoreSnapshotPoint::Missing => &none,
                 };
                 self.browse_state.answer(store, browse_question)?
             }
@@ -448,7 +471,7 @@ impl StoreSession {
     fn query_losses<T>(
         &mut self,
         progress: &mut dyn FnMut(Progress),
-        ask: impl FnOnce(&mut LossTable, RereadLosses<'_>) -> Result<T, ReadError>,
+        ask: impl FnOnce(&mut LossTable, RereadLossesCallback<'_>) -> Result<T, ReadError>,
     ) -> Result<T, ReadError> {
         let lost = self.lost.as_mut().map_err(|error| error.clone())?;
         ask(lost, &mut |visit| match &self.recovered {
@@ -467,7 +490,7 @@ impl StoreSession {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(), String> {
         let notice = self.edited_notice(Language::English);
-        let notice = notice.map(|notice| lines.notice(&notice.to_string()));
+        let notice = notice.map(|notice| lines.format_notice_line(&notice.to_string()));
         let mut top = notice.as_deref().into_iter().chain(lines.head());
         let mut written = top.try_for_each(|line| writeln!(text, "{line}"));
         let write = &mut |run: Loss| {
@@ -496,7 +519,7 @@ impl StoreSession {
                 written = writeln!(lines, "{line}");
             }
         };
-        let summary = salvage::export(
+        let summary = salvage::export_intact_messages(
             &self.baseline,
             &started,
             &self.options,
@@ -508,7 +531,7 @@ impl StoreSession {
         summary.map_err(|error| error.to_string())
     }
 
-    fn export_archive(
+    fn export_edited_store_as_tar(
         &self,
         steps: &[Edit],
         now: i64,
@@ -536,7 +559,8 @@ impl StoreSession {
         capsule: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(String, Option<String>), String> {
-        let answers = self.evidence(&self.options_at(now), now, progress)?;
+        let answers =
+            self.collect_report_data(&self.options_with_default_startup_time(now), now, progress)?;
         let packed = pack(&self.store, answers, now, with_names);
         let packed = packed.map_err(|error| error.to_string())?;
         match page {

@@ -2,7 +2,7 @@
 //! worker verifies that between requests, and recovers again if it was wrong.
 
 use super::{Host, RequestHandler};
-use crate::protocol::{Response, ZeroTails};
+use crate::protocol::{Response, TrailingZeroOffsets};
 
 /// The smallest store for which preallocated space is assumed to be zeros at first and verified later. A smaller store is read completely
 /// without a noticeable delay.
@@ -13,13 +13,13 @@ const SLICE_BYTES: u64 = 128 << 20;
 
 /// The progress of verifying that the preallocated space in the store's files contains only zeros.
 #[derive(Default)]
-pub(super) struct Verification {
+pub(super) struct TrailingZerosCheckProgress {
     bytes: u64,
     found_data: bool,
 }
 
 impl<H: Host> RequestHandler<H> {
-    /// Returns true while the result assumes zeros in file space that has not been read. The host then calls [`Self::verify_slice`]
+    /// Returns true while the result assumes zeros in file space that has not been read. The host then calls [`Self::verify_next_trailing_zeros_chunk`]
     /// whenever no request is waiting.
     pub fn is_provisional(&self) -> bool {
         let open = self.open.as_ref();
@@ -27,28 +27,28 @@ impl<H: Host> RequestHandler<H> {
     }
 
     /// Reads the next part of the file space that was assumed to be zeros, and reports progress. After the last part the result is final.
-    pub fn verify_slice(&mut self) -> Result<(), String> {
+    pub fn verify_next_trailing_zeros_chunk(&mut self) -> Result<(), String> {
         let Some(open) = &mut self.open else {
             return Ok(());
         };
         let Some(mut verification) = open.verification.take() else {
             return Ok(());
         };
-        let bytes = open.cache.unverified_bytes().min(SLICE_BYTES);
+        let bytes = open.cache.assumed_zero_byte_count().min(SLICE_BYTES);
         verification.found_data |= !open.cache.verify_zero_tails(bytes);
         verification.bytes = verification.bytes.saturating_add(bytes);
-        if open.cache.unverified_bytes() > 0 {
+        if open.cache.assumed_zero_byte_count() > 0 {
             open.verification = Some(verification);
             self.report_verification();
             return Ok(());
         }
-        open.cache.assume_unused_space(false);
+        open.cache.set_assume_trailing_zeros(false);
         if verification.found_data {
             let asked = open.options.clone();
             self.send(&Response::Revised);
-            self.recover(asked)?;
+            self.recover_and_send_results(asked)?;
         }
-        self.share_zero_tails();
+        self.send_trailing_zero_offsets();
         self.send(&Response::Verified);
         Ok(())
     }
@@ -56,7 +56,7 @@ impl<H: Host> RequestHandler<H> {
     /// Reads all remaining file space that was assumed to be zeros, so that the recovery result is final.
     pub(super) fn finish_verification(&mut self) -> Result<(), String> {
         while self.is_provisional() {
-            self.verify_slice()?;
+            self.verify_next_trailing_zeros_chunk()?;
         }
         Ok(())
     }
@@ -64,7 +64,7 @@ impl<H: Host> RequestHandler<H> {
     /// If some file space is still only assumed to be zeros, tells the page that the result is provisional and how much has been verified.
     pub(super) fn report_verification(&mut self) {
         let Some(open) = &mut self.open else { return };
-        let unverified = open.cache.unverified_bytes();
+        let unverified = open.cache.assumed_zero_byte_count();
         if unverified > 0 {
             let bytes = open.verification.get_or_insert_default().bytes;
             let of = bytes.saturating_add(unverified);
@@ -73,13 +73,13 @@ impl<H: Host> RequestHandler<H> {
     }
 
     /// Sends the offsets at which each file's trailing zeros start, so that the page's other workers need not read that space.
-    pub(super) fn share_zero_tails(&self) {
+    pub(super) fn send_trailing_zero_offsets(&self) {
         let Some(open) = self.open.as_ref().filter(|_| self.host.has_idle_time()) else {
             return;
         };
-        self.send(&Response::ZeroTails(Box::new(ZeroTails {
+        self.send(&Response::ZeroTails(Box::new(TrailingZeroOffsets {
             asked: open.options.clone(),
-            starts: open.cache.zero_tails(true),
+            starts: open.cache.trailing_zero_offsets(true),
             verified: open.verification.is_none(),
         })));
     }

@@ -7,7 +7,7 @@ use storescope::contents::rows::{LogScanProgress, Message, MessageRow, RowConten
 use storescope::recovery::replay::map::{MapFile, StoreMap};
 use storescope::recovery::replay::trace::TraceRecorder;
 use storescope::recovery::result::check_report::{CheckReport, CheckTotals};
-use storescope::recovery::result::outcome::{Amount, BrokerInfo, BrokerUsed, LogUnit};
+use storescope::recovery::result::outcome::{Amount, BrokerInfo, BrokerUsed, LogEntryKind};
 use storescope::recovery::result::outcome::{Outcome, Stage, StageName};
 use storescope::recovery::{Change, Finding, Location, Progress, Severity};
 use storescope::store::{ReadError, Store, StorePath, overlay::Overlay};
@@ -21,7 +21,7 @@ rules! {
 
 static FAMILY: BrokerInfo = BrokerInfo {
     name: "Toy",
-    log: LogUnit::Messages,
+    log: LogEntryKind::Messages,
     rebuilds_entries: false,
     stop_file: None,
 };

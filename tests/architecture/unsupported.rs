@@ -5,8 +5,8 @@ use std::rc::Rc;
 use storescope::broker::{Broker, RecoveryOptions, RecoveryResult};
 use storescope::brokers::Brokers;
 use storescope::recovery::result::advice::AdvisedAction;
-use storescope::recovery::result::effects::Effects;
-use storescope::recovery::result::plan::{ExpectedResult, Plan};
+use storescope::recovery::result::effects::StartupSideEffects;
+use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::store::{Store, StorePath};
 
 /// Recovers a log whose last record is torn. The toy broker implements only the required methods.
@@ -50,10 +50,10 @@ fn a_broker_without_a_loss_analysis_gets_no_loss_count_and_no_advice_to_start() 
     let (store, mut recovered) = recover_torn_log();
     // This plan shows no harm, so on its own it gives the advice to start.
     let plans = [Plan {
-        expect: ExpectedResult {
+        expect: ExpectedPlanResult {
             starts: true,
-            effects: Some(Effects::default()),
-            ..ExpectedResult::default()
+            effects: Some(StartupSideEffects::default()),
+            ..ExpectedPlanResult::default()
         },
         ..Plan::default()
     }];

@@ -131,7 +131,7 @@ impl Worker {
 
     fn verify(&mut self) {
         while self.reader.is_provisional() {
-            self.reader.verify_slice().unwrap();
+            self.reader.verify_next_trailing_zeros_chunk().unwrap();
         }
     }
 

@@ -411,7 +411,7 @@ fn a_partition_in_two_directories_is_reported_unless_they_belong_to_different_br
 fn traces_of_a_full_disk_are_reported_with_the_files_that_can_be_deleted() {
     let told = |case: &Case, id: &str| -> Vec<String> {
         let mut store = case.store();
-        store.set_disk(Some(storescope::store::DiskUsage { used: 100, free: 0 }));
+        store.set_disk_usage(Some(storescope::store::DiskUsage { used: 100, free: 0 }));
         let findings = support::recover(&store, &harness_options(case))
             .outcome
             .findings;

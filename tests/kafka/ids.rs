@@ -8,7 +8,7 @@ use std::rc::Rc;
 use storescope::broker::{Broker, RecoveryOptions};
 use storescope::kafka::Kafka;
 use storescope::kafka::open::bootstrap;
-use storescope::kafka::open::ids::{LogDirMeta, find_error, finding};
+use storescope::kafka::open::ids::{LogDirMeta, find_meta_properties_error, finding};
 use storescope::recovery::edit::HexBytes;
 use storescope::store::{Store, StorePath};
 
@@ -43,7 +43,7 @@ fn a_broker_starts_with_the_ids_that_the_real_one_starts_with() {
         let node = golden["node"]
             .as_i64()
             .and_then(|node| node.try_into().ok());
-        let wrong = find_error(&dirs, node);
+        let wrong = find_meta_properties_error(&dirs, node);
         (wrong.is_none() != (golden["starts"] == true))
             .then(|| format!("{wrong:?}, the real one: {}", golden["why"]))
     });
@@ -103,7 +103,7 @@ fn a_broker_starts_with_the_bootstrap_file_that_the_real_one_starts_with() {
     let found = parallel_map(&goldens, |(release, golden)| {
         let HexBytes(file) = HexBytes::read(golden["file"].as_str().unwrap()).unwrap();
         let (_, newest) = NEWEST.iter().find(|(known, _)| known == release).unwrap();
-        let wrong = bootstrap::find_error(&file, *newest).unwrap();
+        let wrong = bootstrap::find_bootstrap_error(&file, *newest).unwrap();
         (wrong.is_none() != (golden["starts"] == true))
             .then(|| format!("{wrong:?}, the real one: {}", golden["why"]))
     });

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::recovery::Severity;
-use storescope::store::{DatedFile, Store, StorePath};
+use storescope::store::{MemoryFileWithMtime, Store, StorePath};
 
 fn cases() -> Vec<Case> {
     support::kafka::of_subject("retention")
@@ -23,7 +23,10 @@ fn store(case: &Case) -> Store {
     }
     for (path, bytes) in &case.unpacked.files {
         let (bytes, modified) = (bytes.clone(), WRITTEN);
-        store.insert(StorePath::new(path), Rc::new(DatedFile { bytes, modified }));
+        store.insert(
+            StorePath::new(path),
+            Rc::new(MemoryFileWithMtime { bytes, modified }),
+        );
     }
     store
 }

@@ -16,7 +16,7 @@ use storescope::contents::rows::{
 };
 use storescope::recovery::Location;
 use storescope::recovery::replay::map::LaneKind;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Returns all rows that match a filter. It searches and reads in small steps, as the page does.
@@ -394,7 +394,7 @@ fn entries(
         if kind == LaneKind::Index && !is_wanted(&path) {
             continue;
         }
-        let image = Snapshot::Before;
+        let image = StoreSnapshotPoint::Before;
         let list = brokers::broker_for(&store, &asked)
             .list(
                 BrowseContext::of(&store, &asked, known),
@@ -489,7 +489,7 @@ fn every_record_is_read_as_a_consumer_reads_it() {
                 .fetch(
                     BrowseContext::of(&store, &asked, &known),
                     &fetch,
-                    Snapshot::Before,
+                    StoreSnapshotPoint::Before,
                 )
                 .unwrap()
         };

@@ -128,9 +128,9 @@ fn difference(store: Store, asked: &RecoveryOptions) -> Option<String> {
     }
     let unnamed = brokers::open(with_names_file(&packed(&whole, asked, false)));
     let again = brokers::open(capsule_as_input(&packed(&whole, asked, true)));
-    assert!(again.capsule.as_ref().unwrap().is_complete());
+    assert!(again.capsule.as_ref().unwrap().includes_all_store_bytes());
     let pieces = brokers::open(capsule_as_input(&packed(&large, asked, true)));
-    assert!(!pieces.capsule.as_ref().unwrap().is_complete());
+    assert!(!pieces.capsule.as_ref().unwrap().includes_all_store_bytes());
     let found = differing("whole", &truth, &again);
     let found = found.or_else(|| differing("without names", &truth, &unnamed));
     found.or_else(|| differing("in pieces", &analysis_results(&large, asked), &pieces))

@@ -13,7 +13,7 @@ use storescope::brokers;
 use storescope::contents::rows::{PullRequest, RecoveredLogState};
 use storescope::facts;
 use storescope::language::Language;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::recovery::result::outcome::{EndKind, Fate};
 use storescope::recovery::{Finding, Outcome};
 use storescope::store::{Store, StorePath};
@@ -143,7 +143,7 @@ fn a_consumer_beyond_the_end_starts_over_up_to_4_9_3_and_resumes_at_the_end_late
             .pull(
                 BrowseContext::of(&store, &asked, &known),
                 &pull,
-                Snapshot::Before,
+                StoreSnapshotPoint::Before,
             )
             .unwrap();
         assert_eq!(pulled.status, "OFFSET_OVERFLOW_BADLY");
@@ -198,7 +198,10 @@ fn a_missing_index_that_recovery_rebuilds_affects_no_consumer() {
     let case = kafka::case("3.9.2", "clean-index-deleted");
     let checked = brokers::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
     assert_eq!(
-        (checked.problem_count(), checked.decisive_problem_count()),
+        (
+            checked.problem_count(),
+            checked.startup_affecting_problem_count()
+        ),
         (1, 1)
     );
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
 use storescope::view_model::compare::designs::{
-    DesignQuestion, DesignRecovery, FaultScenario, RELEASES,
+    DesignComparisonColumn, DesignQuestion, FaultScenario, RELEASES,
 };
 
 /// Returns the store of a scene, and the end offset of its only queue or partition after the real startup.
@@ -37,7 +37,7 @@ fn each() -> impl Iterator<Item = (FaultScenario, &'static str)> {
 }
 
 /// Opens one broker's side of a scene as the page does.
-fn side(scene: FaultScenario, release: &str) -> DesignRecovery {
+fn side(scene: FaultScenario, release: &str) -> DesignComparisonColumn {
     let asked = RecoveryOptions {
         release: Some(release.to_owned()),
         ..RecoveryOptions::default()
@@ -49,7 +49,7 @@ fn side(scene: FaultScenario, release: &str) -> DesignRecovery {
         files,
         dirs: Vec::new(),
     });
-    DesignRecovery::new(
+    DesignComparisonColumn::new(
         recover(&store, &asked).outcome,
         &losses::lost_messages(&store, &asked),
     )
@@ -98,11 +98,11 @@ fn as_many_orders_are_left_as_after_the_real_startup() {
         assert_eq!(side.sent(), 120, "{scene:?} {release}");
         let (_, real) = case(scene, release);
         assert_eq!(
-            side.surviving(DesignQuestion::Cut),
+            side.surviving_order_count(DesignQuestion::Cut),
             real,
             "{scene:?} {release}"
         );
-        left.push(side.surviving(DesignQuestion::After));
+        left.push(side.surviving_order_count(DesignQuestion::After));
     }
     assert_eq!(left, [119, 114, 50, 114]);
 }

@@ -8,7 +8,7 @@ use storescope::language::Language;
 use storescope::store::Store;
 use storescope::view_model::diagram::data::DiagramData;
 use storescope::view_model::diagram::svg::Element;
-use storescope::view_model::diagram::{self, Diagram, DiagramInput, OpenFolds};
+use storescope::view_model::diagram::{self, Diagram, DiagramInput, ExpandedRowGroups};
 use storescope::view_model::layout::timeline::TimelineLayout;
 
 /// The width of the diagram in a window of 1280 pixels.
@@ -42,9 +42,9 @@ fn drawn(store: &Store, asked: &RecoveryOptions) -> Drawn {
         language: Language::English,
     };
     Drawn {
-        diagram: diagram::draw_result(&subject, OpenFolds::default(), WIDTH),
+        diagram: diagram::draw_result(&subject, ExpandedRowGroups::default(), WIDTH),
         has_loss: count.lost() > 0 || count.torn_bytes > 0,
-        user_lost: count.user(),
+        user_lost: count.lost_user_messages(),
     }
 }
 

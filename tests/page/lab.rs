@@ -7,7 +7,9 @@ use storescope::broker::{RecordKind, RecoveryOptions};
 use storescope::brokers;
 use storescope::decode::num::{u64_of, usize_of};
 use storescope::language::Language;
-use storescope::recovery::lab_action::{LabAction, PAGE, PowerLossRisk, SurvivingPages};
+use storescope::recovery::lab_action::{
+    PAGE, PowerLossRisk, SimulatedWriteOrFault, SurvivingPages,
+};
 use storescope::recovery::replay::trace::Mark;
 use storescope::recovery::result::outcome::EndKind;
 use storescope::recovery::{Location, Outcome};
@@ -46,51 +48,51 @@ fn outcome(store: &Store, asked: &RecoveryOptions) -> Outcome {
 }
 
 /// Picks a random lab action at a random location.
-fn any_action(store: &Store, dice: &mut SeededRng) -> LabAction {
+fn any_action(store: &Store, dice: &mut SeededRng) -> SimulatedWriteOrFault {
     let files: Vec<StorePath> = store.files().map(|(path, _)| path.clone()).collect();
     let file = dice.of(&files).clone();
     let size = store.get(&file).map_or(0, |file| file.size());
     let at = u64_of(dice.below(usize_of(size)));
     let seed = dice.roll() as u32;
     match dice.below(14) {
-        0 => LabAction::Cut { file, at },
-        1..=3 => LabAction::Flip {
+        0 => SimulatedWriteOrFault::Cut { file, at },
+        1..=3 => SimulatedWriteOrFault::Flip {
             file,
             at,
             bit: dice.below(8) as u8,
         },
-        4 => LabAction::Zero {
+        4 => SimulatedWriteOrFault::Zero {
             file,
             at: at / PAGE * PAGE,
             length: Some(PAGE),
         },
-        5 => LabAction::Zero {
+        5 => SimulatedWriteOrFault::Zero {
             file,
             at,
             length: None,
         },
-        6 => LabAction::Garbage {
+        6 => SimulatedWriteOrFault::Garbage {
             file,
             at,
             length: u64_of(dice.below(200)),
             seed,
         },
-        7 if files.len() > 8 => LabAction::Delete { file },
-        8 => LabAction::Swap {
+        7 if files.len() > 8 => SimulatedWriteOrFault::Delete { file },
+        8 => SimulatedWriteOrFault::Swap {
             file,
             with: dice.of(&files).clone(),
         },
-        9 => LabAction::Set {
+        9 => SimulatedWriteOrFault::Set {
             file: StorePath::new("checkpoint"),
             at: 0,
             field: "physicMsgTimestamp".to_owned(),
             value: (1_700_100_000_000 + i64::from(seed % 200_000)).to_string(),
         },
-        10 => LabAction::Create {
+        10 => SimulatedWriteOrFault::Create {
             file: StorePath::new("abort"),
         },
-        11 | 12 => LabAction::Checksum { file, at },
-        _ => LabAction::PowerLoss {
+        11 | 12 => SimulatedWriteOrFault::Checksum { file, at },
+        _ => SimulatedWriteOrFault::PowerLoss {
             file,
             at,
             kept: *dice.of(&[
@@ -134,9 +136,10 @@ fn five_hundred_edits_undone_and_redone_end_in_the_same_state() {
             for _ in 0..5 {
                 let now = after(store, asked, &route.asked.actions).unwrap();
                 let action = any_action(&now, &mut dice);
-                let label = lab::describe_action(&started, &action, Language::English).to_string();
+                let label =
+                    lab::describe_lab_action(&started, &action, Language::English).to_string();
                 assert!(!label.contains('{'), "{label}");
-                route = route.with_action(action);
+                route = route.with_lab_action(action);
                 let now = after(store, asked, &route.asked.actions).unwrap();
                 let (ours, theirs) = (outcome(&now, asked), outcome(&fresh(&now), asked));
                 assert!(ours == theirs, "{:?}", route.asked.actions);
@@ -172,13 +175,13 @@ fn a_recomputed_checksum_hides_damage_and_tracks_later_edits() {
     let whole = outcome(&store, &asked);
     let end = |outcome: &Outcome| outcome.marks[&Mark::new("processOffset")].after;
     let (file, at) = (StorePath::new("commitlog/00000000000000049152"), 0);
-    let flip = LabAction::Flip {
+    let flip = SimulatedWriteOrFault::Flip {
         file: file.clone(),
         at: 90,
         bit: 3,
     };
-    let right = LabAction::Checksum { file, at };
-    let after = |actions: &[LabAction]| after(&store, &asked, actions).unwrap();
+    let right = SimulatedWriteOrFault::Checksum { file, at };
+    let after = |actions: &[SimulatedWriteOrFault]| after(&store, &asked, actions).unwrap();
     let damaged = outcome(&after(std::slice::from_ref(&flip)), &asked);
     assert!(end(&damaged) < end(&whole));
     let hidden = outcome(&after(&[flip, right.clone()]), &asked);
@@ -205,7 +208,7 @@ fn a_flipped_bit_ends_the_log_at_its_record() {
         let sound = records.filter(|record| record.kind == RecordKind::Message);
         let last = sound.max_by_key(|record| record.log_offset).unwrap();
         let fields = broker.fields(&store, &asked, &last.place).unwrap();
-        let offers = lab::offers_at(&started, &last.place, Some(&fields));
+        let offers = lab::lab_actions_at_location(&started, &last.place, Some(&fields));
         let flip = offers.into_iter().find(|offer| offer.id == "flip").unwrap();
         let flipped = outcome(&after(&store, &asked, &[flip.action]).unwrap(), &asked);
         let cut = |outcome: &Outcome| outcome.ledger.cut_unreadable.bytes;
@@ -228,7 +231,7 @@ fn after_a_power_loss_the_log_brings_back_the_queues_and_not_the_queues_the_log(
         ["power-nothing", "power-some", "power-log", "power-queues"]
     );
     let after = |kept| {
-        let loss = LabAction::PowerLoss {
+        let loss = SimulatedWriteOrFault::PowerLoss {
             file: file.clone(),
             at: 0,
             kept,
@@ -299,12 +302,12 @@ fn last_segment(store: &Store) -> StorePath {
 fn power_losses(store: &Store, asked: &RecoveryOptions, file: &StorePath) -> Vec<&'static str> {
     let place = Location::before(file, 0, 1);
     let unforced = brokers::broker_for(store, asked).unforced(store, asked, &place);
-    let offers = lab::power_loss_offers(&place, PowerLossRisk::of(&unforced.unwrap()));
+    let offers = lab::power_loss_actions(&place, PowerLossRisk::of(&unforced.unwrap()));
     offers.into_iter().map(|offer| offer.id).collect()
 }
 
-fn all_lost(file: &StorePath) -> LabAction {
-    LabAction::PowerLoss {
+fn all_lost(file: &StorePath) -> SimulatedWriteOrFault {
+    SimulatedWriteOrFault::PowerLoss {
         file: file.clone(),
         at: 0,
         kept: SurvivingPages::Nothing,
@@ -314,7 +317,7 @@ fn all_lost(file: &StorePath) -> LabAction {
 fn after(
     store: &Store,
     asked: &RecoveryOptions,
-    actions: &[LabAction],
+    actions: &[SimulatedWriteOrFault],
 ) -> Result<Store, SimulationError> {
     storescope::what_if::lab::apply_actions(store, asked, actions).map(|left| left.store)
 }

@@ -5,11 +5,11 @@ use storescope::broker::RecoveryOptions;
 use storescope::brokers;
 use storescope::decode::Cursor;
 use storescope::kafka::format::batch::{BatchHeader, CODEC_MASK};
-use storescope::kafka::format::compression::ZstdTrailingBytes;
+use storescope::kafka::format::compression::ZstdTrailingBytesHandling;
 use storescope::kafka::format::record::records;
 use storescope::kafka::writing::batch;
 use storescope::recovery::Outcome;
-use storescope::recovery::lab_action::{LabAction, LabMessage, WriteStage};
+use storescope::recovery::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
 use storescope::recovery::result::outcome::EndKind;
 use storescope::rocketmq::format::message::{self, MessageVersion};
 use storescope::rocketmq::writing::record;
@@ -27,10 +27,11 @@ fn a_message_is_written_as_the_real_broker_writes_it() {
         let mut written = 0;
         let visit = &mut |_: &str, _, bytes: &[u8]| {
             let mut cursor = Cursor::whole(bytes);
-            let frame = message::parse_frame(&mut cursor, &mut ()).unwrap();
-            let head = message::parse_head(&mut cursor, None, true, &mut ()).unwrap();
+            let frame = message::parse_size_and_magic(&mut cursor, &mut ()).unwrap();
+            let head = message::parse_header_and_body(&mut cursor, None, true, &mut ()).unwrap();
             let version = MessageVersion::from_magic(frame.magic).unwrap();
-            let tail = message::parse_tail(&mut cursor, version, None, &mut ()).unwrap();
+            let tail =
+                message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).unwrap();
             let ours = record::encode_message(&head, tail.topic, tail.properties);
             assert!(ours.as_deref() == Some(bytes), "{release}: {head:?}");
             written += 1;
@@ -55,7 +56,7 @@ fn a_batch_is_written_as_the_real_broker_stores_it() {
                     && header
                         .attributes()
                         .is_ok_and(|attributes| attributes & CODEC_MASK == 0);
-                let read = records(bytes, ZstdTrailingBytes::ToTheEnd);
+                let read = records(bytes, ZstdTrailingBytesHandling::ToTheEnd);
                 let is_sound = read.fault.is_none()
                     && header.crc() == Ok(storescope::kafka::format::batch::computed_crc(bytes));
                 // Compaction leaves offset gaps, and a log append time replaces the times of all records.
@@ -66,7 +67,7 @@ fn a_batch_is_written_as_the_real_broker_stores_it() {
                 if !is_plain || !is_sound || !has_all || header.attributes().unwrap() & 0x48 != 0 {
                     return;
                 }
-                let head = batch::BatchSettings {
+                let head = batch::BatchHeaderFields {
                     leader_epoch: header.leader_epoch().unwrap(),
                     attributes: header.attributes().unwrap(),
                     producer_id: header.producer_id().unwrap(),
@@ -94,10 +95,10 @@ fn a_batch_is_written_as_the_real_broker_stores_it() {
 fn append_and_recover(
     store: &Store,
     asked: &RecoveryOptions,
-    message: &LabMessage,
+    message: &SimulatedMessageSpec,
     until: WriteStage,
 ) -> (Store, Outcome) {
-    let life = LabAction::Live {
+    let life = SimulatedWriteOrFault::Live {
         message: message.clone(),
         until,
     };
@@ -122,13 +123,13 @@ fn recovery_completes_the_queues_after_a_simulated_crash() {
     for release in RELEASES {
         let case = case_of(release, "clean-shutdown");
         let (store, asked) = (store_of(case.store()), recovery_options(&case));
-        let message = LabMessage {
+        let message = SimulatedMessageSpec {
             topic: "TopicA".to_owned(),
             body: "hello".to_owned(),
             keys: "k1".to_owned(),
             tag: "TagA".to_owned(),
             count: 40,
-            ..LabMessage::default()
+            ..SimulatedMessageSpec::default()
         };
         let before = messages(&store, &asked);
         let abort = StorePath::new("abort");
@@ -164,21 +165,21 @@ fn a_delayed_message_waits_in_the_queue_of_its_level() {
     let (store, asked) = (store_of(case.store()), recovery_options(&case));
     for (message, queue) in [
         (
-            LabMessage {
+            SimulatedMessageSpec {
                 delay: 3,
-                ..LabMessage::default()
+                ..SimulatedMessageSpec::default()
             },
             "consumequeue/SCHEDULE_TOPIC_XXXX/2",
         ),
         (
-            LabMessage {
+            SimulatedMessageSpec {
                 half: true,
-                ..LabMessage::default()
+                ..SimulatedMessageSpec::default()
             },
             "consumequeue/RMQ_SYS_TRANS_HALF_TOPIC/0",
         ),
     ] {
-        let message = LabMessage {
+        let message = SimulatedMessageSpec {
             topic: "TopicA".to_owned(),
             body: "later".to_owned(),
             ..message
@@ -206,13 +207,13 @@ fn a_partition_with_appended_records_loads_intact() {
     let (store, asked) = (case.store(), case.recovery_options());
     let folder = store.dirs().find(|dir| dir.as_str().contains('-')).unwrap();
     let (topic, partition) = folder.as_str().rsplit_once('-').unwrap();
-    let message = LabMessage {
+    let message = SimulatedMessageSpec {
         topic: topic.to_owned(),
         queue: partition.parse().unwrap(),
         body: "hello".to_owned(),
         keys: "k".to_owned(),
         count: 5,
-        ..LabMessage::default()
+        ..SimulatedMessageSpec::default()
     };
     let before = messages(&store, &asked);
     for until in [WriteStage::Stored, WriteStage::Forced, WriteStage::Stopped] {
@@ -228,30 +229,30 @@ fn a_partition_with_appended_records_loads_intact() {
 /// Covers the very first message, and the creation and deletion of `abort`.
 #[test]
 fn an_empty_store_has_its_first_messages() {
-    let message = LabMessage {
+    let message = SimulatedMessageSpec {
         topic: "First".to_owned(),
         body: "hello".to_owned(),
         keys: "k1".to_owned(),
         count: 3,
-        ..LabMessage::default()
+        ..SimulatedMessageSpec::default()
     };
-    let life = |until| LabAction::Live {
+    let life = |until| SimulatedWriteOrFault::Live {
         message: message.clone(),
         until,
     };
     for release in RELEASES {
         let case = case_of(release, "clean-shutdown");
         let (store, asked) = (store_of(case.store()), recovery_options(&case));
-        let empty = after(&store, &asked, &[LabAction::Empty]).unwrap();
+        let empty = after(&store, &asked, &[SimulatedWriteOrFault::Empty]).unwrap();
         assert_eq!(messages(&empty, &asked), 0);
         // Data that the lab removed beforehand does not count as a loss.
-        let left = lab::apply_actions(&store, &asked, &[LabAction::Empty]).unwrap();
+        let left = lab::apply_actions(&store, &asked, &[SimulatedWriteOrFault::Empty]).unwrap();
         let mut started = brokers::recover(&left.store, &asked, false, &mut |_| {}).unwrap();
         brokers::count_losses(&left.held, &mut started, &asked, &mut drop).unwrap();
         assert_eq!(started.outcome.losses.unwrap().lost(), 0, "{release}");
         assert!(empty.get(&StorePath::new("abort")).is_none());
         let actions = [
-            LabAction::Empty,
+            SimulatedWriteOrFault::Empty,
             life(WriteStage::Stored),
             life(WriteStage::Stopped),
         ];
@@ -271,7 +272,7 @@ fn an_empty_store_has_its_first_messages() {
     let left = after(
         &store,
         &asked,
-        &[LabAction::Empty, life(WriteStage::Stored)],
+        &[SimulatedWriteOrFault::Empty, life(WriteStage::Stored)],
     )
     .unwrap();
     assert_eq!(messages(&left, &asked), 1, "one batch");
@@ -282,7 +283,7 @@ fn an_empty_store_has_its_first_messages() {
 fn after(
     store: &Store,
     asked: &RecoveryOptions,
-    actions: &[LabAction],
+    actions: &[SimulatedWriteOrFault],
 ) -> Result<Store, SimulationError> {
     lab::apply_actions(store, asked, actions).map(|left| left.store)
 }

@@ -8,7 +8,7 @@ use storescope::broker::{LogRecordSpan, RecordKind, RecoveryOptions};
 use storescope::brokers;
 use storescope::decode::num::usize_of;
 use storescope::recovery::Outcome;
-use storescope::recovery::lab_action::{LabAction, SurvivingPages};
+use storescope::recovery::lab_action::{SimulatedWriteOrFault, SurvivingPages};
 use storescope::store::{ReadAt, Store, StorePath};
 use storescope::what_if::lab::apply_actions;
 
@@ -154,7 +154,7 @@ fn a_power_loss_removes_nothing_that_the_real_broker_had_flushed() {
                 SurvivingPages::Queues,
                 SurvivingPages::Some { seed },
             ] {
-                let loss = LabAction::PowerLoss {
+                let loss = SimulatedWriteOrFault::PowerLoss {
                     file: place.file.clone(),
                     at: place.offset,
                     kept,

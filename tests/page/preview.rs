@@ -7,7 +7,7 @@ use storescope::brokers;
 use storescope::language::Language;
 use storescope::recovery::Outcome;
 use storescope::recovery::result::outcome::EndKind;
-use storescope::recovery::result::preview::{Preview, preview_file_filter};
+use storescope::recovery::result::preview::{StartupPreview, preview_file_filter};
 use storescope::store::{Store, StorePath};
 use storescope::view_model::results::preview::sentences;
 
@@ -39,7 +39,7 @@ fn listing_only(store: &Store) -> Store {
 }
 
 /// Checks that each step of the preview is a step of the recovery, and that a predicted refusal happens.
-fn preview_mismatch(foreseen: &Preview, outcome: &Outcome) -> Option<String> {
+fn preview_mismatch(foreseen: &StartupPreview, outcome: &Outcome) -> Option<String> {
     let alike = |told: &&storescope::recovery::Step| {
         let mut steps = outcome.trace.steps.iter();
         !steps.any(|step| step.rule == told.rule && step.facts == told.facts)

@@ -217,7 +217,7 @@ fn all_reports(store: StoreFiles, name: &str, asked: &RecoveryOptions) -> Option
 
 /// Returns true for names that the broker defines itself.
 fn is_own(name: &str) -> bool {
-    storescope::recovery::replay::reserved_names::is_broker_defined(name) || name == "%SYS%"
+    storescope::recovery::replay::reserved_names::is_broker_defined_path(name) || name == "%SYS%"
 }
 
 /// Replaces each message's body, topic and properties, and recomputes its checksum. Every fifth body is then corrupted, so that only its

@@ -9,13 +9,14 @@ use storescope::recovery::result::plan::Plan;
 use storescope::store::Store;
 use storescope::view_model::Tone;
 use storescope::view_model::summary::{Summary, summary};
-use storescope::what_if::assessment::{AssessmentScope, advise};
+use storescope::what_if::assessment::{AssessmentScope, assess_and_record_advice};
 
 /// Returns the outcome and the plans as the page receives them.
 fn assessed(store: &Store, asked: &RecoveryOptions) -> (Outcome, Vec<Plan>) {
     let mut started = support::recover(store, asked);
     let scope = AssessmentScope::default();
-    let plans = advise(store, &mut started, asked, scope, &mut drop, &mut drop).unwrap();
+    let plans =
+        assess_and_record_advice(store, &mut started, asked, scope, &mut drop, &mut drop).unwrap();
     let plans = serde_json::from_str(&serde_json::to_string(&plans).unwrap());
     (started.outcome, plans.unwrap())
 }

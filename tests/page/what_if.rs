@@ -7,7 +7,9 @@ use storescope::broker::RecoveryOptions;
 use storescope::brokers;
 use storescope::recovery::Outcome;
 use storescope::recovery::edit::Edit;
-use storescope::recovery::result::difference::{VerdictPart, difference, verdict_parts};
+use storescope::recovery::result::difference::{
+    ComparedVerdictField, compare_verdict_fields, difference,
+};
 use storescope::store::{Store, StorePath};
 use storescope::what_if::{WhatIf, logs, try_other_releases};
 
@@ -35,13 +37,14 @@ fn a_store_whose_queues_lag_is_caught_up_by_some_versions_only() {
         under(&store, &asked, "rocketmq-5.1.4"),
     );
     let found = difference(&left, &right);
-    let queues = VerdictPart::Count {
+    let queues = ComparedVerdictField::Count {
         count: "queueEntriesRebuilt".to_owned(),
         left: of_4_9,
         right: 0,
     };
     assert!(found.verdict.contains(&queues), "{:?}", found.verdict);
-    let is_end = |differs: &VerdictPart| matches!(differs, VerdictPart::End { .. });
+    let is_end =
+        |differs: &ComparedVerdictField| matches!(differs, ComparedVerdictField::End { .. });
     assert!(!found.verdict.iter().any(is_end), "both start");
 }
 
@@ -99,14 +102,14 @@ fn the_summary_of_another_version_keeps_its_verdict_and_omits_its_lists() {
         .unwrap();
     let whole = difference(&left, &right);
     assert_eq!(beside.differs, whole.verdict);
-    let told: Vec<VerdictPart> = verdict_parts(&left, &beside.outcome)
+    let told: Vec<ComparedVerdictField> = compare_verdict_fields(&left, &beside.outcome)
         .into_iter()
-        .filter(VerdictPart::is_different)
+        .filter(ComparedVerdictField::is_different)
         .collect();
     assert_eq!(told, whole.verdict);
     assert!(beside.outcome.trace.steps.is_empty() && beside.outcome.files.is_empty());
     // 4.9 recovers before it loads the delay levels, so a delayed message is delivered immediately. 5.1 loads them first.
-    let is_hazard = |differs: &&VerdictPart| matches!(differs, VerdictPart::Hazard { hazard, left: Some(_), right: None } if hazard == "hazard-delivery-time");
+    let is_hazard = |differs: &&ComparedVerdictField| matches!(differs, ComparedVerdictField::Hazard { hazard, left: Some(_), right: None } if hazard == "hazard-delivery-time");
     assert_eq!(told.iter().filter(is_hazard).count(), 1, "{told:?}");
     let levels = beside.parted.iter().find(|pair| {
         let left = pair.left.as_ref();

@@ -11,7 +11,7 @@ use storescope::contents::rows::{PullRequest, RecoveredLogState};
 use storescope::decode::fields::{FieldTree, Value};
 use storescope::language::Language;
 use storescope::recovery::Fact;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::recovery::result::outcome::{EndKind, Fate};
 use storescope::recovery::{Finding, Location, Outcome, Severity};
 use storescope::rocketmq;
@@ -512,7 +512,7 @@ fn tags_in_extension_files_are_checked_and_filtered() {
         let pulled = brokers::broker_for(&store, &asked).pull(
             BrowseContext::of(&store, &asked, &known),
             &pull,
-            Snapshot::Before,
+            StoreSnapshotPoint::Before,
         );
         pulled
             .unwrap()

@@ -11,7 +11,7 @@ use storescope::brokers;
 use storescope::contents::filter::{Filter, TextPattern};
 use storescope::contents::rows::{KeyQuery, MessageRow, RecoveredLogState, ScanPosition};
 use storescope::recovery::Fact;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::recovery::result::outcome::{Amount, EndKind};
 use storescope::recovery::{Outcome, Severity};
 use storescope::store::Store;
@@ -364,7 +364,7 @@ fn after_a_crash_the_index_is_deleted_and_only_replayed_messages_are_indexed() {
                 .unwrap()
         };
         assert!(
-            look(Snapshot::Before)
+            look(StoreSnapshotPoint::Before)
                 .found
                 .iter()
                 .any(|found| found.log_offset == 0)

@@ -11,7 +11,7 @@ use storescope::broker::{RecoveryOptions, RecoveryResult};
 use storescope::brokers;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::contents::epochs::Epochs;
-use storescope::contents::node_pair::{FollowerAction, NodePairComparison};
+use storescope::contents::node_pair::{NodePairComparison, SlaveTruncationAction};
 use storescope::recovery::result::outcome::Outcome;
 use storescope::recovery::{Fact, Finding};
 
@@ -206,10 +206,13 @@ fn difference(release: &str, golden: &Value) -> Option<String> {
             let more = slave["more"].as_i64().unwrap();
             let follower = pair.right.follower.unwrap();
             let expected = match follower {
-                FollowerAction::Never => (false, replica.end),
-                FollowerAction::KeepsAll | FollowerAction::Unasked => (true, replica.end),
-                FollowerAction::CutsAtOnce { kept_to, .. } if more > 0 => (true, kept_to),
-                FollowerAction::CutsAtOnce { offset, .. } | FollowerAction::Cuts { offset, .. } => {
+                SlaveTruncationAction::Never => (false, replica.end),
+                SlaveTruncationAction::KeepsAll | SlaveTruncationAction::Unasked => {
+                    (true, replica.end)
+                }
+                SlaveTruncationAction::CutsAtOnce { kept_to, .. } if more > 0 => (true, kept_to),
+                SlaveTruncationAction::CutsAtOnce { offset, .. }
+                | SlaveTruncationAction::Cuts { offset, .. } => {
                     match begins(&case.store(), offset) {
                         true => (true, offset),
                         false => (false, replica.end),

@@ -14,7 +14,7 @@ use std::ops::Range;
 use storescope::broker::RecoveryResult;
 use storescope::brokers;
 use storescope::recovery::Phase;
-use storescope::recovery::replay::map::{LaneKind, MapState, StoreMap};
+use storescope::recovery::replay::map::{LaneKind, StoreMap, StoreStateAtStep};
 use storescope::recovery::replay::sub_steps::RunOfMessages;
 use storescope::recovery::replay::trace::{Change, LaneEnd, LaneMove, Step};
 use storescope::recovery::result::outcome::{Fate, Outcome};
@@ -44,7 +44,7 @@ impl Replay {
         }
     }
 
-    fn shown(now: &MapState) -> Self {
+    fn shown(now: &StoreStateAtStep) -> Self {
         let files = now.files.iter();
         let lanes = now.lanes.iter();
         let log = now.log.iter();
@@ -241,12 +241,12 @@ fn last_state(case: &Case) -> Option<Json> {
     reached("afterReput").or_else(|| reached("afterLoad"))
 }
 
-fn shown_at_the_end(outcome: &Outcome) -> MapState {
+fn shown_at_the_end(outcome: &Outcome) -> StoreStateAtStep {
     outcome.map.at(&outcome.trace, u32::MAX)
 }
 
 fn lane<'m>(
-    now: &'m MapState,
+    now: &'m StoreStateAtStep,
     kind: LaneKind,
     name: &str,
 ) -> Option<&'m storescope::recovery::replay::map::LaneState> {
@@ -727,7 +727,7 @@ fn inside_a_run_the_map_is_that_of_the_message() {
 }
 
 /// Returns the ends of the lanes. A new queue without entries is left out, because it appears only with the run's step.
-fn ends(now: &MapState) -> Vec<(String, LaneEnd, i64)> {
+fn ends(now: &StoreStateAtStep) -> Vec<(String, LaneEnd, i64)> {
     let lanes = now.lanes.iter().filter(|lane| lane.end.entries > 0);
     lanes
         .map(|lane| (lane.lane.name.clone(), lane.end, lane.rebuilt))
@@ -735,7 +735,7 @@ fn ends(now: &MapState) -> Vec<(String, LaneEnd, i64)> {
 }
 
 /// Returns the numbers of messages and log bytes that were read.
-fn read(now: &MapState) -> (u64, i64) {
+fn read(now: &StoreStateAtStep) -> (u64, i64) {
     let ranges = now.log.iter().filter(|range| !range.filler);
     ranges.fold((0, 0), |(messages, bytes), range| {
         (messages + range.messages, bytes + range.to - range.from)

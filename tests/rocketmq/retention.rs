@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::recovery::{Finding, Severity};
-use storescope::store::{DatedFile, DiskUsage, Store, StorePath};
+use storescope::store::{DiskUsage, MemoryFileWithMtime, Store, StorePath};
 
 /// `CLEAN_UP=FOLDER` selects newly recorded goldens, such as `FOLDER/4.9.3.jsonl.gz`.
 fn goldens() -> Vec<(&'static str, Value)> {
@@ -54,7 +54,7 @@ fn difference(release: &str, golden: &Value) -> Option<String> {
             let modified = modified.as_i64().unwrap();
             store.insert(
                 StorePath::new(&path),
-                Rc::new(DatedFile { bytes, modified }),
+                Rc::new(MemoryFileWithMtime { bytes, modified }),
             );
         }
     }
@@ -65,7 +65,7 @@ fn difference(release: &str, golden: &Value) -> Option<String> {
     rest.dirs().for_each(|dir| store.insert_dir(dir.clone()));
     let disk = golden["disk"].as_array().unwrap();
     let bytes = |at: usize| disk[at].as_u64().unwrap();
-    store.set_disk(Some(DiskUsage {
+    store.set_disk_usage(Some(DiskUsage {
         used: bytes(0),
         free: bytes(1),
     }));
@@ -135,13 +135,13 @@ fn starting_on_a_full_disk_gives_a_retention_warning() {
         used,
         free: (1 << 30) - used,
     };
-    store.set_disk(Some(disk((1 << 30) / 10 * 8)));
+    store.set_disk_usage(Some(disk((1 << 30) / 10 * 8)));
     assert_eq!(
         retention_findings(&store, 1),
         [],
         "80% is no reason to delete young files"
     );
-    store.set_disk(Some(disk((1 << 30) / 10 * 9)));
+    store.set_disk_usage(Some(disk((1 << 30) / 10 * 9)));
     let told = retention_findings(&store, 1);
     assert_eq!(told[0].id, "clean-up-disk");
     assert!(told[0].hazard.is_some());

@@ -12,7 +12,7 @@ use storescope::contents::rows::{
     KeyQuery, MessageRow, PullRequest, RecoveredLogState, RowContent, RowFate,
 };
 use storescope::recovery::replay::map::LaneKind;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::store::Store;
 
 fn dump(store: &Store) -> Vec<Value> {
@@ -241,10 +241,10 @@ fn settings(asked: &RecoveryOptions, outcome: &storescope::recovery::Outcome) ->
 #[test]
 fn every_queue_and_index_entry_of_an_intact_store_matches_its_message() {
     for (release, name, image) in [
-        ("4.9.3", "clean-shutdown", Snapshot::Before),
-        ("4.9.3", "crash-intact", Snapshot::AfterReput),
+        ("4.9.3", "clean-shutdown", StoreSnapshotPoint::Before),
+        ("4.9.3", "crash-intact", StoreSnapshotPoint::AfterReput),
         // This version also indexes tags.
-        ("5.5.0", "clean-shutdown", Snapshot::Before),
+        ("5.5.0", "clean-shutdown", StoreSnapshotPoint::Before),
     ] {
         let case = case_of(release, name);
         let before = store_of(case.store());
@@ -252,7 +252,7 @@ fn every_queue_and_index_entry_of_an_intact_store_matches_its_message() {
         let asked = settings(&recovery_options(&case), &recovered.outcome);
         let known = RecoveredLogState::of(&recovered.outcome);
         let store = match image {
-            Snapshot::Before => before.clone(),
+            StoreSnapshotPoint::Before => before.clone(),
             _ => recovered.stages.last().unwrap().after.to_store(),
         };
         let mut seen = 0;
@@ -320,10 +320,13 @@ fn entries_of_truncated_messages_are_wrong_before_startup_and_gone_after_it() {
         }
         ids
     };
-    let cut = wrong(&before, Snapshot::Before);
+    let cut = wrong(&before, StoreSnapshotPoint::Before);
     assert_eq!(cut.len() as u64, recovered.outcome.counts.queue_entries_cut);
     assert!(cut.iter().all(|id| id == "cut"));
-    assert_eq!(wrong(&after, Snapshot::AfterReput), Vec::<String>::new());
+    assert_eq!(
+        wrong(&after, StoreSnapshotPoint::AfterReput),
+        Vec::<String>::new()
+    );
 }
 
 /// Looks up every key of an intact store with the broker's algorithm.
@@ -346,7 +349,7 @@ fn every_key_is_found_where_the_broker_finds_it() {
             .look_up(
                 BrowseContext::of(&store, &asked, &known),
                 &key,
-                Snapshot::Before,
+                StoreSnapshotPoint::Before,
             )
             .unwrap()
     };
@@ -426,7 +429,7 @@ fn a_consumer_reads_a_queue_from_entry_to_message() {
                 .pull(
                     BrowseContext::of(&store, &asked, &known),
                     &pull,
-                    Snapshot::Before,
+                    StoreSnapshotPoint::Before,
                 )
                 .unwrap()
         };

@@ -6,13 +6,14 @@ use storescope::language::Language;
 use storescope::recovery::Outcome;
 use storescope::store::Store;
 use storescope::view_model::advice::sentence;
-use storescope::what_if::assessment::{AssessmentScope, advise};
+use storescope::what_if::assessment::{AssessmentScope, assess_and_record_advice};
 
 /// Returns the outcome with its advice, and the advice in words.
 pub fn advised(store: &Store, asked: &RecoveryOptions, language: Language) -> (Outcome, String) {
     let mut started = recover(store, asked);
     let scope = AssessmentScope::default();
-    let plans = advise(store, &mut started, asked, scope, &mut drop, &mut drop).unwrap();
+    let plans =
+        assess_and_record_advice(store, &mut started, asked, scope, &mut drop, &mut drop).unwrap();
     let advice = sentence(&started.outcome, Some(&plans), language).to_string();
     (started.outcome, advice)
 }

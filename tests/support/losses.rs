@@ -23,7 +23,7 @@ pub fn lost_messages(store: &Store, asked: &RecoveryOptions) -> Vec<Loss> {
         names.array_windows().all(|[one, next]| one != next),
         "{names:?}"
     );
-    let lost = i64::try_from(listed.iter().filter(|loss| loss.is_user()).count()).unwrap();
+    let lost = i64::try_from(listed.iter().filter(|loss| loss.is_user_message()).count()).unwrap();
     if started.outcome.end.kind == EndKind::Started {
         assert_verdict_count(&started.outcome, lost);
     }

@@ -102,7 +102,7 @@ pub fn recover_with_state(store: &Store, asked: &RecoveryOptions) -> RecoveryRes
 fn run_recovery(store: &Store, asked: &RecoveryOptions, with_state: bool) -> RecoveryResult {
     let recovered = brokers::recover(store, asked, with_state, &mut |_| {});
     let mut recovered = recovered.unwrap_or_else(|bad| panic!("{bad:?}"));
-    brokers::record_retention(store, &mut recovered, asked);
+    brokers::add_retention_forecast(store, &mut recovered, asked);
     recovered
 }
 

@@ -8,23 +8,23 @@ mod js;
 mod landing;
 
 use gloo::events::EventListener;
-use landing::drag_drop::{DropEntries, DropEvent};
+use landing::drag_drop::{DropEvent, DroppedOrPickedFiles};
 use landing::preferences::{self, Theme};
 use landing::samples::{self, Sample};
-use landing::{RootProps, drag_drop, handoff, icons, load_language};
+use landing::{RootProps, drag_drop, handoff, icons, load_language_or_english};
 use storescope::language::Language;
 use web_sys::Event;
 use yew::prelude::*;
 
 fn main() {
     console_error_panic_hook::set_once();
-    landing::mount::<LandingPage>("first");
+    landing::mount_root_component::<LandingPage>("first");
 }
 
 /// Queues the files that the user dropped or picked for the full application, and notifies the application with an event.
-fn hand_off_files(entries: &DropEntries) {
+fn queue_files_for_main_app(entries: &DroppedOrPickedFiles) {
     if let Some(window) = web_sys::window() {
-        handoff::handoff_queue(&window).push(&entries.0);
+        handoff::queued_files_for_main_app(&window).push(&entries.0);
         if let Ok(event) = Event::new(handoff::HANDOFF_KEY) {
             // If the full application has not loaded yet, it misses this event, but it reads the queue when it starts.
             let _ = window.dispatch_event(&event);
@@ -35,7 +35,7 @@ fn hand_off_files(entries: &DropEntries) {
 enum Msg {
     Samples(Vec<Sample>),
     Dragged(DropEvent),
-    FilesPicked(DropEntries),
+    FilesPicked(DroppedOrPickedFiles),
     OpenSample(String),
     SetLanguage(Language),
     LanguageLoaded(Language),
@@ -68,7 +68,7 @@ impl Component for LandingPage {
             samples: Vec::new(),
             dragging: false,
             opening: web_sys::window()
-                .is_some_and(|window| handoff::handoff_queue(&window).length() > 0),
+                .is_some_and(|window| handoff::queued_files_for_main_app(&window).length() > 0),
             _listeners: drag_drop::listen_for_drops(
                 &ctx.props().root,
                 &link.callback(Msg::Dragged),
@@ -84,7 +84,7 @@ impl Component for LandingPage {
             Msg::Dragged(DropEvent::Dropped(entries)) | Msg::FilesPicked(entries) => {
                 self.dragging = false;
                 self.opening = true;
-                hand_off_files(&entries);
+                queue_files_for_main_app(&entries);
             }
             Msg::OpenSample(id) => {
                 // Put the sample into the URL. The full application opens it from there once it has loaded.
@@ -96,8 +96,9 @@ impl Component for LandingPage {
                 self.opening = matches!(set, Some(Ok(())));
             }
             Msg::SetLanguage(language) => {
-                ctx.link()
-                    .send_future(async move { Msg::LanguageLoaded(load_language(language).await) });
+                ctx.link().send_future(async move {
+                    Msg::LanguageLoaded(load_language_or_english(language).await)
+                });
                 return false;
             }
             Msg::LanguageLoaded(language) => {
@@ -123,7 +124,7 @@ impl Component for LandingPage {
                 <header class="bar">
                     <span class="logo">{ icons::logo() }{ "storescope" }</span>
                     <div class="grow"></div>
-                    { landing::render_language_and_theme(language, self.theme, &link.callback(Msg::SetLanguage), &link.callback(Msg::SetTheme)) }
+                    { landing::render_language_and_theme_buttons(language, self.theme, &link.callback(Msg::SetLanguage), &link.callback(Msg::SetTheme)) }
                 </header>
                 if self.opening {
                     <main class="alone">

@@ -42,7 +42,7 @@ impl BlobFile {
             size: blob.size() as u64,
             blob,
             reader,
-            cache_id: cache.add_file(),
+            cache_id: cache.allocate_file_id(),
             cache,
             ahead,
             preloaded: OnceCell::new(),
@@ -53,7 +53,7 @@ impl BlobFile {
         if BlockCache::should_cache(buf.len()) {
             let block = |start, len| Ok(self.read_from_browser(start, len)?.to_vec());
             let file = (self.cache_id, self.size());
-            return self.cache.fill(file, offset, buf, block);
+            return self.cache.read_through_cache(file, offset, buf, block);
         }
         self.read_from_browser(offset, buf.len() as u64)?
             .copy_to(buf);

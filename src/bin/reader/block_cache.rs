@@ -31,7 +31,7 @@ pub struct BlockCache {
 
 impl BlockCache {
     /// Registers a file and returns its id. Register all files before the first read, because their number sets the block size.
-    pub fn add_file(&self) -> u64 {
+    pub fn allocate_file_id(&self) -> u64 {
         self.files.replace(self.files.get() + 1)
     }
 
@@ -48,7 +48,7 @@ impl BlockCache {
     }
 
     /// Fills `buf` from the cache, and calls `read(offset, length)` for the blocks that are missing.
-    pub fn fill(
+    pub fn read_through_cache(
         &self,
         (file, size): (u64, u64),
         offset: u64,

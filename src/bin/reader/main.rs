@@ -26,11 +26,11 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use storescope::language::fetched;
 use storescope::protocol::{BUILD, Request, Response};
-use storescope::store::{DatedFile, ReadAt, Store, StorePath};
+use storescope::store::{MemoryFileWithMtime, ReadAt, Store, StorePath};
 use storescope::worker::{Host, RequestHandler};
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, DedicatedWorkerGlobalScope, FileReaderSync, MessageEvent};
-use wire::Attachments;
+use wire::WorkerMessageAttachments;
 use worker_pool::WorkerPool;
 
 fn main() {
@@ -45,7 +45,7 @@ fn main() {
 
 /// Answers requests until the page terminates this worker.
 fn serve_requests(scope: DedicatedWorkerGlobalScope) {
-    report_panics(scope.clone());
+    forward_panics_to_page(scope.clone());
     let worker = Rc::new(BrowserHost {
         scope: scope.clone(),
         input: RefCell::default(),
@@ -70,7 +70,11 @@ fn serve_requests(scope: DedicatedWorkerGlobalScope) {
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     on_message.forget();
     let build = BUILD.to_owned();
-    post_response(&scope, &Response::Ready { build }, Attachments::default());
+    post_response(
+        &scope,
+        &Response::Ready { build },
+        WorkerMessageAttachments::default(),
+    );
 }
 
 /// Checks that the unused space of the files holds only zeros, as the provisional result assumes. Each slice of the check is a separate
@@ -81,7 +85,7 @@ fn schedule_unused_space_check(
     is_verifying: Rc<Cell<bool>>,
 ) {
     let slice = move || {
-        if let Err(why) = reader.borrow_mut().verify_slice() {
+        if let Err(why) = reader.borrow_mut().verify_next_trailing_zeros_chunk() {
             worker.post(&Response::Failed { why }, None);
         }
         is_verifying.set(reader.borrow().is_provisional());
@@ -93,18 +97,22 @@ fn schedule_unused_space_check(
 }
 
 /// Installs a panic hook that sends the panic message to the page, which can then continue with a new worker.
-fn report_panics(scope: DedicatedWorkerGlobalScope) {
+fn forward_panics_to_page(scope: DedicatedWorkerGlobalScope) {
     std::panic::set_hook(Box::new(move |info| {
         console_error_panic_hook::hook(info);
         let why = info.to_string();
-        post_response(&scope, &Response::Died { why }, Attachments::default());
+        post_response(
+            &scope,
+            &Response::Died { why },
+            WorkerMessageAttachments::default(),
+        );
     }));
 }
 
 fn post_response(
     scope: &DedicatedWorkerGlobalScope,
     response: &Response,
-    attachments: Attachments<'_>,
+    attachments: WorkerMessageAttachments<'_>,
 ) {
     let posted =
         wire::encode_message(response, attachments).map(|message| scope.post_message(&message));
@@ -153,8 +161,8 @@ impl BrowserHost {
             }
             Request::Add { files } => {
                 let reader = input.reader.clone().ok_or("no store is open")?;
-                for (name, file) in files.iter().zip(file_handles(data)) {
-                    if let Some(in_memory) = in_memory_file(&file) {
+                for (name, file) in files.iter().zip(attached_file_handles(data)) {
+                    if let Some(in_memory) = file_from_preloaded_handle(&file) {
                         input.in_memory.push((name.clone(), in_memory));
                         continue;
                     }
@@ -204,7 +212,7 @@ impl Host for BrowserHost {
         match file.map(BlobWriter::into_blob).transpose() {
             Ok(file) => {
                 let files: Vec<JsValue> = file.into_iter().map(Into::into).collect();
-                let attachments = Attachments {
+                let attachments = WorkerMessageAttachments {
                     text: None,
                     files: &files,
                 };
@@ -213,7 +221,7 @@ impl Host for BrowserHost {
             Err(why) => post_response(
                 &self.scope,
                 &Response::Failed { why },
-                Attachments::default(),
+                WorkerMessageAttachments::default(),
             ),
         }
     }
@@ -235,7 +243,7 @@ impl Host for BrowserHost {
 }
 
 /// Returns the file handles attached to a message, in order.
-fn file_handles(data: &JsValue) -> Vec<JsValue> {
+fn attached_file_handles(data: &JsValue) -> Vec<JsValue> {
     match js::get_property(data, wire::FILES) {
         Some(files) if Array::is_array(&files) => Array::from(&files).iter().collect(),
         _ => Vec::new(),
@@ -244,12 +252,12 @@ fn file_handles(data: &JsValue) -> Vec<JsValue> {
 
 /// Wraps the bytes of a small file that `static/folder.js` has already read. A null handle stands for a file that was listed but not
 /// opened, and becomes an empty file. Returns `None` for a `Blob`.
-fn in_memory_file(handle: &JsValue) -> Option<Rc<dyn ReadAt>> {
+fn file_from_preloaded_handle(handle: &JsValue) -> Option<Rc<dyn ReadAt>> {
     if handle.is_null() {
         return Some(Rc::new(Vec::new()));
     }
     let bytes: js_sys::Uint8Array = js::get_property(handle, "bytes")?.dyn_into().ok()?;
-    Some(Rc::new(DatedFile {
+    Some(Rc::new(MemoryFileWithMtime {
         bytes: bytes.to_vec(),
         modified: js::get_property(handle, "lastModified")?.as_f64()? as i64,
     }))

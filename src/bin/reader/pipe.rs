@@ -3,10 +3,10 @@
 //! A frame is three `u64` values (start offset, end offset, payload length), then the payload, padded to a multiple of 8 bytes.
 
 use js_sys::{Atomics, Int32Array, Uint8Array};
-use storescope::store::stripes::VerifiedRun;
+use storescope::store::stripes::VerifiedRecordRange;
 
 /// One end of the pipe. The sender and the receiver use the same type.
-pub struct Pipe {
+pub struct SharedMemoryPipe {
     ring: Uint8Array,
     /// One shared counter of the bytes written but not yet read. It is negative once either end has closed the pipe.
     filled: Int32Array,
@@ -22,14 +22,14 @@ const FRAME_ALIGNMENT: usize = 8;
 const TIMEOUT_MS: f64 = 10_000.0;
 
 /// Encodes the result for one scanned range as a frame (header, payload and padding), and appends it to `into`.
-pub fn encode_frame(scanned: &VerifiedRun, into: &mut Vec<u8>) {
+pub fn encode_frame(scanned: &VerifiedRecordRange, into: &mut Vec<u8>) {
     let header = [scanned.start, scanned.stop, scanned.notes.len() as u64];
     into.extend_from_slice(bytemuck::bytes_of(&header));
     into.extend_from_slice(&scanned.notes);
     into.resize(into.len().next_multiple_of(FRAME_ALIGNMENT), 0);
 }
 
-impl Pipe {
+impl SharedMemoryPipe {
     /// Creates one end of a pipe from the shared ring and counter.
     pub fn new(ring: Uint8Array, filled: Int32Array) -> Self {
         Self {
@@ -46,7 +46,7 @@ impl Pipe {
             if free == 0 || frames.is_empty() {
                 return Some(());
             }
-            let (into, len) = self.advance(free.min(frames.len()));
+            let (into, len) = self.take_next_ring_slice(free.min(frames.len()));
             into.copy_from(&frames[..len]);
             frames.drain(..len);
             self.add_unread_and_notify(len as i32);
@@ -54,14 +54,14 @@ impl Pipe {
     }
 
     /// Blocks until the next frame arrives. Returns `None` if the pipe is closed or the wait times out.
-    pub fn receive(&mut self) -> Option<VerifiedRun> {
+    pub fn receive(&mut self) -> Option<VerifiedRecordRange> {
         let mut header = [0u64; 3];
         self.read(bytemuck::bytes_of_mut(&mut header))?;
         let [start, stop, len] = header;
         let mut payload = vec![0; (len as usize).next_multiple_of(FRAME_ALIGNMENT)];
         self.read(&mut payload)?;
         payload.truncate(len as usize);
-        Some(VerifiedRun {
+        Some(VerifiedRecordRange {
             start,
             stop,
             notes: payload,
@@ -83,7 +83,7 @@ impl Pipe {
             {
                 return None;
             }
-            let (from, len) = self.advance(self.unread_bytes()?.min(buf.len()));
+            let (from, len) = self.take_next_ring_slice(self.unread_bytes()?.min(buf.len()));
             from.copy_to(buf.split_off_mut(..len)?);
             self.add_unread_and_notify(-(len as i32));
         }
@@ -96,7 +96,7 @@ impl Pipe {
 
     /// Moves this end's offset forward by at most `max_len` bytes, stopping at the end of the ring. Returns the part of the ring that it
     /// moved over, and the length of that part.
-    fn advance(&mut self, max_len: usize) -> (Uint8Array, usize) {
+    fn take_next_ring_slice(&mut self, max_len: usize) -> (Uint8Array, usize) {
         let part = self.ring.subarray(self.at, self.at + max_len as u32);
         let len = part.length();
         self.at = (self.at + len) % self.ring.length();

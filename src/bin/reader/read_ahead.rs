@@ -10,7 +10,7 @@ use std::collections::VecDeque;
 use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
-use storescope::store::stripes::{ScanTask, StripeResults, VerifiedRun};
+use storescope::store::stripes::{ScanTask, StripeResults, VerifiedRecordRange};
 use web_sys::Blob;
 
 /// The preferred read size, small enough that the bytes are still in the CPU cache when they are checked.
@@ -23,19 +23,19 @@ const MAX_DISTANCE: u64 = 16 << 20;
 /// Detects sequential reads of a file, and serves them from bytes that the worker pool reads ahead in parallel.
 pub struct ReadAhead {
     pub workers: Rc<WorkerPool>,
-    stream: RefCell<Option<FileStream>>,
+    stream: RefCell<Option<ReadAheadStream>>,
     /// The latest range that was read sequentially without read-ahead.
     run: Cell<Option<(Blob, Range<u64>)>>,
 }
 
 /// The read-ahead state of one file.
-struct FileStream {
+struct ReadAheadStream {
     file: Blob,
     /// The file offset at which read-ahead started. The offsets in `results` and `chunks` are relative to it.
     start: u64,
     results: StripeResults,
     /// The chunks that the last read touched. The next read may start in them again, to complete a record that was split.
-    chunks: VecDeque<VerifiedRun>,
+    chunks: VecDeque<VerifiedRecordRange>,
 }
 
 impl ReadAhead {
@@ -52,9 +52,9 @@ impl ReadAhead {
     pub fn read(&self, file: &Blob, offset: u64, buf: &mut [u8]) -> Option<()> {
         let range = offset..offset + buf.len() as u64;
         let mut stream = self.stream.borrow_mut();
-        let reaches = |stream: &FileStream| stream.can_serve(file, &range);
+        let reaches = |stream: &ReadAheadStream| stream.can_serve(file, &range);
         if !stream.as_ref().is_some_and(reaches) {
-            if !self.is_sequential(file, range) {
+            if !self.record_read_and_check_sequential(file, range) {
                 return None;
             }
             // Drop the old stream first, so that the new one can reuse its memory.
@@ -62,11 +62,11 @@ impl ReadAhead {
             *stream = self.start_stream(file, offset);
         }
         self.run.set(None);
-        stream.as_mut()?.fill(offset, buf)
+        stream.as_mut()?.read_prefetched_bytes(offset, buf)
     }
 
     /// Records a read, and returns true if enough bytes have been read sequentially to start reading ahead.
-    fn is_sequential(&self, file: &Blob, read: Range<u64>) -> bool {
+    fn record_read_and_check_sequential(&self, file: &Blob, read: Range<u64>) -> bool {
         if read.start + self.workers.config.least > file.size() as u64
             || read.end - read.start > MAX_DISTANCE
         {
@@ -82,9 +82,9 @@ impl ReadAhead {
         read.start - start >= SEQUENTIAL_THRESHOLD
     }
 
-    fn start_stream(&self, file: &Blob, start: u64) -> Option<FileStream> {
+    fn start_stream(&self, file: &Blob, start: u64) -> Option<ReadAheadStream> {
         let (part, look) = (start..file.size() as u64, Arc::new(PassThroughScanner));
-        Some(FileStream {
+        Some(ReadAheadStream {
             file: file.clone(),
             start,
             // Give each worker at most as many bytes as fit in its ring buffer. Otherwise all workers but one would wait on a full buffer.
@@ -98,13 +98,13 @@ impl ReadAhead {
     }
 }
 
-impl FileStream {
+impl ReadAheadStream {
     fn can_serve(&self, file: &Blob, range: &Range<u64>) -> bool {
         let from = self.start + self.chunks.front().map_or(0, |first| first.start);
         self.file == *file && from <= range.start && range.end <= from + MAX_DISTANCE
     }
 
-    fn fill(&mut self, offset: u64, mut buf: &mut [u8]) -> Option<()> {
+    fn read_prefetched_bytes(&mut self, offset: u64, mut buf: &mut [u8]) -> Option<()> {
         let from = offset - self.start;
         let to = from + buf.len() as u64;
         while self.chunks.back().is_none_or(|last| last.stop < to) {

@@ -2,11 +2,11 @@
 //! runs this same program.
 //!
 //! Stripes are assigned round-robin to a few parallel streams, called [`Lane`]s, because a browser delivers several streams nearly twice as
-//! fast as one. Each lane sends its results to the recovery worker through a [`Pipe`], which needs a cross-origin isolated page. On any
+//! fast as one. Each lane sends its results to the recovery worker through a [`SharedMemoryPipe`], which needs a cross-origin isolated page. On any
 //! other page, or after a lane has failed, the recovery worker reads the file itself.
 
 use super::pass_through_scanner::PassThroughScanner;
-use super::pipe::{self, Pipe};
+use super::pipe::{self, SharedMemoryPipe};
 use crate::js;
 use js_sys::{Array, Function, Int32Array, Object, Reflect, SharedArrayBuffer, Uint8Array};
 use std::cell::{Cell, RefCell};
@@ -14,7 +14,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use storescope::brokers;
 use storescope::store::stripes::{
-    ScanTask, StripeResults, StripeScanState, StripeScanner, VerifiedRun,
+    ScanTask, StripeResults, StripeScanState, StripeScanner, VerifiedRecordRange,
 };
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, Worker};
@@ -25,7 +25,7 @@ pub const POOL_WORKER_NAME: &str = "ahead";
 /// The settings for parallel scans, from `static/worker.js`: the number of streams, the minimum file size, and the sizes of a worker's part
 /// of the file and of its ring buffer.
 #[derive(Clone, Copy, serde::Deserialize)]
-pub struct PoolConfig {
+pub struct ScanPoolConfig {
     lanes: u32,
     pub least: u64,
     pub stripe: u64,
@@ -37,7 +37,7 @@ pub struct WorkerPool {
     all: Vec<Rc<PoolWorker>>,
     /// The index of the worker that gets the next stream. Streams are assigned round-robin.
     next_worker: Cell<usize>,
-    pub config: PoolConfig,
+    pub config: ScanPoolConfig,
     failed: Cell<bool>,
 }
 
@@ -86,7 +86,7 @@ impl WorkerPool {
         let stripe = stripe.max(2 * shape.least).min(longest);
         let (start, end) = (task.part.start as f64, task.part.end as f64);
         let blob = file.slice_with_f64_and_f64(start, end).ok()?;
-        let mut lanes = LaneResults {
+        let mut lanes = ParallelScanResults {
             workers: self.clone(),
             pipes: Vec::new(),
             end: Some(task.size()),
@@ -98,7 +98,7 @@ impl WorkerPool {
             let spare_ring = pool_worker.spare_rings.borrow_mut().pop();
             let ring = spare_ring.or_else(|| new_ring_buffer(shape.pipe))?;
             let filled = Int32Array::new(&SharedArrayBuffer::new(4));
-            let pipe = Pipe::new(ring.clone(), filled.clone());
+            let pipe = SharedMemoryPipe::new(ring.clone(), filled.clone());
             lanes.pipes.push((pipe, pool_worker.clone()));
             let job = Object::new();
             for (name, value) in [
@@ -128,19 +128,19 @@ fn new_ring_buffer(bytes: u32) -> Option<Uint8Array> {
 }
 
 /// Merges the scan results of one file's parallel streams, and yields them in file order.
-struct LaneResults {
+struct ParallelScanResults {
     workers: Rc<WorkerPool>,
     /// One pipe per stream, with its worker. The streams scan consecutive parts of the file in turn, so the list is rotated after each part
     /// to keep the next pipe to read at the front.
-    pipes: Vec<(Pipe, Rc<PoolWorker>)>,
+    pipes: Vec<(SharedMemoryPipe, Rc<PoolWorker>)>,
     /// The end offset of the last part of the file to scan, or `None` once the results for that part have arrived.
     end: Option<u64>,
 }
 
-impl Iterator for LaneResults {
-    type Item = VerifiedRun;
+impl Iterator for ParallelScanResults {
+    type Item = VerifiedRecordRange;
 
-    fn next(&mut self) -> Option<VerifiedRun> {
+    fn next(&mut self) -> Option<VerifiedRecordRange> {
         if self.end.is_none() || !self.workers.is_healthy() {
             return None;
         }
@@ -157,7 +157,7 @@ impl Iterator for LaneResults {
     }
 }
 
-impl Drop for LaneResults {
+impl Drop for ParallelScanResults {
     fn drop(&mut self) {
         for (pipe, pool_worker) in self.pipes.drain(..) {
             pool_worker.spare_rings.borrow_mut().push(pipe.close());
@@ -170,7 +170,7 @@ impl Drop for LaneResults {
 #[wasm_bindgen]
 pub struct Lane {
     scan: StripeScanState,
-    pipe: Pipe,
+    pipe: SharedMemoryPipe,
     unsent: Vec<u8>,
 }
 
@@ -185,7 +185,7 @@ impl Lane {
         let part = 0..size as u64;
         Some(Self {
             scan: StripeScanState::new(ScanTask { part, look }),
-            pipe: Pipe::new(ring, filled),
+            pipe: SharedMemoryPipe::new(ring, filled),
             unsent: Vec::new(),
         })
     }
@@ -203,7 +203,7 @@ impl Lane {
     /// Scans the next bytes of the stream and queues the results.
     pub fn take(&mut self, bytes: &Uint8Array) {
         bytes.copy_to(self.scan.input_buffer(bytes.length() as usize));
-        if let Some(scanned) = self.scan.advance() {
+        if let Some(scanned) = self.scan.scan_buffered_bytes() {
             pipe::encode_frame(scanned, &mut self.unsent);
         }
     }

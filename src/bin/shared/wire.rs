@@ -13,7 +13,7 @@ pub const FILES: &str = "files";
 
 /// The attachments of a message.
 #[derive(Default)]
-pub struct Attachments<'b> {
+pub struct WorkerMessageAttachments<'b> {
     pub text: Option<&'b JsValue>,
     pub files: &'b [JsValue],
 }
@@ -21,7 +21,7 @@ pub struct Attachments<'b> {
 /// Builds the object to post for a message and its attachments.
 pub fn encode_message(
     message: &impl Serialize,
-    attachments: Attachments<'_>,
+    attachments: WorkerMessageAttachments<'_>,
 ) -> Result<JsValue, String> {
     let message = serde_json::to_string(message).map_err(|error| error.to_string())?;
     let object = Object::new();

@@ -3,7 +3,7 @@
 use super::clock::now_ms;
 use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS, build_cli};
 use super::output_file::OutputFile;
-use super::terminal::{self, Output, queue_note};
+use super::terminal::{self, ResultWriter, queue_note};
 use super::values;
 use clap::ArgMatches;
 use std::ffi::OsString;
@@ -55,12 +55,12 @@ pub struct Args {
     /// With `report`: the author's own notes.
     pub author_notes: AuthorNotes,
     /// The second store or set of options for `compare`, or the other node for `offsets`.
-    pub right: RightSide,
+    pub right: ComparisonTarget,
 }
 
 impl Args {
     /// Returns the limits for the search for lost messages and repair plans. All commands share them, so they give the same advice.
-    pub fn scope(&self) -> AssessmentScope {
+    pub fn assessment_scope(&self) -> AssessmentScope {
         AssessmentScope {
             whole_log: self.full,
             now_ms: now_ms(),
@@ -83,25 +83,29 @@ impl Args {
     }
 
     /// Starts writing the result, to standard output or to the file that `-o` names.
-    pub fn begin_output(&self, status: u8) -> Output<'_> {
-        Output::new(self.output_file.as_ref(), status)
+    pub fn begin_output(&self, status: u8) -> ResultWriter<'_> {
+        ResultWriter::new(self.output_file.as_ref(), status)
     }
 
     /// Prints a complete result and returns the exit status.
-    pub fn print<L: AsRef<str>>(&self, lines: impl IntoIterator<Item = L>, status: u8) -> ExitCode {
+    pub fn print_result_lines<L: AsRef<str>>(
+        &self,
+        lines: impl IntoIterator<Item = L>,
+        status: u8,
+    ) -> ExitCode {
         self.begin_output(status).write_all_lines(lines)
     }
 
     /// Prints a text result. Lines are wrapped on a terminal. In a pipe or file, each sentence stays on one line for `grep`.
-    pub fn print_text(&self, lines: Vec<String>, status: u8) -> ExitCode {
+    pub fn print_wrapped_text(&self, lines: Vec<String>, status: u8) -> ExitCode {
         match terminal::terminal_width().filter(|_| self.output.is_none() && !self.json) {
             Some(width) => {
                 let wrapped = lines
                     .iter()
                     .flat_map(|line| super::wrap::wrap_line(line, width));
-                self.print(wrapped, status)
+                self.print_result_lines(wrapped, status)
             }
-            None => self.print(lines, status),
+            None => self.print_result_lines(lines, status),
         }
     }
 }
@@ -121,7 +125,7 @@ pub struct OpenArgs {
 
 /// The right side of a comparison: another store, other options, or both.
 #[derive(Default)]
-pub struct RightSide {
+pub struct ComparisonTarget {
     pub path: Option<PathBuf>,
     /// The recovery options of the second store or startup: the options before `--with`, overridden by those after it.
     pub request: Option<RecoveryOptions>,
@@ -192,7 +196,7 @@ fn move_command_to_front(mut arguments: Vec<OsString>) -> Vec<OsString> {
 }
 
 /// Returns each use of an option with its value, in the order of the arguments. A flag has an empty value.
-fn options_in_order(matches: &ArgMatches) -> Vec<(&'static str, &str)> {
+fn options_in_argument_order(matches: &ArgMatches) -> Vec<(&'static str, &str)> {
     let mut uses = Vec::new();
     for (name, ..) in OPTIONS {
         let values = matches.get_many::<String>(name).into_iter().flatten();
@@ -210,7 +214,7 @@ fn options_in_order(matches: &ArgMatches) -> Vec<(&'static str, &str)> {
 }
 
 fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> {
-    let options = options_in_order(matches);
+    let options = options_in_argument_order(matches);
     let last = |name| {
         options
             .iter()
@@ -222,7 +226,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     if has("with") && spec.command != Command::Compare {
         return Err("--with is for compare".to_owned());
     }
-    let (request, right) = parse_sides(&options)?;
+    let (request, right) = parse_comparison_options(&options)?;
     note_ignored_options(spec, &has);
     let path = matches.get_one::<PathBuf>("path").cloned();
     let others = matches.try_get_many::<PathBuf>("others").ok().flatten();
@@ -234,7 +238,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     let mut answer_file = None;
     if let Some(output) = output.as_ref().filter(|_| prints) {
         for store in path.iter().chain(&others) {
-            answer_file = Some(OutputFile::outside_store(store, output)?);
+            answer_file = Some(OutputFile::new_outside_store(store, output)?);
         }
     }
     let port = last("port").map(|port| {
@@ -247,7 +251,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     Ok(Args {
         command: spec.command,
         request,
-        store_options: store_options(&options),
+        store_options: store_option_arguments(&options),
         verbose: has("verbose"),
         json: has("json"),
         csv: has("csv") || has("excel") && spec.uses_option("excel"),
@@ -269,7 +273,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
             .map(values::read_author_notes)
             .transpose()?
             .unwrap_or_default(),
-        right: RightSide {
+        right: ComparisonTarget {
             path: others
                 .first()
                 .filter(|_| spec.command != Command::Open)
@@ -299,7 +303,7 @@ fn note_ignored_options(spec: &CommandSpec, has: &dyn Fn(&'static str) -> bool) 
     }
 }
 
-fn store_options(options: &[(&str, &str)]) -> Vec<String> {
+fn store_option_arguments(options: &[(&str, &str)]) -> Vec<String> {
     let mut words = Vec::new();
     for (name, value) in options {
         if STORE_OPTIONS.contains(name) {
@@ -310,32 +314,35 @@ fn store_options(options: &[(&str, &str)]) -> Vec<String> {
 }
 
 /// Returns the recovery options for both sides of a comparison: those before `--with`, and those after it if `--with` is given.
-fn parse_sides(
+fn parse_comparison_options(
     options: &[(&str, &str)],
 ) -> Result<(RecoveryOptions, Option<RecoveryOptions>), String> {
-    let mut left = SideBuilder::default();
+    let mut left = RecoveryOptionsBuilder::default();
     let mut right = None;
     for (name, value) in options {
         match *name {
             "with" => right = Some(left.clone()),
-            _ => right.as_mut().unwrap_or(&mut left).apply(name, value)?,
+            _ => right
+                .as_mut()
+                .unwrap_or(&mut left)
+                .apply_option(name, value)?,
         }
     }
     if !left.request.edits.is_empty() {
         return Err("--delete and --create are for compare, after --with".to_owned());
     }
-    Ok((left.finish(), right.map(SideBuilder::finish)))
+    Ok((left.finish(), right.map(RecoveryOptionsBuilder::finish)))
 }
 
 /// Collects the store options of one side of a comparison.
 #[derive(Clone, Default)]
-struct SideBuilder {
+struct RecoveryOptionsBuilder {
     request: RecoveryOptions,
     conf: Option<BrokerConf>,
 }
 
-impl SideBuilder {
-    fn apply(&mut self, option: &str, value: &str) -> Result<(), String> {
+impl RecoveryOptionsBuilder {
+    fn apply_option(&mut self, option: &str, value: &str) -> Result<(), String> {
         let request = &mut self.request;
         match option {
             "store" => request.store = Some(value.to_owned()),

@@ -30,7 +30,7 @@ pub fn list_input_files(path: &Path, listed: &mut dyn FnMut(usize)) -> Result<St
 
 /// Returns the files at `path`, which may also be a stream.
 pub fn read(path: &Path) -> Result<Store, String> {
-    match stream::read_archive(path) {
+    match stream::read_archive_from_stream(path) {
         Some(read) => read.map_err(|error| format!("{}: {error}", path.display())),
         None => with_listing_progress(|listed| list_input_files(path, listed)),
     }

@@ -23,7 +23,7 @@ mod values;
 mod wrap;
 
 use args::{Args, Command, ParseResult};
-use commands::recovery::with_recovery;
+use commands::recovery::run_after_simulated_recovery;
 use exit::usage_error;
 use std::process::ExitCode;
 use storescope::brokers::OpenedStore;
@@ -54,23 +54,27 @@ fn run_command(mut args: Args) -> ExitCode {
         Command::Recover => commands::recover::run,
         Command::Dump => commands::dump::run,
         Command::Check => commands::check::run,
-        Command::Losses => |args, opened| with_recovery(args, &opened, commands::losses::run),
+        Command::Losses => {
+            |args, opened| run_after_simulated_recovery(args, &opened, commands::losses::run)
+        }
         Command::Export => |args, opened| {
             let files = opened.store.files();
             files.for_each(|(_, file)| file.conserve_memory());
-            with_recovery(args, &opened, commands::export::export)
+            run_after_simulated_recovery(args, &opened, commands::export::run)
         },
         Command::Plan => |args, mut opened| match input::add_replicas(args, &mut opened) {
-            Ok(()) => with_recovery(args, &opened, commands::plan::run),
+            Ok(()) => run_after_simulated_recovery(args, &opened, commands::plan::run),
             Err(error) => usage_error(&error),
         },
-        Command::Offsets => |args, opened| with_recovery(args, &opened, commands::offsets::run),
+        Command::Offsets => {
+            |args, opened| run_after_simulated_recovery(args, &opened, commands::offsets::run)
+        }
         Command::Report => commands::report::run,
         Command::Capsule => |args, opened| commands::capsule::run(args, &opened),
         Command::Compare => commands::compare::run,
         // `open` does not need an opened store here, because its child processes read the store when the browser asks.
-        Command::Open => return open_page(&args),
-        Command::Replicas => return commands::replicas::replicas(&args),
+        Command::Open => return run_open_command(&args),
+        Command::Replicas => return commands::replicas::run(&args),
     };
     match input::open_store(&args.path, &mut args.request) {
         Ok(opened) => command(&args, opened),
@@ -78,7 +82,7 @@ fn run_command(mut args: Args) -> ExitCode {
     }
 }
 
-fn open_page(args: &Args) -> ExitCode {
+fn run_open_command(args: &Args) -> ExitCode {
     match args.open.is_worker {
         true => open::serve_requests(&args.path),
         false => open::run(args),

@@ -20,7 +20,7 @@ pub struct OutputFile {
 
 impl OutputFile {
     /// Verifies that writing `path` cannot change `store` or any other store. Call this before the work that produces the content.
-    pub fn outside_store(store: &Path, path: &Path) -> Result<Self, String> {
+    pub fn new_outside_store(store: &Path, path: &Path) -> Result<Self, String> {
         let shown = path.display();
         let parent = path
             .parent()
@@ -98,13 +98,13 @@ fn find_ancestor(place: &Path, is_such: impl Fn(&Path) -> bool) -> Option<PathBu
 }
 
 fn is_store(folder: &Path) -> bool {
-    brokers::ALL.is_store(&disk::list_names(folder), &StorePath::new(""))
+    brokers::ALL.is_store(&disk::list_two_levels_of_names(folder), &StorePath::new(""))
 }
 
 /// Returns true if every entry of `folder` is named by a 20-digit offset, as in a RocketMQ commit log or consume queue folder.
 /// Such a folder may be on a separate disk, outside its store.
 fn is_log_or_queue_folder(folder: &Path) -> bool {
-    let outline = disk::list_names(folder);
+    let outline = disk::list_two_levels_of_names(folder);
     let entries = outline.list(&StorePath::new("")).unwrap_or_default();
     let is_position = |name: &str| name.len() == 20 && name.bytes().all(|c| c.is_ascii_digit());
     !entries.is_empty() && entries.iter().all(|entry| is_position(&entry.name))

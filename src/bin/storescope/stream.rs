@@ -11,7 +11,7 @@ pub fn is_stream(path: &Path) -> bool {
 }
 
 /// Reads the archive from a stream. Returns `None` if `path` is not a stream.
-pub fn read_archive(path: &Path) -> Option<io::Result<Store>> {
+pub fn read_archive_from_stream(path: &Path) -> Option<io::Result<Store>> {
     is_stream(path).then(|| {
         if path != Path::new("-") {
             return archive::open_stream("pipe", File::open(path)?);

@@ -16,12 +16,12 @@ pub const EXIT_FAILED: u8 = 3;
 /// Notes are printed after the result, so that they are not mistaken for errors.
 static NOTES: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
-enum Sink<'f> {
+enum OutputDestination<'f> {
     Stdout(StdoutLock<'static>),
     File(&'f OutputFile, NamedTempFile),
 }
 
-impl Write for Sink<'_> {
+impl Write for OutputDestination<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match self {
             Self::Stdout(out) => out.write(bytes),
@@ -38,21 +38,21 @@ impl Write for Sink<'_> {
 }
 
 /// Writes a command's result line by line.
-pub struct Output<'f> {
+pub struct ResultWriter<'f> {
     /// The buffered destination, or the first write error, after which nothing more is written.
-    out: io::Result<BufWriter<Sink<'f>>>,
+    out: io::Result<BufWriter<OutputDestination<'f>>>,
     /// The exit status if the reader closes the pipe early.
     status: u8,
 }
 
-impl<'f> Output<'f> {
+impl<'f> ResultWriter<'f> {
     /// Writes to `file`, or to standard output if there is none. `status` is the exit status if the pipe is closed early.
     pub fn new(file: Option<&'f OutputFile>, status: u8) -> Self {
         let sink = match file {
             Some(file) => file
                 .create_temporary()
-                .map(|temporary| Sink::File(file, temporary)),
-            None => Ok(Sink::Stdout(io::stdout().lock())),
+                .map(|temporary| OutputDestination::File(file, temporary)),
+            None => Ok(OutputDestination::Stdout(io::stdout().lock())),
         };
         Self {
             out: sink.map(BufWriter::new),
@@ -66,7 +66,7 @@ impl<'f> Output<'f> {
     }
 
     /// Writes a byte order mark, which tells a spreadsheet that the text is UTF-8.
-    pub fn byte_order_mark(&mut self) {
+    pub fn write_byte_order_mark(&mut self) {
         self.write(format_args!("\u{feff}"));
     }
 
@@ -100,8 +100,8 @@ impl<'f> Output<'f> {
             .out
             .and_then(|out| out.into_inner().map_err(|error| error.into_error()));
         let ended = sink.and_then(|sink| match sink {
-            Sink::Stdout(mut out) => out.flush(),
-            Sink::File(file, temporary) => file.persist(temporary),
+            OutputDestination::Stdout(mut out) => out.flush(),
+            OutputDestination::File(file, temporary) => file.persist(temporary),
         });
         match ended {
             Ok(()) => ExitCode::from(status),
@@ -122,7 +122,7 @@ fn exit_on_write_error(error: &io::Error, status: u8) -> ! {
 
 /// Prints lines on standard output.
 pub fn print_lines<L: AsRef<str>>(lines: impl IntoIterator<Item = L>, status: u8) -> ExitCode {
-    Output::new(None, status).write_all_lines(lines)
+    ResultWriter::new(None, status).write_all_lines(lines)
 }
 
 /// Prints an error at once.

@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
 use std::str::FromStr;
-use storescope::broker::BrokerUser;
+use storescope::broker::BrokerUnixUser;
 use storescope::language::{Language, numbers};
 use storescope::report::consequences::AuthorNotes;
 
@@ -30,7 +30,7 @@ pub fn parse_language(tag: &str) -> Language {
 }
 
 /// Parses the value of `--user`. Names are not accepted, because the store may come from a host that numbers its users differently.
-pub fn parse_user(text: &str) -> Result<BrokerUser, String> {
+pub fn parse_user(text: &str) -> Result<BrokerUnixUser, String> {
     text.parse().map_err(|_| {
         format!("--user takes UID or UID:GID, and got {text}; run `id NAME` on the broker's host to find the numbers")
     })

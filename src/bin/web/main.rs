@@ -12,5 +12,5 @@ mod wire;
 
 fn main() {
     console_error_panic_hook::set_once();
-    app::start();
+    app::mount_app();
 }

@@ -31,7 +31,7 @@ const BLOCK_BYTES: usize = 48 << 10;
 
 impl LossBuffer {
     /// Creates an empty buffer for the `requested` rows, with a capacity of `capacity` bytes.
-    pub fn around_rows(requested: Range<u64>, capacity: usize) -> Self {
+    pub fn for_requested_rows(requested: Range<u64>, capacity: usize) -> Self {
         Self {
             requested,
             capacity,

@@ -4,23 +4,23 @@ use super::{Explanation, RowFate};
 use crate::decode::FieldTree;
 use crate::recovery::Location;
 use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 
 /// A consume queue or an index file, described as a list of fixed-size entries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct EntryList {
+pub struct QueueOrIndexEntryList {
     pub kind: LaneKind,
     pub name: String,
-    pub image: Snapshot,
+    pub image: StoreSnapshotPoint,
     /// The broker's names for the fields of an entry.
     pub columns: Vec<String>,
-    pub pieces: Vec<EntryRun>,
+    pub pieces: Vec<FileEntryRange>,
 }
 
-impl EntryList {
+impl QueueOrIndexEntryList {
     /// Returns the number of entries.
     pub fn rows(&self) -> u64 {
         self.pieces
@@ -29,7 +29,7 @@ impl EntryList {
     }
 
     /// Returns the list of up to `count` rows that starts at row `from`.
-    pub fn part(&self, from: u64, count: u64) -> EntryList {
+    pub fn part(&self, from: u64, count: u64) -> QueueOrIndexEntryList {
         let mut pieces = Vec::new();
         let to = from.saturating_add(count);
         let mut row = 0u64;
@@ -38,7 +38,7 @@ impl EntryList {
             let (low, high) = (from.max(row), to.min(end));
             if low < high {
                 let skip = low.saturating_sub(row);
-                pieces.push(EntryRun {
+                pieces.push(FileEntryRange {
                     start: piece.start.saturating_add(skip.saturating_mul(piece.step)),
                     first: piece
                         .first
@@ -49,7 +49,7 @@ impl EntryList {
             }
             row = end;
         }
-        EntryList {
+        QueueOrIndexEntryList {
             pieces,
             ..self.clone()
         }
@@ -57,7 +57,7 @@ impl EntryList {
 
     /// Returns the row of the entry with the given number.
     pub fn row_of(&self, number: i64) -> Option<u64> {
-        self.row_where(|piece| {
+        self.find_row_number(|piece| {
             let skip = u64::try_from(number.checked_sub(piece.first)?).ok()?;
             (skip < piece.count).then_some(skip)
         })
@@ -65,7 +65,7 @@ impl EntryList {
 
     /// Returns the row of the entry that contains the first byte of `place`.
     pub fn row_at(&self, place: &Location) -> Option<u64> {
-        self.row_where(|piece| {
+        self.find_row_number(|piece| {
             if piece.file != place.file {
                 return None;
             }
@@ -77,7 +77,7 @@ impl EntryList {
         })
     }
 
-    fn row_where(&self, skip: impl Fn(&EntryRun) -> Option<u64>) -> Option<u64> {
+    fn find_row_number(&self, skip: impl Fn(&FileEntryRange) -> Option<u64>) -> Option<u64> {
         let mut row = 0u64;
         for piece in &self.pieces {
             if let Some(skip) = skip(piece) {
@@ -92,7 +92,7 @@ impl EntryList {
 /// A run of consecutive entries in one file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct EntryRun {
+pub struct FileEntryRange {
     pub file: StorePath,
     /// The file offset of the first entry. Each further entry starts `step` bytes later.
     pub start: u64,
@@ -133,17 +133,17 @@ mod tests {
 
     #[test]
     fn a_slice_of_a_list_keeps_entry_numbers_and_file_offsets() {
-        let piece = |file: &str, first, count| EntryRun {
+        let piece = |file: &str, first, count| FileEntryRange {
             file: StorePath::new(file),
             start: 0,
             step: 20,
             first,
             count,
         };
-        let list = EntryList {
+        let list = QueueOrIndexEntryList {
             kind: LaneKind::Queue,
             name: "T/0".to_owned(),
-            image: Snapshot::Before,
+            image: StoreSnapshotPoint::Before,
             columns: Vec::new(),
             pieces: vec![piece("a", 100, 10), piece("b", 200, 10)],
         };

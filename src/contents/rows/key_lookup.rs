@@ -40,7 +40,7 @@ pub struct IndexFileSearch {
     pub why: Explanation,
     /// The hash slot of the key.
     pub slot: Option<HashSlot>,
-    pub chain: Vec<ChainEntry>,
+    pub chain: Vec<HashChainEntry>,
     pub ended: Option<Explanation>,
 }
 
@@ -57,7 +57,7 @@ pub struct HashSlot {
 /// An entry in a hash chain, and whether the query accepts it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct ChainEntry {
+pub struct HashChainEntry {
     pub entry: EntryRow,
     pub time_ms: i64,
     pub taken: bool,

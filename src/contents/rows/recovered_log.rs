@@ -3,7 +3,7 @@
 use crate::recovery::Outcome;
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::rule::Phase;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::partition::PartitionFate;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
@@ -31,28 +31,28 @@ impl RecoveredLogState {
         Self {
             cut: outcome.map.dirty.clone(),
             decided: outcome.end.is_loaded(),
-            after_load: write_positions(outcome, Phase::Truncate),
-            after_reput: write_positions(outcome, Phase::Ready),
+            after_load: file_write_positions_after(outcome, Phase::Truncate),
+            after_reput: file_write_positions_after(outcome, Phase::Ready),
             bounds: outcome.partitions.iter().map(partition_bounds).collect(),
             sums: true,
         }
     }
 
     /// Returns how many bytes of a file of `size` bytes are in use in a snapshot.
-    pub fn written(&self, image: Snapshot, file: &StorePath, size: u64) -> u64 {
+    pub fn written(&self, image: StoreSnapshotPoint, file: &StorePath, size: u64) -> u64 {
         let ends = match image {
-            Snapshot::AfterLoad => &self.after_load,
-            Snapshot::AfterReput => &self.after_reput,
-            Snapshot::Before | Snapshot::Missing => return size,
+            StoreSnapshotPoint::AfterLoad => &self.after_load,
+            StoreSnapshotPoint::AfterReput => &self.after_reput,
+            StoreSnapshotPoint::Before | StoreSnapshotPoint::Missing => return size,
         };
         ends.get(file).copied().unwrap_or(size).min(size)
     }
 
     /// Returns the start and end offsets of a partition in a snapshot, if the startup got far enough to determine them.
-    pub fn bounds(&self, log: &str, image: Snapshot) -> Option<(i64, i64)> {
+    pub fn bounds(&self, log: &str, image: StoreSnapshotPoint) -> Option<(i64, i64)> {
         let [before, after] = self.bounds.get(log)?;
         match image {
-            Snapshot::Before => *before,
+            StoreSnapshotPoint::Before => *before,
             _ => *after,
         }
     }
@@ -89,7 +89,7 @@ fn partition_bounds(partition: &PartitionFate) -> (String, [Option<(i64, i64)>; 
 }
 
 /// Returns the write position of each file except index files, at the end of the phase `until`.
-fn write_positions(outcome: &Outcome, until: Phase) -> BTreeMap<StorePath, u64> {
+fn file_write_positions_after(outcome: &Outcome, until: Phase) -> BTreeMap<StorePath, u64> {
     let mut steps = outcome.trace.steps.iter().rev();
     let last = steps
         .find(|step| step.phase <= until)

@@ -63,11 +63,11 @@ fn crc_by_folding<P: Polynomial>(bytes: &[u8]) -> u32 {
     // The CRC register starts with all ones.
     folded.push(Word::from_bytes(first) ^ Word::from_bytes(&0xffff_ffff_u128.to_le_bytes()));
     for word in front {
-        folded.push(Word::from_bytes(word) ^ folded.contribution_to_next::<P>());
+        folded.push(Word::from_bytes(word) ^ folded.xor_mask_for_next_word::<P>());
     }
     let mut left = *last;
     for word in &mut left {
-        *word = (Word::from_bytes(word) ^ folded.contribution_to_next::<P>()).bytes();
+        *word = (Word::from_bytes(word) ^ folded.xor_mask_for_next_word::<P>()).bytes();
         folded.push(Word::ZERO);
     }
     !crc_by_table::<P>(crc_by_table::<P>(0, left.as_flattened()), rest)
@@ -85,7 +85,7 @@ impl FoldedWords {
 
     /// Returns the value to XOR into the next 16 bytes of input, so that the CRC still accounts for the earlier bytes that were dropped.
     #[inline(always)]
-    fn contribution_to_next<P: Polynomial>(&self) -> Word {
+    fn xor_mask_for_next_word<P: Polynomial>(&self) -> Word {
         let [a, b, c, d, e, f, g] = P::DISTANCES;
         let far = self.word_at_distance(g)
             ^ self.word_at_distance(f)
@@ -104,8 +104,8 @@ impl FoldedWords {
 fn crc_by_table<P: Polynomial>(start: u32, bytes: &[u8]) -> u32 {
     let (long, rest) = bytes.as_chunks::<16>();
     let (short, rest) = rest.as_chunks::<4>();
-    let remainder = long.iter().fold(start, table_round::<P, 16>);
-    let remainder = short.iter().fold(remainder, table_round::<P, 4>);
+    let remainder = long.iter().fold(start, advance_crc_by_chunk::<P, 16>);
+    let remainder = short.iter().fold(remainder, advance_crc_by_chunk::<P, 4>);
     rest.iter().fold(remainder, |remainder, byte| {
         let [low, ..] = remainder.to_le_bytes();
         (remainder >> 8) ^ P::TABLES[0][usize::from(low ^ byte)]
@@ -114,7 +114,7 @@ fn crc_by_table<P: Polynomial>(start: u32, bytes: &[u8]) -> u32 {
 
 /// Advances the CRC remainder by `N` bytes. Each byte is looked up in the table that matches its distance from the end of the `N` bytes.
 #[inline(always)]
-fn table_round<P: Polynomial, const N: usize>(remainder: u32, bytes: &[u8; N]) -> u32 {
+fn advance_crc_by_chunk<P: Polynomial, const N: usize>(remainder: u32, bytes: &[u8; N]) -> u32 {
     let of = |at: usize, byte: u8| P::TABLES[N - 1 - at][usize::from(byte)];
     // Only the first four bytes depend on the previous remainder, so the CPU can look up the other bytes before that remainder is ready.
     let others = (4..N).fold(0, |sum, at| sum ^ of(at, bytes[at]));

@@ -7,16 +7,16 @@
 use super::offset_set::OffsetSet;
 use crate::kafka::format::layout::PartitionDirName;
 use crate::kafka::format::record::RecordError;
-use crate::kafka::open::replicas::Replicas;
+use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::options::Options;
-use crate::kafka::release::Policy;
-use crate::kafka::startup::batches::{Batch, BatchReader, exception_for_fault};
+use crate::kafka::release::ReleaseBehavior;
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::startup::parallel_crc::VerifiedBatches;
 use crate::kafka::startup::segment::Segments;
 use crate::kafka::startup::{BrokerException, StartupContext, StartupResult};
 use crate::recovery::Progress;
-use crate::recovery::result::effects::Replication;
+use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::versions::release::ActiveRules;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
@@ -46,7 +46,7 @@ pub(crate) struct ServedPartition {
     pub end: i64,
     /// The transactions that have not ended, the oldest first.
     pub all_open: Vec<OpenTransaction>,
-    pub replication: Replication,
+    pub replication: ReplicationRole,
     /// The start offset of each leader epoch.
     pub epochs: BTreeMap<i32, i64>,
     /// True if the cluster metadata does not assign the partition to this broker, which loads it but does not serve it.
@@ -70,7 +70,7 @@ pub(crate) struct OpenTransaction {
 }
 
 impl OpenTransaction {
-    fn all_in(log: &PartitionLog) -> Vec<Self> {
+    fn list_for_partition(log: &PartitionLog) -> Vec<Self> {
         let producers = log.producers.by_id().into_iter();
         let open = producers.filter_map(|(producer, entry)| {
             Some(Self {
@@ -89,9 +89,9 @@ impl OpenTransaction {
 pub(crate) struct LoadedBroker {
     pub partitions: Vec<ServedPartition>,
     pub options: Options,
-    pub policy: Policy,
+    pub policy: ReleaseBehavior,
     pub rules: ActiveRules<'static>,
-    /// True if another controller can resend any metadata that this node truncates. See [`Replicas::has_other_controllers`].
+    /// True if another controller can resend any metadata that this node truncates. See [`NodeReplicationState::has_other_controllers`].
     pub has_other_controllers: bool,
     /// The number of destroyed metadata records that a repair has replaced with placeholders.
     pub replaced_metadata: u64,
@@ -102,7 +102,7 @@ impl LoadedBroker {
     pub fn new(
         broker: &StartupContext<'_>,
         is_stray: impl Fn(&StorePath) -> bool,
-        replicas: &Replicas,
+        replicas: &NodeReplicationState,
     ) -> Self {
         let served = broker.logs.iter().map(|log| ServedPartition {
             dir: log.dir.clone(),
@@ -110,8 +110,8 @@ impl LoadedBroker {
             segments: log.segments.clone(),
             start: log.log_start,
             end: log.log_end,
-            all_open: OpenTransaction::all_in(log),
-            replication: replicas.replication(&log.dir),
+            all_open: OpenTransaction::list_for_partition(log),
+            replication: replicas.partition_replication(&log.dir),
             epochs: log.epochs.entries.iter().copied().collect(),
             is_stray: is_stray(&log.dir),
         });
@@ -119,14 +119,14 @@ impl LoadedBroker {
             partitions: served.collect(),
             options: broker.options.clone(),
             policy: broker.policy,
-            rules: broker.rules.all_enabled(),
+            rules: broker.rules.with_all_rules_enabled(),
             has_other_controllers: replicas.has_other_controllers,
             replaced_metadata: 0,
         }
     }
 
     /// Returns a broker context for simulating reads after startup. `after` is the log directory with startup's changes applied.
-    pub fn read_context<'s>(
+    pub fn context_for_reading<'s>(
         &'s self,
         original: &'s Store,
         after: &Overlay,
@@ -149,19 +149,19 @@ pub(crate) struct FetchedRange {
 
 impl FetchedRange {
     /// Returns a reader over the fetched batches.
-    pub fn batches(&self, policy: &Policy) -> BatchReader<'_> {
+    pub fn batches(&self, policy: &ReleaseBehavior) -> BatchReader<'_> {
         BatchReader::new(&*self.file, &self.path, self.start, self.end)
             .with_read_mode(policy.read_mode)
     }
 
     /// Returns a reader with a small buffer, for reading only the first batch.
-    fn first_batch_reader(&self, policy: &Policy) -> BatchReader<'_> {
+    fn first_batch_reader(&self, policy: &ReleaseBehavior) -> BatchReader<'_> {
         BatchReader::with_small_buffer(&*self.file, &self.path, self.start, self.end)
             .with_read_mode(policy.read_mode)
     }
 }
 
-struct Consumer {
+struct SimulatedConsumer {
     position: i64,
     delivered: DeliveredOffsets,
     /// The last batch from which no record could be decoded: its file, its position, and the fetch offset that failed.
@@ -190,13 +190,13 @@ impl From<BrokerException> for ConsumerError {
 
 /// Reads a partition from its log start offset to its end, as a consumer does. `intact` holds the offsets of intact batches. A damaged
 /// header can claim an arbitrarily large offset, so after many empty fetches the consumer jumps to the next intact offset.
-pub(crate) fn consume(
+pub(crate) fn consume_partition(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
     intact: &OffsetSet,
 ) -> Result<DeliveredOffsets, ReadError> {
     const MAX_EMPTY_FETCHES: u32 = 4096;
-    let mut consumer = Consumer {
+    let mut consumer = SimulatedConsumer {
         position: log.start,
         delivered: DeliveredOffsets::default(),
         empty: None,
@@ -238,7 +238,7 @@ pub(crate) fn first_delivered_offset(
     log: &mut ServedPartition,
     offset: i64,
 ) -> Result<Option<i64>, ReadError> {
-    let mut consumer = Consumer {
+    let mut consumer = SimulatedConsumer {
         position: offset,
         delivered: DeliveredOffsets::default(),
         empty: None,
@@ -262,11 +262,11 @@ pub(crate) fn first_delivered_offset(
 }
 
 /// Applies `read` to the batch that a fetch at `offset` returns first. Returns `None` if there is none or the broker throws.
-fn with_batch_at<T>(
+fn with_batch_at_offset<T>(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
     offset: i64,
-    read: impl Fn(&mut BatchReader<'_>, &Batch) -> StartupResult<T>,
+    read: impl Fn(&mut BatchReader<'_>, &LocatedBatchHeader) -> StartupResult<T>,
 ) -> Result<Option<T>, ReadError> {
     let mut read_first_batch = || {
         let Some(fetched) = fetch(broker, log, offset, 1)? else {
@@ -284,12 +284,12 @@ fn with_batch_at<T>(
 }
 
 /// Returns the maximum timestamp of the batch at `offset`, if it has one.
-pub(crate) fn timestamp_at(
+pub(crate) fn batch_timestamp_at_offset(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
     offset: i64,
 ) -> Result<Option<i64>, ReadError> {
-    let time = with_batch_at(broker, log, offset, |batches, batch| {
+    let time = with_batch_at_offset(broker, log, offset, |batches, batch| {
         batch.max_timestamp(batches.path())
     })?;
     Ok(time.filter(|time| *time >= 0))
@@ -306,7 +306,7 @@ pub(crate) fn last_stable_offset(
     if !broker.policy.reads_from_base {
         return Ok(Some(open.first_offset));
     }
-    let base = with_batch_at(broker, log, open.first_offset, |batches, batch| {
+    let base = with_batch_at_offset(broker, log, open.first_offset, |batches, batch| {
         batches.base_offset(batch)
     })?;
     Ok(Some(base.unwrap_or(open.first_offset)))
@@ -314,14 +314,14 @@ pub(crate) fn last_stable_offset(
 
 /// Returns true if a consumer can get past the next batch. A batch that extends beyond its file is never sent, so it does not block.
 pub(crate) fn can_consume_next_batch(batches: &mut BatchReader<'_>) -> Result<bool, ReadError> {
-    let mut consumer = Consumer {
+    let mut consumer = SimulatedConsumer {
         position: i64::MIN,
         delivered: DeliveredOffsets::default(),
         empty: None,
         ahead: None,
     };
     let decoded = match batches.next() {
-        Ok(Some(batch)) => consumer.decode(batches, &batch),
+        Ok(Some(batch)) => consumer.consume_unless_known_corrupt(batches, &batch),
         Ok(None) => Ok(()),
         Err(thrown) => Err(thrown.into()),
     };
@@ -359,7 +359,7 @@ pub(crate) fn fetch(
     Ok(None)
 }
 
-impl Consumer {
+impl SimulatedConsumer {
     /// Returns the highest fetch offset for which the broker still sends the batch that blocks the consumer. A damaged header can claim
     /// billions of offsets, so this uses a binary search. That works because a higher offset never yields an earlier batch.
     fn last_blocked_offset(
@@ -372,7 +372,7 @@ impl Consumer {
             return Ok(same);
         };
         let mut last_if_sent = |offset| {
-            with_batch_at(broker, log, offset, |batches, batch| {
+            with_batch_at_offset(broker, log, offset, |batches, batch| {
                 let is_blocking_batch = (batches.path(), batch.position) == (path, *position);
                 Ok(is_blocking_batch.then_some(batch.last_offset(path)?))
             })
@@ -411,7 +411,7 @@ impl Consumer {
         let (from, mut last) = (batches.position(), None);
         let mut decode_all = || -> Result<(), ConsumerError> {
             while let Some(batch) = batches.next()? {
-                self.decode(&mut batches, &batch)?;
+                self.consume_unless_known_corrupt(&mut batches, &batch)?;
                 last = Some(batch);
             }
             Ok(())
@@ -419,17 +419,17 @@ impl Consumer {
         let decoded = decode_all();
         self.ahead = Some((fetched.path.clone(), batches.ahead.take()));
         decoded?;
-        broker.progress(batches.position().saturating_sub(from));
+        broker.report_bytes_read(batches.position().saturating_sub(from));
         if let Some(last) = last {
             self.position = last.last_offset(&fetched.path)?.saturating_add(1);
         }
         Ok(())
     }
 
-    fn decode(
+    fn consume_unless_known_corrupt(
         &mut self,
         batches: &mut BatchReader<'_>,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
     ) -> Result<(), ConsumerError> {
         let (path, from) = (batches.path(), self.position);
         if let Some((known, position, offset)) = &self.empty
@@ -451,7 +451,7 @@ impl Consumer {
     fn consume_batch(
         &mut self,
         batches: &mut BatchReader<'_>,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
     ) -> Result<(), ConsumerError> {
         if !batch.has_known_magic() {
             return Err(ConsumerError::Stuck);
@@ -476,10 +476,10 @@ impl Consumer {
             return Ok(());
         }
         batches.ensure_valid(batch)?;
-        let read = batches.streamed_records(batch)?;
+        let read = batches.decode_records_until_error(batch)?;
         // A real consumer decompresses this batch, but it exceeds storescope's limit, so the result is unknown.
         if let Some(fault @ RecordError::TooLarge) = read.fault {
-            return Err(exception_for_fault(fault, batches.path(), batch.position).into());
+            return Err(exception_for_record_error(fault, batches.path(), batch.position).into());
         }
         for record in &read.records {
             self.consume_record(record.offset, true)?;

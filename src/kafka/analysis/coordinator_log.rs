@@ -2,7 +2,7 @@
 
 use super::offset_evidence::intact_batch_at;
 use crate::kafka::contents::next_batch::IntactBatchFinder;
-use crate::kafka::contents::walk::records_of;
+use crate::kafka::contents::walk::decode_batch_records;
 use crate::kafka::format::layout::{self, PartitionDirName};
 use crate::kafka::format::transaction_record::{self, TransactionRecord, TransactionStatus};
 use crate::kafka::startup::batches::BatchReader;
@@ -29,7 +29,7 @@ pub(crate) struct TransactionDecision {
 
 impl TransactionDecision {
     /// Returns true if the transaction includes the partition.
-    pub fn includes(&self, name: &PartitionDirName) -> bool {
+    pub fn includes_partition(&self, name: &PartitionDirName) -> bool {
         self.partitions
             .iter()
             .any(|(topic, partition)| (topic, *partition) == (&name.topic, name.partition))
@@ -37,13 +37,13 @@ impl TransactionDecision {
 }
 
 /// The transaction coordinator's log. It is read on first use, because most directories have no transaction in doubt.
-pub(crate) struct CoordinatorLog<'s> {
+pub(crate) struct TransactionCoordinatorLog<'s> {
     store: &'s Store,
     /// Each producer's transactions in order.
     producers: OnceCell<Result<BTreeMap<i64, Vec<TransactionDecision>>, ReadError>>,
 }
 
-impl<'s> CoordinatorLog<'s> {
+impl<'s> TransactionCoordinatorLog<'s> {
     /// Creates a reader for the `__transaction_state` partitions in `store`.
     pub fn new(store: &'s Store) -> Self {
         Self {
@@ -57,7 +57,9 @@ impl<'s> CoordinatorLog<'s> {
         &self,
         producer: i64,
     ) -> Result<Option<&[TransactionDecision]>, ReadError> {
-        let producers = self.producers.get_or_init(|| read_decisions(self.store));
+        let producers = self
+            .producers
+            .get_or_init(|| read_transaction_decisions(self.store));
         Ok(producers
             .as_ref()
             .map_err(Clone::clone)?
@@ -78,7 +80,10 @@ impl<'s> CoordinatorLog<'s> {
         previous_marker_ms: Option<i64>,
     ) -> Result<Option<&TransactionDecision>, ReadError> {
         let all = self.transactions_of(producer)?.unwrap_or_default();
-        let here = || all.iter().filter(|decision| decision.includes(partition));
+        let here = || {
+            all.iter()
+                .filter(|decision| decision.includes_partition(partition))
+        };
         let by_time = here().find(|decision| decision.decided_ms >= time_ms);
         let by_time = by_time.filter(|decision| {
             decision.decided_ms > time_ms
@@ -95,7 +100,9 @@ impl<'s> CoordinatorLog<'s> {
     }
 }
 
-fn read_decisions(store: &Store) -> Result<BTreeMap<i64, Vec<TransactionDecision>>, ReadError> {
+fn read_transaction_decisions(
+    store: &Store,
+) -> Result<BTreeMap<i64, Vec<TransactionDecision>>, ReadError> {
     let mut producers: BTreeMap<i64, Vec<TransactionDecision>> = BTreeMap::new();
     for (path, file) in store
         .files()
@@ -116,9 +123,16 @@ fn read_decisions(store: &Store) -> Result<BTreeMap<i64, Vec<TransactionDecision
                 continue;
             };
             at = found.batch.end();
-            for record in records_of(&mut batches, &found.batch)?.records {
-                if let Some(record) = record.value.as_deref().and_then(transaction_record::read) {
-                    apply_record(producers.entry(record.producer).or_default(), record);
+            for record in decode_batch_records(&mut batches, &found.batch)?.records {
+                if let Some(record) = record
+                    .value
+                    .as_deref()
+                    .and_then(transaction_record::decode_transaction_record)
+                {
+                    apply_transaction_state_record(
+                        producers.entry(record.producer).or_default(),
+                        record,
+                    );
                 }
             }
         }
@@ -126,7 +140,10 @@ fn read_decisions(store: &Store) -> Result<BTreeMap<i64, Vec<TransactionDecision
     Ok(producers)
 }
 
-fn apply_record(decisions: &mut Vec<TransactionDecision>, record: TransactionRecord) {
+fn apply_transaction_state_record(
+    decisions: &mut Vec<TransactionDecision>,
+    record: TransactionRecord,
+) {
     // All records of one transaction have the same start time. If an incomplete transaction is followed by a record with another start
     // time, the records that completed it are lost.
     let current =

@@ -17,7 +17,7 @@ const TEMP_SUFFIX: &str = ".tmp";
 const MIN_SNAPSHOT_BYTES: u64 = 10;
 
 /// Reports half-written files and, if there are any, the files that can be deleted. `log_starts` holds the checkpointed log start offsets.
-pub(crate) fn half_written_findings(
+pub(crate) fn half_written_file_findings(
     store: &Store,
     log_starts: Option<&CheckpointOffsets>,
 ) -> Vec<Finding> {
@@ -60,7 +60,7 @@ pub(crate) fn half_written_findings(
 }
 
 /// A folder, or a group of files that differ only in their extension, that can be deleted.
-struct DeletableGroup {
+struct DeletableFileGroup {
     /// A shell pattern that matches the group, such as `orders-0/00000000000000000000.*.deleted`.
     pattern: String,
     /// The largest file of the group.
@@ -71,7 +71,10 @@ struct DeletableGroup {
 }
 
 /// Returns the files that neither startup nor consumers read: those marked for deletion, and segments that end before the log start offset.
-fn deletable_files(store: &Store, log_starts: Option<&CheckpointOffsets>) -> Vec<DeletableGroup> {
+fn deletable_files(
+    store: &Store,
+    log_starts: Option<&CheckpointOffsets>,
+) -> Vec<DeletableFileGroup> {
     let mut segments: BTreeMap<StorePath, BTreeSet<i64>> = BTreeMap::new();
     for (path, _) in store.files() {
         if path.as_str().ends_with(layout::LOG)
@@ -91,7 +94,7 @@ fn deletable_files(store: &Store, log_starts: Option<&CheckpointOffsets>) -> Vec
                 bases.contains(&base) && next.is_some_and(|next| next <= start)
             })
     };
-    let mut deletable: BTreeMap<String, DeletableGroup> = BTreeMap::new();
+    let mut deletable: BTreeMap<String, DeletableFileGroup> = BTreeMap::new();
     for (path, file) in store.files() {
         let (dir, name, size) = (path.parent(), path.name(), file.size());
         let Some(partition) = layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL) else {
@@ -114,7 +117,7 @@ fn deletable_files(store: &Store, log_starts: Option<&CheckpointOffsets>) -> Vec
         };
         let group = deletable
             .entry(pattern.clone())
-            .or_insert_with(|| DeletableGroup {
+            .or_insert_with(|| DeletableFileGroup {
                 pattern,
                 path: path.clone(),
                 largest: 0,

@@ -4,9 +4,9 @@
 //! aborted together with the producer's next transaction.
 
 use super::consumer::{OpenTransaction, ServedPartition};
-use super::coordinator_log::CoordinatorLog;
+use super::coordinator_log::TransactionCoordinatorLog;
 use crate::facts;
-use crate::recovery::result::effects::Replication;
+use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::partition::PartitionFate;
 use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{ReadError, Store};
@@ -15,13 +15,16 @@ use crate::store::{ReadError, Store};
 pub(crate) const FINDING: &str = "k-marker-lost";
 
 /// Returns one finding for each hanging transaction. `ready` is the directory after startup.
-pub(crate) fn hanging_findings(
+pub(crate) fn hanging_transaction_findings(
     original: &Store,
     ready: &Store,
     partitions: &[ServedPartition],
     fates: &[PartitionFate],
 ) -> Result<Vec<Finding>, ReadError> {
-    let (before, after) = (CoordinatorLog::new(original), CoordinatorLog::new(ready));
+    let (before, after) = (
+        TransactionCoordinatorLog::new(original),
+        TransactionCoordinatorLog::new(ready),
+    );
     let mut findings = Vec::new();
     for log in partitions
         .iter()
@@ -35,24 +38,24 @@ pub(crate) fn hanging_findings(
         // A missing marker is conclusive only if this node has the only copy or has just truncated the log. A follower may simply not have
         // fetched the marker yet.
         let applies = match log.replication {
-            Replication::OnlyCopy => true,
-            Replication::Follower => false,
-            Replication::Source | Replication::Unknown => is_truncated(),
+            ReplicationRole::OnlyCopy => true,
+            ReplicationRole::Follower => false,
+            ReplicationRole::Source | ReplicationRole::Unknown => is_truncated(),
         };
         for open in log.all_open.iter().filter(|_| applies) {
-            if is_hanging(open, log, &before, &after)? {
-                findings.push(hanging_finding(open, log));
+            if is_transaction_hanging(open, log, &before, &after)? {
+                findings.push(hanging_transaction_finding(open, log));
             }
         }
     }
     Ok(findings)
 }
 
-fn is_hanging(
+fn is_transaction_hanging(
     open: &OpenTransaction,
     log: &ServedPartition,
-    before: &CoordinatorLog<'_>,
-    after: &CoordinatorLog<'_>,
+    before: &TransactionCoordinatorLog<'_>,
+    after: &TransactionCoordinatorLog<'_>,
 ) -> Result<bool, ReadError> {
     let Some(latest) = after.transactions_of(open.producer)?.and_then(<[_]>::last) else {
         // The coordinator's log on this node has no record of the producer after startup. If the log had a record before startup,
@@ -60,10 +63,12 @@ fn is_hanging(
         return Ok(before.transactions_of(open.producer)?.is_some());
     };
     let own = after.find(open.producer, &log.name, open.last_timestamp, None)?;
-    Ok(latest.is_complete || !latest.includes(&log.name) || own.is_some_and(|own| own.is_complete))
+    Ok(latest.is_complete
+        || !latest.includes_partition(&log.name)
+        || own.is_some_and(|own| own.is_complete))
 }
 
-fn hanging_finding(open: &OpenTransaction, log: &ServedPartition) -> Finding {
+fn hanging_transaction_finding(open: &OpenTransaction, log: &ServedPartition) -> Finding {
     let facts = facts! {
         path = &log.dir,
         // Pass the numbers as text, so that they are printed without digit separators and can be pasted into a command.

@@ -3,7 +3,7 @@
 //!
 //! The lines that startup itself logs are in `crate::kafka::startup::server_log`.
 
-use crate::recovery::server_log::HistoryPattern;
+use crate::recovery::server_log::PastEventLogPattern;
 
 macro_rules! history_patterns {
     ($($id:literal $($wording:literal)+;)*) => {

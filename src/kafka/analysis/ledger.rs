@@ -2,7 +2,7 @@
 //! itself never does.
 
 use crate::decode::num::long_of;
-use crate::kafka::contents::next_batch::{IntactBatchFinder, read_error};
+use crate::kafka::contents::next_batch::{IntactBatchFinder, into_read_error};
 use crate::kafka::format::batch::LOG_OVERHEAD;
 use crate::kafka::format::layout;
 use crate::kafka::startup::StartupContext;
@@ -15,16 +15,16 @@ use std::collections::BTreeMap;
 
 /// Byte totals by recovery result, for the directory and for each partition folder.
 #[derive(Default)]
-pub(crate) struct ByteTotals {
+pub(crate) struct RecoveryByteTotals {
     pub ledger: Ledger,
     /// The byte ranges that hold truncated data, as positions in the concatenation of all segment files.
     pub dirty: Vec<(i64, i64)>,
-    pub of_folder: BTreeMap<StorePath, PartitionTotals>,
+    pub of_folder: BTreeMap<StorePath, PartitionByteTotals>,
 }
 
 /// Byte totals by recovery result for one partition folder.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct PartitionTotals {
+pub(crate) struct PartitionByteTotals {
     pub total: u64,
     /// The size of the segments that recovery validates.
     pub walked: u64,
@@ -40,29 +40,32 @@ pub(crate) struct PartitionTotals {
 }
 
 /// Computes the byte totals after loading. `started` is false if startup failed.
-pub(crate) fn byte_totals(
+pub(crate) fn compute_recovery_byte_totals(
     broker: &StartupContext<'_>,
     started: bool,
-) -> Result<ByteTotals, ReadError> {
+) -> Result<RecoveryByteTotals, ReadError> {
     let loaded = broker.loaded_logs();
-    let mut sums = ByteTotals::default();
+    let mut sums = RecoveryByteTotals::default();
     for (path, file) in broker.store.files() {
-        let Some(axis) = broker.map.start_of(path) else {
+        let Some(axis) = broker.map.segment_start_position(path) else {
             continue;
         };
         let dir = path.parent();
         let log = loaded.get(&dir).copied();
-        let part = sums.of_folder.entry(dir).or_insert(PartitionTotals::NONE);
+        let part = sums
+            .of_folder
+            .entry(dir)
+            .or_insert(PartitionByteTotals::NONE);
         if let Some((from, to)) = part.add_segment(broker, path, &**file, log, started)? {
             let offset = |at: u64| axis.saturating_add(long_of(at));
             sums.dirty.push((offset(from), offset(to)));
         }
     }
-    let mut all = PartitionTotals::NONE;
+    let mut all = PartitionByteTotals::NONE;
     for part in sums.of_folder.values() {
         all.merge(part);
     }
-    sums.ledger = all.ledger();
+    sums.ledger = all.to_ledger();
     Ok(sums)
 }
 
@@ -78,14 +81,14 @@ fn add_amounts(one: Amount, two: Amount) -> Amount {
 }
 
 /// Returns an `Amount` of `bytes` with an unknown message count, or with zero messages if `bytes` is 0.
-fn uncounted_amount(bytes: u64) -> Amount {
+fn bytes_with_unknown_message_count(bytes: u64) -> Amount {
     Amount {
         bytes,
         messages: (bytes == 0).then_some(0),
     }
 }
 
-impl PartitionTotals {
+impl PartitionByteTotals {
     const NONE: Self = Self {
         total: 0,
         walked: 0,
@@ -124,8 +127,11 @@ impl PartitionTotals {
             self.unread = self.unread.saturating_add(size);
             return Ok(None);
         }
-        let was_validated =
-            base.is_some_and(|base| broker.observations.was_validated(&path.parent(), base));
+        let was_validated = base.is_some_and(|base| {
+            broker
+                .observations
+                .was_segment_validated(&path.parent(), base)
+        });
         if was_validated && let Some(segment) = segment {
             let messages = match segment.record_count_before(left) {
                 Some(known) => known,
@@ -142,7 +148,7 @@ impl PartitionTotals {
         } else {
             self.unread = self.unread.saturating_add(left);
         }
-        let end = self.add_truncated(file, path, left)?;
+        let end = self.classify_truncated_bytes(file, path, left)?;
         Ok((left < end).then_some((left, end)))
     }
 
@@ -162,20 +168,20 @@ impl PartitionTotals {
 
     /// Returns the truncated data that is not part of an intact batch.
     pub fn truncated_unreadable(&self) -> Amount {
-        uncounted_amount(self.unreadable)
+        bytes_with_unknown_message_count(self.unreadable)
     }
 
-    fn ledger(&self) -> Ledger {
+    fn to_ledger(&self) -> Ledger {
         let mut ledger = Ledger {
             kept: self.kept,
             cut_readable: self.readable,
             cut_unreadable: self.truncated_unreadable(),
             blank: Amount::NONE,
             unwritten: Amount::new(self.unwritten, 0),
-            unread: uncounted_amount(self.unread),
+            unread: bytes_with_unknown_message_count(self.unread),
             total: Amount::unknown(self.total),
         };
-        ledger.sum_messages();
+        ledger.update_total_message_count();
         ledger
     }
 }
@@ -192,7 +198,7 @@ fn count_records(file: &dyn ReadAt, path: &StorePath, to: u64) -> Result<Option<
                     .map(|(sum, more)| sum.saturating_add(more));
             }
             Ok(None) => return Ok(records),
-            Err(thrown) => match read_error(thrown) {
+            Err(thrown) => match into_read_error(thrown) {
                 Some(error) => return Err(error),
                 None => return Ok(records),
             },
@@ -200,9 +206,9 @@ fn count_records(file: &dyn ReadAt, path: &StorePath, to: u64) -> Result<Option<
     }
 }
 
-impl PartitionTotals {
+impl PartitionByteTotals {
     /// Classifies the bytes after a truncation point as intact batches, garbage or trailing zeros. Returns where the trailing zeros begin.
-    fn add_truncated(
+    fn classify_truncated_bytes(
         &mut self,
         file: &dyn ReadAt,
         path: &StorePath,

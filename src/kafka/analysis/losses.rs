@@ -4,10 +4,10 @@
 //! because they cannot be told apart from deliberately deleted ones. Records after the last one in the files are reported only if a
 //! consumer group has committed a higher offset.
 
-use super::consumer::{DeliveredOffsets, LoadedBroker, ServedPartition, consume};
-use super::coordinator_log::CoordinatorLog;
+use super::consumer::{DeliveredOffsets, LoadedBroker, ServedPartition, consume_partition};
+use super::coordinator_log::TransactionCoordinatorLog;
 use super::offset_evidence::{
-    BatchRun, InputSegment, KnownOffsetRange, MAX_MISSING_OFFSETS, OffsetEvidence,
+    ConsecutiveBatches, InputSegment, KnownOffsetRange, MAX_MISSING_OFFSETS, OffsetEvidence,
     scan_known_offsets,
 };
 use super::offset_set::OffsetSet;
@@ -19,9 +19,9 @@ use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::{Batch, BatchReader, max_records_in};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
 use crate::kafka::startup::{BrokerException, StartupContext};
-use crate::recovery::result::effects::Replication;
+use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
 use crate::recovery::{Fact, Finding, Location, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
@@ -38,19 +38,26 @@ pub fn losses(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<BTreeSet<StorePath>, ReadError> {
-    Ok(scan_consumer_view(original, started, &CommittedRanges::new(), visit, progress)?.stopping)
+    Ok(scan_losses_as_consumer(
+        original,
+        started,
+        &CommittedOffsetRanges::new(),
+        visit,
+        progress,
+    )?
+    .stopping)
 }
 
 /// The lowest and the highest committed offset of all groups, by the partition's folder.
-pub(crate) type CommittedRanges = BTreeMap<String, RangeInclusive<i64>>;
+pub(crate) type CommittedOffsetRanges = BTreeMap<String, RangeInclusive<i64>>;
 
 /// The problems that consumers have after startup apart from lost records: getting stuck, and wrong transaction outcomes.
 #[derive(Default)]
-pub(crate) struct ConsumerDefects {
+pub(crate) struct ConsumerVisibleProblems {
     /// The folders of partitions in which a consumer gets stuck.
     pub stopping: BTreeSet<StorePath>,
     /// Counts of the aborted records that consumers receive, the committed records that they do not, and the transactions affected. See
-    /// [`crate::recovery::result::effects::Effects`].
+    /// [`crate::recovery::result::effects::StartupSideEffects`].
     pub aborted_delivered: u64,
     pub committed_hidden: u64,
     pub transactions_changed: u64,
@@ -58,9 +65,9 @@ pub(crate) struct ConsumerDefects {
     pub notes: Vec<Finding>,
 }
 
-impl ConsumerDefects {
+impl ConsumerVisibleProblems {
     /// Compares the outcome of each transaction with what the transaction indexes say after startup.
-    fn add_transactions(
+    fn count_changed_transaction_outcomes(
         &mut self,
         history: &TransactionHistory,
         served: &ServedPartition,
@@ -108,14 +115,14 @@ impl ConsumerDefects {
 
 /// Passes every lost record to `visit`, using the `committed` offsets as further evidence of what existed.
 /// Unlike [`losses`], this also returns the transactions whose outcome changes.
-pub(crate) fn scan_consumer_view(
+pub(crate) fn scan_losses_as_consumer(
     original: &Store,
     started: &RecoveryResult,
-    committed: &CommittedRanges,
+    committed: &CommittedOffsetRanges,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
-) -> Result<ConsumerDefects, ReadError> {
-    let mut defects = ConsumerDefects::default();
+) -> Result<ConsumerVisibleProblems, ReadError> {
+    let mut defects = ConsumerVisibleProblems::default();
     let loaded = started.memory.downcast_ref::<LoadedBroker>();
     let (Some(stage), Some(loaded), true) = (
         started.stages.first(),
@@ -124,8 +131,11 @@ pub(crate) fn scan_consumer_view(
     ) else {
         return Ok(defects);
     };
-    let (ready, coordinator) = (stage.after.to_store(), CoordinatorLog::new(original));
-    let mut broker = loaded.read_context(original, &stage.after, progress);
+    let (ready, coordinator) = (
+        stage.after.to_store(),
+        TransactionCoordinatorLog::new(original),
+    );
+    let mut broker = loaded.context_for_reading(original, &stage.after, progress);
     // The progress total doubles because the log is read twice: once to find the offsets that existed, and once as a consumer.
     broker.read.of = broker.read.of.saturating_mul(2);
     // Consumers never read `-future`, `-delete` or `-stray` folders.
@@ -141,7 +151,7 @@ pub(crate) fn scan_consumer_view(
             served.start = served.start.max(first.base);
         }
         let runs = scan_known_offsets(&originals, loaded.policy.read_mode, &mut |bytes| {
-            broker.progress(bytes)
+            broker.report_bytes_read(bytes)
         })?;
         let mut known = OffsetSet::default();
         for run in runs
@@ -160,13 +170,13 @@ pub(crate) fn scan_consumer_view(
         )?;
         let delivered = match served.is_stray {
             true => DeliveredOffsets::default(),
-            false => consume(&mut broker, &mut served, &known)?,
+            false => consume_partition(&mut broker, &mut served, &known)?,
         };
         if !delivered.stops.is_empty() {
             defects.stopping.insert(served.dir.clone());
         }
         if !served.is_stray && history.spans().next().is_some() {
-            defects.add_transactions(
+            defects.count_changed_transaction_outcomes(
                 &history,
                 &served,
                 &read_aborted_transactions(&ready, &served.dir)?,
@@ -182,7 +192,7 @@ pub(crate) fn scan_consumer_view(
             stops: delivered.stops,
             visit,
         };
-        collector.report_runs(&runs)?;
+        collector.report_all_undelivered_records(&runs)?;
         collector.report_committed_past_end(highest_offset(&runs));
     }
     Ok(defects)
@@ -218,7 +228,7 @@ pub(crate) fn input_segments(
     Ok(segments)
 }
 
-fn highest_offset(runs: &[BatchRun]) -> Option<i64> {
+fn highest_offset(runs: &[ConsecutiveBatches]) -> Option<i64> {
     runs.iter().map(|run| run.last).max()
 }
 
@@ -236,7 +246,10 @@ struct LossCollector<'a, 's> {
 }
 
 impl LossCollector<'_, '_> {
-    fn report_runs(&mut self, runs: &[BatchRun]) -> Result<(), ReadError> {
+    fn report_all_undelivered_records(
+        &mut self,
+        runs: &[ConsecutiveBatches],
+    ) -> Result<(), ReadError> {
         let end = highest_offset(runs).map_or(0, |last| last.saturating_add(1));
         // Ignore a log start offset that is past all data. It is an error and not a deliberate deletion, so the records count as lost.
         let start = Some(self.served.start).filter(|start| *start <= end);
@@ -268,10 +281,10 @@ impl LossCollector<'_, '_> {
         };
         if first < highest
             && highest.abs_diff(first) <= MAX_MISSING_OFFSETS
-            && self.served.replication != Replication::Follower
+            && self.served.replication != ReplicationRole::Follower
         {
             let more = highest.abs_diff(first).saturating_sub(1);
-            self.emit(Loss {
+            self.emit_loss(Loss {
                 evidence: LossEvidence::Offset,
                 more,
                 ..self.new_loss(first, LossFate::Gone, None)
@@ -283,10 +296,10 @@ impl LossCollector<'_, '_> {
         for (from, last) in self.done.missing_ranges(from, range.last) {
             match &range.by {
                 OffsetEvidence::Batch(path, batch) => {
-                    self.report_batch_records(from, last, path, batch, None)?
+                    self.report_lost_batch_records(from, last, path, batch, None)?
                 }
                 OffsetEvidence::Neighbours(path, batch) => {
-                    self.report_batch_records(from, last, path, batch, Some(range.first))?;
+                    self.report_lost_batch_records(from, last, path, batch, Some(range.first))?;
                 }
                 OffsetEvidence::Header(place) => {
                     self.report_unreadable(from, last, Some(place), true)
@@ -317,7 +330,7 @@ impl LossCollector<'_, '_> {
         // Nothing is known about the individual records of a missing file, so they are reported as one loss.
         if place.is_none() {
             let loss = self.new_loss(first, fate, None);
-            self.emit(Loss {
+            self.emit_loss(Loss {
                 evidence,
                 more: last.abs_diff(first),
                 ..loss
@@ -332,18 +345,18 @@ impl LossCollector<'_, '_> {
             {
                 loss = loss.with_kind(LossKind::Internal);
             }
-            self.emit(Loss { evidence, ..loss });
+            self.emit_loss(Loss { evidence, ..loss });
         }
     }
 
     /// Reports the records of a batch with a valid checksum. The batch can still be undecodable, if it was written that way or its checksum
     /// was recomputed. `true_base` is the batch's real base offset, if the stored one is wrong.
-    fn report_batch_records(
+    fn report_lost_batch_records(
         &mut self,
         first: i64,
         last: i64,
         path: &StorePath,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
         true_base: Option<i64>,
     ) -> Result<(), ReadError> {
         if batch.is_control() {
@@ -374,10 +387,10 @@ impl LossCollector<'_, '_> {
                 (false, false) => LossFate::Unreachable,
             };
             let mut loss = self.new_loss(offset, fate, Some(&place));
-            if is_aborted && loss.is_user() {
+            if is_aborted && loss.is_user_message() {
                 loss = loss.with_kind(LossKind::Aborted);
             }
-            self.emit(Loss {
+            self.emit_loss(Loss {
                 readable: !is_broken,
                 store_timestamp: Some(record.timestamp).filter(|time| *time >= 0),
                 keys: key_text(record),
@@ -394,13 +407,13 @@ impl LossCollector<'_, '_> {
             };
             for offset in next..=last {
                 let loss = self.new_loss(offset, fate, Some(&place));
-                self.emit(loss);
+                self.emit_loss(loss);
             }
         }
         Ok(())
     }
 
-    fn emit(&mut self, loss: Loss) {
+    fn emit_loss(&mut self, loss: Loss) {
         let offset = loss.slot.offset();
         self.done
             .add(offset, offset.saturating_add_unsigned(loss.more));
@@ -423,7 +436,7 @@ impl LossCollector<'_, '_> {
             fate,
             evidence: LossEvidence::Record,
             place: place.cloned(),
-            refetched: served.replication == Replication::Follower
+            refetched: served.replication == ReplicationRole::Follower
                 && (served.is_stray || offset >= served.end),
             ..Loss::bare(name.topic.clone(), slot).with_kind(kind)
         }
@@ -439,7 +452,11 @@ impl LossCollector<'_, '_> {
         }
     }
 
-    fn decode_records(&self, path: &StorePath, batch: &Batch) -> Result<DecodedRecords, ReadError> {
+    fn decode_records(
+        &self,
+        path: &StorePath,
+        batch: &LocatedBatchHeader,
+    ) -> Result<DecodedRecords, ReadError> {
         let segment = self.originals.iter().find(|segment| segment.path == *path);
         let Some(InputSegment { file, .. }) = segment else {
             return Ok(DecodedRecords::default());

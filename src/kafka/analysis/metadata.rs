@@ -16,7 +16,11 @@ const GAP_FINDING: &str = "k-metadata-hole";
 
 /// Returns true if the simulation opens the metadata log. KRaft was a preview before 3.3, and a ZooKeeper broker opens the log only during
 /// a migration.
-pub(crate) fn is_simulated(store: &Store, request: &RecoveryOptions, release: &Release) -> bool {
+pub(crate) fn is_metadata_log_simulated(
+    store: &Store,
+    request: &RecoveryOptions,
+    release: &Release,
+) -> bool {
     let version = read_property(store, &StorePath::new(layout::META_PROPERTIES), "version");
     let roles = request.settings.get("process.roles");
     let has_zookeeper = version.as_deref() == Some("0")
@@ -26,8 +30,12 @@ pub(crate) fn is_simulated(store: &Store, request: &RecoveryOptions, release: &R
 }
 
 /// Returns an upper bound on the bytes of the metadata log that startup reads: the size of all its segments.
-pub(crate) fn bytes_read(store: &Store, request: &RecoveryOptions, release: &Release) -> u64 {
-    if !is_simulated(store, request, release) {
+pub(crate) fn metadata_log_size(
+    store: &Store,
+    request: &RecoveryOptions,
+    release: &Release,
+) -> u64 {
+    if !is_metadata_log_simulated(store, request, release) {
         return 0;
     }
     let folder = store.rooted_at(&StorePath::new(layout::METADATA_DIR));
@@ -38,7 +46,7 @@ pub(crate) fn bytes_read(store: &Store, request: &RecoveryOptions, release: &Rel
 }
 
 /// Reports that the store has a metadata log whose recovery is not simulated.
-pub(crate) fn not_simulated_finding(store: &Store) -> Option<Finding> {
+pub(crate) fn metadata_log_not_simulated_finding(store: &Store) -> Option<Finding> {
     let dir = StorePath::new(layout::METADATA_DIR);
     let place = Some(Location::whole(&dir, 0));
     let finding = Finding::new(
@@ -51,7 +59,7 @@ pub(crate) fn not_simulated_finding(store: &Store) -> Option<Finding> {
 }
 
 /// Returns true if opening the KRaft metadata log has shortened or deleted one of its segments.
-pub(crate) fn is_truncated(broker: &StartupContext<'_>) -> bool {
+pub(crate) fn is_metadata_log_truncated(broker: &StartupContext<'_>) -> bool {
     let dir = StorePath::new(layout::METADATA_DIR);
     let entries = broker.store.list(&dir).unwrap_or_default();
     entries
@@ -103,7 +111,7 @@ pub(crate) fn unsupported_version_finding(
 
 /// Reports a gap in the KRaft metadata log. The log still opens, but the node may fail later when it replays the log. The simulation cannot
 /// predict that failure, because it depends on the other nodes.
-pub(crate) fn incomplete_finding(image: &ClusterImage) -> Option<Finding> {
+pub(crate) fn metadata_gap_finding(image: &ClusterImage) -> Option<Finding> {
     let place = image.first_hole.clone()?;
     let facts = facts! { path = &place.file, at = place.offset };
     let finding = Finding::new(GAP_FINDING, Severity::Error, Some(place), facts);
@@ -112,7 +120,7 @@ pub(crate) fn incomplete_finding(image: &ClusterImage) -> Option<Finding> {
 
 /// Returns the integrity check's finding for a KRaft metadata log that has a gap or fails to open.
 /// The finding is taken from the simulated startup, because checking segments one by one reveals neither problem.
-pub(crate) fn finding_for_check(outcome: &Outcome) -> Option<Finding> {
+pub(crate) fn metadata_log_integrity_finding(outcome: &Outcome) -> Option<Finding> {
     let mut rows = outcome.partitions.iter();
     let Some(rule) = &rows.find(|row| row.name == layout::METADATA_DIR)?.rule else {
         return outcome

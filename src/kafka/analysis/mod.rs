@@ -39,10 +39,12 @@ pub(crate) mod transactions;
 use super::format::layout;
 use super::open::cluster::{held_lock_finding, read_node_id};
 use super::open::cluster_image::ClusterImage;
-use super::open::replicas::Replicas;
+use super::open::replicas::NodeReplicationState;
 use super::open::{bootstrap, ids, preflight};
 use super::release::{BROKER_INFO, Release};
-use super::startup::{BrokerException, RuleFailure, StartupContext, StartupResult, observations};
+use super::startup::{
+    BrokerException, ExceptionDetails, StartupContext, StartupResult, observations,
+};
 use super::{options, rules};
 use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
 use crate::facts;
@@ -53,7 +55,7 @@ use crate::recovery::result::outcome::{
     BeforeAfter, BrokerUsed, EndKind, Fate, FileFate, Outcome, Stage, StageName, StartupEnd,
 };
 use crate::recovery::result::partition::PartitionFate;
-use crate::recovery::result::preview::Preview;
+use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity, Trace};
 use crate::store::find::end_of_data;
@@ -72,17 +74,17 @@ pub fn recover_without(
     without_rule: Option<&str>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<RecoveryResult, BadSetting> {
-    let mut chosen = options::resolve(request, store)?;
+    let mut chosen = options::resolve_settings(request, store)?;
     if let Some(at) = request.at {
         chosen
             .options
             .set_startup_time(at, release.is_since("3.4.0"));
     }
-    let policy = release.known.policy();
+    let policy = release.known.recovery_behavior();
     let rules = ActiveRules::of(release.known).without(without_rule);
     let before_image = chosen.options.clone();
     let mut broker = StartupContext::new(store, &before_image, policy, rules, progress);
-    let opens_metadata = metadata::is_simulated(store, request, &release);
+    let opens_metadata = metadata::is_metadata_log_simulated(store, request, &release);
     // Fail if the store's files could not all be listed, because simulating on a partial listing would give a wrong result.
     let opened = match store.is_listed() {
         Ok(()) if opens_metadata => broker.open_metadata_log(),
@@ -94,14 +96,14 @@ pub fn recover_without(
     // An unreadable metadata log is treated as absent.
     let image = has_image.then(|| ClusterImage::read(&broker.disk.to_store()).ok().flatten());
     let image = image.flatten();
-    let is_truncated = opens_metadata && metadata::is_truncated(&broker);
+    let is_truncated = opens_metadata && metadata::is_metadata_log_truncated(&broker);
     let replicas = match is_truncated
         || image
             .as_ref()
             .is_some_and(|image| image.first_hole.is_some())
     {
-        true => Replicas::read(store, request),
-        false => Replicas::from_image(store, request, image.as_ref()),
+        true => NodeReplicationState::read(store, request),
+        false => NodeReplicationState::from_image(store, request, image.as_ref()),
     };
     // The node fetches truncated metadata from the other controllers before it loads its partitions.
     let refetches_metadata = is_truncated && replicas.has_other_controllers;
@@ -116,7 +118,7 @@ pub fn recover_without(
         }
         None => chosen
             .options
-            .mark_compacted(retention::compacted_topics(store)),
+            .mark_topics_compacted(retention::compacted_topics(store)),
     }
     broker.options = &chosen.options;
     let loaded = opened.and_then(|()| broker.load_logs());
@@ -124,12 +126,16 @@ pub fn recover_without(
         name: StageName::Load,
         after: broker.disk.clone(),
     }];
-    let end = startup_end(&loaded, broker.offline.as_ref());
-    let (sums, end) = match ledger::byte_totals(&broker, end.kind == EndKind::Started) {
-        Ok(sums) => (sums, end),
-        Err(error) => (Default::default(), startup_end(&Err(error.into()), None)),
-    };
-    let strays = stray::find_strays(
+    let end = classify_startup_result(&loaded, broker.offline.as_ref());
+    let (sums, end) =
+        match ledger::compute_recovery_byte_totals(&broker, end.kind == EndKind::Started) {
+            Ok(sums) => (sums, end),
+            Err(error) => (
+                Default::default(),
+                classify_startup_result(&Err(error.into()), None),
+            ),
+        };
+    let strays = stray::find_stray_partitions(
         &broker,
         request,
         image.as_ref().filter(|_| !refetches_metadata),
@@ -137,13 +143,13 @@ pub fn recover_without(
     let partitions = broker.partition_fates(&sums);
     let marks = broker.partition_offset_summary();
     let files = broker.file_fates(&end);
-    let mut findings = broker.general_findings(&chosen.ignored, &end);
+    let mut findings = broker.ignored_and_unvalidated_input_findings(&chosen.ignored, &end);
     findings.extend(match opens_metadata {
-        true => image.as_ref().and_then(metadata::incomplete_finding),
-        false => metadata::not_simulated_finding(store),
+        true => image.as_ref().and_then(metadata::metadata_gap_finding),
+        false => metadata::metadata_log_not_simulated_finding(store),
     });
     findings.extend(metadata::truncation_finding(&partitions));
-    findings.extend(short_log_finding(&partitions));
+    findings.extend(log_below_recovery_point_finding(&partitions));
     if end.kind == EndKind::Started {
         findings.extend(stray::stray_findings(&broker, &strays));
     }
@@ -152,7 +158,9 @@ pub fn recover_without(
     findings.extend(expired_producers_finding(&broker));
     findings.extend(held_lock_finding(store));
     findings.extend(broker.corrupt_high_watermarks_finding(&release));
-    findings.extend(preflight::setting_findings(store, request, &release));
+    findings.extend(preflight::startup_blocking_setting_findings(
+        store, request, &release,
+    ));
     findings.extend(ids::finding(store, request));
     findings.extend(
         image
@@ -162,20 +170,20 @@ pub fn recover_without(
     findings.extend(unknown_topic_findings(store, request));
     findings.extend(bootstrap::finding(store, &release));
     let log_starts = broker.observations.log_starts.offsets.as_ref();
-    findings.extend(full_disk::half_written_findings(store, log_starts));
+    findings.extend(full_disk::half_written_file_findings(store, log_starts));
     let memory = Rc::new(consumer::LoadedBroker {
         replaced_metadata: image.as_ref().map_or(0, |image| image.replaced_records),
         ..consumer::LoadedBroker::new(&broker, |dir| strays.contains_key(dir), &replicas)
     });
     if end.kind == EndKind::Started {
-        findings.extend(stray::already_stray_finding(&memory.partitions));
+        findings.extend(stray::earlier_stray_partitions_finding(&memory.partitions));
         if memory
             .partitions
             .iter()
             .any(|log| log.oldest_open_transaction().is_some())
         {
             // Errors are ignored here: an unreadable coordinator log does not affect startup, and the scan for lost records reports it.
-            let hanging = hanging::hanging_findings(
+            let hanging = hanging::hanging_transaction_findings(
                 store,
                 &broker.disk.to_store(),
                 &memory.partitions,
@@ -200,7 +208,7 @@ pub fn recover_without(
             );
         }
     }
-    let mut map = broker.map.take_map();
+    let mut map = broker.map.take_store_map();
     map.dirty = sums.dirty;
     let counts = broker.counts;
     let (trace, rules) = broker.recorder.finish();
@@ -215,7 +223,7 @@ pub fn recover_without(
             partitions,
             findings,
             map,
-            spared: files_that_skip_recovery(&trace),
+            spared: deletions_to_force_recovery(&trace),
             trace,
             rules,
             state,
@@ -231,21 +239,21 @@ pub fn preview(
     store: &Store,
     request: &RecoveryOptions,
     release: &Release,
-) -> Result<Preview, BadSetting> {
-    let chosen = options::resolve(request, store)?;
+) -> Result<StartupPreview, BadSetting> {
+    let chosen = options::resolve_settings(request, store)?;
     let rules = ActiveRules::of(release.known);
     let progress = &mut |_| {};
-    let policy = release.known.policy();
+    let policy = release.known.recovery_behavior();
     let mut broker = StartupContext::new(store, &chosen.options, policy, rules, progress);
     let reads = broker.predict_bytes_read();
     let is_refused = matches!(reads, Err(BrokerException::Fatal(_)));
     let (trace, _) = broker.recorder.finish();
-    let before = metadata::bytes_read(store, request, release);
+    let before = metadata::metadata_log_size(store, request, release);
     let reads = reads
         .ok()
         .flatten()
         .map(|bytes| bytes.saturating_add(before));
-    Ok(Preview::of(&trace, reads, is_refused))
+    Ok(StartupPreview::of(&trace, reads, is_refused))
 }
 
 /// Reports topics that the user gave settings for and that have no partition here. The name is probably mistyped.
@@ -269,7 +277,10 @@ fn unknown_topic_findings(
     })
 }
 
-fn startup_end(loaded: &StartupResult, offline: Option<&RuleFailure>) -> StartupEnd {
+fn classify_startup_result(
+    loaded: &StartupResult,
+    offline: Option<&ExceptionDetails>,
+) -> StartupEnd {
     let (kind, failure, unread) = match (loaded, offline) {
         (Err(BrokerException::Read(error)), _) => (EndKind::Unreadable, None, Some(error.clone())),
         (Err(BrokerException::Fatal(failure)), _) if failure.rule.kind == StepKind::Hang => {
@@ -381,7 +392,11 @@ impl StartupContext<'_> {
     }
 
     /// Returns the findings about ignored settings, unknown files and data that startup does not validate.
-    fn general_findings(&self, ignored: &[String], end: &StartupEnd) -> Vec<Finding> {
+    fn ignored_and_unvalidated_input_findings(
+        &self,
+        ignored: &[String],
+        end: &StartupEnd,
+    ) -> Vec<Finding> {
         let mut findings: Vec<Finding> = ignored
             .iter()
             .map(|key| {
@@ -423,7 +438,7 @@ impl StartupContext<'_> {
 
 /// Reports logs that end before their recovery point. Flushed data is then missing, so a segment is absent or was copied incompletely. The
 /// broker does not detect either case.
-fn short_log_finding(partitions: &[PartitionFate]) -> Option<Finding> {
+fn log_below_recovery_point_finding(partitions: &[PartitionFate]) -> Option<Finding> {
     let missing = |partition: &PartitionFate| {
         let (end, point) = (partition.log_end.before?, partition.recovery_point.before?);
         (end < point).then_some((end, point))
@@ -473,7 +488,7 @@ fn expired_producers_finding(broker: &StartupContext<'_>) -> Option<Finding> {
 
 /// Returns two sets of files whose deletion forces recovery, if a clean shutdown made startup skip it.
 /// Deleting the first set recovers from the recovery points, and deleting the second recovers all segments.
-fn files_that_skip_recovery(trace: &Trace) -> Vec<Vec<StorePath>> {
+fn deletions_to_force_recovery(trace: &Trace) -> Vec<Vec<StorePath>> {
     let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
     let points = StorePath::new(layout::RECOVERY_POINTS);
     let mut steps = trace.steps.iter();

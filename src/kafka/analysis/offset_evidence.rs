@@ -11,7 +11,7 @@ use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::{legacy, record};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::{Batch, BatchReader, max_records_in};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
 use crate::recovery::Location;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, StorePath};
@@ -37,9 +37,9 @@ pub(crate) struct KnownOffsetRange {
 #[derive(Clone, Debug)]
 pub(crate) enum OffsetEvidence {
     /// An intact batch states its own offsets.
-    Batch(StorePath, Batch),
+    Batch(StorePath, LocatedBatchHeader),
     /// The batch is intact but has a wrong base offset. Its true offsets are the ones that the neighbouring batches leave unused.
-    Neighbours(StorePath, Batch),
+    Neighbours(StorePath, LocatedBatchHeader),
     /// The header of a damaged batch names the offsets.
     Header(Location),
     /// The offsets are skipped, and their bytes are unreadable or missing.
@@ -48,7 +48,7 @@ pub(crate) enum OffsetEvidence {
 
 /// An offset range plus the intact batches that follow it in the same file with consecutive offsets. The following batches are not stored
 /// but read again on demand, because a log has millions of them.
-pub(crate) struct BatchRun {
+pub(crate) struct ConsecutiveBatches {
     pub first: KnownOffsetRange,
     /// The last offset of the last batch in this sequence of consecutive batches.
     pub last: i64,
@@ -57,7 +57,7 @@ pub(crate) struct BatchRun {
     pub has_transactions: bool,
 }
 
-impl From<KnownOffsetRange> for BatchRun {
+impl From<KnownOffsetRange> for ConsecutiveBatches {
     fn from(first: KnownOffsetRange) -> Self {
         let end = match &first.by {
             OffsetEvidence::Batch(_, batch) => batch.end(),
@@ -72,7 +72,7 @@ impl From<KnownOffsetRange> for BatchRun {
     }
 }
 
-impl BatchRun {
+impl ConsecutiveBatches {
     fn is_continued_by(&self, file: &StorePath, intact: &IntactBatch) -> bool {
         matches!(&self.first.by, OffsetEvidence::Batch(path, _) if path == file)
             && self.others.end == intact.batch.position
@@ -97,11 +97,11 @@ impl BatchRun {
         let others = segment.map(|InputSegment { path, file, .. }| {
             let mut batches = BatchReader::new(&**file, path, start, end)
                 .with_read_mode(read_mode)
-                .with_workers(&**file, start..end);
+                .with_parallel_crc_verification(&**file, start..end);
             std::iter::from_fn(move || {
                 let at = batches.position();
                 let intact = intact_batch_at(&mut batches, path, at).transpose()?;
-                Some(intact.map(|intact| intact.into_range(path)))
+                Some(intact.map(|intact| intact.into_offset_range(path)))
             })
         });
         std::iter::once(Ok(self.first.clone())).chain(others.into_iter().flatten())
@@ -114,7 +114,7 @@ pub(super) const MAX_MISSING_OFFSETS: u64 = 1 << 24;
 /// The state of a scan over a partition's segments.
 #[derive(Default)]
 struct OffsetScanner {
-    runs: Vec<BatchRun>,
+    runs: Vec<ConsecutiveBatches>,
     /// The next expected offset.
     next: Option<i64>,
     /// True if data may be missing since the last intact batch.
@@ -130,7 +130,7 @@ pub(crate) fn scan_known_offsets(
     segments: &[InputSegment],
     read_mode: SegmentReadMode,
     read: &mut dyn FnMut(u64),
-) -> Result<Vec<BatchRun>, ReadError> {
+) -> Result<Vec<ConsecutiveBatches>, ReadError> {
     let mut scanner = OffsetScanner::default();
     for (number, segment) in segments.iter().enumerate() {
         let next_segment = segments.get(number.saturating_add(1));
@@ -146,13 +146,13 @@ pub(crate) fn scan_known_offsets(
 
 /// A batch with a valid checksum, and the offsets that it states.
 pub(crate) struct IntactBatch {
-    pub batch: Batch,
+    pub batch: LocatedBatchHeader,
     pub base: i64,
     pub last: i64,
 }
 
 impl IntactBatch {
-    fn into_range(self, path: &StorePath) -> KnownOffsetRange {
+    fn into_offset_range(self, path: &StorePath) -> KnownOffsetRange {
         KnownOffsetRange {
             first: self.base,
             last: self.last,
@@ -208,7 +208,10 @@ impl OffsetScanner {
         let in_file = |error: ReadError| error.in_file(path.as_str());
         let end = end_of_data(&**file, 0).map_err(in_file)?;
         let open = || BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode);
-        let (mut batches, mut ahead) = (open().with_workers(&**file, 0..file.size()), open());
+        let (mut batches, mut ahead) = (
+            open().with_parallel_crc_verification(&**file, 0..file.size()),
+            open(),
+        );
         let mut search = IntactBatchFinder::new(&**file, path);
         // The previous segment may end early, or a segment between the two may be missing.
         self.may_have_gap = true;
@@ -231,7 +234,7 @@ impl OffsetScanner {
                 Some(following) => Some(following.base),
                 None => self.next_segment_base,
             };
-            self.add_unexpected_batch(path, intact, next, following);
+            self.add_batch_with_unexpected_offset(path, intact, next, following);
         }
         Ok(())
     }
@@ -269,7 +272,7 @@ impl OffsetScanner {
                 (run.last, run.others.end) = (intact.last, intact.batch.end());
                 run.has_transactions |= intact.batch.is_transactional();
             }
-            _ => self.push_range(intact.into_range(path)),
+            _ => self.push_range(intact.into_offset_range(path)),
         }
     }
 
@@ -279,7 +282,7 @@ impl OffsetScanner {
 
     /// Handles an intact batch with an unexpected base offset, a field that the checksum does not cover.
     /// An out-of-order batch is assigned the offsets that its neighbours leave unused, if their count matches exactly.
-    fn add_unexpected_batch(
+    fn add_batch_with_unexpected_offset(
         &mut self,
         path: &StorePath,
         intact: IntactBatch,
@@ -306,7 +309,7 @@ impl OffsetScanner {
             // it is not recorded.
             _ if following.is_some_and(|after| after.saturating_sub(next) > span) => {}
             // The batch is recorded with its stored offsets, and the expected offset does not advance.
-            _ => self.push_range(intact.into_range(path)),
+            _ => self.push_range(intact.into_offset_range(path)),
         }
     }
 
@@ -328,7 +331,10 @@ impl OffsetScanner {
             Err(_) => None,
         };
         // The length field is trusted if it leads to the end of the file or to an intact batch.
-        let end = header.as_ref().map(Batch::end).filter(|end| *end <= size);
+        let end = header
+            .as_ref()
+            .map(LocatedBatchHeader::end)
+            .filter(|end| *end <= size);
         let follows = match end {
             Some(end) if end == size || intact_batch_at(ahead, path, end)?.is_some() => Some(end),
             _ => None,
@@ -349,7 +355,7 @@ impl OffsetScanner {
             false => max_records_in(place.length),
         };
         // A batch that is torn within its header held at least one record, if it starts with the expected offset.
-        let is_torn = |header: &Batch| {
+        let is_torn = |header: &LocatedBatchHeader| {
             to == size
                 && header.end() > size
                 && header.offset == next
@@ -400,7 +406,7 @@ fn next_plausible_batch(
 }
 
 /// Returns the first and last offset of a damaged batch, if its header is consistent and continues from the previous batch.
-fn offsets_in_header(batch: &Batch, next: i64) -> Option<(i64, i64)> {
+fn offsets_in_header(batch: &LocatedBatchHeader, next: i64) -> Option<(i64, i64)> {
     let magic = batch.header.magic().ok()?;
     if magic < 2 {
         let length = batch.header.length().ok()?;

@@ -9,7 +9,7 @@ use crate::kafka::format::layout;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::startup::observations::OffsetCheckpoint;
-use crate::recovery::result::partial_log::AbsenceCause;
+use crate::recovery::result::partial_log::MissingLogFilesCause;
 use crate::recovery::{Facts, Finding, Location, Severity};
 use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
@@ -92,13 +92,15 @@ impl<'b, 's> PartitionFiles<'b, 's> {
     }
 
     /// Reports missing older segments that recovery would validate. Recovery begins in the segment that contains the recovery point.
-    fn missing_segments_finding(&self) -> Option<(AbsenceCause, Finding)> {
-        let point = self.recovery_start().filter(|point| *point < self.start)?;
+    fn missing_segments_finding(&self) -> Option<(MissingLogFilesCause, Finding)> {
+        let point = self
+            .recovery_start_offset()
+            .filter(|point| *point < self.start)?;
         let began = self.original_log_start();
         let absence = match began {
             Some(began) if began >= self.start => return None,
-            Some(_) => AbsenceCause::NotCleanedUp,
-            None => AbsenceCause::Unexplained,
+            Some(_) => MissingLogFilesCause::NotCleanedUp,
+            None => MissingLogFilesCause::Unexplained,
         };
         let facts = facts! { from = point.max(began.unwrap_or(0)), to = self.start };
         Some((
@@ -110,7 +112,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
     /// Reports a missing producer snapshot. Producer state is rebuilt from the newest snapshot before the recovered segments or, after a
     /// clean shutdown, from the one at the log end.
     fn missing_snapshot_finding(&self) -> Option<Finding> {
-        let (wanted, newest) = match self.recovery_start() {
+        let (wanted, newest) = match self.recovery_start_offset() {
             Some(point) => {
                 let base = *self.segments.range(..=point).next_back()?;
                 (base, self.snapshots.range(..=base).next_back())
@@ -124,7 +126,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
             && wanted > 0
             && newest.is_none_or(|newest| *newest < self.start)
             && self.original_log_start().is_none_or(|began| began < wanted);
-        let path = layout::segment_file(self.dir, wanted, layout::SNAPSHOT, "");
+        let path = layout::segment_file_path(self.dir, wanted, layout::SNAPSHOT, "");
         is_missing.then(|| missing_file_finding("k-partial-snapshot", &path, facts! {}))
     }
 
@@ -143,13 +145,13 @@ impl<'b, 's> PartitionFiles<'b, 's> {
     /// Reports missing offset indexes. A segment without one is recovered, and possibly truncated, regardless of the recovery point.
     fn missing_index_finding(&self) -> Option<Finding> {
         let mut missing = self.segments.difference(&self.indexes);
-        let path = layout::segment_file(self.dir, *missing.next()?, layout::INDEX, "");
+        let path = layout::segment_file_path(self.dir, *missing.next()?, layout::INDEX, "");
         let facts = facts! { segments = missing.count().saturating_add(1) };
         Some(missing_file_finding("k-partial-index", &path, facts))
     }
 
     /// Returns the offset at which recovery begins, or `None` if a clean shutdown skips it.
-    fn recovery_start(&self) -> Option<i64> {
+    fn recovery_start_offset(&self) -> Option<i64> {
         let observations = &self.broker.observations;
         match self.is_metadata() {
             true => Some(0),

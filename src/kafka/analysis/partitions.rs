@@ -2,7 +2,7 @@
 //!
 //! The KRaft metadata log has a row too if its recovery is simulated.
 
-use super::ledger::{ByteTotals, PartitionTotals};
+use super::ledger::{PartitionByteTotals, RecoveryByteTotals};
 use crate::decode::num::{long_len, long_of, u64_of};
 use crate::facts;
 use crate::kafka::format::layout;
@@ -11,7 +11,7 @@ use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches;
 use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::startup::observations::CheckpointOffsets;
-use crate::kafka::startup::observations::{LoadFailure, PartitionLoad};
+use crate::kafka::startup::observations::{LoadFailure, PartitionLoadOutcome};
 use crate::recovery::result::outcome::BeforeAfter;
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict, sort_worst_first};
 use crate::recovery::{Finding, Location};
@@ -21,8 +21,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 impl StartupContext<'_> {
     /// Returns the result for every partition of the directory, worst first.
-    pub(crate) fn partition_fates(&self, sums: &ByteTotals) -> Vec<PartitionFate> {
-        let partition_loads: BTreeMap<&StorePath, &PartitionLoad> = self
+    pub(crate) fn partition_fates(&self, sums: &RecoveryByteTotals) -> Vec<PartitionFate> {
+        let partition_loads: BTreeMap<&StorePath, &PartitionLoadOutcome> = self
             .observations
             .partition_loads
             .iter()
@@ -62,9 +62,9 @@ impl StartupContext<'_> {
     fn partition_fate(
         &self,
         dir: &StorePath,
-        loading: Option<&PartitionLoad>,
+        loading: Option<&PartitionLoadOutcome>,
         log: Option<&PartitionLog>,
-        part: &PartitionTotals,
+        part: &PartitionByteTotals,
         high_watermarks: Option<&CheckpointOffsets>,
     ) -> PartitionFate {
         let indexes_rebuilt = u64_of(self.observations.indexes_rebuilt(dir));
@@ -119,7 +119,7 @@ impl StartupContext<'_> {
         &self,
         failed: Option<LoadFailure>,
         log: Option<&PartitionLog>,
-        part: &PartitionTotals,
+        part: &PartitionByteTotals,
         indexes_rebuilt: u64,
     ) -> PartitionVerdict {
         match (failed, log) {

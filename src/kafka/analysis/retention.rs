@@ -29,7 +29,7 @@ struct ExpiredSegment<'s> {
 
 /// Totals of what retention deletes by age and size across all partitions.
 #[derive(Default)]
-struct RetentionTotals {
+struct RetentionDeletionTotals {
     partitions: usize,
     segments: usize,
     bytes: u64,
@@ -41,7 +41,7 @@ struct RetentionTotals {
 }
 
 /// Returns the files that retention deletes if it runs at time `at`, in Unix milliseconds.
-pub(crate) fn predict_deletions(
+pub(crate) fn predict_retention_deletions(
     original: &Store,
     started: &RecoveryResult,
     at: i64,
@@ -53,7 +53,7 @@ pub(crate) fn predict_deletions(
         return forecast;
     };
     let progress = &mut |_| {};
-    let mut broker = loaded.read_context(original, &ready.after, progress);
+    let mut broker = loaded.context_for_reading(original, &ready.after, progress);
     let is_served = |partition: &&ServedPartition| {
         !partition.is_stray && !matches!(partition.name.mark, DirSuffix::Delete | DirSuffix::Stray)
     };
@@ -64,7 +64,7 @@ pub(crate) fn predict_deletions(
         newest = newest.max(last.and_then(|last| newest_record_timestamp(&mut broker, last)));
     }
     let was_idle = |ms: i64| ms >= 0 && newest.is_some_and(|newest| at.saturating_sub(newest) > ms);
-    let mut sum = RetentionTotals::default();
+    let mut sum = RetentionDeletionTotals::default();
     for partition in partitions() {
         let retention = loaded.options.retention(&partition.name.topic);
         let old = expired_segments(&mut broker, partition, retention, at);
@@ -78,7 +78,7 @@ pub(crate) fn predict_deletions(
             };
             let base = old.segment.base_offset;
             let files = layout::SEGMENT_EXTENSIONS
-                .map(|of| layout::segment_file(&partition.dir, base, of, ""));
+                .map(|of| layout::segment_file_path(&partition.dir, base, of, ""));
             forecast.files.extend(files.map(|path| (path, deletion)));
         }
     }
@@ -112,7 +112,7 @@ pub(crate) fn blocked_retention_finding(
         .iter()
         .find(|stage| stage.name == StageName::Load)?;
     let progress = &mut |_| {};
-    let mut broker = loaded.read_context(original, &ready.after, progress);
+    let mut broker = loaded.context_for_reading(original, &ready.after, progress);
     let served = loaded
         .partitions
         .iter()
@@ -147,7 +147,7 @@ pub(crate) fn blocked_retention_finding(
     Some(finding)
 }
 
-impl RetentionTotals {
+impl RetentionDeletionTotals {
     fn add_partition(
         &mut self,
         broker: &mut StartupContext<'_>,

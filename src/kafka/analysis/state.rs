@@ -28,7 +28,7 @@ fn size_and_crc(file: &dyn ReadAt) -> Value {
 }
 
 /// Returns the label that the test dumps of real brokers use for a file's change, such as "truncated", or `None` if it is unchanged.
-fn describe_change(
+fn file_change_label(
     before: Option<&dyn ReadAt>,
     after: Option<&dyn ReadAt>,
 ) -> Option<&'static str> {
@@ -62,7 +62,7 @@ fn describe_change(
 /// The files directly in a folder, by file name.
 type FilesByName = BTreeMap<String, Rc<dyn ReadAt>>;
 
-fn files_of(disk: &Overlay, dir: &StorePath) -> FilesByName {
+fn files_in_folder(disk: &Overlay, dir: &StorePath) -> FilesByName {
     disk.names_in(dir)
         .into_iter()
         .filter_map(|name| {
@@ -132,7 +132,7 @@ fn checkpoint_json(read: &OffsetCheckpoint) -> Value {
 }
 
 /// Returns the JSON value, or an `{"error": …}` object if the real broker would throw while computing it.
-fn value_or_error(value: StartupResult<Value>) -> Value {
+fn value_or_error_json(value: StartupResult<Value>) -> Value {
     match value {
         Ok(value) => value,
         Err(BrokerException::Read(error)) => json!({"error": error.to_string()}),
@@ -187,7 +187,7 @@ impl StartupContext<'_> {
             .map(|dir| self.partition_json(&original, &root.join(dir), states.get(dir)))
             .collect();
         put("partitions", partitions.into());
-        let root_files: Map<String, Value> = files_of(&self.disk, &root)
+        let root_files: Map<String, Value> = files_in_folder(&self.disk, &root)
             .into_iter()
             .filter(|(name, _)| name != layout::LOCK)
             .map(|(name, file)| (name, size_and_crc(&*file)))
@@ -316,24 +316,24 @@ impl StartupContext<'_> {
         json!({
             "baseOffset": segment.base_offset,
             "size": segment.size,
-            "nextOffset": value_or_error(next),
-            "maxTimestamp": value_or_error(timestamp),
-            "index": value_or_error(index),
-            "timeindex": value_or_error(times),
-            "abortedTxns": value_or_error(aborted),
+            "nextOffset": value_or_error_json(next),
+            "maxTimestamp": value_or_error_json(timestamp),
+            "index": value_or_error_json(index),
+            "timeindex": value_or_error_json(times),
+            "abortedTxns": value_or_error_json(aborted),
         })
     }
 
     fn partition_json(&self, original: &Overlay, dir: &StorePath, state: Option<&Value>) -> Value {
-        let before = files_of(original, dir);
-        let after = files_of(&self.disk, dir);
+        let before = files_in_folder(original, dir);
+        let after = files_in_folder(&self.disk, dir);
         let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
         let mut changes = Map::new();
         let mut fates = Vec::new();
         for name in names {
             let was = before.get(name).map(|file| &**file);
             let is = after.get(name).map(|file| &**file);
-            let how = describe_change(was, is);
+            let how = file_change_label(was, is);
             if let Some(how) = how {
                 changes.insert(name.clone(), how.into());
             }
@@ -445,12 +445,15 @@ impl StartupContext<'_> {
             if !entry.is_dir {
                 continue;
             }
-            let (before, after) = (files_of(loaded, &dir), files_of(&self.disk, &dir));
+            let (before, after) = (
+                files_in_folder(loaded, &dir),
+                files_in_folder(&self.disk, &dir),
+            );
             let changed: Map<String, Value> = after
                 .iter()
                 .filter_map(|(name, file)| {
                     let was = before.get(name).map(|file| &**file);
-                    let how = describe_change(was, Some(&**file))?;
+                    let how = file_change_label(was, Some(&**file))?;
                     let bytes = read_all(&**file);
                     Some((
                         name.clone(),

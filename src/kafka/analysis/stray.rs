@@ -6,7 +6,7 @@ use super::consumer::{LoadedBroker, ServedPartition};
 use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::open::cluster::{is_kraft_meta, read_node_id, read_property};
+use crate::kafka::open::cluster::{is_kraft_meta_properties, read_node_id, read_property};
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::preflight;
 use crate::kafka::startup::StartupContext;
@@ -28,7 +28,7 @@ pub(crate) enum StrayReason {
 }
 
 /// Returns the non-empty partitions that the broker will not serve, by folder.
-pub(crate) fn find_strays(
+pub(crate) fn find_stray_partitions(
     broker: &StartupContext<'_>,
     request: &RecoveryOptions,
     image: Option<&ClusterImage>,
@@ -36,7 +36,9 @@ pub(crate) fn find_strays(
     let store = broker.store;
     let meta = StorePath::new(layout::META_PROPERTIES);
     let is_of_zookeeper = read_property(store, &meta, "version").as_deref() == Some("0");
-    if !(is_kraft_meta(store, &meta) || is_of_zookeeper && preflight::runs_kraft(request)) {
+    if !(is_kraft_meta_properties(store, &meta)
+        || is_of_zookeeper && preflight::runs_kraft(request))
+    {
         return BTreeMap::new();
     }
     // Detect a ZooKeeper directory that was never migrated. A migration puts the topics into the metadata log, so that log must have
@@ -91,7 +93,7 @@ pub(crate) fn has_lost_topic_metadata(store: &Store, loaded: &LoadedBroker) -> b
 }
 
 /// Reports the partitions that an earlier startup has renamed to `-stray` and that hold records.
-pub(crate) fn already_stray_finding(partitions: &[ServedPartition]) -> Option<Finding> {
+pub(crate) fn earlier_stray_partitions_finding(partitions: &[ServedPartition]) -> Option<Finding> {
     let strays = partitions
         .iter()
         .filter(|log| log.name.mark == DirSuffix::Stray && log.end > log.start);

@@ -10,16 +10,16 @@
 //! Otherwise the outcome is unknown. A repair then writes ABORT, because hiding committed records can be undone from the original
 //! files, and delivering aborted ones cannot.
 
-use super::coordinator_log::CoordinatorLog;
-use super::offset_evidence::{BatchRun, InputSegment, OffsetEvidence};
+use super::coordinator_log::TransactionCoordinatorLog;
+use super::offset_evidence::{ConsecutiveBatches, InputSegment, OffsetEvidence};
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, usize_of};
-use crate::kafka::contents::walk::records_of;
+use crate::kafka::contents::walk::decode_batch_records;
 use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, aborted_txn};
 use crate::kafka::format::layout::{self, PartitionDirName};
 use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::{Batch, BatchReader, read_small_file};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -50,7 +50,7 @@ pub(crate) struct TransactionSpan {
 
 /// A COMMIT or ABORT marker that has been lost from the log.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct MissingMarker {
+pub(crate) struct MissingTransactionMarker {
     pub producer: i64,
     pub epoch: i16,
     pub coordinator_epoch: i32,
@@ -65,7 +65,7 @@ pub(crate) struct MissingMarker {
 pub(crate) struct TransactionHistory {
     /// Each producer's sequences of consecutive transactional batches, keyed by producer id and first offset.
     spans: BTreeMap<(i64, i64), TransactionSpan>,
-    pub missing: Vec<MissingMarker>,
+    pub missing: Vec<MissingTransactionMarker>,
 }
 
 impl TransactionHistory {
@@ -75,9 +75,9 @@ impl TransactionHistory {
         store: &Store,
         name: &PartitionDirName,
         segments: &[InputSegment],
-        runs: &[BatchRun],
+        runs: &[ConsecutiveBatches],
         read_mode: SegmentReadMode,
-        coordinator: &CoordinatorLog<'_>,
+        coordinator: &TransactionCoordinatorLog<'_>,
     ) -> Result<Self, ReadError> {
         let mut history = Self::default();
         let Some(first) = segments
@@ -87,7 +87,7 @@ impl TransactionHistory {
             return Ok(history);
         };
         let scan = TransactionScan::from_runs(segments, runs, read_mode)?;
-        let evidence = OutcomeEvidence {
+        let evidence = TransactionOutcomeEvidence {
             name,
             index: read_aborted_transactions(store, &first.path.parent())?,
             segments,
@@ -105,12 +105,12 @@ impl TransactionHistory {
     }
 
     /// Returns true if the batch belongs to an aborted transaction.
-    pub fn is_aborted(&self, batch: &Batch) -> bool {
+    pub fn is_aborted(&self, batch: &LocatedBatchHeader) -> bool {
         self.outcome_of(batch) == Some(TransactionOutcome::Aborted)
     }
 
     /// Returns the outcome of the transaction that a batch belongs to, or `None` if it belongs to none.
-    pub fn outcome_of(&self, batch: &Batch) -> Option<TransactionOutcome> {
+    pub fn outcome_of(&self, batch: &LocatedBatchHeader) -> Option<TransactionOutcome> {
         let producer = batch
             .header
             .producer_id()
@@ -129,7 +129,7 @@ impl TransactionHistory {
         &mut self,
         events: &ProducerEvents,
         scan: &TransactionScan,
-        evidence: &OutcomeEvidence<'_>,
+        evidence: &TransactionOutcomeEvidence<'_>,
     ) -> Result<(), ReadError> {
         let (mut following, mut gaps_to) = (TransactionOutcome::Open, None);
         for (gaps_from, event) in events.list.iter().rev() {
@@ -147,7 +147,7 @@ impl TransactionHistory {
             };
             let (outcome, was_marked) = match gaps.is_empty() && !is_last {
                 true => (following, true),
-                false => evidence.outcome(span, gaps, following)?,
+                false => evidence.infer_outcome(span, gaps, following)?,
             };
             let hides = |outcome| {
                 matches!(
@@ -159,7 +159,7 @@ impl TransactionHistory {
                 && outcome != TransactionOutcome::Open
                 && !(hides(outcome) && hides(following));
             if differs && (was_marked || !is_last) {
-                self.missing.push(MissingMarker {
+                self.missing.push(MissingTransactionMarker {
                     producer: span.producer,
                     epoch: span.epoch,
                     coordinator_epoch: events.coordinator_epoch,
@@ -216,17 +216,17 @@ pub(crate) fn read_aborted_transactions(
 }
 
 /// The sources for a transaction's outcome other than its marker: the transaction indexes and the coordinator's log.
-struct OutcomeEvidence<'e> {
+struct TransactionOutcomeEvidence<'e> {
     name: &'e PartitionDirName,
     index: Vec<AbortedTxn>,
     segments: &'e [InputSegment],
-    coordinator: &'e CoordinatorLog<'e>,
+    coordinator: &'e TransactionCoordinatorLog<'e>,
 }
 
-impl OutcomeEvidence<'_> {
+impl TransactionOutcomeEvidence<'_> {
     /// Infers the outcome of transactional batches that are followed by damage (`gaps`) or by the end of the log instead of a marker.
     /// The returned flag is true if a marker must have been written for them.
-    fn outcome(
+    fn infer_outcome(
         &self,
         span: &TransactionSpan,
         gaps: &[OffsetGap],
@@ -260,7 +260,7 @@ impl OutcomeEvidence<'_> {
         if gaps.is_empty() {
             return Ok((TransactionOutcome::Open, false));
         }
-        let is_not_aborted = gaps.iter().all(|gap| self.is_indexed(gap))
+        let is_not_aborted = gaps.iter().all(|gap| self.abort_index_covers_gap(gap))
             && (following == TransactionOutcome::Committed
                 || following == TransactionOutcome::Aborted
                     && own().any(|txn| txn.first_offset > span.last));
@@ -276,7 +276,7 @@ impl OutcomeEvidence<'_> {
 
     /// Returns true if the transaction index of the gap's segment has an entry after the gap. Entries are appended in order, so the index
     /// then also lists every transaction that was aborted within the gap.
-    fn is_indexed(&self, gap: &OffsetGap) -> bool {
+    fn abort_index_covers_gap(&self, gap: &OffsetGap) -> bool {
         let next_segment = self
             .segments
             .iter()
@@ -317,7 +317,7 @@ struct TransactionScan {
 impl TransactionScan {
     fn from_runs(
         segments: &[InputSegment],
-        runs: &[BatchRun],
+        runs: &[ConsecutiveBatches],
         read_mode: SegmentReadMode,
     ) -> Result<Self, ReadError> {
         let mut scan = Self::default();
@@ -387,7 +387,7 @@ impl TransactionScan {
     fn add_batch(
         &mut self,
         reader: &mut BatchReader<'_>,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
         first: i64,
         last: i64,
     ) -> Result<(), ReadError> {
@@ -404,7 +404,7 @@ impl TransactionScan {
         let events = self.producers.entry(producer).or_default();
         if batch.is_control() {
             // A marker's key holds a version and the marker type. Its value holds a version and the coordinator's epoch.
-            if let Some(record) = records_of(reader, batch)?.records.first() {
+            if let Some(record) = decode_batch_records(reader, batch)?.records.first() {
                 let commit = record.key.as_deref().and_then(|key| key.get(2..4)) == Some(&[0, 1]);
                 let epoch = record
                     .value

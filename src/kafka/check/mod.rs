@@ -11,7 +11,7 @@ use super::format::layout;
 use super::format::snapshot;
 use super::rules;
 use super::startup::BrokerException;
-use super::startup::batches::{Batch, BatchReader, read_small_file};
+use super::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
@@ -37,11 +37,11 @@ pub fn audit(store: &Store, outcome: &Outcome, progress: &mut dyn FnMut(Progress
     let unread = audit.check_all_files().err();
     let mut findings = audit.notes.finish();
     for finding in &mut findings {
-        finding.decisive = is_decisive(finding, outcome);
+        finding.decisive = affects_recovery_decision(finding, outcome);
     }
     let startup_hazards = outcome.hazards().filter(|hazard| !hazard.is_later());
     findings.extend(startup_hazards.cloned());
-    findings.extend(metadata::finding_for_check(outcome));
+    findings.extend(metadata::metadata_log_integrity_finding(outcome));
     findings.sort_by_key(|finding| finding.severity);
     CheckReport::new(&outcome.broker, audit.totals, findings, unread)
 }
@@ -66,7 +66,7 @@ fn is_segment(path: &StorePath) -> bool {
 }
 
 /// Returns true if a recovery step made a decision based on the bytes that the finding is about.
-fn is_decisive(finding: &Finding, outcome: &Outcome) -> bool {
+fn affects_recovery_decision(finding: &Finding, outcome: &Outcome) -> bool {
     let Some(place) = &finding.place else {
         return false;
     };
@@ -131,7 +131,7 @@ impl IntegrityCheck<'_> {
             if stop >= file.size() {
                 break;
             }
-            at = self.report_gap(path, file, &mut search, stop)?;
+            at = self.report_bytes_between_batches(path, file, &mut search, stop)?;
         }
         self.report_progress(unreported);
         Ok(spans)
@@ -143,7 +143,7 @@ impl IntegrityCheck<'_> {
     }
 
     /// Reports the bytes from `at` to the next intact batch or the end of the file, and returns where they end.
-    fn report_gap(
+    fn report_bytes_between_batches(
         &mut self,
         path: &StorePath,
         file: &dyn ReadAt,
@@ -166,7 +166,7 @@ impl IntegrityCheck<'_> {
         &mut self,
         path: &StorePath,
         batches: &mut BatchReader<'_>,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
         expected: &mut i64,
         spans: &mut Vec<BatchSpan>,
     ) -> Result<(), ReadError> {
@@ -229,7 +229,7 @@ impl IntegrityCheck<'_> {
     fn check_indexes(&mut self, log: &StorePath, batches: &[BatchSpan]) -> Result<(), ReadError> {
         let base = layout::offset_from_name(log.name()).unwrap_or(0);
         let dir = log.parent();
-        let sibling = |extension| layout::segment_file(&dir, base, extension, "");
+        let sibling = |extension| layout::segment_file_path(&dir, base, extension, "");
         let path = sibling(layout::INDEX);
         match self.store.get(&path) {
             Some(file) => {

@@ -16,8 +16,8 @@ use crate::kafka::format::batch::TRANSACTIONAL;
 use crate::kafka::format::group_record::{self, GroupRecord, GroupValue};
 use crate::kafka::format::record::Record;
 use crate::kafka::format::schema::{self, Members, SchemaValue};
-use crate::kafka::release::CoordinatorPolicy;
-use crate::kafka::startup::batches::Batch;
+use crate::kafka::release::GroupCoordinatorBehavior;
+use crate::kafka::startup::batches::LocatedBatchHeader;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The key of a committed offset: a group, a topic and a partition.
@@ -59,7 +59,7 @@ pub(super) struct RejectedRecord(pub &'static str);
 /// The coordinator's state for one partition of `__consumer_offsets`, built record by record.
 #[derive(Debug)]
 pub(super) struct CoordinatorState {
-    pub by: CoordinatorPolicy,
+    pub by: GroupCoordinatorBehavior,
     commits: BTreeMap<CommitKey, OffsetCommit>,
     /// The commits of open transactions, by producer id.
     pending: BTreeMap<i64, BTreeMap<CommitKey, OffsetCommit>>,
@@ -68,7 +68,7 @@ pub(super) struct CoordinatorState {
 
 impl CoordinatorState {
     /// Creates an empty state. `by` selects which release's group coordinator is simulated.
-    pub fn new(by: CoordinatorPolicy) -> Self {
+    pub fn new(by: GroupCoordinatorBehavior) -> Self {
         Self {
             by,
             commits: BTreeMap::new(),
@@ -83,7 +83,7 @@ impl CoordinatorState {
     }
 
     /// Returns a key for each group that subscribes to the topic, whether or not it has committed an offset there.
-    pub fn subscribers(&self, topic: &str, partition: i32) -> Vec<CommitKey> {
+    pub fn commit_keys_of_subscribers(&self, topic: &str, partition: i32) -> Vec<CommitKey> {
         let reads = |group: &GroupState| {
             let topics = group.topics.as_ref();
             topics.is_some_and(|topics| topics.contains(topic))
@@ -98,7 +98,11 @@ impl CoordinatorState {
     }
 
     /// Applies the records of a batch.
-    pub fn apply_batch(&mut self, batch: &Batch, records: &[Record]) -> Result<(), RejectedRecord> {
+    pub fn apply_batch(
+        &mut self,
+        batch: &LocatedBatchHeader,
+        records: &[Record],
+    ) -> Result<(), RejectedRecord> {
         let producer = batch.header.producer_id().unwrap_or(-1);
         if batch.is_control() {
             return self.end_transaction(producer, records);
@@ -106,14 +110,14 @@ impl CoordinatorState {
         let attributes = batch.header.attributes().unwrap_or(0);
         let is_pending = match self.by {
             _ if !batch.is_v2() => false,
-            CoordinatorPolicy::Shards => producer != -1,
+            GroupCoordinatorBehavior::Shards => producer != -1,
             _ => attributes & TRANSACTIONAL != 0,
         };
         let transaction = is_pending.then_some(producer);
         let first = records.first().map_or(0, |record| record.offset);
         for record in records {
             // Commits are ordered by record offset from 4.0, and by the offset of their batch up to 3.9.
-            let at = if self.by == CoordinatorPolicy::Shards {
+            let at = if self.by == GroupCoordinatorBehavior::Shards {
                 record.offset
             } else {
                 first
@@ -138,7 +142,7 @@ impl CoordinatorState {
                 "a transaction marker with an invalid version",
             ));
         }
-        if self.by == CoordinatorPolicy::Shards && kind != ABORT && kind != COMMIT {
+        if self.by == GroupCoordinatorBehavior::Shards && kind != ABORT && kind != COMMIT {
             return Ok(());
         }
         let ended = self.pending.remove(&producer).unwrap_or_default();
@@ -190,7 +194,7 @@ impl CoordinatorState {
             }
             GroupValue::Short { .. } => return Err(RejectedRecord("a value that ends too early")),
         };
-        if members.as_ref().is_some_and(has_invalid_null) {
+        if members.as_ref().is_some_and(has_null_required_field) {
             return Err(RejectedRecord("a value with a null in a required field"));
         }
         let group = schema::text(&key, "group").or_else(|| schema::text(&key, "groupId"));
@@ -227,7 +231,7 @@ impl CoordinatorState {
         commit: Option<OffsetCommit>,
         transaction: Option<i64>,
     ) {
-        let shards = self.by == CoordinatorPolicy::Shards;
+        let shards = self.by == GroupCoordinatorBehavior::Shards;
         let Some(commit) = commit else {
             match transaction {
                 Some(producer) if !shards => {
@@ -265,25 +269,28 @@ impl CoordinatorState {
     ) -> bool {
         let is_over = |since: i64| now.wrapping_sub(since) >= retention;
         match self.by {
-            CoordinatorPolicy::Offsets => now.wrapping_sub(commit.committed_at) > retention,
-            CoordinatorPolicy::OffsetsAndGroups | CoordinatorPolicy::PerCommitExpiry => {
+            GroupCoordinatorBehavior::Offsets => now.wrapping_sub(commit.committed_at) > retention,
+            GroupCoordinatorBehavior::OffsetsAndGroups
+            | GroupCoordinatorBehavior::PerCommitExpiry => {
                 let end = commit.committed_at.wrapping_add(retention);
                 commit.expires_at.unwrap_or(end) < now
             }
-            CoordinatorPolicy::Manager
-            | CoordinatorPolicy::ManagerSkippingUnknown
-            | CoordinatorPolicy::Shards => {
+            GroupCoordinatorBehavior::Manager
+            | GroupCoordinatorBehavior::ManagerSkippingUnknown
+            | GroupCoordinatorBehavior::Shards => {
                 let simple = GroupState::default();
                 let group = match self.groups.get(&key.group) {
                     Some(group) => group,
                     // The group's metadata record was deleted, so a 4.x coordinator never expires the group's remaining commits.
-                    None if self.by == CoordinatorPolicy::Shards => return false,
+                    None if self.by == GroupCoordinatorBehavior::Shards => return false,
                     None => &simple,
                 };
-                if self.by == CoordinatorPolicy::Shards && self.is_pending(key) {
+                if self.by == GroupCoordinatorBehavior::Shards
+                    && self.has_pending_transactional_commit(key)
+                {
                     return false;
                 }
-                let Some(since) = group.retention_start(&key.topic, commit) else {
+                let Some(since) = group.offset_retention_start_time(&key.topic, commit) else {
                     return false;
                 };
                 match commit.expires_at {
@@ -294,19 +301,19 @@ impl CoordinatorState {
         }
     }
 
-    fn is_pending(&self, key: &CommitKey) -> bool {
+    fn has_pending_transactional_commit(&self, key: &CommitKey) -> bool {
         let mut pending = self.pending.values();
         pending.any(|pending| pending.contains_key(key))
     }
 }
 
 /// Returns true if a field that the broker requires is null.
-fn has_invalid_null(members: &Members) -> bool {
+fn has_null_required_field(members: &Members) -> bool {
     const MAY_BE_NULL: [&str; 3] = ["protocol", "leader", "groupInstanceId"];
     members.iter().any(|(name, node)| match node {
         SchemaValue::Null => !MAY_BE_NULL.contains(name),
         SchemaValue::List(nodes) => nodes.iter().any(|node| match node {
-            SchemaValue::Struct(members) => has_invalid_null(members),
+            SchemaValue::Struct(members) => has_null_required_field(members),
             _ => false,
         }),
         _ => false,
@@ -359,7 +366,7 @@ impl GroupState {
     }
 
     /// Returns the time from which the retention of a commit for `topic` counts, or `None` while members may consume that topic.
-    fn retention_start(&self, topic: &str, commit: &OffsetCommit) -> Option<i64> {
+    fn offset_retention_start_time(&self, topic: &str, commit: &OffsetCommit) -> Option<i64> {
         match (&self.protocol, &self.topics) {
             (None, _) => Some(commit.committed_at),
             (Some(_), _) if !self.has_members => Some(self.since.unwrap_or(commit.committed_at)),

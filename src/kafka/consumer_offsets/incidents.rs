@@ -9,7 +9,7 @@ use crate::decode::num::{long_len, pos_of};
 use crate::facts;
 use crate::kafka::analysis::consumer::ServedPartition;
 use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::release::CoordinatorPolicy;
+use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::store::StorePath;
@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const MAX_TRANSACTION_MS: i64 = 900_000;
 
 /// Returns a partition's name, such as `orders-0`, as an argument for a finding's text.
-fn partition_fact(topic: &str, partition: i32) -> Fact {
+fn partition_name_argument(topic: &str, partition: i32) -> Fact {
     Fact::queue(format!("{topic}-{partition}"))
 }
 
@@ -27,7 +27,7 @@ fn partition_fact(topic: &str, partition: i32) -> Fact {
 /// `before` holds the commits in the partition's intact batches, and is used to count the affected groups.
 pub(super) fn report_load_failure(
     notes: &mut FindingCollector,
-    by: CoordinatorPolicy,
+    by: GroupCoordinatorBehavior,
     dir: &StorePath,
     failed: &CoordinatorFailure,
     before: &BTreeMap<CommitKey, OffsetCommit>,
@@ -37,14 +37,14 @@ pub(super) fn report_load_failure(
     let place = place.unwrap_or_else(|| Location::whole(dir, 0));
     let facts = facts! { path = dir, at = place.offset, why = failed.why, groups = groups.len() };
     let id = match by {
-        CoordinatorPolicy::Shards => "k-groups-not-served",
+        GroupCoordinatorBehavior::Shards => "k-groups-not-served",
         _ => "k-groups-not-loaded",
     };
     notes.add(id, Severity::Error, place, facts);
 }
 
 /// Returns true for findings about conditions that predate this startup. They are listed after those that startup causes.
-pub(super) fn is_preexisting(finding: &Finding) -> bool {
+pub(super) fn predates_this_startup(finding: &Finding) -> bool {
     const BEFORE: [&str; 4] = [
         "k-groups-elsewhere",
         "k-positions-expire",
@@ -77,7 +77,7 @@ fn totals_by_group(
 }
 
 /// Reports the committed offsets in one partition of `__consumer_offsets` that startup rewinds or loses, or that expire soon afterwards.
-pub(super) fn report_changed_offsets(
+pub(super) fn report_lost_or_expiring_commits(
     notes: &mut FindingCollector,
     dir: &StorePath,
     rows: &[GroupProgress],
@@ -131,7 +131,7 @@ pub(super) fn report_remote_groups(notes: &mut FindingCollector, offsets_logs: &
 }
 
 /// Reports committed offsets that are outside their partition's offset range.
-pub(super) fn report_out_of_range(notes: &mut FindingCollector, rows: &[GroupProgress]) {
+pub(super) fn report_out_of_range_commits(notes: &mut FindingCollector, rows: &[GroupProgress]) {
     for row in rows {
         let (id, severity) = match row.next.why.id.as_str() {
             "k-before-log" => ("k-position-before-log", Severity::Warning),
@@ -141,7 +141,10 @@ pub(super) fn report_out_of_range(notes: &mut FindingCollector, rows: &[GroupPro
         };
         let mut facts = row.next.why.facts.clone();
         facts.insert("group".into(), Fact::group(row.group.as_str()));
-        facts.insert("queue".into(), partition_fact(&row.topic, row.queue_id));
+        facts.insert(
+            "queue".into(),
+            partition_name_argument(&row.topic, row.queue_id),
+        );
         let dir = StorePath::new(&format!("{}-{}", row.topic, row.queue_id));
         notes.add(id, severity, Location::whole(&dir, 0), facts);
     }
@@ -163,7 +166,7 @@ pub(super) fn report_hanging_transactions<'l>(
         }
         let name = &log.name;
         let mut facts = facts! {
-            queue = partition_fact(&name.topic, name.partition),
+            queue = partition_name_argument(&name.topic, name.partition),
             topic = Fact::topic(name.topic.clone()),
             offset = open.first_offset,
             // Pass the numbers as text, so that they are printed without digit separators and can be pasted into a command or a search.
@@ -187,7 +190,7 @@ pub(super) fn report_hanging_transactions<'l>(
 }
 
 /// Reports `-stray` partitions, whose files exist but are not served.
-pub(super) fn report_strays<'l>(
+pub(super) fn report_stray_partitions<'l>(
     notes: &mut FindingCollector,
     logs: impl Iterator<Item = &'l ServedPartition>,
 ) {

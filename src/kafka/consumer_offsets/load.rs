@@ -5,10 +5,12 @@
 
 use super::coordinator::{CoordinatorState, RejectedRecord};
 use crate::kafka::analysis::consumer::{ServedPartition, fetch};
-use crate::kafka::contents::walk::{SegmentFile, SegmentItem, none_if_thrown, records_of};
+use crate::kafka::contents::walk::{
+    SegmentFile, SegmentItem, decode_batch_records, none_if_thrown,
+};
 use crate::kafka::format::batch::HEADER_TO_MAGIC;
-use crate::kafka::release::CoordinatorPolicy;
-use crate::kafka::startup::batches::{Batch, BatchReader, exception_for_fault};
+use crate::kafka::release::GroupCoordinatorBehavior;
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::kafka::startup::{BrokerException, StartupContext};
 use crate::recovery::Location;
 use crate::store::{ReadError, StorePath};
@@ -62,7 +64,7 @@ pub(super) fn load_as_coordinator(
     let by = broker.policy.coordinator;
     let mut groups = CoordinatorState::new(by);
     let mut at = None;
-    let failed = match load_into(&mut groups, &mut at, broker, log) {
+    let failed = match replay_log_into_coordinator(&mut groups, &mut at, broker, log) {
         Ok(()) => return Ok((groups, None)),
         Err(LoadError::Exception(BrokerException::Read(error))) => return Err(error),
         Err(LoadError::Exception(
@@ -100,7 +102,7 @@ impl From<RejectedRecord> for LoadError {
     }
 }
 
-fn load_into(
+fn replay_log_into_coordinator(
     groups: &mut CoordinatorState,
     at: &mut Option<Location>,
     broker: &mut StartupContext<'_>,
@@ -133,7 +135,7 @@ fn load_into(
             }
             decode_and_apply(groups, &mut batches, &batch, path)?;
             position = batch.last_offset(path)?.wrapping_add(1);
-            if groups.by == CoordinatorPolicy::Shards {
+            if groups.by == GroupCoordinatorBehavior::Shards {
                 kept.record_loaded_batch(position, end)?;
             }
         }
@@ -155,12 +157,12 @@ fn load_into(
 fn decode_and_apply(
     groups: &mut CoordinatorState,
     batches: &mut BatchReader<'_>,
-    batch: &Batch,
+    batch: &LocatedBatchHeader,
     path: &StorePath,
 ) -> Result<(), LoadError> {
     let read = batches.records(batch)?;
     if let Some(fault) = read.fault {
-        return Err(exception_for_fault(fault, path, batch.position).into());
+        return Err(exception_for_record_error(fault, path, batch.position).into());
     }
     Ok(groups.apply_batch(batch, &read.records)?)
 }
@@ -168,7 +170,7 @@ fn decode_and_apply(
 /// Replays every intact batch of the unmodified segments, including those after damage.
 pub(super) fn replay_intact_batches<'s>(
     segments: impl Iterator<Item = &'s SegmentFile<'s>>,
-    by: CoordinatorPolicy,
+    by: GroupCoordinatorBehavior,
 ) -> Result<CoordinatorState, ReadError> {
     let mut groups = CoordinatorState::new(by);
     for segment in segments {
@@ -181,7 +183,7 @@ pub(super) fn replay_intact_batches<'s>(
                 SegmentItem::End => break,
             };
             if none_if_thrown(reader.ensure_valid(&batch))?.is_some() {
-                let records = records_of(&mut reader, &batch)?.records;
+                let records = decode_batch_records(&mut reader, &batch)?.records;
                 // One rejected batch does not invalidate the others.
                 let _refused = groups.apply_batch(&batch, &records);
             }

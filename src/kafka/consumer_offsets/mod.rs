@@ -15,18 +15,20 @@ mod incidents;
 mod load;
 mod resume;
 
-use super::analysis::consumer::{LoadedBroker, ServedPartition, last_stable_offset, timestamp_at};
-use super::analysis::losses::CommittedRanges;
+use super::analysis::consumer::{
+    LoadedBroker, ServedPartition, batch_timestamp_at_offset, last_stable_offset,
+};
+use super::analysis::losses::CommittedOffsetRanges;
 use super::analysis::stray::FINDING_IDS;
-use super::contents::walk::{SegmentFile, segments};
+use super::contents::walk::{SegmentFile, list_segment_files};
 use super::format::layout::{DirSuffix, GROUPS_TOPIC, parse_dir_name};
-use super::release::CoordinatorPolicy;
+use super::release::GroupCoordinatorBehavior;
 use super::startup::StartupContext;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, LogEnds, QueueEnds};
 use crate::recovery::Finding;
 use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::result::effects::Replication;
+use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::partition::PartitionFate;
 use crate::store::{ReadError, Store};
 use coordinator::{CommitKey, CoordinatorState, OffsetCommit};
@@ -55,19 +57,19 @@ pub fn consumer_offsets(
     let name = |log: &ServedPartition| (log.name.topic.clone(), log.name.partition);
     let fates = &started.outcome.partitions;
     let cut = fates.iter().filter(|fate| fate.cut_bytes() > 0);
-    let mut analysis = OffsetAnalysis {
-        broker: loaded.read_context(original, &stage.after, progress),
+    let mut analysis = ConsumerOffsetAnalysis {
+        broker: loaded.context_for_reading(original, &stage.after, progress),
         logs: served.map(|log| (name(log), log.clone())).collect(),
         at: request.at,
-        retention: loaded.options.offsets_retention(&loaded.policy),
+        retention: loaded.options.offsets_retention_ms(&loaded.policy),
         truncated: cut.map(|fate| fate.name.as_str()).collect(),
         notes: FindingCollector::default(),
     };
-    let topics = analysis.partition_ends(fates)?;
-    let mut input_segments = segments(original, request);
+    let topics = analysis.partition_offset_ranges(fates)?;
+    let mut input_segments = list_segment_files(original, request);
     input_segments.retain(|segment| segment.path.as_str().starts_with(GROUPS_TOPIC));
-    let groups = analysis.group_rows(&input_segments)?;
-    incidents::report_strays(&mut analysis.notes, loaded.partitions.iter());
+    let groups = analysis.group_progress_rows(&input_segments)?;
+    incidents::report_stray_partitions(&mut analysis.notes, loaded.partitions.iter());
     incidents::report_hanging_transactions(&mut analysis.notes, analysis.logs.values(), &topics);
     let startup_findings = started.outcome.findings.iter();
     let mut findings: Vec<Finding> = startup_findings
@@ -75,7 +77,7 @@ pub fn consumer_offsets(
         .cloned()
         .collect();
     findings.extend(analysis.notes.finish());
-    findings.sort_by_key(incidents::is_preexisting);
+    findings.sort_by_key(incidents::predates_this_startup);
     Ok(ConsumerOffsets {
         at: request.at,
         topics,
@@ -86,17 +88,17 @@ pub fn consumer_offsets(
 }
 
 /// Reads the committed offsets from every intact batch of `__consumer_offsets`, including those that startup truncates.
-pub(crate) fn committed_offsets(
+pub(crate) fn committed_offset_ranges(
     original: &Store,
     request: &RecoveryOptions,
-    by: CoordinatorPolicy,
-) -> Result<CommittedRanges, ReadError> {
-    let mut offsets_segments = segments(original, request);
+    by: GroupCoordinatorBehavior,
+) -> Result<CommittedOffsetRanges, ReadError> {
+    let mut offsets_segments = list_segment_files(original, request);
     offsets_segments.retain(|segment| {
         parse_dir_name(segment.path.parent().as_str(), &[])
             .is_some_and(|name| name.topic == GROUPS_TOPIC)
     });
-    let mut committed = CommittedRanges::new();
+    let mut committed = CommittedOffsetRanges::new();
     for partition in
         offsets_segments.chunk_by(|one, other| one.path.parent() == other.path.parent())
     {
@@ -115,7 +117,7 @@ pub(crate) fn committed_offsets(
     Ok(committed)
 }
 
-struct OffsetAnalysis<'s> {
+struct ConsumerOffsetAnalysis<'s> {
     broker: StartupContext<'s>,
     logs: BTreeMap<(String, i32), ServedPartition>,
     at: Option<i64>,
@@ -126,8 +128,11 @@ struct OffsetAnalysis<'s> {
     notes: FindingCollector,
 }
 
-impl OffsetAnalysis<'_> {
-    fn partition_ends(&mut self, fates: &[PartitionFate]) -> Result<Vec<QueueEnds>, ReadError> {
+impl ConsumerOffsetAnalysis<'_> {
+    fn partition_offset_ranges(
+        &mut self,
+        fates: &[PartitionFate],
+    ) -> Result<Vec<QueueEnds>, ReadError> {
         let fates: BTreeMap<&str, &PartitionFate> = fates
             .iter()
             .map(|fate| (fate.name.as_str(), fate))
@@ -136,7 +141,7 @@ impl OffsetAnalysis<'_> {
         for ((topic, partition), log) in &mut self.logs {
             let last = log.end.saturating_sub(1);
             let last_update = match last >= log.start {
-                true => timestamp_at(&mut self.broker, log, last)?,
+                true => batch_timestamp_at_offset(&mut self.broker, log, last)?,
                 false => None,
             };
             let fate = fates.get(log.dir.as_str());
@@ -156,7 +161,7 @@ impl OffsetAnalysis<'_> {
                 last_update,
                 // A leader without followers moves its high watermark to the log end at once.
                 high_watermark: high_watermark
-                    .filter(|at| *at < log.end && log.replication != Replication::OnlyCopy),
+                    .filter(|at| *at < log.end && log.replication != ReplicationRole::OnlyCopy),
                 last_stable_offset: last_stable_offset(&mut self.broker, log)?,
                 before,
             });
@@ -166,7 +171,7 @@ impl OffsetAnalysis<'_> {
 
     /// Returns the committed offset and resume point of each group in each partition.
     /// Commits that startup truncates are read from `input_segments` for comparison.
-    fn group_rows(
+    fn group_progress_rows(
         &mut self,
         input_segments: &[SegmentFile<'_>],
     ) -> Result<Vec<GroupProgress>, ReadError> {
@@ -180,8 +185,8 @@ impl OffsetAnalysis<'_> {
             let own = input_segments.iter();
             let own = own.filter(|segment| segment.path.parent() == dir);
             let of_partition = self.rows_for_offsets_partition(&mut log, own)?;
-            incidents::report_changed_offsets(&mut self.notes, &log.dir, &of_partition);
-            incidents::report_out_of_range(&mut self.notes, &of_partition);
+            incidents::report_lost_or_expiring_commits(&mut self.notes, &log.dir, &of_partition);
+            incidents::report_out_of_range_commits(&mut self.notes, &of_partition);
             rows.extend(of_partition);
         }
         let key = |row: &GroupProgress| (row.group.clone(), row.topic.clone(), row.queue_id);
@@ -203,7 +208,7 @@ impl OffsetAnalysis<'_> {
         if let Some(failed) = &failed {
             incidents::report_load_failure(&mut self.notes, by, &log.dir, failed, before.commits());
         }
-        let is_served = failed.is_none() || by != CoordinatorPolicy::Shards;
+        let is_served = failed.is_none() || by != GroupCoordinatorBehavior::Shards;
         let after = groups.commits();
         let mut reads: BTreeSet<CommitKey> = after
             .keys()
@@ -212,7 +217,9 @@ impl OffsetAnalysis<'_> {
             .collect();
         let partitions = self.logs.keys();
         reads.extend(
-            partitions.flat_map(|(topic, partition)| groups.subscribers(topic, *partition)),
+            partitions.flat_map(|(topic, partition)| {
+                groups.commit_keys_of_subscribers(topic, *partition)
+            }),
         );
         let mut rows = Vec::new();
         for read in reads {
@@ -226,24 +233,24 @@ impl OffsetAnalysis<'_> {
                 self.at.is_some_and(expires)
             };
             let is_expired = commit.is_some_and(is_expired);
-            let mut row = self.group_row(&read, commit, lost_commit)?;
+            let mut row = self.group_progress_row(&read, commit, lost_commit)?;
             if let Some(offset) = row.consumer_offset.filter(|_| is_expired) {
                 let log = self.logs.get(&(read.topic.clone(), read.partition));
-                row.next = resume::with_expiry(row.next, offset, log);
+                row.next = resume::next_delivery_after_commit_expiry(row.next, offset, log);
             }
             if !is_served {
-                row.next = resume::not_served();
+                row.next = resume::next_delivery_without_coordinator();
             }
             let log = self.logs.get(&(read.topic, read.partition));
             if log.is_some_and(|log| log.is_stray) {
-                row.next = resume::stray_partition();
+                row.next = resume::next_delivery_for_stray_partition();
             }
             rows.push(row);
         }
         Ok(rows)
     }
 
-    fn group_row(
+    fn group_progress_row(
         &mut self,
         read: &CommitKey,
         commit: Option<&OffsetCommit>,
@@ -254,12 +261,12 @@ impl OffsetAnalysis<'_> {
         let end = log.as_ref().map(|log| log.end);
         let mut last_time = None;
         let next = match (commit, log) {
-            (None, log) => resume::without_commit(log.as_deref(), lost_commit),
-            (Some(_), None) => resume::on_other_broker(),
+            (None, log) => resume::next_delivery_without_commit(log.as_deref(), lost_commit),
+            (Some(_), None) => resume::next_delivery_on_other_broker(),
             (Some(commit), Some(log)) => {
                 let had = commit.offset.saturating_sub(1);
                 if (log.start..log.end).contains(&had) {
-                    last_time = timestamp_at(&mut self.broker, log, had)?;
+                    last_time = batch_timestamp_at_offset(&mut self.broker, log, had)?;
                 }
                 resume::resume_point(&mut self.broker, log, commit, lost_commit)?
             }

@@ -8,7 +8,9 @@ use crate::contents::consumer_offsets::{MessageSpan, NextDelivery};
 use crate::contents::rows::Explanation;
 use crate::decode::num::pos_of;
 use crate::facts;
-use crate::kafka::analysis::consumer::{ServedPartition, first_delivered_offset, timestamp_at};
+use crate::kafka::analysis::consumer::{
+    ServedPartition, batch_timestamp_at_offset, first_delivered_offset,
+};
 use crate::kafka::startup::StartupContext;
 use crate::recovery::Facts;
 use crate::store::ReadError;
@@ -37,21 +39,24 @@ pub(super) fn resume_point(
                 first_time: None,
                 last_time: None,
             }),
-            ..without_resume_offset("k-before-log", facts)
+            ..next_delivery_with_unknown_offset("k-before-log", facts)
         });
     }
     if offset > end {
         let left = end.saturating_sub(start);
         let facts = facts! { offset = offset, start = start, end = end, left = left };
-        return Ok(without_resume_offset("k-behind-log", facts));
+        return Ok(next_delivery_with_unknown_offset("k-behind-log", facts));
     }
     let Some(next) = first_delivered_offset(broker, log, offset)? else {
-        return Ok(without_resume_offset("k-stops", facts! { offset = offset }));
+        return Ok(next_delivery_with_unknown_offset(
+            "k-stops",
+            facts! { offset = offset },
+        ));
     };
     let had = lost_commit.map(|lost_commit| lost_commit.offset.min(end));
     let had = had.filter(|had| *had > offset);
     let again = had
-        .map(|had| offset_span(broker, log, offset, had))
+        .map(|had| message_span_with_timestamps(broker, log, offset, had))
         .transpose()?;
     let messages = end.saturating_sub(next).max(0);
     let why = match &again {
@@ -82,36 +87,40 @@ fn epoch_end_offset(log: &ServedPartition, epoch: i32) -> i64 {
 }
 
 /// Returns what a group receives next if it has no committed offset, because it never committed or startup truncated its commit.
-pub(super) fn without_commit(
+pub(super) fn next_delivery_without_commit(
     log: Option<&ServedPartition>,
     lost_commit: Option<&OffsetCommit>,
 ) -> NextDelivery {
     match (lost_commit, log) {
-        (Some(lost_commit), _) => {
-            without_resume_offset("k-no-position", facts! { offset = lost_commit.offset })
-        }
-        (None, Some(log)) => without_resume_offset(
+        (Some(lost_commit), _) => next_delivery_with_unknown_offset(
+            "k-no-position",
+            facts! { offset = lost_commit.offset },
+        ),
+        (None, Some(log)) => next_delivery_with_unknown_offset(
             "k-never-committed",
             facts! { start = log.start, end = log.end },
         ),
-        (None, None) => on_other_broker(),
+        (None, None) => next_delivery_on_other_broker(),
     }
 }
 
 /// Returns an unknown resume point for a group, because the partition that it consumes is not in this log directory.
-pub(super) fn on_other_broker() -> NextDelivery {
-    without_resume_offset("k-elsewhere", facts! {})
+pub(super) fn next_delivery_on_other_broker() -> NextDelivery {
+    next_delivery_with_unknown_offset("k-elsewhere", facts! {})
 }
 
 /// Returns the next delivery for a committed offset that expires unless the group's members reconnect first. After expiry, the group resets
 /// to one end of the log. If `next` already has no resume offset, it is returned unchanged.
-pub(super) fn with_expiry(
+pub(super) fn next_delivery_after_commit_expiry(
     next: NextDelivery,
     offset: i64,
     log: Option<&ServedPartition>,
 ) -> NextDelivery {
     let Some(log) = log else {
-        return without_resume_offset("k-expires-elsewhere", facts! { offset = offset });
+        return next_delivery_with_unknown_offset(
+            "k-expires-elsewhere",
+            facts! { offset = offset },
+        );
     };
     let Some(offset) = next.offset else {
         return next;
@@ -122,20 +131,20 @@ pub(super) fn with_expiry(
         again = at.saturating_sub(log.start),
         skipped = log.end.saturating_sub(at),
     };
-    without_resume_offset("k-expires", facts)
+    next_delivery_with_unknown_offset("k-expires", facts)
 }
 
 /// Returns the "not served" resume point for a group whose coordinator failed to load and answers no requests.
-pub(super) fn not_served() -> NextDelivery {
-    without_resume_offset("k-not-served", facts! {})
+pub(super) fn next_delivery_without_coordinator() -> NextDelivery {
+    next_delivery_with_unknown_offset("k-not-served", facts! {})
 }
 
 /// Returns the resume point for a group that consumes a stray partition. There is no offset, because the broker does not serve it.
-pub(super) fn stray_partition() -> NextDelivery {
-    without_resume_offset("k-set-aside", facts! {})
+pub(super) fn next_delivery_for_stray_partition() -> NextDelivery {
+    next_delivery_with_unknown_offset("k-set-aside", facts! {})
 }
 
-fn without_resume_offset(id: &str, facts: Facts) -> NextDelivery {
+fn next_delivery_with_unknown_offset(id: &str, facts: Facts) -> NextDelivery {
     NextDelivery {
         offset: None,
         why: Explanation::new(id, facts),
@@ -145,7 +154,7 @@ fn without_resume_offset(id: &str, facts: Facts) -> NextDelivery {
 }
 
 /// Describes the offsets `from..to` with their first and last timestamps.
-fn offset_span(
+fn message_span_with_timestamps(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
     from: i64,
@@ -154,7 +163,7 @@ fn offset_span(
     Ok(MessageSpan {
         from_offset: from,
         messages: pos_of(to.saturating_sub(from)),
-        first_time: timestamp_at(broker, log, from)?,
-        last_time: timestamp_at(broker, log, to.saturating_sub(1))?,
+        first_time: batch_timestamp_at_offset(broker, log, from)?,
+        last_time: batch_timestamp_at_offset(broker, log, to.saturating_sub(1))?,
     })
 }

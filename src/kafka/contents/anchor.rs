@@ -1,7 +1,7 @@
 //! Uses a segment's offset index to find a batch boundary near a byte position, so that inspecting one batch does not read all earlier
 //! ones.
 
-use super::index_file::{IndexFileKind, written_entries};
+use super::index_file::{IndexFileKind, written_entry_count};
 use super::next_batch::IntactBatchFinder;
 use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout;
@@ -23,7 +23,7 @@ pub(crate) fn indexed_batch_start(
     let capacity = index.size().checked_div(OFFSET_ENTRY).unwrap_or(0);
     let (mut low, mut high) = (
         0,
-        written_entries(store, &path, IndexFileKind::Offsets)?.min(capacity),
+        written_entry_count(store, &path, IndexFileKind::Offsets)?.min(capacity),
     );
     let mut nearest = 0;
     while low < high {

@@ -2,7 +2,7 @@
 //!
 //! [`super::records`] presents the same records as table rows.
 
-use super::walk::{SegmentFile, next_ignoring_size_limit, segments};
+use super::walk::{SegmentFile, list_segment_files, next_batch_ignoring_size_limit};
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::kafka::format::batch::{self, BatchHeader};
@@ -10,7 +10,7 @@ use crate::kafka::format::compression::Codec;
 use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::{Batch, BatchReader};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::store::{ReadError, Store};
 use serde_json::{Map, Value as Json, json};
 
@@ -20,7 +20,7 @@ pub fn dump(
     request: &RecoveryOptions,
     mut line: impl FnMut(Json),
 ) -> Result<(), ReadError> {
-    for segment in segments_by_partition(store, request) {
+    for segment in segments_sorted_by_partition(store, request) {
         let size = segment.file.size();
         line(json!({"t": "log", "file": segment.path.as_str(), "size": size}));
         dump_segment(segment.batches(0), size, &mut line)?;
@@ -34,7 +34,7 @@ pub fn each_batch(
     request: &RecoveryOptions,
     visit: &mut dyn FnMut(&str, i64, &[u8]),
 ) -> Result<(), ReadError> {
-    for segment in segments_by_partition(store, request) {
+    for segment in segments_sorted_by_partition(store, request) {
         let partition = segment.path.parent();
         let mut batches = segment.batches(0);
         loop {
@@ -55,8 +55,11 @@ pub fn each_batch(
 }
 
 /// Returns the segments sorted by partition folder and file name, which is the order of the test dumps taken from real brokers.
-fn segments_by_partition<'s>(store: &'s Store, request: &RecoveryOptions) -> Vec<SegmentFile<'s>> {
-    let mut segments = segments(store, request);
+fn segments_sorted_by_partition<'s>(
+    store: &'s Store,
+    request: &RecoveryOptions,
+) -> Vec<SegmentFile<'s>> {
+    let mut segments = list_segment_files(store, request);
     segments.sort_by_key(|segment| (segment.path.parent(), segment.path));
     segments
 }
@@ -68,7 +71,7 @@ fn dump_segment(
 ) -> Result<(), ReadError> {
     let mut position = 0;
     let stopped = loop {
-        match next_ignoring_size_limit(&mut batches) {
+        match next_batch_ignoring_size_limit(&mut batches) {
             Ok(Some(batch)) => {
                 position = batch.end();
                 match dump_batch(&mut batches, &batch, line) {
@@ -93,7 +96,7 @@ fn dump_segment(
 
 fn dump_batch(
     batches: &mut BatchReader<'_>,
-    batch: &Batch,
+    batch: &LocatedBatchHeader,
     line: &mut impl FnMut(Json),
 ) -> Result<(), BrokerException> {
     let mut members = Map::new();
@@ -118,9 +121,9 @@ fn dump_batch(
         Ok(base) => {
             put("base", base.into());
             if batch.is_v2() {
-                describe_v2(batch, &bytes, batches.has_unknown_zstd(batch), &mut put)
+                emit_v2_batch_fields(batch, &bytes, batches.has_unknown_zstd(batch), &mut put)
             } else {
-                describe_legacy(batch, &bytes, batches.is_legacy(), &mut put)
+                emit_legacy_message_fields(batch, &bytes, batches.is_legacy(), &mut put)
             }
         }
         Err(_) => None,
@@ -131,7 +134,7 @@ fn dump_batch(
     line(Json::Object(members));
     let DecodedRecords { records, fault } = batches.records(batch)?;
     for record in &records {
-        line(record_line(record));
+        line(record_json(record));
     }
     if let Some(fault) = fault {
         line(json!({"t": "error", "error": format!("{fault:?}")}));
@@ -140,8 +143,8 @@ fn dump_batch(
 }
 
 /// Passes the header fields of a v2 batch to `put`. Stops and returns `None` at the first field for which Kafka would throw.
-fn describe_v2(
-    batch: &Batch,
+fn emit_v2_batch_fields(
+    batch: &LocatedBatchHeader,
     bytes: &[u8],
     has_unknown_codec: bool,
     put: &mut impl FnMut(&str, Json),
@@ -194,8 +197,8 @@ fn describe_v2(
 }
 
 /// Emits the fields of a v0 or v1 message. `is_legacy_release` is true for a release before 0.11, which does not know zstd.
-fn describe_legacy(
-    batch: &Batch,
+fn emit_legacy_message_fields(
+    batch: &LocatedBatchHeader,
     bytes: &[u8],
     is_legacy_release: bool,
     put: &mut impl FnMut(&str, Json),
@@ -227,7 +230,7 @@ fn size_and_crc(bytes: Option<&[u8]>) -> Json {
     }
 }
 
-fn record_line(record: &Record) -> Json {
+fn record_json(record: &Record) -> Json {
     let mut line = json!({
         "t": "rec",
         "off": record.offset,

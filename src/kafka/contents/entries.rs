@@ -2,11 +2,11 @@
 //!
 //! The broker's own index code is in `crate::kafka::startup::index`, and [`crate::kafka::check`] checks an entire directory.
 
-use super::index_file::{IndexEntry, IndexFileKind, written_entries};
-use super::segment_log::{BatchWithOffsets, SegmentLog, SegmentLogs};
+use super::index_file::{IndexEntry, IndexFileKind, written_entry_count};
+use super::segment_log::{BatchWithOffsets, SegmentBatchLookup, SegmentLookup};
 use crate::broker::RecoveryOptions;
 use crate::contents::rows::{
-    EntryList, EntryRow, EntryRun, Explanation, RecoveredLogState, TargetMessage,
+    EntryRow, Explanation, FileEntryRange, QueueOrIndexEntryList, RecoveredLogState, TargetMessage,
 };
 use crate::decode::num::{long_of, pos_of, usize_of};
 use crate::decode::{FieldRow, FieldTree, Value};
@@ -16,7 +16,7 @@ use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout;
 use crate::recovery::Location;
 use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 
 /// The column names of a partition's index table, which shows the entries of both its offset and time indexes.
@@ -28,13 +28,13 @@ pub fn list(
     store: &Store,
     kind: LaneKind,
     name: &str,
-    image: Snapshot,
-) -> Result<EntryList, ReadError> {
+    image: StoreSnapshotPoint,
+) -> Result<QueueOrIndexEntryList, ReadError> {
     let path = StorePath::new(name);
     let (columns, files): (&[&str], _) = match (kind, IndexFileKind::from_path(&path)) {
         (LaneKind::Index, Some((index_kind, _))) => (index_kind.columns(), vec![path]),
         (LaneKind::Index, None) => (&[], Vec::new()),
-        _ => (&PARTITION_COLUMNS, indexes_of(store, &path)),
+        _ => (&PARTITION_COLUMNS, partition_index_paths(store, &path)),
     };
     let mut pieces = Vec::new();
     let mut first = 0;
@@ -42,8 +42,8 @@ pub fn list(
         let Some((index_kind, _)) = IndexFileKind::from_path(&file) else {
             continue;
         };
-        let count = written_entries(store, &file, index_kind)?;
-        pieces.push(EntryRun {
+        let count = written_entry_count(store, &file, index_kind)?;
+        pieces.push(FileEntryRange {
             file,
             start: 0,
             step: index_kind.entry_size(),
@@ -52,7 +52,7 @@ pub fn list(
         });
         first = first.saturating_add(long_of(count));
     }
-    Ok(EntryList {
+    Ok(QueueOrIndexEntryList {
         kind,
         name: name.to_owned(),
         image,
@@ -75,7 +75,7 @@ pub fn list_of(kind: LaneKind, path: &StorePath) -> Option<String> {
 }
 
 /// Returns the paths of a partition's offset and time indexes, in segment order.
-fn indexes_of(store: &Store, dir: &StorePath) -> Vec<StorePath> {
+fn partition_index_paths(store: &Store, dir: &StorePath) -> Vec<StorePath> {
     let names = store.list(dir).unwrap_or_default();
     let mut found: Vec<(i64, StorePath)> = names
         .iter()
@@ -94,10 +94,10 @@ pub fn for_each_entry(
     store: &Store,
     recovered: &RecoveredLogState,
     request: &RecoveryOptions,
-    list: &EntryList,
+    list: &QueueOrIndexEntryList,
     mut visit: impl FnMut(u64, EntryRow) -> bool,
 ) -> Result<(), ReadError> {
-    let mut logs = SegmentLogs::new(store, recovered, request, list.image);
+    let mut logs = SegmentLookup::new(store, recovered, request, list.image);
     let mut row = 0u64;
     for piece in &list.pieces {
         let (Some(file), Some((index_kind, base))) = (
@@ -129,15 +129,15 @@ pub fn for_each_entry(
             let entry = read(&mut window, start)?;
             let number = piece.first.saturating_add(long_of(at));
             let check = match (&entry, log.as_mut()) {
-                (None, _) => EntryCheck::invalid_entry("short", facts! {}),
-                (Some(entry), _) if entry.is_unwritten() => EntryCheck {
+                (None, _) => IndexEntryCheckResult::invalid_entry("short", facts! {}),
+                (Some(entry), _) if entry.is_unwritten() => IndexEntryCheckResult {
                     note: Some(Explanation::new("unwritten", facts! {})),
-                    ..EntryCheck::default()
+                    ..IndexEntryCheckResult::default()
                 },
-                (Some(_), None) => EntryCheck::invalid_entry("k-no-log", facts! {}),
+                (Some(_), None) => IndexEntryCheckResult::invalid_entry("k-no-log", facts! {}),
                 (Some(entry), Some(log)) => log.check_entry(entry, before.as_ref(), base)?,
             };
-            let fields = entry_fields(list, &piece.file, entry.as_ref(), &place);
+            let fields = index_entry_column_values(list, &piece.file, entry.as_ref(), &place);
             let entry_row = EntryRow {
                 number,
                 place,
@@ -157,8 +157,8 @@ pub fn for_each_entry(
 }
 
 /// Returns an entry's fields, one for each column of the list.
-fn entry_fields(
-    list: &EntryList,
+fn index_entry_column_values(
+    list: &QueueOrIndexEntryList,
     file: &StorePath,
     entry: Option<&IndexEntry>,
     place: &Location,
@@ -178,7 +178,7 @@ fn entry_fields(
         return tree;
     };
     if list.kind == LaneKind::Queue {
-        put("index", Value::Text(short_name(file)));
+        put("index", Value::Text(file_name_without_leading_zeros(file)));
         let (offset, position, timestamp) = match *entry {
             IndexEntry::Offset { offset, position } => {
                 (offset, Value::Int(position.into()), none())
@@ -212,7 +212,7 @@ fn entry_fields(
 }
 
 /// Returns the file name without leading zeros, such as `281.timeindex`.
-fn short_name(file: &StorePath) -> String {
+fn file_name_without_leading_zeros(file: &StorePath) -> String {
     let name = file.name();
     match (layout::offset_from_name(name), name.split_once('.')) {
         (Ok(base), Some((_, extension))) => format!("{base}.{extension}"),
@@ -222,13 +222,13 @@ fn short_name(file: &StorePath) -> String {
 
 /// The result of checking an index entry against the log.
 #[derive(Default)]
-struct EntryCheck {
+struct IndexEntryCheckResult {
     target: Option<TargetMessage>,
     note: Option<Explanation>,
     wrong: Option<Explanation>,
 }
 
-impl EntryCheck {
+impl IndexEntryCheckResult {
     fn invalid_entry(id: &str, facts: crate::recovery::Facts) -> Self {
         Self {
             wrong: Some(Explanation::new(id, facts)),
@@ -240,13 +240,13 @@ impl EntryCheck {
 /// How many bytes are searched for the batch that ends at an entry's offset. One entry can cover an append of several batches.
 const MAX_APPEND_BYTES: u64 = 16 << 20;
 
-impl SegmentLog<'_> {
+impl SegmentBatchLookup<'_> {
     fn check_entry(
         &mut self,
         entry: &IndexEntry,
         before: Option<&IndexEntry>,
         base: i64,
-    ) -> Result<EntryCheck, ReadError> {
+    ) -> Result<IndexEntryCheckResult, ReadError> {
         match (*entry, before.copied()) {
             (IndexEntry::Offset { offset, position }, before) => {
                 let is_ascending = match before {
@@ -276,7 +276,7 @@ impl SegmentLog<'_> {
         offset: i64,
         position: i32,
         is_ascending: bool,
-    ) -> Result<EntryCheck, ReadError> {
+    ) -> Result<IndexEntryCheckResult, ReadError> {
         let at = pos_of(i64::from(position));
         let found = if position < 0 {
             None
@@ -284,7 +284,7 @@ impl SegmentLog<'_> {
             self.valid_batch_at(at)?
         };
         let Some(found) = found else {
-            return Ok(EntryCheck::invalid_entry(
+            return Ok(IndexEntryCheckResult::invalid_entry(
                 "k-no-batch",
                 facts! { position = position },
             ));
@@ -309,7 +309,7 @@ impl SegmentLog<'_> {
         } else {
             self.truncation_warning(&found)
         };
-        Ok(EntryCheck {
+        Ok(IndexEntryCheckResult {
             target,
             note: None,
             wrong,
@@ -322,9 +322,9 @@ impl SegmentLog<'_> {
         timestamp: i64,
         offset: i64,
         is_ascending: bool,
-    ) -> Result<EntryCheck, ReadError> {
+    ) -> Result<IndexEntryCheckResult, ReadError> {
         let Some(found) = self.batch_containing(offset)? else {
-            return Ok(EntryCheck::invalid_entry(
+            return Ok(IndexEntryCheckResult::invalid_entry(
                 "k-no-offset",
                 facts! { offset = offset },
             ));
@@ -338,7 +338,7 @@ impl SegmentLog<'_> {
         } else {
             self.truncation_warning(&found)
         };
-        Ok(EntryCheck {
+        Ok(IndexEntryCheckResult {
             target: Some(self.target(&found)),
             note: None,
             wrong,
@@ -350,18 +350,18 @@ impl SegmentLog<'_> {
         &mut self,
         txn: &AbortedTxn,
         base: i64,
-    ) -> Result<EntryCheck, ReadError> {
+    ) -> Result<IndexEntryCheckResult, ReadError> {
         if txn.version != 0 {
             let facts = facts! { version = i64::from(txn.version) };
-            return Ok(EntryCheck::invalid_entry("k-txn-version", facts));
+            return Ok(IndexEntryCheckResult::invalid_entry("k-txn-version", facts));
         }
         if txn.last_offset < base {
             let facts = facts! { last = txn.last_offset, base = base };
-            return Ok(EntryCheck::invalid_entry("k-txn-below", facts));
+            return Ok(IndexEntryCheckResult::invalid_entry("k-txn-below", facts));
         }
         let Some(found) = self.batch_containing(txn.last_offset)? else {
             let facts = facts! { offset = txn.last_offset };
-            return Ok(EntryCheck::invalid_entry("k-no-offset", facts));
+            return Ok(IndexEntryCheckResult::invalid_entry("k-no-offset", facts));
         };
         let header = &found.batch.header;
         let is_control = |attributes| attributes & CONTROL != 0;
@@ -374,7 +374,7 @@ impl SegmentLog<'_> {
             let facts = facts! { offset = txn.last_offset, producer = txn.producer_id };
             Some(Explanation::new("k-txn-marker", facts))
         };
-        Ok(EntryCheck {
+        Ok(IndexEntryCheckResult {
             target: Some(self.target(&found)),
             note: None,
             wrong,

@@ -54,7 +54,7 @@ impl IndexFileKind {
 }
 
 /// Returns the number of entries in an index. Offset and time indexes are preallocated, so their trailing zeros do not count.
-pub(crate) fn written_entries(
+pub(crate) fn written_entry_count(
     store: &Store,
     path: &StorePath,
     index_kind: IndexFileKind,

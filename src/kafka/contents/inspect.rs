@@ -12,7 +12,7 @@ use crate::kafka::format::layout;
 use crate::kafka::format::legacy::{self, LegacyMessage};
 use crate::kafka::format::{index, snapshot};
 use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::{Batch, BatchReader};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::recovery::replay::map::MapFile;
 use crate::recovery::{Location, Outcome};
 use crate::store::find::end_of_data;
@@ -29,7 +29,7 @@ pub fn fields(store: &Store, place: &Location) -> Result<FieldTree, ReadError> {
         .iter()
         .find_map(|suffix| name.strip_suffix(suffix))
         .unwrap_or(name);
-    if plain.ends_with(layout::LOG) || layout::parse_raft_snapshot(name).is_some() {
+    if plain.ends_with(layout::LOG) || layout::parse_raft_snapshot_name(name).is_some() {
         let from = indexed_batch_start(store, path, place.offset)?;
         return batch_fields(&**file, path, from, place.offset);
     }
@@ -43,7 +43,7 @@ pub fn fields(store: &Store, place: &Location) -> Result<FieldTree, ReadError> {
             let at = place
                 .offset
                 .saturating_sub(place.offset.checked_rem(size).unwrap_or(0));
-            return entry_fields(&**file, title, extension, at, size);
+            return decode_index_entry_fields(&**file, title, extension, at, size);
         }
     }
     if plain.ends_with(layout::SNAPSHOT) {
@@ -60,7 +60,7 @@ pub fn fields(store: &Store, place: &Location) -> Result<FieldTree, ReadError> {
         }
         return Ok(tree);
     }
-    text_fields(&**file)
+    text_lines_as_fields(&**file)
 }
 
 fn batch_fields(
@@ -69,7 +69,7 @@ fn batch_fields(
     from: u64,
     offset: u64,
 ) -> Result<FieldTree, ReadError> {
-    let (batch, at) = batch_at(file, path, from, offset)?;
+    let (batch, at) = batch_containing_byte(file, path, from, offset)?;
     let left = file.size().saturating_sub(at);
     let size = batch.as_ref().map_or(left.min(4096), |batch| batch.size);
     let mut bytes = vec![0; usize_of(size.min(left))];
@@ -125,12 +125,12 @@ pub(crate) fn header_fields(bytes: &[u8], at: u64) -> (FieldTree, bool) {
 
 /// Returns the batch that contains byte `offset` and its position, reading forward from `from`. If reading stops earlier, returns no batch
 /// and the position at which it stopped.
-fn batch_at(
+fn batch_containing_byte(
     file: &dyn ReadAt,
     path: &StorePath,
     from: u64,
     offset: u64,
-) -> Result<(Option<Batch>, u64), ReadError> {
+) -> Result<(Option<LocatedBatchHeader>, u64), ReadError> {
     let mut batches = BatchReader::new(file, path, from, file.size());
     loop {
         match batches.next() {
@@ -145,7 +145,7 @@ fn batch_at(
     }
 }
 
-fn entry_fields(
+fn decode_index_entry_fields(
     file: &dyn ReadAt,
     title: &str,
     extension: &str,
@@ -169,7 +169,7 @@ fn entry_fields(
 }
 
 /// Returns the lines of a text file as fields.
-fn text_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
+fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
     let mut bytes = vec![0; usize_of(file.size().min(64 << 10))];
     file.read_exact_at(0, &mut bytes)?;
     let mut tree = FieldTree::new("text", 0);
@@ -214,12 +214,12 @@ pub fn records(
             indexed_batch_start(store, &on_map.path, low)?,
             file.size(),
         );
-        batches_between(&mut batches, on_map, &**file, (low, high), &mut seen)?;
+        collect_batches_in_byte_range(&mut batches, on_map, &**file, (low, high), &mut seen)?;
     }
     Ok(seen)
 }
 
-fn batches_between(
+fn collect_batches_in_byte_range(
     batches: &mut BatchReader<'_>,
     on_map: &MapFile,
     file: &dyn ReadAt,

@@ -4,7 +4,7 @@
 
 use super::index_file::{self, IndexFileKind};
 use super::walk::{
-    SegmentFile, none_if_thrown, records_with_locations, requested_release, segments,
+    SegmentFile, list_segment_files, none_if_thrown, records_with_locations, requested_release,
 };
 use crate::broker::RecoveryOptions;
 use crate::contents::rows::{
@@ -13,11 +13,11 @@ use crate::contents::rows::{
 };
 use crate::facts;
 use crate::kafka::format::layout;
-use crate::kafka::release::Policy;
-use crate::kafka::startup::batches::{Batch, BatchReader};
-use crate::kafka::startup::index::{MappedIndex, MappedIndexKind, position_of};
+use crate::kafka::release::ReleaseBehavior;
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::kafka::startup::index::{MappedIndex, MappedIndexKind, log_position_of_entry};
 use crate::kafka::startup::segment::look_up::find_batch_for_offset;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Facts, Location};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store, StorePath};
@@ -31,10 +31,10 @@ pub fn fetch(
     recovered: &RecoveredLogState,
     request: &RecoveryOptions,
     wanted: &FetchRequest,
-    image: Snapshot,
+    image: StoreSnapshotPoint,
 ) -> Result<FetchResponse, ReadError> {
     let dir = StorePath::new(&wanted.partition);
-    let mut of_partition: Vec<(i64, SegmentFile<'_>)> = segments(store, request)
+    let mut of_partition: Vec<(i64, SegmentFile<'_>)> = list_segment_files(store, request)
         .into_iter()
         .filter(|segment| segment.path.parent() == dir)
         .filter_map(|segment| Some((layout::offset_from_name(segment.path.name()).ok()?, segment)))
@@ -44,7 +44,7 @@ pub fn fetch(
         disk: Overlay::over(store),
         store,
         image,
-        policy: requested_release(request).policy(),
+        policy: requested_release(request).recovery_behavior(),
         segments: of_partition,
         bounds: recovered.bounds(&wanted.partition, image),
         fetched: FetchResponse::default(),
@@ -61,8 +61,8 @@ pub fn fetch(
 struct FetchTracer<'s> {
     disk: Overlay,
     store: &'s Store,
-    image: Snapshot,
-    policy: Policy,
+    image: StoreSnapshotPoint,
+    policy: ReleaseBehavior,
     /// The partition's segments with their base offsets, in ascending order.
     segments: Vec<(i64, SegmentFile<'s>)>,
     /// The log start and end offsets, if a simulated startup has determined them.
@@ -96,7 +96,7 @@ impl<'s> FetchTracer<'s> {
             return Ok("OFFSET_OUT_OF_RANGE");
         };
         for number in first..self.segments.len() {
-            let Some((base, path)) = self.segment(number) else {
+            let Some((base, path)) = self.segment_base_and_path(number) else {
                 break;
             };
             let id = if number == first {
@@ -118,7 +118,7 @@ impl<'s> FetchTracer<'s> {
         Ok("NO_RECORDS")
     }
 
-    fn segment(&self, number: usize) -> Option<(i64, StorePath)> {
+    fn segment_base_and_path(&self, number: usize) -> Option<(i64, StorePath)> {
         let (base, segment) = self.segments.get(number)?;
         Some((*base, segment.path.clone()))
     }
@@ -134,7 +134,7 @@ impl<'s> FetchTracer<'s> {
             MappedIndexKind::Offset => (layout::INDEX, IndexFileKind::Offsets),
             MappedIndexKind::Time => (layout::TIME_INDEX, IndexFileKind::Times),
         };
-        let path = layout::segment_file(&log.parent(), base, extension, "");
+        let path = layout::segment_file_path(&log.parent(), base, extension, "");
         if self.store.get(&path).is_none() {
             return Ok(None);
         }
@@ -144,7 +144,7 @@ impl<'s> FetchTracer<'s> {
             return Ok(None);
         };
         // A running broker treats trailing zeros as free space.
-        let written = index_file::written_entries(self.store, &path, index_kind)?;
+        let written = index_file::written_entry_count(self.store, &path, index_kind)?;
         index.entries = index.entries.min(written);
         Ok(Some((path, index)))
     }
@@ -170,7 +170,7 @@ impl<'s> FetchTracer<'s> {
             path = &path, entries = index.entries, number = slot, found = entry.0, position = entry.1, offset = offset,
         };
         self.add_step("index", facts, Some(place));
-        Ok(position_of(entry))
+        Ok(log_position_of_entry(entry))
     }
 
     /// Scans a segment from position `from` for the first batch whose last offset is at least `offset`. Returns false if there is none.
@@ -194,17 +194,17 @@ impl<'s> FetchTracer<'s> {
         ))?
         .flatten();
         let to = found.as_ref().map_or(size, |batch| batch.position);
-        self.add_skipped_steps(number, from, to, offset)?;
+        self.trace_skipped_batches(number, from, to, offset)?;
         let Some(batch) = found else {
             self.add_step("no-batch", facts! { path = path, offset = offset }, None);
             return Ok(false);
         };
-        self.add_match_steps(number, &batch, |record| record.0 >= offset)?;
+        self.trace_matching_batch(number, &batch, |record| record.0 >= offset)?;
         Ok(true)
     }
 
     /// Adds a step to the fetch trace for each batch that the scan skipped between positions `from` and `to`.
-    fn add_skipped_steps(
+    fn trace_skipped_batches(
         &mut self,
         number: usize,
         from: u64,
@@ -241,10 +241,10 @@ impl<'s> FetchTracer<'s> {
     }
 
     /// Adds steps to the fetch trace for the matching batch and for its first record that satisfies `is_wanted`.
-    fn add_match_steps(
+    fn trace_matching_batch(
         &mut self,
         number: usize,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
         is_wanted: impl Fn((i64, i64)) -> bool,
     ) -> Result<(), ReadError> {
         let Some((_, segment)) = self.segments.get(number) else {
@@ -295,7 +295,7 @@ impl<'s> FetchTracer<'s> {
             return Ok("NO_TIME_INDEX");
         }
         for number in 0..self.segments.len() {
-            let Some((base, path)) = self.segment(number) else {
+            let Some((base, path)) = self.segment_base_and_path(number) else {
                 break;
             };
             let index = self.open_index(base, &path, MappedIndexKind::Time)?;
@@ -383,13 +383,16 @@ impl<'s> FetchTracer<'s> {
             self.add_step("no-younger", facts! { path = path }, None);
             return Ok(false);
         };
-        self.add_match_steps(number, &batch, |(offset, stamp)| {
+        self.trace_matching_batch(number, &batch, |(offset, stamp)| {
             stamp >= time && offset >= start
         })?;
         Ok(true)
     }
 }
 
-fn base_offset_of(batches: &mut BatchReader<'_>, batch: &Batch) -> Result<i64, ReadError> {
+fn base_offset_of(
+    batches: &mut BatchReader<'_>,
+    batch: &LocatedBatchHeader,
+) -> Result<i64, ReadError> {
     Ok(none_if_thrown(batches.base_offset(batch))?.unwrap_or(batch.offset))
 }

@@ -6,7 +6,7 @@
 use crate::decode::num::{long_of, u64_of, usize_of};
 use crate::kafka::format::batch;
 use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::{Batch, BatchReader};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::store::find::search;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 use std::ops::Range;
@@ -42,7 +42,7 @@ impl<'f> IntactBatchFinder<'f> {
 
     /// Validates `part` of the file on worker threads, for callers that visit every batch in it.
     pub fn with_workers(mut self, part: Range<u64>) -> Self {
-        self.headers = self.headers.with_workers(self.file, part);
+        self.headers = self.headers.with_parallel_crc_verification(self.file, part);
         self
     }
 
@@ -60,12 +60,12 @@ impl<'f> IntactBatchFinder<'f> {
     }
 
     /// Returns the batch at position `at`, if there is one with a valid checksum.
-    pub fn intact_batch_at(&mut self, at: u64) -> Result<Option<Batch>, ReadError> {
+    pub fn intact_batch_at(&mut self, at: u64) -> Result<Option<LocatedBatchHeader>, ReadError> {
         self.headers.skip_to(at);
         let batch = match self.headers.next() {
             Ok(Some(batch)) if (0..=2).contains(&batch.magic) => batch,
             Ok(_) => return Ok(None),
-            Err(thrown) => return read_error(thrown).map_or(Ok(None), Err),
+            Err(thrown) => return into_read_error(thrown).map_or(Ok(None), Err),
         };
         if !has_plausible_header(&batch) {
             return Ok(None);
@@ -110,7 +110,7 @@ impl<'f> IntactBatchFinder<'f> {
 }
 
 /// Returns true if the header fields are plausible. This rejects most false candidates without computing a checksum.
-fn has_plausible_header(batch: &Batch) -> bool {
+fn has_plausible_header(batch: &LocatedBatchHeader) -> bool {
     let head = batch.header.bytes();
     let int = |at: usize| {
         let bytes = head.get(at..).and_then(<[u8]>::first_chunk::<4>);
@@ -126,7 +126,7 @@ fn has_plausible_header(batch: &Batch) -> bool {
 }
 
 /// Returns the I/O error in `thrown`, if any. Every other exception just means that there is no batch.
-pub(crate) fn read_error(thrown: BrokerException) -> Option<ReadError> {
+pub(crate) fn into_read_error(thrown: BrokerException) -> Option<ReadError> {
     match thrown {
         BrokerException::Read(error) => Some(error),
         _ => None,

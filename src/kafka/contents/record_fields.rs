@@ -8,7 +8,7 @@ use crate::kafka::format::record::Record;
 use crate::kafka::format::varint::varint;
 use crate::kafka::format::{group_record, metadata_record};
 use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::{Batch, BatchReader};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::store::{ReadError, StorePath};
 
 /// The maximum number of records shown for one batch, which can hold thousands. The rest are only counted.
@@ -24,7 +24,7 @@ pub(crate) enum InternalRecordKind {
 
 impl InternalRecordKind {
     /// Returns the kind of the batch's records, or `None` for user data.
-    pub fn from_batch(file: &StorePath, batch: &Batch) -> Option<InternalRecordKind> {
+    pub fn from_batch(file: &StorePath, batch: &LocatedBatchHeader) -> Option<InternalRecordKind> {
         let is_control = |attributes| attributes & CONTROL != 0;
         if batch.is_v2() && batch.header.attributes().is_ok_and(is_control) {
             return Some(InternalRecordKind::Control);
@@ -62,7 +62,7 @@ impl InternalRecordKind {
 pub(crate) fn append_internal_records(
     tree: &mut FieldTree,
     batches: &mut BatchReader<'_>,
-    batch: &Batch,
+    batch: &LocatedBatchHeader,
     record_kind: InternalRecordKind,
 ) -> Result<(), ReadError> {
     let records = match batches.records(batch) {
@@ -116,7 +116,7 @@ pub(crate) fn append_internal_records(
 
 /// Returns the file position and length of each record. Returns `None` for a compressed or legacy batch.
 pub(crate) fn record_byte_ranges(
-    batch: &Batch,
+    batch: &LocatedBatchHeader,
     bytes: &[u8],
     count: usize,
 ) -> Option<Vec<(u64, u64)>> {

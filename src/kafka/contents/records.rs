@@ -6,8 +6,8 @@
 use super::inspect;
 use super::record_fields::InternalRecordKind;
 use super::walk::{
-    SegmentItem, codec, none_if_thrown, record_locations, records_of, records_with_locations,
-    segments,
+    SegmentItem, batch_compression_codec, decode_batch_records, list_segment_files, none_if_thrown,
+    record_locations, records_with_locations,
 };
 use crate::broker::RecoveryOptions;
 use crate::contents::filter::{Filter, RecordBytes};
@@ -23,8 +23,8 @@ use crate::kafka::format::layout;
 use crate::kafka::format::layout::DirSuffix;
 use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::axis::SegmentAxis;
-use crate::kafka::startup::batches::{Batch, BatchReader};
+use crate::kafka::startup::axis::SegmentDiagramLayout;
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::recovery::Location;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
@@ -40,8 +40,8 @@ pub fn search(
     budget: u64,
     hit: &mut dyn FnMut(ScanPosition, u64, &MessageRow) -> bool,
 ) -> Result<LogScanProgress, ReadError> {
-    let axis = SegmentAxis::new(store);
-    let segments = segments(store, request);
+    let axis = SegmentDiagramLayout::new(store);
+    let segments = list_segment_files(store, request);
     let sizes = segments.iter().map(|segment| segment.file.size());
     let of = sizes.clone().fold(0u64, u64::saturating_add);
     let mut before = sizes.take(from.file).fold(0u64, u64::saturating_add);
@@ -59,9 +59,9 @@ pub fn search(
             if left == 0 {
                 return Ok(read(at));
             }
-            let rows = RowBuilder {
+            let rows = RecordRowBuilder {
                 path: segment.path,
-                start: axis.start_of(segment.path),
+                start: axis.segment_start_position(segment.path),
                 known: recovered,
                 filter,
             };
@@ -77,7 +77,7 @@ pub fn search(
                 }
                 SegmentItem::Gap(place) => {
                     let length = place.length;
-                    let gap = rows.gap_row(&**segment.file, place)?;
+                    let gap = rows.row_for_non_batch_bytes(&**segment.file, place)?;
                     let wanted = filter.matches_row(&gap, |_| None);
                     (!wanted || pass(&gap), length)
                 }
@@ -98,7 +98,7 @@ pub fn search(
 }
 
 /// Builds the rows of one segment.
-struct RowBuilder<'r> {
+struct RecordRowBuilder<'r> {
     path: &'r StorePath,
     /// The segment's byte position in the concatenation of all segment files.
     start: Option<i64>,
@@ -106,8 +106,8 @@ struct RowBuilder<'r> {
     filter: &'r Filter,
 }
 
-impl RowBuilder<'_> {
-    fn row(&self, place: Location, what: RowContent, wrong: Vec<Explanation>) -> MessageRow {
+impl RecordRowBuilder<'_> {
+    fn build_row(&self, place: Location, what: RowContent, wrong: Vec<Explanation>) -> MessageRow {
         let position = match &what {
             RowContent::Record(record) => record.batch.position,
             RowContent::Message(_) | RowContent::End(_) => place.offset,
@@ -125,7 +125,11 @@ impl RowBuilder<'_> {
     }
 
     /// Returns the row for bytes that are not a batch.
-    fn gap_row(&self, file: &dyn ReadAt, place: Location) -> Result<MessageRow, ReadError> {
+    fn row_for_non_batch_bytes(
+        &self,
+        file: &dyn ReadAt,
+        place: Location,
+    ) -> Result<MessageRow, ReadError> {
         let end = end_of_data(file, place.offset);
         let end = end.map_err(|error| error.in_file(self.path.as_str()))?;
         let word = if end == place.offset {
@@ -133,18 +137,18 @@ impl RowBuilder<'_> {
         } else {
             "no-batch"
         };
-        Ok(self.row(place, RowContent::End(word.to_owned()), Vec::new()))
+        Ok(self.build_row(place, RowContent::End(word.to_owned()), Vec::new()))
     }
 
     /// Passes each record of a batch that matches the filter to `pass` as a table row. Returns false as soon as `pass` returns false.
     fn emit_batch_rows(
         &self,
         batches: &mut BatchReader<'_>,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
         pass: &mut dyn FnMut(&MessageRow) -> bool,
     ) -> Result<bool, ReadError> {
         let wrong = self.validation_errors(batches, batch)?;
-        let DecodedRecords { records, fault } = records_of(batches, batch)?;
+        let DecodedRecords { records, fault } = decode_batch_records(batches, batch)?;
         let places = record_locations(batches, batch, self.path, records.len())?;
         let about = batch_summary(batches, batch)?;
         let folder = TopicPartition::from_segment_path(self.path);
@@ -155,14 +159,16 @@ impl RowBuilder<'_> {
                 partition: folder.partition,
                 offset: record.offset,
                 time_ms: (record.timestamp >= 0).then_some(record.timestamp),
-                key: record.key.as_deref().map(preview),
-                value: record.value.as_deref().map(preview),
+                key: record.key.as_deref().map(key_or_value_preview),
+                value: record.value.as_deref().map(key_or_value_preview),
                 headers: record
                     .headers
                     .iter()
                     .map(|(name, value)| {
-                        let value = value.as_deref().map(|value| preview(value).text);
-                        (preview(name).text, value)
+                        let value = value
+                            .as_deref()
+                            .map(|value| key_or_value_preview(value).text);
+                        (key_or_value_preview(name).text, value)
                     })
                     .collect(),
                 more_headers: 0,
@@ -170,7 +176,7 @@ impl RowBuilder<'_> {
                 means: record_kind
                     .and_then(|record_kind| decode_internal_record(record_kind, record)),
             };
-            let row = self.row(place, RowContent::Record(Box::new(of_batch)), wrong.clone());
+            let row = self.build_row(place, RowContent::Record(Box::new(of_batch)), wrong.clone());
             let bytes = RecordBytes {
                 key: record.key.as_deref(),
                 value: record.value.as_deref(),
@@ -191,7 +197,7 @@ impl RowBuilder<'_> {
         };
         let (word, wrong) = instead;
         let place = Location::before(self.path, batch.position, batch.size);
-        let row = self.row(place, RowContent::End(word.to_owned()), wrong);
+        let row = self.build_row(place, RowContent::End(word.to_owned()), wrong);
         Ok(!self.filter.matches_row(&row, |_| None) || pass(&row))
     }
 
@@ -199,7 +205,7 @@ impl RowBuilder<'_> {
     fn validation_errors(
         &self,
         batches: &mut BatchReader<'_>,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
     ) -> Result<Vec<Explanation>, ReadError> {
         if !self.known.sums {
             return Ok(Vec::new());
@@ -246,7 +252,7 @@ impl TopicPartition {
 /// Returns the batch header fields that are shown next to each record in the message table.
 pub(crate) fn batch_summary(
     batches: &mut BatchReader<'_>,
-    batch: &Batch,
+    batch: &LocatedBatchHeader,
 ) -> Result<crate::contents::rows::Batch, ReadError> {
     // Releases before 0.11 have no base offset field, and decompressing a message to find its first offset could throw.
     let base = if batches.is_legacy() {
@@ -262,7 +268,7 @@ pub(crate) fn batch_summary(
         position: batch.position,
         size: batch.size,
         magic: batch.magic,
-        codec: codec(batch).map(|codec| codec.name().to_owned()),
+        codec: batch_compression_codec(batch).map(|codec| codec.name().to_owned()),
         producer_id: of_v2(own.producer_id().ok()),
         producer_epoch: own
             .producer_epoch()
@@ -286,7 +292,7 @@ fn decode_internal_record(
 }
 
 /// Returns a preview of a key or value: text as it is, and binary data in hex.
-fn preview(bytes: &[u8]) -> TextPrefix {
+fn key_or_value_preview(bytes: &[u8]) -> TextPrefix {
     const LETTERS: usize = 160;
     const DIGITS: usize = 24;
     let shown = bytes.get(..LETTERS).unwrap_or(bytes);
@@ -323,7 +329,7 @@ pub fn open(
             ..MessageDetails::default()
         })
     };
-    let segments = segments(store, request);
+    let segments = list_segment_files(store, request);
     let Some(segment) = segments.iter().find(|one| *one.path == place.file) else {
         return none();
     };
@@ -365,15 +371,15 @@ pub fn open(
         properties: headers.collect(),
         more_properties: 0,
         parts: vec![
-            payload_part("key", record.key.as_deref()),
-            payload_part("value", record.value.as_deref()),
+            key_or_value_for_display("key", record.key.as_deref()),
+            key_or_value_for_display("value", record.value.as_deref()),
         ],
         compressed: false,
     })
 }
 
 /// Returns a key or value for display.
-fn payload_part(name: &str, payload: Option<&[u8]>) -> PayloadPart {
+fn key_or_value_for_display(name: &str, payload: Option<&[u8]>) -> PayloadPart {
     /// Longer keys and values are truncated for display.
     const MAX_SHOWN_BYTES: usize = 1 << 20;
     PayloadPart {
@@ -385,7 +391,12 @@ fn payload_part(name: &str, payload: Option<&[u8]>) -> PayloadPart {
 }
 
 /// Returns the record's own fields, and the decoded contents if it is an internal record.
-fn fields_of_record(path: &StorePath, batch: &Batch, record: &Record, at: &Location) -> FieldTree {
+fn fields_of_record(
+    path: &StorePath,
+    batch: &LocatedBatchHeader,
+    record: &Record,
+    at: &Location,
+) -> FieldTree {
     let mut tree = FieldTree::new("record", at.offset);
     let mut put = |name: &str, value: Value| {
         tree.rows.push(FieldRow {
@@ -430,12 +441,15 @@ mod tests {
 
     #[test]
     fn binary_data_is_shown_in_hex() {
-        assert_eq!(preview(b"key-1").text, "key-1");
-        assert_eq!(preview(&[0, 0, 0, 42]).text, "0x0000002a");
+        assert_eq!(key_or_value_preview(b"key-1").text, "key-1");
+        assert_eq!(key_or_value_preview(&[0, 0, 0, 42]).text, "0x0000002a");
         let long = "é".repeat(100);
-        let cut = preview(long.as_bytes());
+        let cut = key_or_value_preview(long.as_bytes());
         assert_eq!((cut.text.chars().count(), cut.bytes), (80, 200));
         let odd = format!("a{}", "é".repeat(100));
-        assert_eq!(preview(odd.as_bytes()).text.chars().count(), 80);
+        assert_eq!(
+            key_or_value_preview(odd.as_bytes()).text.chars().count(),
+            80
+        );
     }
 }

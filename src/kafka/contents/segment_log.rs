@@ -2,58 +2,60 @@
 //!
 //! [`super::look_up`] reproduces the broker's own lookup, which trusts the index.
 
-use super::index_file::{IndexEntry, IndexFileKind, written_entries};
-use super::walk::{SegmentFile, next_ignoring_size_limit, none_if_thrown, segments};
+use super::index_file::{IndexEntry, IndexFileKind, written_entry_count};
+use super::walk::{
+    SegmentFile, list_segment_files, next_batch_ignoring_size_limit, none_if_thrown,
+};
 use crate::broker::RecoveryOptions;
 use crate::contents::rows::{Explanation, RecoveredLogState, RowFate, TargetMessage};
 use crate::decode::num::{long_of, pos_of};
 use crate::facts;
 use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout;
-use crate::kafka::startup::axis::SegmentAxis;
-use crate::kafka::startup::batches::{Batch, BatchReader};
+use crate::kafka::startup::axis::SegmentDiagramLayout;
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::recovery::Location;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
 /// All segments of a store, for resolving index entries.
-pub(crate) struct SegmentLogs<'s> {
+pub(crate) struct SegmentLookup<'s> {
     store: &'s Store,
     known: &'s RecoveredLogState,
-    image: Snapshot,
-    axis: SegmentAxis,
+    image: StoreSnapshotPoint,
+    axis: SegmentDiagramLayout,
     segments: BTreeMap<&'s StorePath, SegmentFile<'s>>,
 }
 
-impl<'s> SegmentLogs<'s> {
+impl<'s> SegmentLookup<'s> {
     /// Collects the segments of `store`.
     pub fn new(
         store: &'s Store,
         recovered: &'s RecoveredLogState,
         request: &RecoveryOptions,
-        image: Snapshot,
+        image: StoreSnapshotPoint,
     ) -> Self {
-        let segments = segments(store, request).into_iter();
+        let segments = list_segment_files(store, request).into_iter();
         Self {
             store,
             known: recovered,
             image,
-            axis: SegmentAxis::new(store),
+            axis: SegmentDiagramLayout::new(store),
             segments: segments.map(|segment| (segment.path, segment)).collect(),
         }
     }
 
     /// Returns a reader for the segment with this base offset, if it exists.
-    pub fn segment(&mut self, dir: &StorePath, base: i64) -> Option<SegmentLog<'s>> {
-        let path = layout::segment_file(dir, base, layout::LOG, "");
+    pub fn segment(&mut self, dir: &StorePath, base: i64) -> Option<SegmentBatchLookup<'s>> {
+        let path = layout::segment_file_path(dir, base, layout::LOG, "");
         let segment = self.segments.get(&path)?;
-        Some(SegmentLog {
+        Some(SegmentBatchLookup {
             store: self.store,
             known: self.known,
             image: self.image,
             path: segment.path,
-            start: self.axis.start_of(segment.path),
+            start: self.axis.segment_start_position(segment.path),
             batches: segment.random_access_reader(),
             current: None,
         })
@@ -61,10 +63,10 @@ impl<'s> SegmentLogs<'s> {
 }
 
 /// A reader for one segment. It is fastest for ascending lookups, which is the order of index entries.
-pub(crate) struct SegmentLog<'s> {
+pub(crate) struct SegmentBatchLookup<'s> {
     store: &'s Store,
     known: &'s RecoveredLogState,
-    image: Snapshot,
+    image: StoreSnapshotPoint,
     pub path: &'s StorePath,
     /// The segment's byte position in the concatenation of all segment files.
     start: Option<i64>,
@@ -75,24 +77,25 @@ pub(crate) struct SegmentLog<'s> {
 /// A batch, and the offsets that it spans.
 #[derive(Clone, Debug)]
 pub(crate) struct BatchWithOffsets {
-    pub batch: Batch,
+    pub batch: LocatedBatchHeader,
     pub base: i64,
     pub last: i64,
 }
 
-impl SegmentLog<'_> {
+impl SegmentBatchLookup<'_> {
     /// Returns the batch at `position`, if there is one with a valid checksum.
     pub fn valid_batch_at(&mut self, position: u64) -> Result<Option<BatchWithOffsets>, ReadError> {
         self.batches.skip_to(position);
-        let Some(spanned) = self.next()? else {
+        let Some(spanned) = self.next_batch_with_offsets()? else {
             return Ok(None);
         };
         let valid = none_if_thrown(self.batches.ensure_valid(&spanned.batch))?;
         Ok(valid.map(|()| spanned))
     }
 
-    fn next(&mut self) -> Result<Option<BatchWithOffsets>, ReadError> {
-        let Some(batch) = none_if_thrown(next_ignoring_size_limit(&mut self.batches))?.flatten()
+    fn next_batch_with_offsets(&mut self) -> Result<Option<BatchWithOffsets>, ReadError> {
+        let Some(batch) =
+            none_if_thrown(next_batch_ignoring_size_limit(&mut self.batches))?.flatten()
         else {
             return Ok(None);
         };
@@ -107,10 +110,10 @@ impl SegmentLog<'_> {
     pub fn batch_containing(&mut self, offset: i64) -> Result<Option<BatchWithOffsets>, ReadError> {
         let from = match self.current.take() {
             Some(current) if current.base <= offset => current.batch.position,
-            _ => self.search_start(offset)?,
+            _ => self.search_start_position(offset)?,
         };
         self.batches.skip_to(from);
-        while let Some(spanned) = self.next()? {
+        while let Some(spanned) = self.next_batch_with_offsets()? {
             if spanned.last >= offset {
                 let holds = spanned.base <= offset;
                 self.current = Some(spanned.clone());
@@ -121,15 +124,15 @@ impl SegmentLog<'_> {
     }
 
     /// Returns the position at which to begin searching for `offset`: the indexed position if it is correct, and otherwise 0.
-    fn search_start(&mut self, offset: i64) -> Result<u64, ReadError> {
+    fn search_start_position(&mut self, offset: i64) -> Result<u64, ReadError> {
         let base = layout::offset_from_name(self.path.name()).unwrap_or(0);
-        let path = layout::segment_file(&self.path.parent(), base, layout::INDEX, "");
+        let path = layout::segment_file_path(&self.path.parent(), base, layout::INDEX, "");
         let Some(file) = self.store.get(&path) else {
             return Ok(0);
         };
         let (mut low, mut high) = (
             0,
-            written_entries(self.store, &path, IndexFileKind::Offsets)?,
+            written_entry_count(self.store, &path, IndexFileKind::Offsets)?,
         );
         let mut position = 0;
         while low < high {
@@ -174,7 +177,7 @@ impl SegmentLog<'_> {
             },
             // `known` describes the files before recovery. A batch that is read from the files after recovery has necessarily been kept.
             fate: match self.image {
-                Snapshot::Before => self.known.fate(on_axis),
+                StoreSnapshotPoint::Before => self.known.fate(on_axis),
                 _ => RowFate::Kept,
             },
         }

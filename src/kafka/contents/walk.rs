@@ -13,7 +13,7 @@ use crate::kafka::format::layout::DirSuffix;
 use crate::kafka::format::record::{DecodedRecords, Record, RecordError};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::{Batch, BatchReader};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::{options, release, rules};
 use crate::recovery::Location;
 use crate::store::find::end_of_data;
@@ -51,7 +51,7 @@ impl<'s> SegmentFile<'s> {
 
 /// The next item in a segment.
 pub(crate) enum SegmentItem {
-    Batch(Batch),
+    Batch(LocatedBatchHeader),
     /// Bytes that are not a batch, up to the next batch with a valid checksum.
     Gap(Location),
     End,
@@ -65,7 +65,7 @@ impl SegmentFile<'_> {
         search: &mut IntactBatchFinder<'_>,
     ) -> Result<SegmentItem, ReadError> {
         let at = batches.position();
-        if let Some(batch) = none_if_thrown(next_ignoring_size_limit(batches))?.flatten() {
+        if let Some(batch) = none_if_thrown(next_batch_ignoring_size_limit(batches))?.flatten() {
             return Ok(SegmentItem::Batch(batch));
         }
         let file = &**self.file;
@@ -88,9 +88,12 @@ impl SegmentFile<'_> {
 }
 
 /// Returns the segments of all partitions, ordered by path.
-pub(crate) fn segments<'s>(store: &'s Store, request: &RecoveryOptions) -> Vec<SegmentFile<'s>> {
-    let policy = requested_release(request).policy();
-    let options = options::resolve(request, store)
+pub(crate) fn list_segment_files<'s>(
+    store: &'s Store,
+    request: &RecoveryOptions,
+) -> Vec<SegmentFile<'s>> {
+    let policy = requested_release(request).recovery_behavior();
+    let options = options::resolve_settings(request, store)
         .ok()
         .map(|chosen| chosen.options);
     let largest = |path: &StorePath| {
@@ -126,9 +129,9 @@ pub(crate) fn requested_release(request: &RecoveryOptions) -> release::Supported
 
 /// Returns the next batch, even one that exceeds `max.message.bytes` if its checksum is valid.
 /// The limit may have been higher when the batch was written.
-pub(crate) fn next_ignoring_size_limit(
+pub(crate) fn next_batch_ignoring_size_limit(
     batches: &mut BatchReader<'_>,
-) -> Result<Option<Batch>, BrokerException> {
+) -> Result<Option<LocatedBatchHeader>, BrokerException> {
     match batches.next() {
         Err(BrokerException::Corrupt(failure)) if failure.rule.id == rules::CHECK_LARGEST.id => {
             match batches.next_of_any_size()? {
@@ -150,9 +153,9 @@ pub(crate) fn none_if_thrown<T>(run: Result<T, BrokerException>) -> Result<Optio
 }
 
 /// Decodes the records of a batch. An incomplete header is reported as a decode fault.
-pub(crate) fn records_of(
+pub(crate) fn decode_batch_records(
     batches: &mut BatchReader<'_>,
-    batch: &Batch,
+    batch: &LocatedBatchHeader,
 ) -> Result<DecodedRecords, ReadError> {
     let records = none_if_thrown(batches.records(batch))?;
     Ok(records.unwrap_or_else(|| {
@@ -163,12 +166,13 @@ pub(crate) fn records_of(
 /// Returns the location of each record. Compressed records share the batch's location and are distinguished by their index.
 pub(crate) fn record_locations(
     batches: &mut BatchReader<'_>,
-    batch: &Batch,
+    batch: &LocatedBatchHeader,
     path: &StorePath,
     count: usize,
 ) -> Result<Vec<Location>, ReadError> {
     let batch_location = Location::before(path, batch.position, batch.size);
-    let is_plain_message = !batch.is_v2() && count == 1 && codec(batch) == Some(Codec::None);
+    let is_plain_message =
+        !batch.is_v2() && count == 1 && batch_compression_codec(batch) == Some(Codec::None);
     if is_plain_message {
         return Ok(vec![batch_location]);
     }
@@ -190,16 +194,16 @@ pub(crate) fn record_locations(
 /// Returns the records of a batch, each with its location.
 pub(crate) fn records_with_locations(
     batches: &mut BatchReader<'_>,
-    batch: &Batch,
+    batch: &LocatedBatchHeader,
     path: &StorePath,
 ) -> Result<Vec<(Record, Location)>, ReadError> {
-    let records = records_of(batches, batch)?.records;
+    let records = decode_batch_records(batches, batch)?.records;
     let places = record_locations(batches, batch, path, records.len())?;
     Ok(records.into_iter().zip(places).collect())
 }
 
 /// Returns the compression codec of a batch, or `None` if the broker does not know it.
-pub(crate) fn codec(batch: &Batch) -> Option<Codec> {
+pub(crate) fn batch_compression_codec(batch: &LocatedBatchHeader) -> Option<Codec> {
     let own = batch.header.limited_to(batch.size);
     let attributes = if batch.is_v2() {
         i64::from(own.attributes().ok()?)

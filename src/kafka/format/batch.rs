@@ -42,7 +42,7 @@ pub struct BatchHeader {
 
 /// The error for a header field that extends past the available bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct FieldPastEnd;
+pub struct TruncatedFieldError;
 
 impl BatchHeader {
     /// Copies a header from the start of `from`, which may be too short.
@@ -68,24 +68,24 @@ impl BatchHeader {
         }
     }
 
-    fn array<const N: usize>(&self, at: usize) -> Result<[u8; N], FieldPastEnd> {
+    fn bytes_at<const N: usize>(&self, at: usize) -> Result<[u8; N], TruncatedFieldError> {
         self.bytes
             .get(..self.len)
             .and_then(|bytes| bytes.get(at..)?.first_chunk::<N>())
             .copied()
-            .ok_or(FieldPastEnd)
+            .ok_or(TruncatedFieldError)
     }
 
-    fn i64(&self, at: usize) -> Result<i64, FieldPastEnd> {
-        self.array(at).map(i64::from_be_bytes)
+    fn i64_at(&self, at: usize) -> Result<i64, TruncatedFieldError> {
+        self.bytes_at(at).map(i64::from_be_bytes)
     }
 
-    fn i32(&self, at: usize) -> Result<i32, FieldPastEnd> {
-        self.array(at).map(i32::from_be_bytes)
+    fn i32_at(&self, at: usize) -> Result<i32, TruncatedFieldError> {
+        self.bytes_at(at).map(i32::from_be_bytes)
     }
 
-    fn i16(&self, at: usize) -> Result<i16, FieldPastEnd> {
-        self.array(at).map(i16::from_be_bytes)
+    fn i16_at(&self, at: usize) -> Result<i16, TruncatedFieldError> {
+        self.bytes_at(at).map(i16::from_be_bytes)
     }
 
     /// Returns true if all 61 bytes are available.
@@ -94,72 +94,72 @@ impl BatchHeader {
     }
 
     /// Returns `baseOffset`, or the offset field of a legacy message.
-    pub fn offset(&self) -> Result<i64, FieldPastEnd> {
-        self.i64(0)
+    pub fn offset(&self) -> Result<i64, TruncatedFieldError> {
+        self.i64_at(0)
     }
 
     /// Returns `batchLength`, the number of bytes after the length field.
-    pub fn length(&self) -> Result<i32, FieldPastEnd> {
-        self.i32(8)
+    pub fn length(&self) -> Result<i32, TruncatedFieldError> {
+        self.i32_at(8)
     }
 
     /// Returns `partitionLeaderEpoch`.
-    pub fn leader_epoch(&self) -> Result<i32, FieldPastEnd> {
-        self.i32(12)
+    pub fn leader_epoch(&self) -> Result<i32, TruncatedFieldError> {
+        self.i32_at(12)
     }
 
     /// Returns the format version, which is at the same position in every format.
-    pub fn magic(&self) -> Result<i8, FieldPastEnd> {
-        self.array::<1>(16).map(i8::from_be_bytes)
+    pub fn magic(&self) -> Result<i8, TruncatedFieldError> {
+        self.bytes_at::<1>(16).map(i8::from_be_bytes)
     }
 
     /// Returns the stored CRC-32C of a v2 batch.
-    pub fn crc(&self) -> Result<u32, FieldPastEnd> {
-        self.array(17).map(u32::from_be_bytes)
+    pub fn crc(&self) -> Result<u32, TruncatedFieldError> {
+        self.bytes_at(17).map(u32::from_be_bytes)
     }
 
     /// Returns the attribute bits of a v2 batch.
-    pub fn attributes(&self) -> Result<i16, FieldPastEnd> {
-        self.i16(21)
+    pub fn attributes(&self) -> Result<i16, TruncatedFieldError> {
+        self.i16_at(21)
     }
 
     /// Returns the last offset relative to the base offset.
-    pub fn last_offset_delta(&self) -> Result<i32, FieldPastEnd> {
-        self.i32(23)
+    pub fn last_offset_delta(&self) -> Result<i32, TruncatedFieldError> {
+        self.i32_at(23)
     }
 
     /// Returns the timestamp that the records' deltas are relative to.
-    pub fn base_timestamp(&self) -> Result<i64, FieldPastEnd> {
-        self.i64(27)
+    pub fn base_timestamp(&self) -> Result<i64, TruncatedFieldError> {
+        self.i64_at(27)
     }
 
     /// Returns the largest record timestamp.
-    pub fn max_timestamp(&self) -> Result<i64, FieldPastEnd> {
-        self.i64(35)
+    pub fn max_timestamp(&self) -> Result<i64, TruncatedFieldError> {
+        self.i64_at(35)
     }
 
     /// Returns the producer id, or -1 if the producer is not idempotent.
-    pub fn producer_id(&self) -> Result<i64, FieldPastEnd> {
-        self.i64(43)
+    pub fn producer_id(&self) -> Result<i64, TruncatedFieldError> {
+        self.i64_at(43)
     }
 
     /// Returns the producer epoch.
-    pub fn producer_epoch(&self) -> Result<i16, FieldPastEnd> {
-        self.i16(51)
+    pub fn producer_epoch(&self) -> Result<i16, TruncatedFieldError> {
+        self.i16_at(51)
     }
 
     /// Returns the sequence number of the first record.
-    pub fn base_sequence(&self) -> Result<i32, FieldPastEnd> {
-        self.i32(53)
+    pub fn base_sequence(&self) -> Result<i32, TruncatedFieldError> {
+        self.i32_at(53)
     }
 
     /// Returns the stated number of records.
-    pub fn count(&self) -> Result<i32, FieldPastEnd> {
-        self.i32(57)
+    pub fn count(&self) -> Result<i32, TruncatedFieldError> {
+        self.i32_at(57)
     }
 
     /// Returns the sequence number of the last record, or [`NO_SEQUENCE`].
-    pub fn last_sequence(&self) -> Result<i32, FieldPastEnd> {
+    pub fn last_sequence(&self) -> Result<i32, TruncatedFieldError> {
         let base = self.base_sequence()?;
         if base == NO_SEQUENCE {
             return Ok(NO_SEQUENCE);
@@ -168,7 +168,7 @@ impl BatchHeader {
     }
 
     /// Reports each field of a v2 header to the visitor `fields`, under Kafka's name for the field. Stops at the first missing field.
-    pub fn visit_fields(&self, fields: &mut impl Fields) -> Result<(), FieldPastEnd> {
+    pub fn visit_fields(&self, fields: &mut impl Fields) -> Result<(), TruncatedFieldError> {
         let mut at = 0usize;
         let mut field = |name, bytes, value| {
             fields.field(name, at, bytes, || value);
@@ -195,21 +195,21 @@ impl BatchHeader {
     }
 
     /// Returns the attributes of a v0 or v1 message, which follow the magic.
-    pub fn legacy_attributes(&self) -> Result<i8, FieldPastEnd> {
-        self.array::<1>(17).map(i8::from_be_bytes)
+    pub fn legacy_attributes(&self) -> Result<i8, TruncatedFieldError> {
+        self.bytes_at::<1>(17).map(i8::from_be_bytes)
     }
 
     /// Returns the stored CRC-32 of a v0 or v1 message, which precedes the magic.
-    pub fn legacy_crc(&self) -> Result<u32, FieldPastEnd> {
-        self.array(12).map(u32::from_be_bytes)
+    pub fn legacy_crc(&self) -> Result<u32, TruncatedFieldError> {
+        self.bytes_at(12).map(u32::from_be_bytes)
     }
 
     /// Returns the timestamp of a v1 message, or -1 for v0.
-    pub fn legacy_timestamp(&self) -> Result<i64, FieldPastEnd> {
+    pub fn legacy_timestamp(&self) -> Result<i64, TruncatedFieldError> {
         if self.magic()? == 0 {
             return Ok(NO_TIMESTAMP);
         }
-        self.i64(18)
+        self.i64_at(18)
     }
 }
 
@@ -280,7 +280,7 @@ pub fn attributes_text(attributes: i16) -> String {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{BatchHeader as Header, FieldPastEnd as Beyond};
+pub use self::{BatchHeader as Header, TruncatedFieldError as Beyond};
 #[doc(hidden)]
 impl BatchHeader {
     pub fn cut_to(&self, size: u64) -> Self {
@@ -289,7 +289,7 @@ impl BatchHeader {
     pub fn is_whole(&self) -> bool {
         self.is_complete()
     }
-    pub fn name(&self, fields: &mut impl Fields) -> Result<(), FieldPastEnd> {
+    pub fn name(&self, fields: &mut impl Fields) -> Result<(), TruncatedFieldError> {
         self.visit_fields(fields)
     }
 }
@@ -310,6 +310,6 @@ mod tests {
     fn a_field_past_the_end_is_an_error_and_not_zero() {
         let header = BatchHeader::new(&[0; 25]);
         assert_eq!(header.attributes(), Ok(0));
-        assert_eq!(header.last_offset_delta(), Err(FieldPastEnd));
+        assert_eq!(header.last_offset_delta(), Err(TruncatedFieldError));
     }
 }

@@ -72,7 +72,7 @@ fn zstd_output_limit(compressed: usize) -> usize {
 
 /// How a release's zstd library handles trailing bytes that are shorter than a frame header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ZstdTrailingBytes {
+pub enum ZstdTrailingBytesHandling {
     /// The bytes are ignored (zstd-jni up to 1.5.2).
     ToTheLastFrame,
     /// The bytes must be a prefix of a frame header (from 1.5.5).
@@ -85,7 +85,7 @@ pub struct CodecChecks {
     /// True if the checksum of an lz4 frame header is verified.
     pub lz4_header: bool,
     pub snappy: SnappyHeaderCheck,
-    pub zstd: ZstdTrailingBytes,
+    pub zstd: ZstdTrailingBytesHandling,
 }
 
 /// Which part of the first header of a snappy stream is verified.
@@ -104,7 +104,7 @@ impl CodecChecks {
     pub const NEWEST: Self = Self {
         lz4_header: true,
         snappy: SnappyHeaderCheck::Magic,
-        zstd: ZstdTrailingBytes::ToTheEnd,
+        zstd: ZstdTrailingBytesHandling::ToTheEnd,
     };
 }
 
@@ -120,7 +120,7 @@ pub fn decompress_stream(codec: Codec, bytes: &[u8], checks: CodecChecks) -> Dec
         Codec::Snappy => decompress_snappy(bytes, checks.snappy, &mut out.bytes),
         Codec::Lz4 => decompress_lz4(bytes, checks.lz4_header, &mut out.bytes),
         Codec::Zstd => decompress_zstd(bytes, checks.zstd, &mut out.bytes).or_else(|fault| {
-            let plain = empty_blocks_as_raw(bytes).ok_or(fault)?;
+            let plain = rewrite_empty_zstd_blocks(bytes).ok_or(fault)?;
             out.bytes.clear();
             decompress_zstd(&plain, checks.zstd, &mut out.bytes)
         }),
@@ -132,9 +132,9 @@ pub fn decompress_stream(codec: Codec, bytes: &[u8], checks: CodecChecks) -> Dec
 /// The error for a gzip stream that ends early, where Java throws `EOFException`.
 pub const GZIP_TRUNCATED: &str = "gzip: cut off";
 
-type StreamResult = Result<(), &'static str>;
+type DecompressionStatus = Result<(), &'static str>;
 
-fn decompress_gzip(bytes: &[u8], out: &mut Vec<u8>) -> StreamResult {
+fn decompress_gzip(bytes: &[u8], out: &mut Vec<u8>) -> DecompressionStatus {
     let mut rest = skip_gzip_header(bytes).ok_or("gzip: no header")?;
     loop {
         let from = out.len();
@@ -222,7 +222,7 @@ fn decompress_snappy(
     bytes: &[u8],
     header_check: SnappyHeaderCheck,
     out: &mut Vec<u8>,
-) -> StreamResult {
+) -> DecompressionStatus {
     let Some((header, mut rest)) = bytes.split_first_chunk::<16>() else {
         return if bytes.is_empty() {
             Err("snappy: empty")
@@ -265,7 +265,7 @@ fn decompress_snappy(
     Ok(())
 }
 
-fn ensure_snappy_version(header: &[u8; 16]) -> StreamResult {
+fn ensure_snappy_version(header: &[u8; 16]) -> DecompressionStatus {
     let [.., a, b, c, d, _, _, _, _] = *header;
     if i32::from_be_bytes([a, b, c, d]) < 1 {
         return Err("snappy: a version that is not supported");
@@ -273,7 +273,7 @@ fn ensure_snappy_version(header: &[u8; 16]) -> StreamResult {
     Ok(())
 }
 
-fn decompress_snappy_block(block: &[u8], out: &mut Vec<u8>) -> StreamResult {
+fn decompress_snappy_block(block: &[u8], out: &mut Vec<u8>) -> DecompressionStatus {
     let length = snap::raw::decompress_len(block).map_err(|_| "snappy: broken")?;
     if length.saturating_add(out.len()) > MAX_OUTPUT_BYTES {
         return Err(TOO_LARGE);
@@ -286,7 +286,7 @@ fn decompress_snappy_block(block: &[u8], out: &mut Vec<u8>) -> StreamResult {
 }
 
 /// Decompresses an lz4 frame as `Lz4BlockInputStream` does.
-fn decompress_lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> StreamResult {
+fn decompress_lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> DecompressionStatus {
     const TRUNCATED: &str = "lz4: cut off";
     let (magic, frame) = bytes.split_first_chunk::<4>().ok_or(TRUNCATED)?;
     if u32::from_le_bytes(*magic) != 0x184d_2204 {
@@ -349,7 +349,7 @@ fn decompress_lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> Stre
 /// Decompresses an lz4 block that has a back-reference of distance 0. The lz4 format forbids that distance, but the broker's library
 /// accepts it and outputs zeros.
 fn decompress_lz4_with_zero_distance(mut block: &[u8], limit: usize) -> Option<Vec<u8>> {
-    fn length(nibble: u8, block: &mut &[u8]) -> Option<usize> {
+    fn read_lz4_length(nibble: u8, block: &mut &[u8]) -> Option<usize> {
         let (mut length, mut has_more) = (usize::from(nibble), nibble == 15);
         while has_more {
             let more = *block.split_off_first()?;
@@ -360,14 +360,14 @@ fn decompress_lz4_with_zero_distance(mut block: &[u8], limit: usize) -> Option<V
     let mut out = Vec::new();
     loop {
         let token = *block.split_off_first()?;
-        let literals = length(token >> 4, &mut block)?;
+        let literals = read_lz4_length(token >> 4, &mut block)?;
         out.extend(block.split_off(..literals)?);
         if block.is_empty() {
             return (out.len() <= limit).then_some(out);
         }
         let distance = u16::from_le_bytes(block.split_off(..2)?.try_into().ok()?);
         let from = out.len().checked_sub(distance.into())?;
-        let copied = length(token & 15, &mut block)?.checked_add(4)?;
+        let copied = read_lz4_length(token & 15, &mut block)?.checked_add(4)?;
         for at in from..from.checked_add(copied).filter(|end| *end <= limit)? {
             out.push(out.get(at).copied().unwrap_or(0));
         }
@@ -378,7 +378,11 @@ fn xxhash(bytes: &[u8]) -> u32 {
     twox_hash::XxHash32::oneshot(0, bytes)
 }
 
-fn decompress_zstd(bytes: &[u8], checks: ZstdTrailingBytes, out: &mut Vec<u8>) -> StreamResult {
+fn decompress_zstd(
+    bytes: &[u8],
+    checks: ZstdTrailingBytesHandling,
+    out: &mut Vec<u8>,
+) -> DecompressionStatus {
     let most = zstd_output_limit(bytes.len());
     let mut rest = bytes;
     loop {
@@ -399,7 +403,9 @@ fn decompress_zstd(bytes: &[u8], checks: ZstdTrailingBytes, out: &mut Vec<u8>) -
         }
         drop(decoder);
         let is_too_short = rest.len() < ZSTD_HEADER;
-        if is_too_short && (checks == ZstdTrailingBytes::ToTheLastFrame || is_frame_prefix(rest)) {
+        if is_too_short
+            && (checks == ZstdTrailingBytesHandling::ToTheLastFrame || is_zstd_frame_prefix(rest))
+        {
             return Ok(());
         }
     }
@@ -407,7 +413,7 @@ fn decompress_zstd(bytes: &[u8], checks: ZstdTrailingBytes, out: &mut Vec<u8>) -
 
 /// Returns a copy of a zstd frame in which empty compressed blocks are marked as raw blocks, or `None` if the frame has no such block. The
 /// broker's library accepts empty compressed blocks, but `ruzstd` rejects them.
-fn empty_blocks_as_raw(frame: &[u8]) -> Option<Vec<u8>> {
+fn rewrite_empty_zstd_blocks(frame: &[u8]) -> Option<Vec<u8>> {
     const KIND: u8 = 0b110;
     const ONE_BYTE_REPEATED: u8 = 0b010;
     const COMPRESSED: u8 = 0b100;
@@ -436,7 +442,7 @@ fn empty_blocks_as_raw(frame: &[u8]) -> Option<Vec<u8>> {
 const ZSTD_HEADER: usize = 5;
 
 /// Returns true if these bytes can be the start of a zstd frame or of a skippable frame.
-fn is_frame_prefix(bytes: &[u8]) -> bool {
+fn is_zstd_frame_prefix(bytes: &[u8]) -> bool {
     let skipped = match bytes {
         [] => return true,
         [first, rest @ ..] => first & 0xf0 == 0x50 && [0x2a, 0x4d, 0x18].starts_with(rest),
@@ -448,7 +454,7 @@ fn is_frame_prefix(bytes: &[u8]) -> bool {
 #[doc(hidden)]
 pub use self::{
     CodecChecks as Reads, DecompressedData as Unpacked, GZIP_TRUNCATED as CUT_OFF,
-    SnappyHeaderCheck as Snappy, ZstdTrailingBytes as Zstd, decompress_stream as unpack,
+    SnappyHeaderCheck as Snappy, ZstdTrailingBytesHandling as Zstd, decompress_stream as unpack,
 };
 #[doc(hidden)]
 impl Codec {
@@ -487,11 +493,15 @@ mod tests {
             (&[0, 0, 0, 0, 0], false, false),
         ] {
             assert_eq!(
-                after(bytes, ZstdTrailingBytes::ToTheLastFrame),
+                after(bytes, ZstdTrailingBytesHandling::ToTheLastFrame),
                 old,
                 "{bytes:?}"
             );
-            assert_eq!(after(bytes, ZstdTrailingBytes::ToTheEnd), new, "{bytes:?}");
+            assert_eq!(
+                after(bytes, ZstdTrailingBytesHandling::ToTheEnd),
+                new,
+                "{bytes:?}"
+            );
         }
     }
 

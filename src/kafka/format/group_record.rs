@@ -89,7 +89,11 @@ struct GroupRecordType {
     value: Option<&'static [Field]>,
 }
 
-const fn key_only_type(id: i16, name: &'static str, key: &'static [Field]) -> GroupRecordType {
+const fn type_without_value_schema(
+    id: i16,
+    name: &'static str,
+    key: &'static [Field],
+) -> GroupRecordType {
     GroupRecordType {
         id,
         name,
@@ -98,7 +102,7 @@ const fn key_only_type(id: i16, name: &'static str, key: &'static [Field]) -> Gr
     }
 }
 
-const fn decoded_type(
+const fn type_with_value_schema(
     id: i16,
     name: &'static str,
     key: &'static [Field],
@@ -113,30 +117,30 @@ const fn decoded_type(
 }
 
 const TYPES: &[GroupRecordType] = &[
-    decoded_type(0, "OffsetCommit", COMMIT_KEY, OFFSET_COMMIT),
-    decoded_type(1, "OffsetCommit", COMMIT_KEY, OFFSET_COMMIT),
-    decoded_type(2, "GroupMetadata", OLD_GROUP_KEY, GROUP_METADATA),
-    key_only_type(3, "ConsumerGroupMetadata", GROUP_KEY),
-    key_only_type(4, "ConsumerGroupPartitionMetadata", GROUP_KEY),
-    key_only_type(5, "ConsumerGroupMemberMetadata", MEMBER_KEY),
-    key_only_type(6, "ConsumerGroupTargetAssignmentMetadata", GROUP_KEY),
-    key_only_type(7, "ConsumerGroupTargetAssignmentMember", MEMBER_KEY),
-    key_only_type(8, "ConsumerGroupCurrentMemberAssignment", MEMBER_KEY),
-    key_only_type(9, "ShareGroupPartitionMetadata", GROUP_KEY),
-    key_only_type(10, "ShareGroupMemberMetadata", MEMBER_KEY),
-    key_only_type(11, "ShareGroupMetadata", GROUP_KEY),
-    key_only_type(12, "ShareGroupTargetAssignmentMetadata", GROUP_KEY),
-    key_only_type(13, "ShareGroupTargetAssignmentMember", MEMBER_KEY),
-    key_only_type(14, "ShareGroupCurrentMemberAssignment", MEMBER_KEY),
-    key_only_type(15, "ShareGroupStatePartitionMetadata", GROUP_KEY),
-    key_only_type(16, "ConsumerGroupRegularExpression", PATTERN_KEY),
-    key_only_type(17, "StreamsGroupMetadata", GROUP_KEY),
-    key_only_type(18, "StreamsGroupPartitionMetadata", GROUP_KEY),
-    key_only_type(19, "StreamsGroupMemberMetadata", MEMBER_KEY),
-    key_only_type(20, "StreamsGroupTargetAssignmentMetadata", GROUP_KEY),
-    key_only_type(21, "StreamsGroupTargetAssignmentMember", MEMBER_KEY),
-    key_only_type(22, "StreamsGroupCurrentMemberAssignment", MEMBER_KEY),
-    key_only_type(23, "StreamsGroupTopology", GROUP_KEY),
+    type_with_value_schema(0, "OffsetCommit", COMMIT_KEY, OFFSET_COMMIT),
+    type_with_value_schema(1, "OffsetCommit", COMMIT_KEY, OFFSET_COMMIT),
+    type_with_value_schema(2, "GroupMetadata", OLD_GROUP_KEY, GROUP_METADATA),
+    type_without_value_schema(3, "ConsumerGroupMetadata", GROUP_KEY),
+    type_without_value_schema(4, "ConsumerGroupPartitionMetadata", GROUP_KEY),
+    type_without_value_schema(5, "ConsumerGroupMemberMetadata", MEMBER_KEY),
+    type_without_value_schema(6, "ConsumerGroupTargetAssignmentMetadata", GROUP_KEY),
+    type_without_value_schema(7, "ConsumerGroupTargetAssignmentMember", MEMBER_KEY),
+    type_without_value_schema(8, "ConsumerGroupCurrentMemberAssignment", MEMBER_KEY),
+    type_without_value_schema(9, "ShareGroupPartitionMetadata", GROUP_KEY),
+    type_without_value_schema(10, "ShareGroupMemberMetadata", MEMBER_KEY),
+    type_without_value_schema(11, "ShareGroupMetadata", GROUP_KEY),
+    type_without_value_schema(12, "ShareGroupTargetAssignmentMetadata", GROUP_KEY),
+    type_without_value_schema(13, "ShareGroupTargetAssignmentMember", MEMBER_KEY),
+    type_without_value_schema(14, "ShareGroupCurrentMemberAssignment", MEMBER_KEY),
+    type_without_value_schema(15, "ShareGroupStatePartitionMetadata", GROUP_KEY),
+    type_without_value_schema(16, "ConsumerGroupRegularExpression", PATTERN_KEY),
+    type_without_value_schema(17, "StreamsGroupMetadata", GROUP_KEY),
+    type_without_value_schema(18, "StreamsGroupPartitionMetadata", GROUP_KEY),
+    type_without_value_schema(19, "StreamsGroupMemberMetadata", MEMBER_KEY),
+    type_without_value_schema(20, "StreamsGroupTargetAssignmentMetadata", GROUP_KEY),
+    type_without_value_schema(21, "StreamsGroupTargetAssignmentMember", MEMBER_KEY),
+    type_without_value_schema(22, "StreamsGroupCurrentMemberAssignment", MEMBER_KEY),
+    type_without_value_schema(23, "StreamsGroupTopology", GROUP_KEY),
 ];
 
 /// The first value version that uses Kafka's flexible encoding (varint lengths and tagged fields).

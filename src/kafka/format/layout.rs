@@ -45,17 +45,17 @@ pub(crate) const FUTURE_DIR: &str = "-future";
 pub(crate) const STRAY_DIR: &str = "-stray";
 
 /// Returns the path of a segment file, such as `00000000000000000042.log`.
-pub(crate) fn segment_file(
+pub(crate) fn segment_file_path(
     dir: &StorePath,
     offset: i64,
     extension: &str,
     suffix: &str,
 ) -> StorePath {
-    dir.join(&[&offset_prefix(offset), extension, suffix].concat())
+    dir.join(&[&zero_padded_offset(offset), extension, suffix].concat())
 }
 
 /// Formats an offset as twenty digits, preceded by a sign if it is negative (`filenamePrefixFromOffset`).
-pub(crate) fn offset_prefix(offset: i64) -> String {
+pub(crate) fn zero_padded_offset(offset: i64) -> String {
     let sign = if offset < 0 { "-" } else { "" };
     format!("{sign}{:020}", offset.unsigned_abs())
 }
@@ -74,13 +74,13 @@ pub(crate) fn offset_from_name(name: &str) -> Result<i64, FileNameError> {
 }
 
 /// Returns true for the name of an offset, time or transaction index.
-pub(crate) fn is_index(name: &str) -> bool {
+pub(crate) fn is_index_file_name(name: &str) -> bool {
     name.ends_with(INDEX) || name.ends_with(TIME_INDEX) || name.ends_with(TXN_INDEX)
 }
 
 /// The parsed name of a KRaft metadata snapshot. Snapshots are ordered by epoch first, and only then by offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct RaftSnapshot {
+pub(crate) struct RaftSnapshotName {
     pub epoch: i32,
     /// The first offset that the snapshot does not include.
     pub end_offset: i64,
@@ -99,11 +99,11 @@ pub(crate) enum SnapshotState {
 
 /// Parses a name such as `00000000000000007209-0000000001.checkpoint`, optionally with `.part` or `.deleted` (`Snapshots.parse`). The extra
 /// digits in a partial snapshot's name are ignored.
-pub(crate) fn parse_raft_snapshot(name: &str) -> Option<RaftSnapshot> {
-    let (numbers, state) = raft_snapshot_stem(name)?;
+pub(crate) fn parse_raft_snapshot_name(name: &str) -> Option<RaftSnapshotName> {
+    let (numbers, state) = split_raft_snapshot_extension(name)?;
     let (offset, rest) = numbers.split_at_checked(20)?;
     let epoch = rest.strip_prefix('-')?.get(..10)?;
-    Some(RaftSnapshot {
+    Some(RaftSnapshotName {
         end_offset: java::parse_long(offset)?,
         epoch: java::parse_int(epoch)?,
         state,
@@ -111,7 +111,7 @@ pub(crate) fn parse_raft_snapshot(name: &str) -> Option<RaftSnapshot> {
 }
 
 /// Splits a name with a snapshot's extension into the part before the extension and the snapshot's state.
-pub(crate) fn raft_snapshot_stem(name: &str) -> Option<(&str, SnapshotState)> {
+pub(crate) fn split_raft_snapshot_extension(name: &str) -> Option<(&str, SnapshotState)> {
     let (plain, state) = [
         (PART, SnapshotState::Partial),
         (DELETED, SnapshotState::Deleted),
@@ -212,7 +212,7 @@ pub(crate) fn file_role(path: &StorePath) -> &'static str {
         LEADER_EPOCHS => "leaderEpochs",
         PARTITION_METADATA => "partitionMetadata",
         QUORUM_STATE => "quorumState",
-        _ if parse_raft_snapshot(name).is_some() => "raftSnapshot",
+        _ if parse_raft_snapshot_name(name).is_some() => "raftSnapshot",
         _ if plain.ends_with(LOG) => "segment",
         _ if plain.ends_with(TIME_INDEX) => "timeIndex",
         _ if plain.ends_with(TXN_INDEX) => "txnIndex",
@@ -223,7 +223,7 @@ pub(crate) fn file_role(path: &StorePath) -> &'static str {
 }
 
 /// Returns true if the broker reads this path or anything below it.
-pub(crate) fn is_read(path: &StorePath) -> bool {
+pub(crate) fn is_read_by_broker(path: &StorePath) -> bool {
     let folder = path.as_str().split('/').next().unwrap_or("");
     file_role(path) != "other" || parse_dir_name(folder, &DirSuffix::ALL).is_some()
 }
@@ -253,6 +253,6 @@ mod tests {
         assert_eq!(offset_from_name("0.log"), Ok(0));
         assert_eq!(offset_from_name("00000000000000000042.log.swap"), Ok(42));
         assert_eq!(offset_from_name("abc.index"), Err(FileNameError::NoNumber));
-        assert_eq!(offset_prefix(42), "00000000000000000042");
+        assert_eq!(zero_padded_offset(42), "00000000000000000042");
     }
 }

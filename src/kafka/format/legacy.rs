@@ -39,9 +39,12 @@ impl<'a> LegacyMessage<'a> {
         }
     }
 
-    fn with_wrapper_mode(self, inner: WrapperMode) -> Self {
+    fn with_wrapper_mode(self, inner: WrapperDecodingMode) -> Self {
         Self {
-            as_v0: matches!(inner, WrapperMode::AsTheyStand | WrapperMode::OneByOne),
+            as_v0: matches!(
+                inner,
+                WrapperDecodingMode::AsTheyStand | WrapperDecodingMode::OneByOne
+            ),
             ..self
         }
     }
@@ -110,7 +113,7 @@ impl<'a> LegacyMessage<'a> {
 
     /// Reads a length-prefixed field. Returns `None` if the field extends past the message, where the broker throws, and `Some(None)` if
     /// the field is null.
-    fn length_prefixed(&self, at: usize) -> Option<Option<&'a [u8]>> {
+    fn length_prefixed_bytes_at(&self, at: usize) -> Option<Option<&'a [u8]>> {
         let Ok(length) = usize::try_from(self.length_at(at)?) else {
             return Some(None);
         };
@@ -120,17 +123,17 @@ impl<'a> LegacyMessage<'a> {
 
     /// Returns the key: `None` if the key extends past the end of the message, and `Some(None)` if the key is null.
     pub fn key(&self) -> Option<Option<&'a [u8]>> {
-        self.length_prefixed(self.key_position()?)
+        self.length_prefixed_bytes_at(self.key_position()?)
     }
 
     /// Returns the value: `None` if the value extends past the end of the message, and `Some(None)` if the value is null.
     pub fn value(&self) -> Option<Option<&'a [u8]>> {
         let at = self.key_position()?;
         let key = usize::try_from(self.length_at(at)?.max(0)).ok()?;
-        self.length_prefixed(at.checked_add(4)?.checked_add(key)?)
+        self.length_prefixed_bytes_at(at.checked_add(4)?.checked_add(key)?)
     }
 
-    fn record(&self, offset: i64, append_time: Option<i64>) -> Option<Record> {
+    fn to_record(&self, offset: i64, append_time: Option<i64>) -> Option<Record> {
         let timestamp = match append_time {
             Some(time) if self.has_timestamp()? => time,
             _ => self.timestamp()?,
@@ -148,7 +151,7 @@ impl<'a> LegacyMessage<'a> {
 
 /// How a Kafka release reads the messages inside a compressed v0 or v1 message (a wrapper).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WrapperMode {
+pub enum WrapperDecodingMode {
     /// 0.8: inner offsets are used as stored, and an inner message's codec is ignored.
     AsTheyStand,
     /// Kafka 0.9 uses inner offsets as stored, like 0.8. It decodes one message at a time, so the messages before an error are returned.
@@ -171,7 +174,7 @@ pub enum WrapperMode {
 pub fn records(
     message: LegacyMessage<'_>,
     offset: i64,
-    inner: WrapperMode,
+    inner: WrapperDecodingMode,
     largest: i32,
 ) -> DecodedRecords {
     let message = message.with_wrapper_mode(inner);
@@ -179,7 +182,7 @@ pub fn records(
         return DecodedRecords::from_error(RecordError::Throws("unknown compression type"));
     };
     if codec == Codec::None {
-        return match message.record(offset, None) {
+        return match message.to_record(offset, None) {
             Some(record) => DecodedRecords {
                 records: vec![record],
                 fault: None,
@@ -189,9 +192,9 @@ pub fn records(
             )),
         };
     }
-    match inner_messages(message, offset, codec, inner, largest) {
+    match decompress_inner_messages(message, offset, codec, inner, largest) {
         Ok(decoded) => {
-            let read = inner_records(message, &decoded.messages, inner);
+            let read = inner_messages_to_records(message, &decoded.messages, inner);
             DecodedRecords {
                 fault: read.fault.or(decoded.fault),
                 ..read
@@ -206,14 +209,14 @@ pub fn records(
 pub fn messages(
     message: LegacyMessage<'_>,
     offset: i64,
-    inner: WrapperMode,
+    inner: WrapperDecodingMode,
 ) -> Result<Vec<(i64, bool)>, RecordError> {
     let message = message.with_wrapper_mode(inner);
     match message.codec() {
         None => Err(RecordError::Throws("unknown compression type")),
         Some(Codec::None) => Ok(vec![(offset, message.is_decodable())]),
         Some(codec) => {
-            let decoded = inner_messages(message, offset, codec, inner, i32::MAX)?;
+            let decoded = decompress_inner_messages(message, offset, codec, inner, i32::MAX)?;
             if let Some(fault) = decoded.fault {
                 return Err(fault);
             }
@@ -230,18 +233,20 @@ pub fn messages(
 pub fn first_offset(
     message: LegacyMessage<'_>,
     offset: i64,
-    inner: WrapperMode,
+    inner: WrapperDecodingMode,
 ) -> Result<i64, RecordError> {
     let message = message.with_wrapper_mode(inner);
     match message.codec() {
         None => Err(RecordError::Throws("unknown compression type")),
         Some(Codec::None) => Ok(offset),
         Some(codec) => {
-            let decoded = inner_messages(message, offset, codec, inner, i32::MAX)?;
+            let decoded = decompress_inner_messages(message, offset, codec, inner, i32::MAX)?;
             match decoded.messages.first() {
                 Some((_, first))
-                    if matches!(inner, WrapperMode::Relative { .. } | WrapperMode::Checked)
-                        && first.as_message().codec() != Some(Codec::None) =>
+                    if matches!(
+                        inner,
+                        WrapperDecodingMode::Relative { .. } | WrapperDecodingMode::Checked
+                    ) && first.as_message().codec() != Some(Codec::None) =>
                 {
                     Err(RecordError::Invalid("an inner message is compressed"))
                 }
@@ -265,7 +270,7 @@ struct InnerMessages {
 impl InnerMessages {
     /// Handles a decode error inside a compressed message. A release that decodes one message at a time (`is_lazy`) keeps the messages
     /// before the error. Other releases reject all the messages.
-    fn partial(
+    fn partial_if_lazy(
         messages: Vec<(i64, OwnedMessage)>,
         fault: RecordError,
         is_lazy: bool,
@@ -286,32 +291,37 @@ impl OwnedMessage {
     }
 }
 
-fn inner_messages(
+fn decompress_inner_messages(
     message: LegacyMessage<'_>,
     offset: i64,
     codec: Codec,
-    inner: WrapperMode,
+    inner: WrapperDecodingMode,
     largest: i32,
 ) -> Result<InnerMessages, RecordError> {
     let magic = message.magic().unwrap_or(0);
     let checks = CodecChecks {
         lz4_header: magic != 0,
         snappy: match inner {
-            WrapperMode::AsTheyStand | WrapperMode::OneByOne => SnappyHeaderCheck::MagicAndVersion,
-            WrapperMode::OneByOneInV0 => SnappyHeaderCheck::FirstByte,
+            WrapperDecodingMode::AsTheyStand | WrapperDecodingMode::OneByOne => {
+                SnappyHeaderCheck::MagicAndVersion
+            }
+            WrapperDecodingMode::OneByOneInV0 => SnappyHeaderCheck::FirstByte,
             _ => SnappyHeaderCheck::Magic,
         },
         ..CodecChecks::NEWEST
     };
     let inner = match inner {
-        WrapperMode::OneByOneInV0 if magic != 0 => WrapperMode::OfOneMagic,
+        WrapperDecodingMode::OneByOneInV0 if magic != 0 => WrapperDecodingMode::OfOneMagic,
         _ => inner,
     };
-    let is_lazy = matches!(inner, WrapperMode::OneByOne | WrapperMode::OneByOneInV0);
-    if inner == WrapperMode::Checked && !(0..=1).contains(&magic) {
+    let is_lazy = matches!(
+        inner,
+        WrapperDecodingMode::OneByOne | WrapperDecodingMode::OneByOneInV0
+    );
+    if inner == WrapperDecodingMode::Checked && !(0..=1).contains(&magic) {
         return Err(RecordError::Invalid("a wrapper of an unknown magic"));
     }
-    if codec == Codec::Zstd && inner == WrapperMode::Checked {
+    if codec == Codec::Zstd && inner == WrapperDecodingMode::Checked {
         return Err(RecordError::Invalid("zstd in a v0 or v1 message"));
     }
     if codec == Codec::Zstd {
@@ -322,13 +332,13 @@ fn inner_messages(
         .ok_or(RecordError::Throws(
             "a value extends past the end of the message",
         ))?
-        .ok_or(if inner == WrapperMode::Checked {
+        .ok_or(if inner == WrapperDecodingMode::Checked {
             RecordError::Invalid("a wrapper without a value")
         } else {
             RecordError::Throws("a wrapper without a value")
         })?;
     let decompressed = decompress_stream(codec, value, checks);
-    if let (Some(why), WrapperMode::AsTheyStand) = (decompressed.fault, inner) {
+    if let (Some(why), WrapperDecodingMode::AsTheyStand) = (decompressed.fault, inner) {
         return Err(RecordError::from_decompression(why));
     }
     let mut messages: Vec<(i64, OwnedMessage)> = Vec::new();
@@ -339,12 +349,12 @@ fn inner_messages(
         let size = i32::from_be_bytes(s);
         if size < MIN_MESSAGE_SIZE {
             let fault = RecordError::Invalid("an inner message below the minimum size");
-            return InnerMessages::partial(messages, fault, is_lazy);
+            return InnerMessages::partial_if_lazy(messages, fault, is_lazy);
         }
         if messages.len() == record::MAX_RECORDS {
             return Err(RecordError::TooLarge);
         }
-        if inner != WrapperMode::AsTheyStand && size > largest {
+        if inner != WrapperDecodingMode::AsTheyStand && size > largest {
             return Err(RecordError::Invalid("an inner message larger than allowed"));
         }
         let Some(bytes) = usize::try_from(size)
@@ -354,54 +364,63 @@ fn inner_messages(
             break;
         };
         let decoded = OwnedMessage(bytes.to_vec());
-        let checks_magic = matches!(inner, WrapperMode::OfOneMagic | WrapperMode::OneByOneInV0);
+        let checks_magic = matches!(
+            inner,
+            WrapperDecodingMode::OfOneMagic | WrapperDecodingMode::OneByOneInV0
+        );
         if checks_magic && decoded.as_message().magic() != message.magic() {
             let fault = RecordError::Throws("an inner message of another magic");
-            return InnerMessages::partial(messages, fault, is_lazy);
+            return InnerMessages::partial_if_lazy(messages, fault, is_lazy);
         }
         messages.push((inner_offset, decoded));
         rest = after.get(bytes.len()..).unwrap_or(&[]);
     }
     let rejects_truncation = matches!(
         inner,
-        WrapperMode::AsTheyStand
-            | WrapperMode::Relative { up_to_cuts: false }
-            | WrapperMode::Checked
+        WrapperDecodingMode::AsTheyStand
+            | WrapperDecodingMode::Relative { up_to_cuts: false }
+            | WrapperDecodingMode::Checked
     );
     let why = decompressed
         .fault
         .filter(|why| rejects_truncation || *why != GZIP_TRUNCATED);
     let fault = why.map(RecordError::from_decompression);
     match (inner, fault) {
-        (WrapperMode::OneByOne | WrapperMode::OneByOneInV0, _)
-        | (WrapperMode::AsTheyStand, None) => {
+        (WrapperDecodingMode::OneByOne | WrapperDecodingMode::OneByOneInV0, _)
+        | (WrapperDecodingMode::AsTheyStand, None) => {
             return Ok(InnerMessages { messages, fault });
         }
-        (WrapperMode::OfOneMagic | WrapperMode::OfAnyMagic, Some(RecordError::Throws(why))) => {
+        (
+            WrapperDecodingMode::OfOneMagic | WrapperDecodingMode::OfAnyMagic,
+            Some(RecordError::Throws(why)),
+        ) => {
             return Err(RecordError::Invalid(why));
         }
         (_, Some(fault)) => return Err(fault),
         (_, None) => {}
     }
     let Some(last) = messages.last().map(|(last, _)| *last) else {
-        if matches!(inner, WrapperMode::OfOneMagic | WrapperMode::OfAnyMagic) {
+        if matches!(
+            inner,
+            WrapperDecodingMode::OfOneMagic | WrapperDecodingMode::OfAnyMagic
+        ) {
             return Ok(InnerMessages::default());
         }
-        return Err(if inner == WrapperMode::Checked {
+        return Err(if inner == WrapperDecodingMode::Checked {
             RecordError::Invalid("no inner messages")
         } else {
             RecordError::Throws("no inner messages")
         });
     };
-    let is_relative = !matches!(inner, WrapperMode::Checked);
+    let is_relative = !matches!(inner, WrapperDecodingMode::Checked);
     if is_relative && magic > 0 {
         let base = offset.wrapping_sub(last);
-        let counts = !matches!(inner, WrapperMode::Relative { .. }) || base >= 0;
+        let counts = !matches!(inner, WrapperDecodingMode::Relative { .. }) || base >= 0;
         for (offset, _) in messages.iter_mut().filter(|_| counts) {
             *offset = base.wrapping_add(*offset);
         }
     }
-    if inner == WrapperMode::Checked && magic == 1 {
+    if inner == WrapperDecodingMode::Checked && magic == 1 {
         let base = match offset {
             0 => 0,
             _ if offset < last => {
@@ -419,10 +438,10 @@ fn inner_messages(
     })
 }
 
-fn inner_records(
+fn inner_messages_to_records(
     wrapper: LegacyMessage<'_>,
     messages: &[(i64, OwnedMessage)],
-    inner: WrapperMode,
+    inner: WrapperDecodingMode,
 ) -> DecodedRecords {
     let append_time = wrapper
         .attributes()
@@ -431,12 +450,15 @@ fn inner_records(
     let mut read = DecodedRecords::default();
     for (offset, decoded) in messages {
         let message = decoded.as_message().with_wrapper_mode(inner);
-        let checks_codec = matches!(inner, WrapperMode::Relative { .. } | WrapperMode::Checked);
+        let checks_codec = matches!(
+            inner,
+            WrapperDecodingMode::Relative { .. } | WrapperDecodingMode::Checked
+        );
         if checks_codec && message.codec() != Some(Codec::None) {
             read.fault = Some(RecordError::Invalid("an inner message is compressed"));
             return read;
         }
-        match message.record(*offset, append_time) {
+        match message.to_record(*offset, append_time) {
             Some(record) => read.records.push(record),
             None => {
                 read.fault = Some(RecordError::Throws(
@@ -484,6 +506,8 @@ pub fn read_fields(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{LegacyMessage as Message, MIN_MESSAGE_SIZE as SMALLEST, WrapperMode as Inner};
+pub use self::{
+    LegacyMessage as Message, MIN_MESSAGE_SIZE as SMALLEST, WrapperDecodingMode as Inner,
+};
 #[doc(hidden)]
 pub use super::batch::NO_TIMESTAMP;

@@ -313,7 +313,7 @@ pub fn read(value: &[u8]) -> Option<MetadataRecord> {
     let (frame, id, version) = read_frame_header(&mut cursor).ok()?;
     let found = TYPES.iter().find(|one| frame == 1 && one.id == id)?;
     let version = i16::try_from(version).ok()?;
-    let mut record = found.read(&mut cursor, Version::flexible(version));
+    let mut record = found.decode_record(&mut cursor, Version::flexible(version));
     record.members = record.members.filter(|_| cursor.left() == 0);
     Some(record)
 }
@@ -337,11 +337,11 @@ pub fn read_control(key: &[u8], value: &[u8]) -> Option<MetadataRecord> {
         number: Cursor::whole(value).i16().unwrap_or(0),
         is_flexible: id >= FIRST_FLEXIBLE_CONTROL,
     };
-    Some(found.read(&mut Cursor::whole(value), version))
+    Some(found.decode_record(&mut Cursor::whole(value), version))
 }
 
 impl MetadataRecordType {
-    fn read(&self, cursor: &mut Cursor<'_>, version: Version) -> MetadataRecord {
+    fn decode_record(&self, cursor: &mut Cursor<'_>, version: Version) -> MetadataRecord {
         MetadataRecord {
             name: self.name,
             version: version.number,

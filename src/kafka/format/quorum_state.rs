@@ -39,7 +39,7 @@ impl QuorumState {
     }
 
     /// Returns true if the file has every member that `version` requires.
-    pub fn is_complete_for(&self, version: i64) -> bool {
+    pub fn has_fields_of_version(&self, version: i64) -> bool {
         let member = |name| self.members.get(name).unwrap_or(&Value::Null);
         let is_int = |value: &Value| value.as_i64().is_some_and(|n| i32::try_from(n).is_ok());
         let is_voter = |voter: &Value| voter.get("voterId").is_some_and(is_int);
@@ -62,6 +62,6 @@ impl QuorumState {
 #[doc(hidden)]
 impl QuorumState {
     pub fn is_whole_as(&self, version: i64) -> bool {
-        self.is_complete_for(version)
+        self.has_fields_of_version(version)
     }
 }

@@ -10,7 +10,7 @@
 
 use super::batch::{self, BatchHeader};
 use super::compression::{
-    Codec, CodecChecks, DecompressedData, TOO_LARGE, ZstdTrailingBytes, decompress_stream,
+    Codec, CodecChecks, DecompressedData, TOO_LARGE, ZstdTrailingBytesHandling, decompress_stream,
 };
 use super::varint::{VarintError, varint, varlong};
 use crate::decode::num;
@@ -86,8 +86,8 @@ impl DecodedRecords {
 
 /// Decodes a batch as `DefaultRecordBatch.iterator` does. After an error, a compressed batch yields no records, and an uncompressed batch
 /// yields the records before the error.
-pub fn records(batch: &[u8], zstd: ZstdTrailingBytes) -> DecodedRecords {
-    let read = streamed_records(batch, zstd);
+pub fn records(batch: &[u8], zstd: ZstdTrailingBytesHandling) -> DecodedRecords {
+    let read = decode_records_until_error(batch, zstd);
     let attributes = BatchHeader::new(batch).attributes().unwrap_or(0);
     match read.fault {
         Some(fault) if attributes & batch::CODEC_MASK != 0 => DecodedRecords::from_error(fault),
@@ -96,7 +96,7 @@ pub fn records(batch: &[u8], zstd: ZstdTrailingBytes) -> DecodedRecords {
 }
 
 /// Decodes a batch as `DefaultRecordBatch.streamingIterator` does for clients. An error yields the records before it.
-pub fn streamed_records(batch: &[u8], zstd: ZstdTrailingBytes) -> DecodedRecords {
+pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling) -> DecodedRecords {
     let header = BatchHeader::new(batch);
     let (Ok(count), Ok(attributes)) = (header.count(), header.attributes()) else {
         return DecodedRecords::from_error(RecordError::Throws(
@@ -115,7 +115,7 @@ pub fn streamed_records(batch: &[u8], zstd: ZstdTrailingBytes) -> DecodedRecords
             bytes: payload.to_vec(),
             fault: None,
         };
-        return RecordReader::new(&header, &plain, false).read(count);
+        return RecordReader::new(&header, &plain, false).read_records(count);
     }
     let decompressed = decompress_stream(
         codec,
@@ -125,7 +125,7 @@ pub fn streamed_records(batch: &[u8], zstd: ZstdTrailingBytes) -> DecodedRecords
             ..CodecChecks::NEWEST
         },
     );
-    RecordReader::new(&header, &decompressed, true).read(count)
+    RecordReader::new(&header, &decompressed, true).read_records(count)
 }
 
 struct RecordReader<'a> {
@@ -157,7 +157,7 @@ impl<'a> RecordReader<'a> {
         self.unpacked.bytes.get(self.at..).unwrap_or(&[])
     }
 
-    fn read(mut self, count: i32) -> DecodedRecords {
+    fn read_records(mut self, count: i32) -> DecodedRecords {
         let mut read = DecodedRecords::default();
         if count < 0 {
             return DecodedRecords::from_error(RecordError::Invalid("a record count below zero"));
@@ -215,7 +215,7 @@ impl<'a> RecordReader<'a> {
         let from = if self.is_stream { body } else { rest };
         let mut fields = RecordFieldReader { bytes: from, at: 0 };
         let record = fields
-            .record(self)
+            .read_record(self)
             .ok_or(RecordError::Invalid("invalid record fields"))?;
         if fields.at != body.len() {
             return Err(RecordError::Invalid(
@@ -237,15 +237,15 @@ impl<'a> RecordFieldReader<'a> {
         self.bytes.get(self.at..).unwrap_or(&[])
     }
 
-    fn int(&mut self) -> Option<i32> {
+    fn read_varint(&mut self) -> Option<i32> {
         let (value, len) = varint(self.remaining()).ok()?;
         self.at = self.at.saturating_add(len);
         Some(value)
     }
 
     /// Reads a length-prefixed field. A negative length means null.
-    fn bytes(&mut self) -> Option<Option<Vec<u8>>> {
-        let length = self.int()?;
+    fn read_nullable_bytes(&mut self) -> Option<Option<Vec<u8>>> {
+        let length = self.read_varint()?;
         let Ok(length) = usize::try_from(length) else {
             return Some(None);
         };
@@ -254,22 +254,22 @@ impl<'a> RecordFieldReader<'a> {
         Some(Some(bytes.to_vec()))
     }
 
-    fn record(&mut self, reader: &RecordReader<'_>) -> Option<Record> {
+    fn read_record(&mut self, reader: &RecordReader<'_>) -> Option<Record> {
         self.remaining().first()?;
         self.at = self.at.saturating_add(1);
         let (delta, len) = varlong(self.remaining()).ok()?;
         self.at = self.at.saturating_add(len);
-        let offset_delta = self.int()?;
-        let key = self.bytes()?;
-        let value = self.bytes()?;
-        let count = usize::try_from(self.int()?).ok()?;
+        let offset_delta = self.read_varint()?;
+        let key = self.read_nullable_bytes()?;
+        let value = self.read_nullable_bytes()?;
+        let count = usize::try_from(self.read_varint()?).ok()?;
         if count > self.remaining().len() {
             return None;
         }
         let mut headers = Vec::with_capacity(count.min(64));
         for _ in 0..count {
-            let name = self.bytes()??;
-            headers.push((name, self.bytes()?));
+            let name = self.read_nullable_bytes()??;
+            headers.push((name, self.read_nullable_bytes()?));
         }
         Some(Record {
             offset: reader.base_offset.wrapping_add(i64::from(offset_delta)),
@@ -345,7 +345,7 @@ pub fn size_of(bytes: Option<&Vec<u8>>) -> Option<u64> {
 #[doc(hidden)]
 pub use self::{
     DecodedRecords as Records, MAX_RECORDS as MOST, RecordError as Fault,
-    streamed_records as streamed,
+    decode_records_until_error as streamed,
 };
 #[doc(hidden)]
 impl RecordError {

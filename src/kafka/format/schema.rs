@@ -266,7 +266,7 @@ pub fn text<'m>(members: &'m Members, name: &str) -> Option<&'m str> {
 }
 
 /// Returns the elements of a list member, or `None` if it is absent or null.
-pub(crate) fn list<'m>(members: &'m Members, name: &str) -> Option<&'m [SchemaValue]> {
+pub(crate) fn get_list_field<'m>(members: &'m Members, name: &str) -> Option<&'m [SchemaValue]> {
     match get(members, name) {
         Some(SchemaValue::List(nodes)) => Some(nodes),
         _ => None,
@@ -274,12 +274,17 @@ pub(crate) fn list<'m>(members: &'m Members, name: &str) -> Option<&'m [SchemaVa
 }
 
 /// Returns the integers of a list member, or `None` if it is absent or null.
-pub(crate) fn numbers(members: &Members, name: &str) -> Option<Vec<i64>> {
+pub(crate) fn get_integer_list_field(members: &Members, name: &str) -> Option<Vec<i64>> {
     let number = |node: &SchemaValue| match node {
         SchemaValue::Int(number) => Some(*number),
         _ => None,
     };
-    Some(list(members, name)?.iter().filter_map(number).collect())
+    Some(
+        get_list_field(members, name)?
+            .iter()
+            .filter_map(number)
+            .collect(),
+    )
 }
 
 /// Returns an integer or timestamp member, or `None` if it is absent.
@@ -293,11 +298,11 @@ pub fn number(members: &Members, name: &str) -> Option<i64> {
 /// Appends a struct's fields to `rows` as a flat list, with paths such as `key.group` and `value.members[0].clientId`.
 pub fn rows(path: &str, members: &Members, rows: &mut Vec<(String, Value)>) {
     for (name, node) in members {
-        flatten(format!("{path}.{name}"), node, rows);
+        append_flattened_rows(format!("{path}.{name}"), node, rows);
     }
 }
 
-fn flatten(path: String, node: &SchemaValue, to: &mut Vec<(String, Value)>) {
+fn append_flattened_rows(path: String, node: &SchemaValue, to: &mut Vec<(String, Value)>) {
     let value = match node {
         SchemaValue::Null => Value::Text("null".to_owned()),
         SchemaValue::Bool(is) => Value::Text(is.to_string()),
@@ -311,7 +316,7 @@ fn flatten(path: String, node: &SchemaValue, to: &mut Vec<(String, Value)>) {
         SchemaValue::List(nodes) if nodes.is_empty() => Value::Text("[]".to_owned()),
         SchemaValue::List(nodes) => {
             for (no, node) in nodes.iter().enumerate() {
-                flatten(format!("{path}[{no}]"), node, to);
+                append_flattened_rows(format!("{path}[{no}]"), node, to);
             }
             return;
         }

@@ -56,7 +56,7 @@ pub(crate) struct TransactionRecord {
 }
 
 /// Decodes a record's value. Returns `None` if it is incomplete or has an unknown version.
-pub(crate) fn read(value: &[u8]) -> Option<TransactionRecord> {
+pub(crate) fn decode_transaction_record(value: &[u8]) -> Option<TransactionRecord> {
     let mut cursor = Cursor::whole(value);
     let version = match cursor.i16().ok()? {
         0 => Version::plain(0),
@@ -65,12 +65,12 @@ pub(crate) fn read(value: &[u8]) -> Option<TransactionRecord> {
     };
     let members = schema::read_struct(&mut cursor, VALUE, version).ok()?;
     let mut partitions = Vec::new();
-    for topic in schema::list(&members, "topics").unwrap_or_default() {
+    for topic in schema::get_list_field(&members, "topics").unwrap_or_default() {
         let SchemaValue::Struct(topic) = topic else {
             return None;
         };
         let name = schema::text(topic, "topic")?;
-        for number in schema::numbers(topic, "partitions")? {
+        for number in schema::get_integer_list_field(topic, "partitions")? {
             partitions.push((name.to_owned(), i32::try_from(number).ok()?));
         }
     }

@@ -3,7 +3,7 @@
 //!
 //! Source: `BootstrapDirectory#read`, `BatchFileReader`, `BootstrapMetadata#fromRecords` (3.9, 4.0, 4.1, 4.4).
 
-use super::cluster::refusal_finding;
+use super::cluster::startup_refusal_finding;
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::format::metadata_record::{self, MetadataRecord};
@@ -41,7 +41,10 @@ const FIRST_LEVEL: i64 = 4;
 
 /// Returns the reason why a broker rejects `bootstrap.checkpoint`, if any. `newest` is the highest `metadata.version` level that the
 /// broker's release knows.
-pub fn find_error(file: &dyn ReadAt, newest: i64) -> Result<Option<BootstrapError>, ReadError> {
+pub fn find_bootstrap_error(
+    file: &dyn ReadAt,
+    newest: i64,
+) -> Result<Option<BootstrapError>, ReadError> {
     let path = StorePath::new(layout::BOOTSTRAP);
     let levels = match metadata_version_levels(&mut BatchReader::new(file, &path, 0, file.size())) {
         Ok(Some(levels)) => levels,
@@ -109,7 +112,7 @@ pub fn finding(store: &Store, release: &Release) -> Option<Finding> {
     let mut levels = NEWEST_LEVELS.iter();
     let (_, newest) = levels.find(|(since, _)| release.is_since(since))?;
     let version = &release.asked;
-    let (id, facts) = match find_error(&**file, *newest).ok()?? {
+    let (id, facts) = match find_bootstrap_error(&**file, *newest).ok()?? {
         BootstrapError::Damaged => ("k-bootstrap-damaged", facts! {}),
         BootstrapError::NoLevel => ("k-bootstrap-no-level", facts! {}),
         BootstrapError::Level(level) => (
@@ -117,9 +120,9 @@ pub fn finding(store: &Store, release: &Release) -> Option<Finding> {
             facts! { level = level, release = version.clone() },
         ),
     };
-    Some(refusal_finding(id, &path, facts))
+    Some(startup_refusal_finding(id, &path, facts))
 }
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{BootstrapError as Wrong, find_error as wrong};
+pub use self::{BootstrapError as Wrong, find_bootstrap_error as wrong};

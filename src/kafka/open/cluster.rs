@@ -23,7 +23,7 @@ pub fn other_cluster_finding(
         (theirs != own && is_considered(other)).then_some((other, theirs))
     })?;
     let facts = facts! { path = &path, cluster = own, other = other, theirs = theirs, folder = &other.parent() };
-    Some(refusal_finding("k-other-cluster", &path, facts))
+    Some(startup_refusal_finding("k-other-cluster", &path, facts))
 }
 
 /// Reports partitions that exist in two log directories of the same broker. The broker does not start with such duplicates. They arise when
@@ -55,8 +55,8 @@ pub fn duplicate_partition_finding(input: &Store, folder: &StorePath) -> Option<
         }
     }
     let (path, other) = twice.first()?;
-    let (last, size) = newest_segment(input, path);
-    let (other_last, other_size) = newest_segment(input, other);
+    let (last, size) = newest_segment_base_and_size(input, path);
+    let (other_last, other_size) = newest_segment_base_and_size(input, other);
     let facts = facts! {
         path = path,
         other = other,
@@ -67,12 +67,12 @@ pub fn duplicate_partition_finding(input: &Store, folder: &StorePath) -> Option<
         other_last = other_last,
         other_size = other_size,
     };
-    Some(refusal_finding("k-partition-twice", path, facts))
+    Some(startup_refusal_finding("k-partition-twice", path, facts))
 }
 
 /// Creates a finding (a reported problem) saying that the broker refuses to start, even if this log directory alone would load. The finding
 /// appears in the headline of the report.
-pub(super) fn refusal_finding(id: &str, path: &StorePath, facts: Facts) -> Finding {
+pub(super) fn startup_refusal_finding(id: &str, path: &StorePath, facts: Facts) -> Finding {
     Finding::startup_blocker(id, Some(Location::whole(path, 0)), facts)
 }
 
@@ -80,12 +80,12 @@ pub(super) fn refusal_finding(id: &str, path: &StorePath, facts: Facts) -> Findi
 pub fn held_lock_finding(store: &Store) -> Option<Finding> {
     let path = StorePath::new(layout::LOCK);
     let is_held = store.get(&path)?.is_locked();
-    is_held.then(|| refusal_finding("k-lock-held", &path, facts! {}))
+    is_held.then(|| startup_refusal_finding("k-lock-held", &path, facts! {}))
 }
 
 /// Returns the base offset and size of a partition's newest segment. If a partition exists twice, the copy with the lower values is the
 /// stale one.
-fn newest_segment(input: &Store, partition: &StorePath) -> (i64, u64) {
+fn newest_segment_base_and_size(input: &Store, partition: &StorePath) -> (i64, u64) {
     let entries = input.list(partition).unwrap_or_default();
     let logs = entries
         .iter()
@@ -105,7 +105,7 @@ pub fn read_node_id(store: &Store) -> Option<i64> {
 }
 
 /// Returns true if the `meta.properties` at `path` belongs to a KRaft node.
-pub fn is_kraft_meta(store: &Store, path: &StorePath) -> bool {
+pub fn is_kraft_meta_properties(store: &Store, path: &StorePath) -> bool {
     read_property(store, path, "version").as_deref() == Some("1")
 }
 
@@ -122,6 +122,6 @@ pub fn read_property(store: &Store, path: &StorePath, name: &str) -> Option<Stri
 #[doc(hidden)]
 pub use self::{
     duplicate_partition_finding as twice, held_lock_finding as locked,
-    is_kraft_meta as is_of_kraft, other_cluster_finding as other, read_node_id as node,
+    is_kraft_meta_properties as is_of_kraft, other_cluster_finding as other, read_node_id as node,
     read_property as property,
 };

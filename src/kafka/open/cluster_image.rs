@@ -88,7 +88,7 @@ impl ClusterImage {
         let names = store.list(&dir).unwrap_or_default();
         let names = || names.iter().map(|entry| entry.name.as_str());
         let complete = names().filter_map(|name| {
-            let snapshot = layout::parse_raft_snapshot(name)?;
+            let snapshot = layout::parse_raft_snapshot_name(name)?;
             let is_complete = snapshot.state == SnapshotState::Complete;
             is_complete.then_some((snapshot, name))
         });
@@ -101,7 +101,7 @@ impl ClusterImage {
                 let path = dir.join(name);
                 let at = state.replay_file(store, &path, None)?;
                 if state.last_control != Some(metadata_record::SNAPSHOT_FOOTER) {
-                    state.mark_gap(&path, at);
+                    state.record_first_gap(&path, at);
                 }
                 state.image.end = newest.end_offset;
             }
@@ -114,7 +114,7 @@ impl ClusterImage {
         for (base, name) in segments.range(first..) {
             let path = dir.join(name);
             if *base > state.image.end {
-                state.mark_gap(&path, 0);
+                state.record_first_gap(&path, 0);
             }
             state.replay_file(store, &path, Some(from))?;
         }
@@ -169,14 +169,14 @@ impl ClusterImage {
                 let name = text("name").unwrap_or_default().to_owned();
                 let partitions = BTreeMap::new();
                 self.topics
-                    .insert(topic_id(members), Topic { name, partitions });
+                    .insert(topic_id_field(members), Topic { name, partitions });
             }
-            "RemoveTopicRecord" => match self.topics.remove(&topic_id(members)) {
+            "RemoveTopicRecord" => match self.topics.remove(&topic_id_field(members)) {
                 Some(topic) => drop(self.configs.remove(&topic.name)),
                 None => self.has_dangling_record = true,
             },
             "PartitionRecord" | "PartitionChangeRecord" => {
-                let Some(topic) = self.topics.get_mut(&topic_id(members)) else {
+                let Some(topic) = self.topics.get_mut(&topic_id_field(members)) else {
                     self.has_dangling_record = true;
                     return;
                 };
@@ -190,7 +190,7 @@ impl ClusterImage {
                     ("eligibleLeaderReplicas", &mut partition.eligible),
                 ] {
                     // A `PartitionChangeRecord` has only the fields that change.
-                    if let Some(changed) = schema::numbers(members, name) {
+                    if let Some(changed) = schema::get_integer_list_field(members, name) {
                         *brokers = changed;
                     }
                 }
@@ -233,7 +233,7 @@ fn is_filler(record: &MetadataRecord) -> bool {
     matches!(last, Some(("unknown tag", SchemaValue::Bytes(bytes))) if bytes.starts_with(metadata_record::FILLER_MARK))
 }
 
-fn topic_id(members: &Members) -> String {
+fn topic_id_field(members: &Members) -> String {
     match schema::get(members, "topicId") {
         Some(SchemaValue::Uuid(id)) => id.clone(),
         _ => String::new(),
@@ -270,7 +270,7 @@ impl MetadataReplay {
                 Ok(true) => continue,
                 Ok(false) => {}
                 Err(BrokerException::Read(error)) => return Err(error),
-                Err(_) => self.mark_gap(path, at),
+                Err(_) => self.record_first_gap(path, at),
             }
             if !self.skips_damage || at >= file.size() {
                 return Ok(at);
@@ -293,7 +293,7 @@ impl MetadataReplay {
         }
         batches.ensure_valid(&batch)?;
         if from.is_some_and(|from| batch.offset.max(from) != self.image.end) {
-            self.mark_gap(batches.path(), batch.position);
+            self.record_first_gap(batches.path(), batch.position);
         }
         self.image.end = last.saturating_add(1);
         self.last_control = None;
@@ -321,7 +321,7 @@ impl MetadataReplay {
                     }
                     self.replay_record(read);
                 }
-                None => self.mark_gap(batches.path(), batch.position),
+                None => self.record_first_gap(batches.path(), batch.position),
             }
         }
         Ok(true)
@@ -336,13 +336,13 @@ impl MetadataReplay {
         };
         if let Some(voters) = members
             .as_ref()
-            .and_then(|members| schema::list(members, "voters"))
+            .and_then(|members| schema::get_list_field(members, "voters"))
         {
             self.image.voters = voters.iter().filter_map(id).collect();
         }
     }
 
-    fn mark_gap(&mut self, path: &StorePath, at: u64) {
+    fn record_first_gap(&mut self, path: &StorePath, at: u64) {
         let first = &mut self.image.first_hole;
         first.get_or_insert_with(|| Location::before(path, at, 0));
     }

@@ -116,7 +116,9 @@ fn add_file_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     since("2.8", "release-topic-id", named(layout::PARTITION_METADATA));
     since("0.11", "release-leader-epochs", epochs.clone());
     since("0.10.1", "release-time-index", times.clone());
-    let index = in_partition(&|name| layout::is_index(name) && !name.ends_with(layout::TIME_INDEX));
+    let index = in_partition(&|name| {
+        layout::is_index_file_name(name) && !name.ends_with(layout::TIME_INDEX)
+    });
     if index.is_some() && times.is_none() {
         hints.push(VersionHint {
             bound: VersionBound::Until("0.10.0"),

@@ -23,7 +23,10 @@ const CHECKPOINTS: [&str; 4] = [
 /// Returns the main directory if `folders` are several log directories of one broker that can be joined.
 ///
 /// The main directory is the one with the metadata log, or else the first.
-pub(crate) fn main_directory<'f>(input: &Store, folders: &'f [StorePath]) -> Option<&'f StorePath> {
+pub(crate) fn main_directory_if_mergeable<'f>(
+    input: &Store,
+    folders: &'f [StorePath],
+) -> Option<&'f StorePath> {
     let has_metadata = |folder: &&StorePath| input.is_dir(&folder.join(layout::METADATA_DIR));
     let main = folders
         .iter()
@@ -62,7 +65,11 @@ pub(crate) fn main_directory<'f>(input: &Store, folders: &'f [StorePath]) -> Opt
 
 /// Merges a broker's log directories into one: the files of `main`, plus the partitions and checkpoint entries of all `folders`. Also
 /// returns a finding that tells the user about the merge.
-pub(crate) fn join(input: &Store, main: &StorePath, folders: &[StorePath]) -> (Store, Finding) {
+pub(crate) fn merge_log_directories(
+    input: &Store,
+    main: &StorePath,
+    folders: &[StorePath],
+) -> (Store, Finding) {
     let mut store = input.rooted_at(main);
     let directories: Vec<(StorePath, Store)> = folders
         .iter()

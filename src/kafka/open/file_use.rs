@@ -1,8 +1,8 @@
 //! Which permissions Kafka needs in a log directory. Any failed access takes the directory offline.
 
-use crate::broker::{FileUse, FileUses};
+use crate::broker::{RequiredAccessLookup, RequiredFileAccess};
 use crate::kafka::format::layout;
-use crate::kafka::release::{IndexMapping, Policy};
+use crate::kafka::release::{IndexMmapTiming, ReleaseBehavior};
 use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::startup::log_dir::parse_offset_checkpoint;
 use crate::store::{Store, StorePath};
@@ -20,10 +20,15 @@ const READ_ONLY_ENDINGS: [&str; 6] = [
 
 /// Returns a function that tells which access (read, write or none) the broker needs to each path of a log directory. See
 /// [`crate::broker::Broker::file_uses`].
-pub(crate) fn file_uses<'s>(store: &'s Store, policy: &Policy) -> FileUses<'s> {
+pub(crate) fn file_access_classifier<'s>(
+    store: &'s Store,
+    policy: &ReleaseBehavior,
+) -> RequiredAccessLookup<'s> {
     let first_recovered = match policy.indexes {
-        IndexMapping::Lazy | IndexMapping::LazyOrOnClose => first_recovered_segments(store, policy),
-        IndexMapping::AtOnce | IndexMapping::AtOnceOrRebuilt => BTreeMap::new(),
+        IndexMmapTiming::Lazy | IndexMmapTiming::LazyOrOnClose => {
+            recovery_point_segment_bases(store, policy)
+        }
+        IndexMmapTiming::AtOnce | IndexMmapTiming::AtOnceOrRebuilt => BTreeMap::new(),
     };
     Box::new(move |path| {
         let name = path.name();
@@ -32,7 +37,7 @@ pub(crate) fn file_uses<'s>(store: &'s Store, policy: &Policy) -> FileUses<'s> {
                 layout::offset_from_name(name).is_ok_and(|base| base < *first)
             });
         match is_mapped_later {
-            true => FileUse::Optional,
+            true => RequiredFileAccess::Optional,
             false => required_access(store, path),
         }
     })
@@ -40,7 +45,10 @@ pub(crate) fn file_uses<'s>(store: &'s Store, policy: &Policy) -> FileUses<'s> {
 
 /// Returns, for each partition, the base offset of the segment that holds the recovery point. Startup does not open the indexes of earlier
 /// segments. Internal topics are left out, because the broker reads them from their first segment.
-fn first_recovered_segments(store: &Store, policy: &Policy) -> BTreeMap<StorePath, i64> {
+fn recovery_point_segment_bases(
+    store: &Store,
+    policy: &ReleaseBehavior,
+) -> BTreeMap<StorePath, i64> {
     let checkpoint = store.get(&StorePath::new(layout::RECOVERY_POINTS));
     let bytes = checkpoint.and_then(|file| read_small_file(&**file).ok());
     let points = bytes.and_then(|bytes| parse_offset_checkpoint(&bytes, policy).ok());
@@ -58,19 +66,19 @@ fn first_recovered_segments(store: &Store, policy: &Policy) -> BTreeMap<StorePat
 }
 
 /// Returns whether the broker writes `path`, only reads it, or does not use it.
-fn required_access(store: &Store, path: &StorePath) -> FileUse {
+fn required_access(store: &Store, path: &StorePath) -> RequiredFileAccess {
     let has_ending = |ending: &&str| path.name().ends_with(*ending);
     let folder = path.parent();
     let in_partition = layout::parse_dir_name(folder.as_str(), &[]).is_some();
     if store.is_dir(path) || path.as_str() == layout::LOCK {
-        FileUse::Written
+        RequiredFileAccess::Written
     } else if READ_ONLY_ENDINGS.iter().any(has_ending)
         && (in_partition || folder.as_str().is_empty())
     {
-        FileUse::Read
+        RequiredFileAccess::Read
     } else if layout::SEGMENT_EXTENSIONS.iter().any(has_ending) && in_partition {
-        FileUse::Written
+        RequiredFileAccess::Written
     } else {
-        FileUse::Unused
+        RequiredFileAccess::Unused
     }
 }

@@ -3,7 +3,7 @@
 //!
 //! Source: `KafkaRaftServer#initializeLogDirs`, `MetaProperties$Builder`, `MetaPropertiesEnsemble#verify` (3.9, 4.4).
 
-use super::cluster::{self, refusal_finding};
+use super::cluster::{self, startup_refusal_finding};
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::decode::properties::properties;
@@ -41,7 +41,7 @@ pub enum MetaPropertiesError {
     MetadataLog,
 }
 
-struct MetaIds {
+struct MetaPropertiesIds {
     cluster: Option<String>,
     node: Option<i32>,
     directory: Option<u128>,
@@ -49,7 +49,10 @@ struct MetaIds {
 
 /// Returns the reason why a broker with these directories does not start, if any. The metadata log directory must be first in `dirs`.
 /// `node` is the configured node id, if known.
-pub fn find_error(dirs: &[LogDirMeta<'_>], node: Option<i32>) -> Option<MetaPropertiesError> {
+pub fn find_meta_properties_error(
+    dirs: &[LogDirMeta<'_>],
+    node: Option<i32>,
+) -> Option<MetaPropertiesError> {
     let read: Vec<_> = dirs.iter().map(|dir| dir.bytes.map(parse_ids)).collect();
     let good = || read.iter().flatten().filter_map(|read| read.as_ref().ok());
     if good().next().is_none() {
@@ -87,8 +90,10 @@ pub fn find_error(dirs: &[LogDirMeta<'_>], node: Option<i32>) -> Option<MetaProp
     }
     read.iter().find_map(|read| match read {
         None => Some(MetaPropertiesError::Missing),
-        Some(Ok(MetaIds { node: None, .. })) => Some(MetaPropertiesError::Unreadable("node.id")),
-        Some(Ok(MetaIds { cluster: None, .. })) => {
+        Some(Ok(MetaPropertiesIds { node: None, .. })) => {
+            Some(MetaPropertiesError::Unreadable("node.id"))
+        }
+        Some(Ok(MetaPropertiesIds { cluster: None, .. })) => {
             Some(MetaPropertiesError::Unreadable("cluster.id"))
         }
         Some(_) => None,
@@ -110,7 +115,7 @@ pub fn finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
     };
     let is_of_kraft = has_metadata_log
         || setting("process.roles").is_some_and(|roles| !roles.is_empty())
-        || cluster::is_kraft_meta(store, &path);
+        || cluster::is_kraft_meta_properties(store, &path);
     if !is_of_kraft {
         return None;
     }
@@ -120,7 +125,7 @@ pub fn finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
         bytes: bytes.as_deref(),
         has_metadata_log,
     };
-    let (id, facts) = match find_error(&[dir], node)? {
+    let (id, facts) = match find_meta_properties_error(&[dir], node)? {
         MetaPropertiesError::Missing => ("k-ids-missing", facts! {}),
         MetaPropertiesError::Unreadable(key) => ("k-ids-unreadable", facts! { key = key }),
         MetaPropertiesError::Node { stored } => (
@@ -130,13 +135,13 @@ pub fn finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
         MetaPropertiesError::DirectoryId => ("k-ids-unreadable", facts! { key = "directory.id" }),
         MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
     };
-    Some(refusal_finding(id, &path, facts))
+    Some(startup_refusal_finding(id, &path, facts))
 }
 
 /// Reports a log directory in the input whose ids conflict with those of `folder`. Such a conflict stops the broker from starting. An input
 /// with several metadata logs is not checked, because it comes from several nodes. A differing cluster id is reported by
 /// [`cluster::other_cluster_finding`] instead.
-pub fn conflicting_dir_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
+pub fn conflicting_dir_ids_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
     let marks = [layout::META_PROPERTIES, layout::RECOVERY_POINTS];
     let marked = input
         .files()
@@ -161,7 +166,7 @@ pub fn conflicting_dir_finding(input: &Store, folder: &StorePath) -> Option<Find
             });
         let mut dirs: Vec<LogDirMeta<'_>> = dirs.collect();
         dirs.sort_by_key(|dir| !dir.has_metadata_log);
-        find_error(&dirs, None)
+        find_meta_properties_error(&dirs, None)
     };
     let others = folders.iter().filter(|other| *other != folder);
     let mut together = Vec::new();
@@ -183,7 +188,7 @@ pub fn conflicting_dir_finding(input: &Store, folder: &StorePath) -> Option<Find
     };
     let path = other.join(layout::META_PROPERTIES);
     let facts = facts! { path = &path, folder = other, key = key };
-    Some(refusal_finding("k-ids-beside", &path, facts))
+    Some(startup_refusal_finding("k-ids-beside", &path, facts))
 }
 
 /// The most directories that are compared. No real broker has more disks.
@@ -199,7 +204,7 @@ pub fn is_readable(store: &Store, path: &StorePath) -> bool {
 }
 
 /// Parses `meta.properties`. The error is the offending key.
-fn parse_ids(bytes: &[u8]) -> Result<MetaIds, &'static str> {
+fn parse_ids(bytes: &[u8]) -> Result<MetaPropertiesIds, &'static str> {
     let all = properties(bytes);
     let version = all.get("version").map_or("0", |version| version.trim());
     let node_of = |key: &'static str| match all.get(key) {
@@ -217,7 +222,7 @@ fn parse_ids(bytes: &[u8]) -> Result<MetaIds, &'static str> {
         _ => return Err("version"),
     };
     let directory = all.get("directory.id").map(|id| parse_uuid(id));
-    Ok(MetaIds {
+    Ok(MetaPropertiesIds {
         cluster,
         node,
         directory: directory.transpose()?,
@@ -238,6 +243,6 @@ fn parse_uuid(text: &str) -> Result<u128, &'static str> {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    LogDirMeta as Dir, MetaPropertiesError as Wrong, conflicting_dir_finding as beside,
-    find_error as wrong,
+    LogDirMeta as Dir, MetaPropertiesError as Wrong, conflicting_dir_ids_finding as beside,
+    find_meta_properties_error as wrong,
 };

@@ -20,14 +20,14 @@ pub(crate) fn wrap_loose_segments(input: &Store) -> Option<(Store, Vec<Finding>)
     }
     let folder = partition_from_copy_name(input.name());
     let mut partition = Store::new(folder);
-    partition.set_disk(input.disk());
+    partition.set_disk_usage(input.disk());
     if let Err(why) = input.is_listed() {
         partition.note_unlisted(StorePath::new(""), why);
     }
     for (path, file) in input.files() {
         let is_at_top = path.parent().as_str().is_empty();
         let renamed = is_at_top
-            .then(|| segment_name(path.name(), &**file))
+            .then(|| infer_segment_file_name(path.name(), &**file))
             .flatten();
         let is_free = |name: &StorePath| input.get(name).or(partition.get(name)).is_none();
         let name = renamed.filter(is_free).unwrap_or_else(|| path.clone());
@@ -50,7 +50,7 @@ fn partition_from_copy_name(name: &str) -> &str {
 }
 
 /// Returns the segment file name that a broker would give this file, or `None` if the file is not a segment with a valid first batch.
-fn segment_name(name: &str, file: &dyn ReadAt) -> Option<StorePath> {
+fn infer_segment_file_name(name: &str, file: &dyn ReadAt) -> Option<StorePath> {
     // Metadata snapshots and `.deleted`, `.cleaned` or `.swap` files also begin with a valid batch, so they are excluded by their
     // extension.
     let number = name
@@ -60,12 +60,12 @@ fn segment_name(name: &str, file: &dyn ReadAt) -> Option<StorePath> {
     if brokers_own.iter().any(|ending| name.ends_with(ending)) {
         return None;
     }
-    let first = first_offset(file)?;
+    let first = first_valid_batch_offset(file)?;
     let base = number.map_or_else(|| format!("{first:020}"), str::to_owned);
     Some(StorePath::new(&format!("{base}{}", layout::LOG)))
 }
 
-fn first_offset(file: &dyn ReadAt) -> Option<u64> {
+fn first_valid_batch_offset(file: &dyn ReadAt) -> Option<u64> {
     let mut window = ReadWindow::growing(file);
     let header = BatchHeader::new(window.bytes_at(0, batch::HEADER).ok()?);
     let length = u64::try_from(header.length().ok()?).ok()?;

@@ -21,7 +21,7 @@ pub fn missing_top_level_files(store: &Store) -> Vec<StorePath> {
 
 /// Reports a directory that was probably copied with `*`, which skips hidden files. A crash leaves `.lock` and a clean shutdown leaves
 /// `.kafka_cleanshutdown`, so one of them should exist.
-pub(crate) fn hidden_files_missing(input: &Store, folder: &StorePath) -> Option<Finding> {
+pub(crate) fn missing_hidden_files_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
     let has = |name| input.get(&folder.join(name)).is_some();
     let is_missing =
         has(layout::RECOVERY_POINTS) && !has(layout::LOCK) && !has(layout::CLEAN_SHUTDOWN_FILE);

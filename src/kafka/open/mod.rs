@@ -47,12 +47,12 @@ pub fn is_log_dir(store: &Store, dir: &StorePath) -> bool {
         .filter(|entry| {
             entry.is_dir && layout::parse_dir_name(&entry.name, &DirSuffix::ALL).is_some()
         })
-        .any(|entry| is_partition(store, &dir.join(&entry.name)));
+        .any(|entry| contains_segment_file(store, &dir.join(&entry.name)));
     has_partition || has_own_file && entries.iter().any(|entry| entry.is_dir)
 }
 
 /// Returns true if the folder contains a segment, whose name is twenty digits and `.log`.
-fn is_partition(store: &Store, dir: &StorePath) -> bool {
+fn contains_segment_file(store: &Store, dir: &StorePath) -> bool {
     let is_segment = |name: &str| {
         name.strip_suffix(layout::LOG)
             .is_some_and(|number| number.len() == 20 && number.bytes().all(|c| c.is_ascii_digit()))
@@ -66,14 +66,15 @@ fn is_partition(store: &Store, dir: &StorePath) -> bool {
 
 /// Returns true if the input is a single partition folder without its log directory.
 pub fn is_lone_partition(store: &Store) -> bool {
-    is_partition(store, &StorePath::new("")) && layout::parse_dir_name(store.name(), &[]).is_some()
+    contains_segment_file(store, &StorePath::new(""))
+        && layout::parse_dir_name(store.name(), &[]).is_some()
 }
 
 /// Wraps a single partition folder in a new log directory.
 pub fn as_log_dir(store: &Store) -> Store {
     let dir = StorePath::new("").join(store.name());
     let mut directory = Store::new("logs");
-    directory.set_disk(store.disk());
+    directory.set_disk_usage(store.disk());
     directory.insert_dir(dir.clone());
     if let Err(why) = store.is_listed() {
         directory.note_unlisted(dir.clone(), why);

@@ -2,7 +2,7 @@
 //!
 //! Source: `KafkaConfig#validateValues`, `KafkaServer#startup`, `QuorumState#initialize` (3.7, 3.8).
 
-use super::cluster::is_kraft_meta;
+use super::cluster::is_kraft_meta_properties;
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::facts;
@@ -17,7 +17,7 @@ use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
 /// Returns the findings about settings that stop the broker.
-pub(crate) fn setting_findings(
+pub(crate) fn startup_blocking_setting_findings(
     store: &Store,
     request: &RecoveryOptions,
     release: &Release,
@@ -26,19 +26,21 @@ pub(crate) fn setting_findings(
         return vec![malformed];
     }
     let invalid = request.settings.iter().filter_map(|(key, value)| {
-        let takes =
-            file::violated_constraint(key, value, request).filter(|_| request.is_from_file(key))?;
+        let takes = file::violated_constraint(key, value, request)
+            .filter(|_| request.is_set_by_config_file(key))?;
         Some(Finding::invalid_setting(key, takes.to_owned()))
     });
     let invalid: Vec<Finding> = invalid.collect();
     if !invalid.is_empty() {
         return invalid;
     }
-    let of_file =
-        || constraints::violated(&request.settings).filter(|_| request.file_settings.is_some());
+    let of_file = || {
+        constraints::first_violated_constraint(&request.settings)
+            .filter(|_| request.file_settings.is_some())
+    };
     let conflict = setting_conflict(store, request)
         .or_else(of_file)
-        .map(|(given, needs)| Finding::unmet_setting(given, needs));
+        .map(|(given, needs)| Finding::unmet_setting_dependency(given, needs));
     Vec::from_iter(conflict.or_else(|| changed_voters_finding(store, request, release)))
 }
 
@@ -84,7 +86,8 @@ fn setting_conflict(
         .is_some_and(|(node, broker)| node != broker)
     {
         Some(("node.id", "broker.id = node.id"))
-    } else if runs_kraft(request) && request.is_from_file("process.roles") && id.is_none() {
+    } else if runs_kraft(request) && request.is_set_by_config_file("process.roles") && id.is_none()
+    {
         Some(("process.roles", "node.id >= 0"))
     } else if has_role(request, "controller") && is_voter == Some(false) {
         Some((
@@ -95,11 +98,12 @@ fn setting_conflict(
         Some(("process.roles=broker", "node.id ∉ controller.quorum.voters"))
     } else if !runs_kraft(request)
         && request.settings.contains_key(ZOOKEEPER)
-        && is_kraft_meta(store, &StorePath::new(layout::META_PROPERTIES))
+        && is_kraft_meta_properties(store, &StorePath::new(layout::META_PROPERTIES))
     {
         Some(("meta.properties: version=1", "process.roles"))
     } else {
-        let zero = retention.filter(|key| request.is_from_file(key) && number(key) == Some(0));
+        let zero =
+            retention.filter(|key| request.is_set_by_config_file(key) && number(key) == Some(0));
         zero.map(|key| (key, ">= 1 | -1"))
     }
 }

@@ -8,22 +8,22 @@ use crate::broker::RecoveryOptions;
 use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::result::effects::Replication;
+use crate::recovery::result::effects::ReplicationRole;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
 /// The replication state of this node's partitions and of its metadata log.
 #[derive(Clone)]
-pub(crate) struct Replicas {
+pub(crate) struct NodeReplicationState {
     /// The state of each partition, by a name such as `orders-0`.
-    partitions: BTreeMap<String, Replication>,
+    partitions: BTreeMap<String, ReplicationRole>,
     /// The state of any partition that the metadata does not list.
-    otherwise: Replication,
+    otherwise: ReplicationRole,
     /// True if another controller can resend any metadata that this node truncates.
     pub has_other_controllers: bool,
 }
 
-impl Replicas {
+impl NodeReplicationState {
     /// Determines the replication state by replaying the metadata log, skipping any damage.
     pub fn read(store: &Store, request: &RecoveryOptions) -> Self {
         Self::from_image(
@@ -64,11 +64,11 @@ impl Replicas {
                     .chain(&partition.eligible)
                     .any(is_other)
                 {
-                    Replication::Follower
+                    ReplicationRole::Follower
                 } else if partition.replicas.iter().any(is_other) {
-                    Replication::Source
+                    ReplicationRole::Source
                 } else {
-                    Replication::OnlyCopy
+                    ReplicationRole::OnlyCopy
                 };
                 (format!("{topic}-{number}"), replication)
             },
@@ -79,16 +79,16 @@ impl Replicas {
         Self {
             partitions: partitions.collect(),
             otherwise: if is_single_node {
-                Replication::OnlyCopy
+                ReplicationRole::OnlyCopy
             } else {
-                Replication::Unknown
+                ReplicationRole::Unknown
             },
             has_other_controllers,
         }
     }
 
     /// Returns the replication state of the partition in folder `dir`.
-    pub fn replication(&self, dir: &StorePath) -> Replication {
+    pub fn partition_replication(&self, dir: &StorePath) -> ReplicationRole {
         self.partitions
             .get(dir.as_str())
             .copied()
@@ -97,6 +97,6 @@ impl Replicas {
 
     /// Returns true if this node is the cluster's only controller and only broker.
     pub fn is_single_node(&self) -> bool {
-        self.otherwise == Replication::OnlyCopy
+        self.otherwise == ReplicationRole::OnlyCopy
     }
 }

@@ -1,11 +1,11 @@
 //! Finds and parses `server.properties` as the broker does. If it is provided with a log directory, it supplies settings that the data
 //! files cannot show.
 
-use super::cluster::is_kraft_meta;
+use super::cluster::is_kraft_meta_properties;
 use crate::broker::BrokerConf;
-use crate::decode::properties::is_malformed;
+use crate::decode::properties::has_malformed_unicode_escape;
 use crate::kafka::format::layout::META_PROPERTIES;
-use crate::kafka::options::file::{VOTERS, ZOOKEEPER, may_be_rejected};
+use crate::kafka::options::file::{VOTERS, ZOOKEEPER, is_rejected_by_any_version};
 use crate::kafka::options::{SETTINGS, constraints};
 use crate::store::{ReadAt, Store, StorePath};
 
@@ -35,7 +35,8 @@ pub fn find(input: &Store) -> Option<BrokerConf> {
     // A distribution has one file for ZooKeeper and one for KRaft. The log directories show which is in use.
     let has_roles = |conf: &BrokerConf| conf.settings.contains_key("process.roles");
     let mut metas = input.files().map(|(path, _)| path);
-    let without = metas.any(|path| path.name() == META_PROPERTIES && is_kraft_meta(input, path));
+    let without =
+        metas.any(|path| path.name() == META_PROPERTIES && is_kraft_meta_properties(input, path));
     let fits = found.iter().position(|conf| has_roles(conf) == without);
     (!found.is_empty()).then(|| found.swap_remove(fits.unwrap_or(0)))
 }
@@ -51,13 +52,13 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
         .any(|key| IDENTIFYING_KEYS.contains(&key.as_str()));
     // The settings that only `constraints` checks include listeners, which contain host names. Kept settings end up in exported support
     // bundles, so keep these only if they stop the broker.
-    let is_violated = constraints::violated(&all).is_some();
+    let is_violated = constraints::first_violated_constraint(&all).is_some();
     let settings = all.into_iter();
     let settings = settings.filter(|(key, value)| {
         SETTINGS.contains(&key.as_str())
             || [VOTERS, ZOOKEEPER].contains(&key.as_str())
-            || may_be_rejected(key, value)
-            || is_malformed(value)
+            || is_rejected_by_any_version(key, value)
+            || has_malformed_unicode_escape(value)
             || is_violated && constraints::KEYS.contains(&key.as_str())
     });
     is_brokers.then(|| BrokerConf::new(file, settings.collect()))

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 type Settings = BTreeMap<String, String>;
 
 /// A violated constraint: the configured setting, and what that setting requires.
-type Violation = (&'static str, &'static str);
+type SettingViolation = (&'static str, &'static str);
 
 /// The settings that do not affect recovery and are read only to check that `server.properties` is consistent.
 pub(crate) const KEYS: [&str; 14] = [
@@ -32,7 +32,7 @@ pub(crate) const KEYS: [&str; 14] = [
 const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
 /// Returns the first constraint that the settings violate.
-pub(crate) fn violated(settings: &Settings) -> Option<Violation> {
+pub(crate) fn first_violated_constraint(settings: &Settings) -> Option<SettingViolation> {
     role_violation(settings)
         .or_else(|| numeric_violation(settings))
         .or_else(|| listener_violation(settings))
@@ -41,7 +41,7 @@ pub(crate) fn violated(settings: &Settings) -> Option<Violation> {
 /// Returns the first violation whose condition is true.
 fn first_violation<const N: usize>(
     checks: [(bool, &'static str, &'static str); N],
-) -> Option<Violation> {
+) -> Option<SettingViolation> {
     let (_, given, needs) = checks.into_iter().find(|(fails, ..)| *fails)?;
     Some((given, needs))
 }
@@ -50,7 +50,7 @@ fn setting_text<'s>(settings: &'s Settings, key: &str) -> &'s str {
     settings.get(key).map_or("", |value| value.trim())
 }
 
-fn role_violation(settings: &Settings) -> Option<Violation> {
+fn role_violation(settings: &Settings) -> Option<SettingViolation> {
     let has = |key| !setting_text(settings, key).is_empty();
     first_violation([
         (
@@ -69,7 +69,7 @@ fn role_violation(settings: &Settings) -> Option<Violation> {
     ])
 }
 
-fn numeric_violation(settings: &Settings) -> Option<Violation> {
+fn numeric_violation(settings: &Settings) -> Option<SettingViolation> {
     let number = |key, default| java::parse_long(setting_text(settings, key)).unwrap_or(default);
     let fetch_wait = number("replica.fetch.wait.max.ms", 500);
     let buffer = number("log.cleaner.dedupe.buffer.size", 128 << 20);
@@ -149,7 +149,7 @@ fn listener_names_with_protocol(
 }
 
 /// Returns true if this node's own entry in `controller.quorum.voters` names a local port on which it does not listen.
-fn votes_on_closed_port(settings: &Settings, bound: &[Listener<'_>]) -> bool {
+fn has_voter_port_without_listener(settings: &Settings, bound: &[Listener<'_>]) -> bool {
     let own = split_list(setting_text(settings, VOTERS)).filter_map(|voter| {
         let (id, address) = voter.split_once('@')?;
         let (host, port) = address.rsplit_once(':')?;
@@ -166,7 +166,7 @@ fn votes_on_closed_port(settings: &Settings, bound: &[Listener<'_>]) -> bool {
 
 /// Returns the first violated listener constraint. Without a `listeners` line nothing is checked, because a start script often supplies
 /// that setting with `--override`.
-fn listener_violation(settings: &Settings) -> Option<Violation> {
+fn listener_violation(settings: &Settings) -> Option<SettingViolation> {
     const FORM: &str = "NAME://HOST:PORT,...";
     const INTER_BROKER: &str = "inter.broker.listener.name";
     let line = settings.get("listeners")?;
@@ -244,7 +244,7 @@ fn listener_violation(settings: &Settings) -> Option<Violation> {
             "HOST ≠ 0.0.0.0",
         ),
         (
-            is_controller && is_kraft_broker && votes_on_closed_port(settings, &bound),
+            is_controller && is_kraft_broker && has_voter_port_without_listener(settings, &bound),
             VOTERS,
             "PORT ∈ listeners",
         ),

@@ -25,7 +25,7 @@ fn validation_rules(key: &str) -> impl Iterator<Item = (&'static str, &'static s
 }
 
 /// Returns true if at least one version rejects the value.
-pub(crate) fn may_be_rejected(key: &str, value: &str) -> bool {
+pub(crate) fn is_rejected_by_any_version(key: &str, value: &str) -> bool {
     validation_rules(key).any(|(_, rule)| !rule_accepts(rule, value))
 }
 
@@ -51,7 +51,7 @@ pub(crate) fn violated_constraint(
 fn rule_accepts(rule: &str, value: &str) -> bool {
     let value = value.trim();
     let (kind, range) = rule.split_once(' ').unwrap_or((rule, ""));
-    let number = java::parse_long(value).filter(|number| is_within(range, *number));
+    let number = java::parse_long(value).filter(|number| is_within_range(range, *number));
     match kind {
         "LONG" => number.is_some(),
         "INT" => number.is_some_and(|number| i32::try_from(number).is_ok()),
@@ -68,7 +68,7 @@ fn rule_accepts(rule: &str, value: &str) -> bool {
 }
 
 /// Returns true if `number` is within `range`, such as `>= 1` or `1..17`. An empty `range` accepts every number.
-fn is_within(range: &str, number: i64) -> bool {
+fn is_within_range(range: &str, number: i64) -> bool {
     let range = range.trim_start_matches(">= ");
     let (least, most) = range.split_once("..").unwrap_or((range, ""));
     java::parse_long(least).is_none_or(|least| number >= least)

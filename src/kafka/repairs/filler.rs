@@ -4,13 +4,13 @@
 //! release has none, the filler is a message that repeats the previous offset. A consumer that has passed that offset discards it.
 
 use crate::decode::num::{long_len, long_of, u64_of, usize_of};
-use crate::kafka::analysis::transactions::MissingMarker;
+use crate::kafka::analysis::transactions::MissingTransactionMarker;
 use crate::kafka::format::batch::{self, HEADER, HEADER_U64, MARKER_BYTES, computed_crc};
 use crate::kafka::format::layout;
 use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::format::record::Record;
 use crate::kafka::release::SegmentReadMode;
-use crate::kafka::writing::batch::{BatchSettings, encode_batch};
+use crate::kafka::writing::batch::{BatchHeaderFields, encode_batch};
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
@@ -23,7 +23,7 @@ const CRC: usize = 17;
 
 /// A range of a segment in which batches are missing.
 #[derive(Clone, Debug)]
-pub(super) struct SegmentHole {
+pub(super) struct MissingBatchRange {
     pub path: StorePath,
     pub position: u64,
     /// The size in bytes, or `None` at the end of a segment, where any number of bytes can be appended.
@@ -34,11 +34,11 @@ pub(super) struct SegmentHole {
 
 /// Returns the edits that fill a destroyed range with the lost `markers` and filler batches. Markers for which the range has no free
 /// offset or no space are left out.
-pub(super) fn fill_hole(
+pub(super) fn fill_hole_with_filler_batches(
     store: &Store,
     read_mode: SegmentReadMode,
-    hole: &SegmentHole,
-    markers: &[MissingMarker],
+    hole: &MissingBatchRange,
+    markers: &[MissingTransactionMarker],
 ) -> Result<Vec<Edit>, ReadError> {
     let Some(file) = store.get(&hole.path) else {
         return Ok(Vec::new());
@@ -67,7 +67,8 @@ pub(super) fn fill_hole(
             0
         };
         front.extend(
-            marker_batch(marker, offset, MARKER_BYTES.saturating_add(padding)).unwrap_or_default(),
+            encode_transaction_marker(marker, offset, MARKER_BYTES.saturating_add(padding))
+                .unwrap_or_default(),
         );
     }
     let mut at = hole.position.saturating_add(u64_of(front.len()));
@@ -116,15 +117,19 @@ pub(super) fn fill_hole(
 }
 
 /// Encodes a COMMIT or ABORT marker of `size` bytes. Kafka ignores what follows the coordinator's epoch in the value.
-fn marker_batch(marker: &MissingMarker, offset: i64, size: u64) -> Option<Vec<u8>> {
-    let head = BatchSettings {
+fn encode_transaction_marker(
+    marker: &MissingTransactionMarker,
+    offset: i64,
+    size: u64,
+) -> Option<Vec<u8>> {
+    let head = BatchHeaderFields {
         leader_epoch: -1,
         attributes: batch::TRANSACTIONAL | batch::CONTROL,
         producer_id: marker.producer,
         producer_epoch: marker.epoch,
         base_sequence: -1,
     };
-    encode_padded_to(size, |padding| {
+    encode_batch_padded_to_size(size, |padding| {
         let key = vec![0, 0, 0, marker.commit.into()];
         let value = [
             [0, 0].as_slice(),
@@ -149,7 +154,7 @@ fn marker_batch(marker: &MissingMarker, offset: i64, size: u64) -> Option<Vec<u8
 ///
 /// Padding alone cannot reach every size, because a varint length grows by a byte at certain values.
 /// In that case the first record's length gets a redundant byte, which Kafka's varint decoder accepts.
-pub(super) fn encode_padded_to(
+pub(super) fn encode_batch_padded_to_size(
     size: u64,
     encode: impl Fn(usize) -> Option<Vec<u8>>,
 ) -> Option<Vec<u8>> {
@@ -236,7 +241,7 @@ mod tests {
 
     #[test]
     fn a_marker_can_be_padded_to_the_sizes_that_a_small_hole_leaves() {
-        let marker = MissingMarker {
+        let marker = MissingTransactionMarker {
             producer: 7,
             epoch: 1,
             coordinator_epoch: 0,
@@ -245,7 +250,7 @@ mod tests {
             offset: 0,
         };
         for size in MARKER_BYTES..MARKER_BYTES + 400 {
-            let bytes = marker_batch(&marker, 5, size);
+            let bytes = encode_transaction_marker(&marker, 5, size);
             assert_eq!(bytes.map(|bytes| u64_of(bytes.len())), Some(size));
         }
     }

@@ -7,7 +7,7 @@ use crate::kafka::analysis::losses::input_segments;
 use crate::kafka::format::batch::LOG_OVERHEAD;
 use crate::kafka::format::layout;
 use crate::kafka::options;
-use crate::kafka::release::Policy;
+use crate::kafka::release::ReleaseBehavior;
 use crate::kafka::startup::batches::BatchReader;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::Repair;
@@ -18,14 +18,14 @@ const TOPIC_LIMIT_KEY: &str = "max.message.bytes";
 const BROKER_LIMIT_KEY: &str = "message.max.bytes";
 
 /// Returns a repair that raises the message size limit, so that recovery accepts every valid message. Returns `None` if none is too large.
-pub(super) fn raise_limit(
+pub(super) fn raise_message_size_limit(
     store: &Store,
     request: &RecoveryOptions,
-    policy: &Policy,
+    policy: &ReleaseBehavior,
 ) -> Result<Option<Repair>, ReadError> {
     let chosen = policy
         .checks_max_message_size
-        .then(|| options::resolve(request, store));
+        .then(|| options::resolve_settings(request, store));
     let Some(Ok(chosen)) = chosen else {
         return Ok(None);
     };

@@ -7,7 +7,7 @@
 //!
 //! The repair is offered only if no remaining record refers to a lost one, because the controller fails on replaying such a record.
 
-use super::filler::{SegmentHole, encode_padded_to};
+use super::filler::{MissingBatchRange, encode_batch_padded_to_size};
 use super::segments;
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::kafka::analysis::losses::input_segments;
@@ -21,10 +21,10 @@ use crate::kafka::format::metadata_record::{FILLER_MARK, FILLER_TAG};
 use crate::kafka::format::record::Record;
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::replicas::Replicas;
+use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, read_small_file};
-use crate::kafka::writing::batch::{BatchSettings, encode_batch};
+use crate::kafka::writing::batch::{BatchHeaderFields, encode_batch};
 use crate::recovery::edit::{self, Edit, HexBytes};
 use crate::recovery::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
@@ -38,12 +38,12 @@ const LARGEST_BATCH: u64 = 8 << 20;
 pub(super) fn repair_metadata_log(
     store: &Store,
     read_mode: SegmentReadMode,
-    replicas: &Replicas,
+    replicas: &NodeReplicationState,
 ) -> Result<Option<Repair>, ReadError> {
     let repaired =
         segments::repair_segments(store, read_mode, &StorePath::new(layout::METADATA_DIR))?;
     let mut edits = repaired.edits;
-    let holes: Vec<&SegmentHole> = repaired
+    let holes: Vec<&MissingBatchRange> = repaired
         .holes
         .iter()
         .filter(|hole| hole.size.is_some())
@@ -64,7 +64,9 @@ pub(super) fn repair_metadata_log(
         _ => Vec::new(),
     };
     for hole in &holes {
-        let Some(bytes) = encode_filler(&restored, read_mode, hole, &mut rebuilt)? else {
+        let Some(bytes) =
+            encode_replacement_metadata_batches(&restored, read_mode, hole, &mut rebuilt)?
+        else {
             return Ok(None);
         };
         edits.push(Edit::Write {
@@ -87,10 +89,10 @@ pub(super) fn repair_metadata_log(
 
 /// Returns the batches that fill a destroyed range of the metadata log. They hold as many records from `rebuilt` as the range has offsets,
 /// and those records are removed from `rebuilt`.
-fn encode_filler(
+fn encode_replacement_metadata_batches(
     store: &Store,
     read_mode: SegmentReadMode,
-    hole: &SegmentHole,
+    hole: &MissingBatchRange,
     rebuilt: &mut Vec<Vec<u8>>,
 ) -> Result<Option<Vec<u8>>, ReadError> {
     let (Some(file), Some(size)) = (
@@ -107,9 +109,9 @@ fn encode_filler(
     let Some(next) = intact_batch_at(&mut batches, &hole.path, after)? else {
         return Ok(None);
     };
-    let head = BatchSettings {
+    let head = BatchHeaderFields {
         leader_epoch: next.batch.header.leader_epoch().unwrap_or(0),
-        ..BatchSettings::PLAIN
+        ..BatchHeaderFields::PLAIN
     };
     let timestamp = next.batch.header.base_timestamp().unwrap_or(0);
     let record = |offset, value| Record {
@@ -137,7 +139,7 @@ fn encode_filler(
         .drain(..rebuilt.len().min(usize_of(count)))
         .collect();
     values.resize(usize_of(count), MetadataEncoder::new(NO_OP).finish());
-    Ok(encode_padded_to(size, |padding| {
+    Ok(encode_batch_padded_to_size(size, |padding| {
         let mut values = values.clone();
         let last = values.last_mut()?;
         // Replace the record's last byte, a tagged field count of 0, with one tagged field that holds the padding.
@@ -200,26 +202,37 @@ fn rebuild_lost_records(
         .collect();
     let mut records = Vec::new();
     for ((topic, id), partitions) in topics {
-        records.push(MetadataEncoder::new(TOPIC).text(&topic).bytes(&id).finish());
+        records.push(
+            MetadataEncoder::new(TOPIC)
+                .put_string(&topic)
+                .put_bytes(&id)
+                .finish(),
+        );
         if compacted.contains(&topic) {
             records.push(
                 MetadataEncoder::new(CONFIG)
-                    .bytes(&[2])
-                    .text(&topic)
-                    .text("cleanup.policy")
-                    .text("compact")
+                    .put_bytes(&[2])
+                    .put_string(&topic)
+                    .put_string("cleanup.policy")
+                    .put_string("compact")
                     .finish(),
             );
         }
         for (partition, epoch) in partitions {
             let replicas = MetadataEncoder::new(PARTITION)
-                .int(partition)
-                .bytes(&id)
-                .ints(&[node])
-                .ints(&[node])
-                .ints(&[])
-                .ints(&[]);
-            records.push(replicas.int(node).int(epoch).int(epoch).finish());
+                .put_i32(partition)
+                .put_bytes(&id)
+                .put_i32_array(&[node])
+                .put_i32_array(&[node])
+                .put_i32_array(&[])
+                .put_i32_array(&[]);
+            records.push(
+                replicas
+                    .put_i32(node)
+                    .put_i32(epoch)
+                    .put_i32(epoch)
+                    .finish(),
+            );
         }
     }
     if highest_producer >= image.next_producer_id {
@@ -229,9 +242,9 @@ fn rebuild_lost_records(
         let epoch = image.registered.get(&node.into()).copied().unwrap_or(0);
         records.push(
             MetadataEncoder::new(PRODUCER_IDS)
-                .int(node)
-                .bytes(&epoch.to_be_bytes())
-                .bytes(&next.to_be_bytes())
+                .put_i32(node)
+                .put_bytes(&epoch.to_be_bytes())
+                .put_bytes(&next.to_be_bytes())
                 .finish(),
         );
     }
@@ -282,30 +295,30 @@ impl MetadataEncoder {
         Self(vec![1, api_key, 0])
     }
 
-    fn bytes(mut self, bytes: &[u8]) -> Self {
+    fn put_bytes(mut self, bytes: &[u8]) -> Self {
         self.0.extend(bytes);
         self
     }
 
-    fn int(self, number: i32) -> Self {
-        self.bytes(&number.to_be_bytes())
+    fn put_i32(self, number: i32) -> Self {
+        self.put_bytes(&number.to_be_bytes())
     }
 
-    fn ints(mut self, numbers: &[i32]) -> Self {
+    fn put_i32_array(mut self, numbers: &[i32]) -> Self {
         put_unsigned_varint(&mut self.0, numbers.len().saturating_add(1));
         numbers
             .iter()
-            .fold(self, |encoder, number| encoder.int(*number))
+            .fold(self, |encoder, number| encoder.put_i32(*number))
     }
 
-    fn text(mut self, text: &str) -> Self {
+    fn put_string(mut self, text: &str) -> Self {
         put_unsigned_varint(&mut self.0, text.len().saturating_add(1));
-        self.bytes(text.as_bytes())
+        self.put_bytes(text.as_bytes())
     }
 
     /// Ends the record with no tagged fields.
     fn finish(self) -> Vec<u8> {
-        self.bytes(&[0]).0
+        self.put_bytes(&[0]).0
     }
 }
 

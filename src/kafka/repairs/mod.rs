@@ -12,20 +12,20 @@ mod segments;
 
 pub(super) use refetch::partition_dir_of;
 
-use super::analysis::coordinator_log::CoordinatorLog;
+use super::analysis::coordinator_log::TransactionCoordinatorLog;
 use super::format::checkpoint::{self, offset_entry};
 use super::format::layout::{self, DirSuffix};
-use super::open::cluster::is_kraft_meta;
+use super::open::cluster::is_kraft_meta_properties;
 use super::open::cluster_image::ClusterImage;
-use super::open::replicas::Replicas;
-use super::release::Policy;
+use super::open::replicas::NodeReplicationState;
+use super::release::ReleaseBehavior;
 use super::startup::batches::read_small_file;
 use crate::broker::RecoveryOptions;
 use crate::decode::num::u64_of;
 use crate::recovery::Outcome;
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::replay::rule::StepKind;
-use crate::recovery::result::effects::Replication;
+use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::{Loss, LossFate};
 use crate::recovery::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
@@ -37,7 +37,7 @@ pub(super) fn repair_for_failed_startup(
     store: &Store,
     request: &RecoveryOptions,
     outcome: &Outcome,
-    policy: &Policy,
+    policy: &ReleaseBehavior,
 ) -> Result<Option<Repair>, ReadError> {
     let mut steps = outcome.trace.steps.iter();
     let refused = steps.find(|step| matches!(step.kind, StepKind::Refuse | StepKind::Hang));
@@ -45,9 +45,10 @@ pub(super) fn repair_for_failed_startup(
         return Ok(None);
     };
     let path = place.file.clone();
-    let is_derived = layout::is_index(path.name()) || path.name() == layout::LEADER_EPOCHS;
+    let is_derived =
+        layout::is_index_file_name(path.name()) || path.name() == layout::LEADER_EPOCHS;
     if path.as_str().split('/').next() == Some(layout::METADATA_DIR) && !is_derived {
-        return Ok(refetch_metadata(request));
+        return Ok(delete_metadata_log_for_refetch(request));
     }
     let is_segment =
         layout::file_role(&path) == "segment" && layout::offset_from_name(path.name()).is_ok();
@@ -58,8 +59,10 @@ pub(super) fn repair_for_failed_startup(
         .iter()
         .filter(|step| step.kind == StepKind::Rebuild);
     let is_built = built.any(|step| step.place.as_ref().is_some_and(|place| place.file == path));
-    let replicas = Replicas::read(store, request);
-    if (is_segment || is_built) && replicas.replication(&path.parent()) == Replication::Follower {
+    let replicas = NodeReplicationState::read(store, request);
+    if (is_segment || is_built)
+        && replicas.partition_replication(&path.parent()) == ReplicationRole::Follower
+    {
         return Ok(refetch::truncate_before_segment(store, &path));
     }
     if (is_segment || is_built)
@@ -73,13 +76,14 @@ pub(super) fn repair_for_failed_startup(
         _ if store.get(&path).is_none() => return Ok(None),
         "segment" if is_segment => {
             // The batch has a valid checksum, but the broker still cannot read it.
-            let edits = segments::blank_out_batch(store, policy.read_mode, &path, place.offset)?;
+            let edits =
+                segments::replace_batch_with_filler(store, policy.read_mode, &path, place.offset)?;
             if edits.is_empty() {
                 return Ok(None);
             }
             ("batch-emptied", edits)
         }
-        "segment" if let Some(edit) = canonical_rename(store, policy, &path)? => {
+        "segment" if let Some(edit) = rename_to_canonical_segment_name(store, policy, &path)? => {
             ("name-right", vec![edit])
         }
         "index" | "timeIndex" | "txnIndex" => {
@@ -100,7 +104,7 @@ pub(super) fn repair_for_failed_startup(
 
 /// Returns a repair that deletes the metadata log of a broker-only node, which then fetches the log again.
 /// Returns `None` for a controller, whose log may be the only copy and determines how it votes.
-fn refetch_metadata(request: &RecoveryOptions) -> Option<Repair> {
+fn delete_metadata_log_for_refetch(request: &RecoveryOptions) -> Option<Repair> {
     let is_broker = request.settings.get("process.roles")?.trim() == "broker";
     let edits = vec![Edit::delete(StorePath::new(layout::METADATA_DIR))];
     is_broker.then(|| Repair::new("metadata-anew", edits))
@@ -116,12 +120,15 @@ pub(super) const FILLER_REPAIR_IDS: [&str; 2] = ["log-mended", "batch-emptied"];
 pub(super) fn available_repairs(
     store: &Store,
     request: &RecoveryOptions,
-    policy: &Policy,
+    policy: &ReleaseBehavior,
     damaged: &[Loss],
 ) -> Result<Vec<Repair>, ReadError> {
-    let replicas = Replicas::read(store, request);
-    let is_follower = |dir: &StorePath| replicas.replication(dir) == Replication::Follower;
-    let mut remedies = Vec::from_iter(message_limit::raise_limit(store, request, policy)?);
+    let replicas = NodeReplicationState::read(store, request);
+    let is_follower =
+        |dir: &StorePath| replicas.partition_replication(dir) == ReplicationRole::Follower;
+    let mut remedies = Vec::from_iter(message_limit::raise_message_size_limit(
+        store, request, policy,
+    )?);
     if !replicas.has_other_controllers {
         remedies.extend(metadata::repair_metadata_log(
             store,
@@ -141,7 +148,7 @@ pub(super) fn available_repairs(
         .into_iter()
         .filter(|(path, _)| !is_follower(&path.parent()))
     {
-        emptied.extend(segments::blank_out_if_undecodable(
+        emptied.extend(segments::replace_batch_if_undecodable(
             store,
             policy.read_mode,
             path,
@@ -159,7 +166,7 @@ pub(super) fn available_repairs(
     let mut renamed = Vec::new();
     for (path, _) in store.files().filter(|(path, _)| is_read(path)) {
         if path.name().ends_with(layout::LOG) {
-            renamed.extend(canonical_rename(store, policy, path)?);
+            renamed.extend(rename_to_canonical_segment_name(store, policy, path)?);
         }
     }
     if !renamed.is_empty() {
@@ -178,9 +185,9 @@ pub(super) fn available_repairs(
 }
 
 /// Counts the locations at which a consumer cannot decode what it receives, and so is stuck until an operator moves it on.
-pub(super) fn count_stuck_locations(
+pub(super) fn count_consumer_blocking_batches(
     ready: &Store,
-    policy: &Policy,
+    policy: &ReleaseBehavior,
     damaged: &[Loss],
 ) -> Result<u64, ReadError> {
     let mut by_file: BTreeMap<&StorePath, Vec<u64>> = BTreeMap::new();
@@ -190,7 +197,8 @@ pub(super) fn count_stuck_locations(
     let mut blocking = 0u64;
     for (path, places) in by_file {
         if let Some(file) = ready.get(path) {
-            let stops = segments::count_stuck_positions(&**file, path, &places, policy.read_mode)?;
+            let stops =
+                segments::count_blocking_batches_in_file(&**file, path, &places, policy.read_mode)?;
             blocking = blocking.saturating_add(stops);
         }
     }
@@ -212,7 +220,7 @@ pub(super) fn partitions_to_restore(damaged: &[Loss]) -> BTreeSet<StorePath> {
 }
 
 /// Returns the partition folders that the broker loads and serves.
-fn served_partitions(store: &Store, policy: &Policy) -> impl Iterator<Item = StorePath> {
+fn served_partitions(store: &Store, policy: &ReleaseBehavior) -> impl Iterator<Item = StorePath> {
     let entries = store.list(&StorePath::new("")).unwrap_or_default();
     let folders = entries.into_iter().filter(|entry| entry.is_dir);
     let is_served = |folder: &String| {
@@ -234,16 +242,16 @@ struct PartitionRepairs {
 /// Repairs every partition that no other replica can resend.
 fn repair_partitions(
     store: &Store,
-    policy: &Policy,
-    replicas: &Replicas,
+    policy: &ReleaseBehavior,
+    replicas: &NodeReplicationState,
     damaged: &[Loss],
 ) -> Result<PartitionRepairs, ReadError> {
     let (mut edits, mut ends, mut has_lost) = (Vec::new(), BTreeMap::new(), false);
     let mut restored = BTreeMap::new();
-    let coordinator = CoordinatorLog::new(store);
+    let coordinator = TransactionCoordinatorLog::new(store);
     for dir in served_partitions(store, policy) {
-        let replication = replicas.replication(&dir);
-        if replication == Replication::Follower {
+        let replication = replicas.partition_replication(&dir);
+        if replication == ReplicationRole::Follower {
             continue;
         }
         let repaired = partition::repair_partition(
@@ -251,7 +259,7 @@ fn repair_partitions(
             policy.read_mode,
             &dir,
             &coordinator,
-            replication == Replication::OnlyCopy,
+            replication == ReplicationRole::OnlyCopy,
         )?;
         if repaired.holes.is_empty() {
             // The partition has no segment to examine.
@@ -283,12 +291,14 @@ fn repair_partitions(
 }
 
 /// Writes `partition.metadata` where it is missing, because a KRaft broker does not serve such a partition.
-fn restore_topic_ids(store: &Store, policy: &Policy) -> Result<Option<Repair>, ReadError> {
+fn restore_topic_ids(store: &Store, policy: &ReleaseBehavior) -> Result<Option<Repair>, ReadError> {
     let paths = served_partitions(store, policy).map(|dir| dir.join(layout::PARTITION_METADATA));
     let missing: Vec<StorePath> = paths
         .filter(|path| policy.renames_strays && store.get(path).is_none())
         .collect();
-    if missing.is_empty() || !is_kraft_meta(store, &StorePath::new(layout::META_PROPERTIES)) {
+    if missing.is_empty()
+        || !is_kraft_meta_properties(store, &StorePath::new(layout::META_PROPERTIES))
+    {
         return Ok(None);
     }
     let image = ClusterImage::read_past_damage(store)?.unwrap_or_default();
@@ -309,16 +319,16 @@ fn restore_topic_ids(store: &Store, policy: &Policy) -> Result<Option<Repair>, R
 
 /// Returns an edit that renames a segment to the 20-digit name that Kafka expects, or `None` if that name is taken. Under any other name,
 /// the broker creates an empty segment in its place. The base offset comes from the old name or the first batch.
-fn canonical_rename(
+fn rename_to_canonical_segment_name(
     store: &Store,
-    policy: &Policy,
+    policy: &ReleaseBehavior,
     path: &StorePath,
 ) -> Result<Option<Edit>, ReadError> {
     let base = match layout::offset_from_name(path.name()) {
         Ok(base) => Some(base),
-        Err(_) => segments::first_offset(store, policy.read_mode, path)?,
+        Err(_) => segments::first_batch_base_offset(store, policy.read_mode, path)?,
     };
-    let to = base.map(|base| layout::segment_file(&path.parent(), base, layout::LOG, ""));
+    let to = base.map(|base| layout::segment_file_path(&path.parent(), base, layout::LOG, ""));
     Ok(to
         .filter(|to| store.get(to).is_none())
         .map(|to| Edit::Rename {
@@ -358,7 +368,7 @@ fn drop_invalid_log_starts(
 
 fn index_files(store: &Store) -> impl Iterator<Item = &StorePath> {
     let paths = store.files().map(|(path, _)| path);
-    paths.filter(|path| layout::is_index(path.name()))
+    paths.filter(|path| layout::is_index_file_name(path.name()))
 }
 
 /// Returns the folder and base name that all files of a segment share.

@@ -2,7 +2,7 @@
 
 use super::filler;
 use super::segments::{self, SegmentRepairs};
-use crate::kafka::analysis::coordinator_log::CoordinatorLog;
+use crate::kafka::analysis::coordinator_log::TransactionCoordinatorLog;
 use crate::kafka::analysis::losses::input_segments;
 use crate::kafka::analysis::offset_evidence::scan_known_offsets;
 use crate::kafka::analysis::transactions::TransactionHistory;
@@ -12,14 +12,14 @@ use crate::recovery::edit::{self, Edit};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Restores the batches that can be corrected, replaces the others with placeholders, and rewrites the lost transaction markers.
+/// Restores the batches that can be corrected, replaces the others with fillers, and rewrites the lost transaction markers.
 ///
 /// `appends_markers` allows appending a missing marker to an undamaged log. Set it only if no other replica can supply the marker.
 pub(super) fn repair_partition(
     store: &Store,
     read_mode: SegmentReadMode,
     dir: &StorePath,
-    coordinator: &CoordinatorLog<'_>,
+    coordinator: &TransactionCoordinatorLog<'_>,
     appends_markers: bool,
 ) -> Result<SegmentRepairs, ReadError> {
     let mut repaired = segments::repair_segments(store, read_mode, dir)?;
@@ -43,7 +43,7 @@ pub(super) fn repair_partition(
         let here: Vec<_> = markers
             .extract_if(.., |marker| belongs(marker.offset))
             .collect();
-        let edits = filler::fill_hole(store, read_mode, hole, &here)?;
+        let edits = filler::fill_hole_with_filler_batches(store, read_mode, hole, &here)?;
         if !edits.is_empty() {
             changed.insert(&hole.path);
             repaired.has_lost = true;
@@ -53,7 +53,7 @@ pub(super) fn repair_partition(
     // Delete the offset index of each changed segment. The broker then recovers the segment and rebuilds its transaction index.
     for segment in changed.into_iter().filter(|_| has_transactions) {
         let index = layout::offset_from_name(segment.name())
-            .map(|base| layout::segment_file(dir, base, layout::INDEX, ""));
+            .map(|base| layout::segment_file_path(dir, base, layout::INDEX, ""));
         repaired.edits.extend(
             index
                 .ok()

@@ -35,7 +35,7 @@ pub(super) fn truncate_at_first_damage<'l>(
 /// Truncates a partition before the segment that `file` belongs to, because that segment stops startup.
 pub(super) fn truncate_before_segment(store: &Store, file: &StorePath) -> Option<Repair> {
     let (dir, base) = (file.parent(), layout::offset_from_name(file.name()).ok()?);
-    let segment = layout::segment_file(&dir, base, layout::LOG, "");
+    let segment = layout::segment_file_path(&dir, base, layout::LOG, "");
     with_unclean_shutdown(
         store,
         Repair::new(
@@ -62,8 +62,9 @@ fn truncation_edits(
         .collect();
     let truncated = place.and_then(|(path, _)| layout::offset_from_name(path.name()).ok());
     for entry in store.list(dir).unwrap_or_default() {
-        let is_obsolete =
-            |base| base > offset || Some(base) == truncated && layout::is_index(&entry.name);
+        let is_obsolete = |base| {
+            base > offset || Some(base) == truncated && layout::is_index_file_name(&entry.name)
+        };
         if layout::offset_from_name(&entry.name).is_ok_and(is_obsolete) {
             edits.push(Edit::delete(dir.join(&entry.name)));
         }

@@ -5,11 +5,11 @@
 //! | a batch that is intact except for its length, its magic, its checksum or one byte | the change that makes the checksum match again |
 //! | a batch whose offsets conflict with its neighbours | the offsets that are free between the neighbours |
 //! | a batch whose last offset, but none of its records, overlaps the next batch | the offset before the next batch |
-//! | damage with intact batches after it in the same file | none here: it becomes a [`SegmentHole`] for the caller to fill |
+//! | damage with intact batches after it in the same file | none here: it becomes a [`MissingBatchRange`] for the caller to fill |
 //! | damage up to the end of a file | the file is truncated there |
 
-use super::filler::{self, MIN_MESSAGE_BYTES, SegmentHole, overwrite_at};
-use crate::decode::crc::{CASTAGNOLI, IEEE, changed_byte, flipped_bit};
+use super::filler::{self, MIN_MESSAGE_BYTES, MissingBatchRange, overwrite_at};
+use crate::decode::crc::{CASTAGNOLI, IEEE, flipped_bit, locate_single_corrupt_byte};
 use crate::decode::num::{long_of, u64_of, usize_of};
 use crate::kafka::analysis::consumer::can_consume_next_batch;
 use crate::kafka::analysis::losses::input_segments;
@@ -30,7 +30,7 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 pub(super) struct SegmentRepairs {
     pub edits: Vec<Edit>,
     /// The ranges into which filler batches or markers can be written, in log order: destroyed ranges, and the end of each segment.
-    pub holes: Vec<SegmentHole>,
+    pub holes: Vec<MissingBatchRange>,
     /// The offsets of the records whose batch is intact again.
     pub restored: OffsetSet,
     /// True if some data is destroyed and cannot be restored.
@@ -97,7 +97,7 @@ fn repair_between_batches(
             repairer.next = last.saturating_add(1);
         }
         let end = repairer.repair_range(segment, at..segment.file.size(), None)?;
-        repairer.holes.push(SegmentHole {
+        repairer.holes.push(MissingBatchRange {
             path: segment.path.clone(),
             position: end,
             size: None,
@@ -150,7 +150,7 @@ impl ReadableBatch {
 struct SegmentRepairer {
     read_mode: SegmentReadMode,
     edits: Vec<Edit>,
-    holes: Vec<SegmentHole>,
+    holes: Vec<MissingBatchRange>,
     restored: OffsetSet,
     has_lost: bool,
     /// The next expected offset.
@@ -187,7 +187,7 @@ impl SegmentRepairer {
         self.has_lost |= at < range.end && data().is_ok_and(|data| data > at);
         match next_base {
             _ if at == range.end => {}
-            Some(next_base) => self.holes.push(SegmentHole {
+            Some(next_base) => self.holes.push(MissingBatchRange {
                 path: segment.path.clone(),
                 position: at,
                 size: Some(range.end.saturating_sub(at)),
@@ -224,7 +224,7 @@ impl SegmentRepairer {
             let old_bytes = bytes.map_err(in_file)?;
             let old_bytes = old_bytes.get(..usize_of(size)).unwrap_or(old_bytes);
             let Some((mut new_bytes, first, last)) =
-                corrected_batch(old_bytes, path, self.read_mode)?
+                correct_batch_by_checksum(old_bytes, path, self.read_mode)?
             else {
                 continue;
             };
@@ -260,7 +260,7 @@ impl SegmentRepairer {
         };
         let by = found.first.wrapping_sub(stored.base);
         let offset = stored.batch.offset.wrapping_add(by);
-        self.write(path, found.position, offset.to_be_bytes().to_vec());
+        self.add_write_edit(path, found.position, offset.to_be_bytes().to_vec());
         Ok(())
     }
 
@@ -277,7 +277,7 @@ impl SegmentRepairer {
         let Some(stored) = intact_batch_at(&mut batches, path, found.position)? else {
             return Ok(false);
         };
-        let last = match batches.streamed_records(&stored.batch) {
+        let last = match batches.decode_records_until_error(&stored.batch) {
             Ok(read) if read.fault.is_none() => read.records.last().map(|record| record.offset),
             Err(BrokerException::Read(error)) => return Err(error),
             _ => None,
@@ -307,7 +307,7 @@ impl SegmentRepairer {
         Ok(true)
     }
 
-    fn write(&mut self, path: &StorePath, offset: u64, bytes: Vec<u8>) {
+    fn add_write_edit(&mut self, path: &StorePath, offset: u64, bytes: Vec<u8>) {
         self.edits.push(Edit::Write {
             path: path.clone(),
             offset,
@@ -318,7 +318,7 @@ impl SegmentRepairer {
 
 /// Returns the original bytes of a batch and its first and last offset, if correcting the length, the magic or one byte makes the checksum
 /// match.
-fn corrected_batch(
+fn correct_batch_by_checksum(
     old_bytes: &[u8],
     path: &StorePath,
     read_mode: SegmentReadMode,
@@ -375,8 +375,10 @@ fn correct_single_byte(batch: &mut [u8], is_v2: bool) -> bool {
     }
     let covered = batch.get_mut(covered..).unwrap_or_default();
     let len = covered.len();
-    let byte =
-        || changed_byte(polynomial, difference, len).filter(|_| len <= MAX_BYTE_CORRECTION_SIZE);
+    let byte = || {
+        locate_single_corrupt_byte(polynomial, difference, len)
+            .filter(|_| len <= MAX_BYTE_CORRECTION_SIZE)
+    };
     let Some((at, bit)) = flipped_bit(polynomial, difference, len).or_else(byte) else {
         return false;
     };
@@ -406,7 +408,7 @@ pub(super) fn is_decodable(
 
 /// Counts the batches that contain one of `places` (ascending file positions) and that a consumer cannot get past. The batches are read
 /// again because a repair may have moved their boundaries.
-pub(super) fn count_stuck_positions(
+pub(super) fn count_blocking_batches_in_file(
     file: &dyn ReadAt,
     path: &StorePath,
     places: &[u64],
@@ -434,7 +436,7 @@ pub(super) fn count_stuck_positions(
 }
 
 /// Returns the base offset of a file's first batch, if that is intact.
-pub(super) fn first_offset(
+pub(super) fn first_batch_base_offset(
     store: &Store,
     read_mode: SegmentReadMode,
     path: &StorePath,
@@ -447,8 +449,8 @@ pub(super) fn first_offset(
     Ok(intact_batch_at(&mut batches, path, 0)?.map(|found| found.base))
 }
 
-/// Returns the edits that replace the intact batch at `position` with a placeholder that consumers skip.
-pub(super) fn blank_out_batch(
+/// Returns the edits that replace the intact batch at `position` with a filler that consumers skip.
+pub(super) fn replace_batch_with_filler(
     store: &Store,
     read_mode: SegmentReadMode,
     path: &StorePath,
@@ -464,17 +466,17 @@ pub(super) fn blank_out_batch(
     let Some(found) = intact_batch_at(&mut batches, path, position)? else {
         return Ok(Vec::new());
     };
-    let hole = SegmentHole {
+    let hole = MissingBatchRange {
         path: path.clone(),
         position,
         size: Some(found.batch.size),
         offsets: found.base..found.last.saturating_add(1),
     };
-    filler::fill_hole(store, read_mode, &hole, &[])
+    filler::fill_hole_with_filler_batches(store, read_mode, &hole, &[])
 }
 
-/// Returns the edits that replace the batch at `at` with a placeholder, if it has a valid checksum but a consumer cannot decode it.
-pub(super) fn blank_out_if_undecodable(
+/// Returns the edits that replace the batch at `at` with a filler, if it has a valid checksum but a consumer cannot decode it.
+pub(super) fn replace_batch_if_undecodable(
     store: &Store,
     read_mode: SegmentReadMode,
     path: &StorePath,
@@ -482,7 +484,7 @@ pub(super) fn blank_out_if_undecodable(
 ) -> Result<Vec<Edit>, ReadError> {
     match store.get(path).filter(|file| at < file.size()) {
         Some(file) if !is_decodable(&**file, path, at, read_mode)? => {
-            blank_out_batch(store, read_mode, path, at)
+            replace_batch_with_filler(store, read_mode, path, at)
         }
         _ => Ok(Vec::new()),
     }

@@ -7,18 +7,18 @@ use crate::contents::filter::{Filter, RecordBytes};
 use crate::contents::rows::{BatchRecord, MessageRow, RecoveredLogState, RowContent};
 use crate::decode::num::long_of;
 use crate::kafka::analysis::consumer::LoadedBroker;
-use crate::kafka::analysis::coordinator_log::CoordinatorLog;
+use crate::kafka::analysis::coordinator_log::TransactionCoordinatorLog;
 use crate::kafka::analysis::losses;
 use crate::kafka::analysis::offset_evidence::{InputSegment, OffsetEvidence, scan_known_offsets};
 use crate::kafka::analysis::offset_set::OffsetSet;
 use crate::kafka::analysis::transactions::{TransactionHistory, TransactionOutcome};
 use crate::kafka::contents::records::batch_summary;
-use crate::kafka::contents::walk::{records_of, requested_release};
+use crate::kafka::contents::walk::{decode_batch_records, requested_release};
 use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::format::record::Record;
 use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::axis::SegmentAxis;
-use crate::kafka::startup::batches::{Batch, BatchReader};
+use crate::kafka::startup::axis::SegmentDiagramLayout;
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::{advisor, consumer_offsets, repairs};
 use crate::recovery::result::losses::Loss;
 use crate::recovery::{Location, Progress};
@@ -55,7 +55,7 @@ struct ExportedHeader<'r> {
 }
 
 /// A group of one partition's segments to export, with the offsets to select from them.
-struct Source<'s> {
+struct SegmentsToExport<'s> {
     name: &'s PartitionDirName,
     segments: &'s [InputSegment],
     /// The offsets to export, or `None` for all.
@@ -71,10 +71,10 @@ struct Source<'s> {
 struct Exporter<'e> {
     store: &'e Store,
     reading: SegmentReadMode,
-    coordinator: CoordinatorLog<'e>,
+    coordinator: TransactionCoordinatorLog<'e>,
     filter: Option<&'e Filter>,
     recovered: RecoveredLogState,
-    axis: SegmentAxis,
+    axis: SegmentDiagramLayout,
     line: &'e mut dyn FnMut(&str),
     progress: &'e mut dyn FnMut(Progress),
     read: Progress,
@@ -92,7 +92,7 @@ pub(super) fn export(
 ) -> Result<ExportSummary, ReadError> {
     let loaded = started.memory.downcast_ref::<LoadedBroker>();
     let policy = loaded.map_or_else(
-        || requested_release(request).policy(),
+        || requested_release(request).recovery_behavior(),
         |loaded| loaded.policy,
     );
     let mut summary = ExportSummary::default();
@@ -102,11 +102,11 @@ pub(super) fn export(
             store,
             started,
             request,
-            &mut |loss| add_loss(&mut lost, &mut summary, &loss),
+            &mut |loss| add_loss_to_export_selection(&mut lost, &mut summary, &loss),
             progress,
         )?;
     }
-    let committed = consumer_offsets::committed_offsets(store, request, policy.coordinator)?;
+    let committed = consumer_offsets::committed_offset_ranges(store, request, policy.coordinator)?;
     let starts: BTreeMap<&StorePath, i64> = loaded
         .iter()
         .flat_map(|loaded| &loaded.partitions)
@@ -115,10 +115,10 @@ pub(super) fn export(
     let mut exporter = Exporter {
         store,
         reading: policy.read_mode,
-        coordinator: CoordinatorLog::new(store),
+        coordinator: TransactionCoordinatorLog::new(store),
         filter: Some(&selection.filter).filter(|filter| **filter != Filter::default()),
         recovered: RecoveredLogState::of(&started.outcome),
-        axis: SegmentAxis::new(store),
+        axis: SegmentDiagramLayout::new(store),
         line,
         progress,
         read: Progress {
@@ -133,7 +133,7 @@ pub(super) fn export(
             losses::input_segments(store, policy.read_mode, dir)?,
             truncated_segments(store, dir)?,
         );
-        let all = Source {
+        let all = SegmentsToExport {
             name: &name,
             segments: &truncated,
             offsets: None,
@@ -141,14 +141,14 @@ pub(super) fn export(
             committed: None,
             is_out_of_service: true,
         };
-        exporter.export_source(&all)?;
+        exporter.export_segments(&all)?;
         if is_stray {
-            exporter.export_source(&Source {
+            exporter.export_segments(&SegmentsToExport {
                 segments: &segments,
                 ..all
             })?;
         } else if lost.contains_key(dir) || !selection.only_lost {
-            exporter.export_source(&Source {
+            exporter.export_segments(&SegmentsToExport {
                 segments: &segments,
                 offsets: lost.get(dir),
                 start: starts
@@ -165,8 +165,12 @@ pub(super) fn export(
     Ok(exporter.summary)
 }
 
-fn add_loss(lost: &mut BTreeMap<StorePath, OffsetSet>, summary: &mut ExportSummary, loss: &Loss) {
-    if !loss.is_user() || !loss.fate.is_loss() {
+fn add_loss_to_export_selection(
+    lost: &mut BTreeMap<StorePath, OffsetSet>,
+    summary: &mut ExportSummary,
+    loss: &Loss,
+) {
+    if !loss.is_user_message() || !loss.fate.is_loss() {
         return;
     }
     if loss.readable {
@@ -202,7 +206,7 @@ fn user_partitions(store: &Store) -> Vec<(PartitionDirName, &StorePath)> {
 }
 
 impl Exporter<'_> {
-    fn export_source(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
+    fn export_segments(&mut self, source: &SegmentsToExport<'_>) -> Result<(), ReadError> {
         let reading = self.reading;
         let runs = scan_known_offsets(source.segments, reading, &mut drop)?;
         let history = TransactionHistory::read(
@@ -256,13 +260,13 @@ impl Exporter<'_> {
             } else {
                 0
             };
-            for mut record in records_of(reader, batch)?.records {
+            for mut record in decode_batch_records(reader, batch)?.records {
                 record.offset = record.offset.wrapping_add(shift);
                 let is_wanted = record.offset >= source.start
                     && is_selected(record.offset, record.offset)
                     && !exported.contains(record.offset);
                 if is_wanted && self.passes_filter(source, reader, batch, &record)? {
-                    self.write(source, path, &record, transaction);
+                    self.write_record_json(source, path, &record, transaction);
                 }
             }
             exported.add(range.first, range.last);
@@ -272,9 +276,9 @@ impl Exporter<'_> {
 
     fn passes_filter(
         &self,
-        source: &Source<'_>,
+        source: &SegmentsToExport<'_>,
         reader: &mut BatchReader<'_>,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
         record: &Record,
     ) -> Result<bool, ReadError> {
         let Some(filter) = self.filter else {
@@ -282,7 +286,7 @@ impl Exporter<'_> {
         };
         let log_offset = self
             .axis
-            .start_of(reader.path())
+            .segment_start_position(reader.path())
             .map(|start| start.saturating_add(long_of(batch.position)));
         let row = MessageRow {
             place: Location::before(reader.path(), batch.position, batch.size),
@@ -306,9 +310,9 @@ impl Exporter<'_> {
         Ok(filter.matches_record(&row, bytes))
     }
 
-    fn write(
+    fn write_record_json(
         &mut self,
-        source: &Source<'_>,
+        source: &SegmentsToExport<'_>,
         path: &StorePath,
         record: &Record,
         transaction: Option<&'static str>,

@@ -1,7 +1,9 @@
 //! Reads a partition as one of several replicas. Replicas have the same batches, but each rolls and compacts its own segments.
 
 use crate::broker::RecoveryOptions;
-use crate::broker::salvage::{LogCopies, LogCopy, LogEntry, LogGap, LogInfo, LogItem, LogItems};
+use crate::broker::salvage::{
+    LogCopies, LogCopy, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplicationInfo,
+};
 use crate::decode::num::{pos_of, u64_of};
 use crate::kafka::analysis::losses;
 use crate::kafka::analysis::offset_evidence::{
@@ -12,31 +14,31 @@ use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout;
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::replicas::Replicas;
+use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::Location;
 use crate::recovery::edit::{Edit, HexBytes};
-use crate::recovery::result::effects::Replication;
+use crate::recovery::result::effects::ReplicationRole;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::{BTreeMap, BTreeSet};
 
-struct PartitionCopy {
+struct PartitionReplica {
     segments: Vec<InputSegment>,
     reading: SegmentReadMode,
-    info: LogInfo,
+    info: LogReplicationInfo,
 }
 
 /// Returns this node's copy of each partition, for comparison with other replicas.
 /// A partition that is assigned to this node but has no folder counts as an empty copy.
-pub(super) fn of_directory(
+pub(super) fn read_partition_replicas(
     store: &Store,
     request: &RecoveryOptions,
 ) -> Result<LogCopies, ReadError> {
-    let reading = requested_release(request).policy().read_mode;
+    let reading = requested_release(request).recovery_behavior().read_mode;
     let image = ClusterImage::read_past_damage(store)?;
     let (replicas, node) = (
-        Replicas::from_image(store, request, image.as_ref()),
+        NodeReplicationState::from_image(store, request, image.as_ref()),
         read_node_id(store),
     );
     let assigned = image.iter().flat_map(ClusterImage::partitions);
@@ -49,26 +51,26 @@ pub(super) fn of_directory(
         .map(|(topic, _, number, _)| StorePath::new(&format!("{topic}-{number}")))
         .chain(present.cloned())
         .collect();
-    let [compacted, deleted] =
-        [layout::CLEANER_OFFSETS, layout::LOG_START_OFFSETS].map(|name| offsets_in(store, name));
+    let [compacted, deleted] = [layout::CLEANER_OFFSETS, layout::LOG_START_OFFSETS]
+        .map(|name| read_checkpoint_offsets(store, name));
     let mut copies = LogCopies::new();
     for dir in dirs {
         let segments = losses::input_segments(store, reading, &dir)?;
         let offset =
             |offsets: &BTreeMap<String, i64>| offsets.get(dir.as_str()).copied().unwrap_or(0);
-        let info = LogInfo {
+        let info = LogReplicationInfo {
             start: segments
                 .first()
                 .map_or(0, |first| first.base.max(offset(&deleted))),
             compacted_to: offset(&compacted),
             is_elected: true,
-            is_follower: replicas.replication(&dir) == Replication::Follower,
+            is_follower: replicas.partition_replication(&dir) == ReplicationRole::Follower,
             is_metadata: dir.as_str() == layout::METADATA_DIR,
-            ..LogInfo::default()
+            ..LogReplicationInfo::default()
         };
         copies.insert(
             dir.to_string(),
-            Box::new(PartitionCopy {
+            Box::new(PartitionReplica {
                 segments,
                 reading,
                 info,
@@ -79,7 +81,7 @@ pub(super) fn of_directory(
 }
 
 /// Returns the offsets in the checkpoint file `name`, by partition. A missing or corrupt file gives an empty map.
-fn offsets_in(store: &Store, name: &str) -> BTreeMap<String, i64> {
+fn read_checkpoint_offsets(store: &Store, name: &str) -> BTreeMap<String, i64> {
     let bytes = store
         .get(&StorePath::new(name))
         .and_then(|file| read_small_file(&**file).ok());
@@ -92,12 +94,12 @@ fn offsets_in(store: &Store, name: &str) -> BTreeMap<String, i64> {
         .collect()
 }
 
-impl LogCopy for PartitionCopy {
-    fn info(&self) -> LogInfo {
+impl LogCopy for PartitionReplica {
+    fn info(&self) -> LogReplicationInfo {
         self.info
     }
 
-    fn items(&self) -> Result<LogItems<'_>, ReadError> {
+    fn items(&self) -> Result<LogEntryIterator<'_>, ReadError> {
         let runs = scan_known_offsets(&self.segments, self.reading, &mut drop)?.into_iter();
         Ok(Box::new(
             runs.flat_map(|run| run.ranges(&self.segments, self.reading))
@@ -127,11 +129,11 @@ impl LogCopy for PartitionCopy {
                     .filter(|previous| previous.place.file == segment.path);
                 writes.push((
                     segment,
-                    previous.map_or(0, |previous| end_of(&previous.place)),
+                    previous.map_or(0, |previous| location_end(&previous.place)),
                     Vec::new(),
                 ));
             }
-            let batch = read_range(&**file, entry.place.offset..end_of(&entry.place));
+            let batch = read_range(&**file, entry.place.offset..location_end(&entry.place));
             let batch = batch.map_err(|error| error.in_file(entry.place.file.as_str()))?;
             writes
                 .last_mut()
@@ -153,7 +155,7 @@ impl LogCopy for PartitionCopy {
                 _ => {}
             }
             let indexes = [layout::INDEX, layout::TIME_INDEX]
-                .map(|ending| layout::segment_file(&path.parent(), segment.base, ending, ""));
+                .map(|ending| layout::segment_file_path(&path.parent(), segment.base, ending, ""));
             edits.push(Edit::Write {
                 path,
                 offset,
@@ -165,13 +167,13 @@ impl LogCopy for PartitionCopy {
     }
 }
 
-fn end_of(place: &Location) -> u64 {
+fn location_end(place: &Location) -> u64 {
     place.offset.saturating_add(place.length)
 }
 
-fn to_log_item(range: KnownOffsetRange) -> LogItem {
+fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
     let OffsetEvidence::Batch(path, batch) = &range.by else {
-        return LogItem::Damage;
+        return LogEntryOrDamage::Damage;
     };
     let (header, end) = (&batch.header, range.last.saturating_add(1));
     let (crc, epoch, records) = match batch.is_v2() {
@@ -182,7 +184,7 @@ fn to_log_item(range: KnownOffsetRange) -> LogItem {
         ),
         false => (header.legacy_crc(), 0, end.saturating_sub(range.first)),
     };
-    LogItem::Entry(LogEntry {
+    LogEntryOrDamage::Entry(LogEntry {
         offset: range.first,
         end,
         messages: if batch.is_control() {

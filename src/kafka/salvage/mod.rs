@@ -34,7 +34,7 @@ impl Salvager for KafkaSalvager {
         store: &Store,
         request: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError> {
-        truncation::findings(store, request)
+        truncation::earlier_truncation_findings(store, request)
     }
 
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding> {
@@ -53,12 +53,13 @@ impl Salvager for KafkaSalvager {
                 facts,
             ))
         };
-        let lines = server_log::matching_lines(server_log, "Corruption found", &wordings);
+        let lines =
+            server_log::values_from_matching_lines(server_log, "Corruption found", &wordings);
         lines.filter_map(finding).take(MAX_LISTED).collect()
     }
 
     fn log_copies(&self, store: &Store, request: &RecoveryOptions) -> Result<LogCopies, ReadError> {
-        log_copy::of_directory(store, request)
+        log_copy::read_partition_replicas(store, request)
     }
 
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64> {

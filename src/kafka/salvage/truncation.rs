@@ -12,9 +12,9 @@ use crate::contents::rows::RecoveredLogState;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::kafka::analysis::offset_evidence::{self, InputSegment};
-use crate::kafka::contents::segment_log::SegmentLogs;
+use crate::kafka::contents::segment_log::SegmentLookup;
 use crate::kafka::contents::walk::{
-    SegmentItem, none_if_thrown, records_of, requested_release, segments,
+    SegmentItem, decode_batch_records, list_segment_files, none_if_thrown, requested_release,
 };
 use crate::kafka::format::group_record::{self, GroupValue};
 use crate::kafka::format::layout::{self, GROUPS_TOPIC};
@@ -22,7 +22,7 @@ use crate::kafka::format::{checkpoint, schema};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, read_small_file};
 use crate::recovery::history::{DELETED_SEGMENTS, MAX_LISTED, PARTITION};
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -48,7 +48,7 @@ impl LeaderEpochs {
     }
 
     /// Returns the offset at which an epoch ended, or `None` if it is the current one.
-    fn end_of(&self, epoch: i64) -> Option<i64> {
+    fn epoch_end_offset(&self, epoch: i64) -> Option<i64> {
         self.0
             .iter()
             .find(|(later, _)| epoch >= 0 && i64::from(*later) > epoch)
@@ -57,10 +57,10 @@ impl LeaderEpochs {
 }
 
 /// Maps a truncation offset and a group to that group's highest committed offset past the truncation, and the time of that commit.
-type LostCommits = BTreeMap<(i64, String), (i64, i64)>;
+type CommitsPastTruncation = BTreeMap<(i64, String), (i64, i64)>;
 
 /// An offset commit of one group.
-struct Commit {
+struct GroupOffsetCommit {
     group: String,
     partition: String,
     /// The committed offset, or `None` for a tombstone, which follows the deletion of the topic or the group.
@@ -73,11 +73,11 @@ struct Commit {
 }
 
 /// Reports each partition that was truncated, and the truncated segments that are still on disk.
-pub(super) fn findings(
+pub(super) fn earlier_truncation_findings(
     store: &Store,
     request: &RecoveryOptions,
 ) -> Result<Vec<Finding>, ReadError> {
-    let reading = requested_release(request).policy().read_mode;
+    let reading = requested_release(request).recovery_behavior().read_mode;
     let is_of_users = |dir: &&StorePath| {
         layout::parse_dir_name(dir.as_str(), &[]).is_some_and(|name| !name.topic.starts_with("__"))
     };
@@ -98,12 +98,12 @@ fn commits_past_truncations(
     epochs: &BTreeMap<&str, LeaderEpochs>,
 ) -> Result<Vec<Finding>, ReadError> {
     let recovered = RecoveredLogState::default();
-    let mut logs = SegmentLogs::new(store, &recovered, request, Snapshot::Before);
+    let mut logs = SegmentLookup::new(store, &recovered, request, StoreSnapshotPoint::Before);
     let mut dated: BTreeMap<String, Vec<(i64, i64)>> = BTreeMap::new();
-    let mut evidence: BTreeMap<String, LostCommits> = BTreeMap::new();
+    let mut evidence: BTreeMap<String, CommitsPastTruncation> = BTreeMap::new();
     // The offset and the time of the previous commit, by partition and group.
     let mut previous: BTreeMap<(String, String), (i64, i64)> = BTreeMap::new();
-    each_commit(store, request, &mut |commit| {
+    for_each_offset_commit(store, request, &mut |commit| {
         let Some(of_partition) = epochs.get(commit.partition.as_str()) else {
             return Ok(());
         };
@@ -126,18 +126,23 @@ fn commits_past_truncations(
         let higher = previous.insert(key, (offset, commit.time_ms));
         if of_partition.0.len() <= 1 {
             if let Some(higher) = higher.filter(|(higher, _)| *higher > offset)
-                && let Some(end) = rewritten_from(store, &mut logs, &commit.partition, higher)?
+                && let Some(end) = first_offset_rewritten_after_commit(
+                    store,
+                    &mut logs,
+                    &commit.partition,
+                    higher,
+                )?
             {
                 add(end, higher);
             }
             return Ok(());
         }
-        let mut end = of_partition.end_of(commit.leader_epoch);
+        let mut end = of_partition.epoch_end_offset(commit.leader_epoch);
         if commit.leader_epoch < 0 && commit.is_from_earlier_coordinator {
             if !dated.contains_key(&commit.partition) {
                 dated.insert(
                     commit.partition.clone(),
-                    epoch_times(store, &mut logs, &commit.partition, of_partition)?,
+                    recent_epoch_start_times(store, &mut logs, &commit.partition, of_partition)?,
                 );
             }
             let mut times = dated.get(&commit.partition).into_iter().flatten();
@@ -150,7 +155,7 @@ fn commits_past_truncations(
         }
         Ok(())
     })?;
-    let finding = |(partition, commits): (String, LostCommits)| {
+    let finding = |(partition, commits): (String, CommitsPastTruncation)| {
         let ((offset, group), (committed, time)) = commits
             .into_iter()
             .max_by_key(|((end, _), (committed, _))| (*end, *committed))?;
@@ -170,14 +175,14 @@ fn commits_past_truncations(
 }
 
 /// Looks up the timestamps of a partition's batches by offset.
-struct BatchTimes<'l, 's> {
-    logs: &'l mut SegmentLogs<'s>,
+struct BatchTimestampLookup<'l, 's> {
+    logs: &'l mut SegmentLookup<'s>,
     dir: StorePath,
     bases: BTreeSet<i64>,
 }
 
-impl<'l, 's> BatchTimes<'l, 's> {
-    fn new(store: &Store, logs: &'l mut SegmentLogs<'s>, partition: &str) -> Self {
+impl<'l, 's> BatchTimestampLookup<'l, 's> {
+    fn new(store: &Store, logs: &'l mut SegmentLookup<'s>, partition: &str) -> Self {
         let dir = StorePath::new(partition);
         let names = store.list(&dir).unwrap_or_default();
         let bases = names
@@ -189,7 +194,7 @@ impl<'l, 's> BatchTimes<'l, 's> {
     }
 
     /// Returns the latest timestamp in the batch that contains `offset`.
-    fn at(&mut self, offset: i64) -> Result<Option<i64>, ReadError> {
+    fn timestamp_at_offset(&mut self, offset: i64) -> Result<Option<i64>, ReadError> {
         let base = self.bases.range(..=offset).next_back();
         let Some(mut segment) = base.and_then(|base| self.logs.segment(&self.dir, *base)) else {
             return Ok(None);
@@ -200,50 +205,54 @@ impl<'l, 's> BatchTimes<'l, 's> {
 }
 
 /// Returns the start offset and the first batch's timestamp for each of the newest leader epochs, oldest first.
-fn epoch_times(
+fn recent_epoch_start_times(
     store: &Store,
-    logs: &mut SegmentLogs<'_>,
+    logs: &mut SegmentLookup<'_>,
     partition: &str,
     epochs: &LeaderEpochs,
 ) -> Result<Vec<(i64, i64)>, ReadError> {
-    let mut batches = BatchTimes::new(store, logs, partition);
+    let mut batches = BatchTimestampLookup::new(store, logs, partition);
     let undated = epochs.0.len().saturating_sub(MAX_DATED_EPOCHS).max(1);
     let mut times = Vec::new();
     for (_, start) in epochs.0.iter().skip(undated) {
-        times.extend(batches.at(*start)?.map(|time| (*start, time)));
+        times.extend(
+            batches
+                .timestamp_at_offset(*start)?
+                .map(|time| (*start, time)),
+        );
     }
     Ok(times)
 }
 
 /// Returns the lowest offset below `committed` whose record is newer than the commit, which shows that the offset was reused after a
 /// truncation.
-fn rewritten_from(
+fn first_offset_rewritten_after_commit(
     store: &Store,
-    logs: &mut SegmentLogs<'_>,
+    logs: &mut SegmentLookup<'_>,
     partition: &str,
     (committed, time_ms): (i64, i64),
 ) -> Result<Option<i64>, ReadError> {
-    let mut batches = BatchTimes::new(store, logs, partition);
+    let mut batches = BatchTimestampLookup::new(store, logs, partition);
     let is_newer = |time: i64| time > time_ms.saturating_add(CLOCK_SKEW_MS);
     let (mut low, mut high) = (batches.bases.first().copied().unwrap_or(0), committed);
     while low < high {
         let middle = low.midpoint(high);
         // Treat an offset past the end of the log as newer than the commit, so that the binary search moves to lower offsets.
-        match batches.at(middle)?.is_none_or(is_newer) {
+        match batches.timestamp_at_offset(middle)?.is_none_or(is_newer) {
             true => high = middle,
             false => low = middle.saturating_add(1),
         }
     }
-    Ok((low < committed && batches.at(low)?.is_some_and(is_newer)).then_some(low))
+    Ok((low < committed && batches.timestamp_at_offset(low)?.is_some_and(is_newer)).then_some(low))
 }
 
 /// Visits every offset commit in `__consumer_offsets`, including those that later ones have replaced.
-fn each_commit(
+fn for_each_offset_commit(
     store: &Store,
     request: &RecoveryOptions,
-    visit: &mut dyn FnMut(Commit) -> Result<(), ReadError>,
+    visit: &mut dyn FnMut(GroupOffsetCommit) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
-    for segment in segments(store, request) {
+    for segment in list_segment_files(store, request) {
         let dir = segment.path.parent();
         if layout::parse_dir_name(dir.as_str(), &[]).is_none_or(|name| name.topic != GROUPS_TOPIC) {
             continue;
@@ -264,8 +273,8 @@ fn each_commit(
             let is_earlier = batch
                 .header
                 .leader_epoch()
-                .is_ok_and(|epoch| coordinators.end_of(epoch.into()).is_some());
-            for record in records_of(&mut batches, &batch)?.records {
+                .is_ok_and(|epoch| coordinators.epoch_end_offset(epoch.into()).is_some());
+            for record in decode_batch_records(&mut batches, &batch)?.records {
                 let commit = record
                     .key
                     .as_deref()
@@ -281,13 +290,13 @@ fn parse_commit(
     key: &[u8],
     value: Option<&[u8]>,
     is_from_earlier_coordinator: bool,
-) -> Option<Commit> {
+) -> Option<GroupOffsetCommit> {
     let record = group_record::read(key, value)?;
     let number = |name| match &record.value {
         GroupValue::Decoded { members, .. } => schema::number(members, name),
         _ => None,
     };
-    Some(Commit {
+    Some(GroupOffsetCommit {
         partition: format!(
             "{}-{}",
             schema::text(&record.key, "topic")?,
@@ -328,7 +337,7 @@ pub(super) fn truncated_segments(
             .filter(|batch| batch.is_v2())
             .and_then(|batch| batch.header.leader_epoch().ok());
         if epoch
-            .and_then(|epoch| LeaderEpochs::read(store, dir).end_of(epoch.into()))
+            .and_then(|epoch| LeaderEpochs::read(store, dir).epoch_end_offset(epoch.into()))
             .is_some_and(|end| end <= base)
         {
             truncated.push(InputSegment {

@@ -10,7 +10,7 @@ use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
 /// The position of every segment file in the diagram of the store's files, where all segments are drawn end to end on one byte axis.
-pub(crate) struct SegmentAxis {
+pub(crate) struct SegmentDiagramLayout {
     before: StoreMap,
     /// For each segment file: its index in the diagram's file list, and the byte position at which it starts on the diagram's axis.
     files: BTreeMap<StorePath, (usize, i64)>,
@@ -19,7 +19,7 @@ pub(crate) struct SegmentAxis {
     bytes: u64,
 }
 
-impl SegmentAxis {
+impl SegmentDiagramLayout {
     /// Places the segment files of `store` end to end on the diagram's byte axis, in path order.
     pub fn new(store: &Store) -> Self {
         let mut axis = Self {
@@ -66,12 +66,12 @@ impl SegmentAxis {
     }
 
     /// Returns the byte position at which a segment file starts in the diagram, where all segments are drawn end to end.
-    pub fn start_of(&self, path: &StorePath) -> Option<i64> {
+    pub fn segment_start_position(&self, path: &StorePath) -> Option<i64> {
         self.files.get(path).map(|(_, start)| *start)
     }
 
     /// Returns the updates to the store diagram that show a segment file being deleted.
-    pub fn deletion_changes(&self, path: &StorePath) -> Vec<Change> {
+    pub fn diagram_changes_for_deletion(&self, path: &StorePath) -> Vec<Change> {
         self.file_index(path)
             .map(|file| Change::Deleted { file })
             .into_iter()
@@ -79,12 +79,12 @@ impl SegmentAxis {
     }
 
     /// Returns the updates to the store diagram that show a loaded partition: how many offsets it holds, and where its last segment ends.
-    pub fn load_changes(&self, log: &PartitionLog) -> Vec<Change> {
+    pub fn diagram_changes_for_load(&self, log: &PartitionLog) -> Vec<Change> {
         let Some(lane) = self.lanes.get(&log.dir) else {
             return Vec::new();
         };
         let end = log.segments.values().next_back().and_then(|segment| {
-            let start = self.start_of(&segment.path())?;
+            let start = self.segment_start_position(&segment.path())?;
             Some(start.saturating_add(long_of(segment.size)))
         });
         vec![Change::Lane {
@@ -99,7 +99,7 @@ impl SegmentAxis {
     }
 
     /// Returns the diagram of the store's files as they were before recovery, and leaves an empty diagram in its place.
-    pub fn take_map(&mut self) -> StoreMap {
+    pub fn take_store_map(&mut self) -> StoreMap {
         std::mem::take(&mut self.before)
     }
 }

@@ -1,11 +1,11 @@
 //! Reads the batches of a segment file in order, as `FileLogInputStream` does. Checksums are verified only on request.
 
 use super::parallel_crc::VerifiedBatches;
-use super::{BrokerException, RuleFailure, StartupResult, fatal_at};
+use super::{BrokerException, ExceptionDetails, StartupResult, fatal_exception_at};
 use crate::decode::num::usize_of;
 use crate::facts;
-use crate::kafka::format::batch::{self, BatchHeader, FieldPastEnd};
-use crate::kafka::format::compression::ZstdTrailingBytes;
+use crate::kafka::format::batch::{self, BatchHeader, TruncatedFieldError};
+use crate::kafka::format::compression::ZstdTrailingBytesHandling;
 use crate::kafka::format::legacy::{self, LegacyMessage};
 use crate::kafka::format::metadata_record;
 use crate::kafka::format::record::{self, DecodedRecords, Record, RecordError};
@@ -17,7 +17,7 @@ use std::ops::Range;
 
 /// The position and header of a record batch or of a top-level legacy message.
 #[derive(Clone, Debug)]
-pub(crate) struct Batch {
+pub(crate) struct LocatedBatchHeader {
     pub position: u64,
     /// The size in bytes, including the offset and length fields.
     pub size: u64,
@@ -62,7 +62,7 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Starts worker threads that verify the checksums in `part` of the file, for callers that validate every batch in order.
-    pub fn with_workers(mut self, file: &dyn ReadAt, part: Range<u64>) -> Self {
+    pub fn with_parallel_crc_verification(mut self, file: &dyn ReadAt, part: Range<u64>) -> Self {
         self.ahead = VerifiedBatches::for_range(file, part);
         self
     }
@@ -91,14 +91,15 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Returns the next batch, or `None` if no complete batch remains. An invalid length throws as it does in the broker.
-    pub fn next(&mut self) -> StartupResult<Option<Batch>> {
+    pub fn next(&mut self) -> StartupResult<Option<LocatedBatchHeader>> {
         let least = match self.is_legacy() {
             false => batch::HEADER_TO_MAGIC,
             true => batch::LOG_OVERHEAD,
         };
         let header_end = self.position.saturating_add(least);
         // Releases up to 0.10.1 read a twelve-byte header even if it ends exactly at the end of the file and so has no message body.
-        if header_end > self.end || header_end == self.end && !self.read_mode.ends_at_short_length()
+        if header_end > self.end
+            || header_end == self.end && !self.read_mode.stops_at_undersized_message()
         {
             return Ok(None);
         }
@@ -106,17 +107,17 @@ impl<'f> BatchReader<'f> {
         let (header, crc_verified) =
             match ahead.and_then(|ahead| ahead.verified_header_at(self.position)) {
                 Some(header) => (header, !self.is_legacy()),
-                None => (self.header()?, false),
+                None => (self.read_header()?, false),
             };
         let (Ok(offset), Ok(length)) = (header.offset(), header.length()) else {
             return Err(self.truncated_header_failure().into());
         };
         let magic = header.magic().unwrap_or(0);
-        if length < legacy::MIN_MESSAGE_SIZE && self.read_mode.ends_at_short_length() {
+        if length < legacy::MIN_MESSAGE_SIZE && self.read_mode.stops_at_undersized_message() {
             return Ok(None);
         }
         if length < legacy::MIN_MESSAGE_SIZE {
-            return Err(BrokerException::Corrupt(RuleFailure {
+            return Err(BrokerException::Corrupt(ExceptionDetails {
                 rule: &rules::CHECK_SIZE,
                 place: Some(Location::before(
                     self.path,
@@ -127,7 +128,7 @@ impl<'f> BatchReader<'f> {
             }));
         }
         if let Some(largest) = self.largest.filter(|largest| length > *largest) {
-            return Err(BrokerException::Corrupt(RuleFailure {
+            return Err(BrokerException::Corrupt(ExceptionDetails {
                 rule: &rules::CHECK_LARGEST,
                 place: Some(Location::before(
                     self.path,
@@ -144,7 +145,7 @@ impl<'f> BatchReader<'f> {
         let is_taken_to_fit =
             self.read_mode == SegmentReadMode::BatchesOfAnySize && end > JAVA_INT_MAX;
         if is_taken_to_fit {
-            return Err(fatal_at(
+            return Err(fatal_exception_at(
                 self.path,
                 self.position,
                 "a batch size beyond the 2 GiB file limit",
@@ -153,7 +154,7 @@ impl<'f> BatchReader<'f> {
         if end > self.end {
             return Ok(None);
         }
-        let batch = Batch {
+        let batch = LocatedBatchHeader {
             position: self.position,
             size,
             offset,
@@ -166,7 +167,7 @@ impl<'f> BatchReader<'f> {
         Ok(Some(batch))
     }
 
-    fn header(&mut self) -> Result<BatchHeader, ReadError> {
+    fn read_header(&mut self) -> Result<BatchHeader, ReadError> {
         let head = self.window.bytes_at(self.position, batch::HEADER);
         head.map(BatchHeader::new)
             .map_err(|error| error.in_file(self.path.as_str()))
@@ -183,7 +184,7 @@ impl<'f> BatchReader<'f> {
         if left == 0 || needed <= left {
             return Ok(());
         }
-        Err(BrokerException::Corrupt(RuleFailure {
+        Err(BrokerException::Corrupt(ExceptionDetails {
             rule: &rules::CHECK_TORN,
             place: Some(Location::before(self.path, self.position, left)),
             facts: facts! { path = self.path, at = self.position, size = needed, left = left },
@@ -191,16 +192,16 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Returns the header at the current position without advancing, even if the batch is incomplete.
-    pub fn peek(&mut self, end: u64) -> StartupResult<Option<Batch>> {
+    pub fn peek(&mut self, end: u64) -> StartupResult<Option<LocatedBatchHeader>> {
         if self.position.saturating_add(batch::LOG_OVERHEAD) >= end {
             return Ok(None);
         }
-        let header = self.header()?;
+        let header = self.read_header()?;
         let (Ok(offset), Ok(length)) = (header.offset(), header.length()) else {
             return Ok(None);
         };
         let size = u64::try_from(length).unwrap_or(0);
-        Ok(Some(Batch {
+        Ok(Some(LocatedBatchHeader {
             position: self.position,
             size: size.saturating_add(batch::LOG_OVERHEAD),
             offset,
@@ -212,7 +213,7 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Returns the next batch, ignoring the maximum message size.
-    pub fn next_of_any_size(&mut self) -> StartupResult<Option<Batch>> {
+    pub fn next_of_any_size(&mut self) -> StartupResult<Option<LocatedBatchHeader>> {
         let largest = self.largest.take();
         let next = self.next();
         self.largest = largest;
@@ -241,29 +242,32 @@ impl<'f> BatchReader<'f> {
         self.read_mode.is_legacy()
     }
 
-    fn wrapper_mode(&self) -> legacy::WrapperMode {
+    fn wrapper_mode(&self) -> legacy::WrapperDecodingMode {
         match self.read_mode {
-            SegmentReadMode::Messages => legacy::WrapperMode::Relative { up_to_cuts: false },
-            SegmentReadMode::MessagesAcceptingTruncation => {
-                legacy::WrapperMode::Relative { up_to_cuts: true }
+            SegmentReadMode::Messages => {
+                legacy::WrapperDecodingMode::Relative { up_to_cuts: false }
             }
-            SegmentReadMode::MessagesUntilShortLength => legacy::WrapperMode::OfAnyMagic,
-            SegmentReadMode::MessagesOfOneMagic => legacy::WrapperMode::OfOneMagic,
-            SegmentReadMode::MessagesWithLazyV0 => legacy::WrapperMode::OneByOneInV0,
-            SegmentReadMode::LazyV0Messages => legacy::WrapperMode::OneByOne,
-            SegmentReadMode::EagerV0Messages => legacy::WrapperMode::AsTheyStand,
-            _ => legacy::WrapperMode::Checked,
+            SegmentReadMode::MessagesAcceptingTruncation => {
+                legacy::WrapperDecodingMode::Relative { up_to_cuts: true }
+            }
+            SegmentReadMode::MessagesUntilShortLength => legacy::WrapperDecodingMode::OfAnyMagic,
+            SegmentReadMode::MessagesOfOneMagic => legacy::WrapperDecodingMode::OfOneMagic,
+            SegmentReadMode::MessagesWithLazyV0 => legacy::WrapperDecodingMode::OneByOneInV0,
+            SegmentReadMode::LazyV0Messages => legacy::WrapperDecodingMode::OneByOne,
+            SegmentReadMode::EagerV0Messages => legacy::WrapperDecodingMode::AsTheyStand,
+            _ => legacy::WrapperDecodingMode::Checked,
         }
     }
 
-    fn truncated_header_failure(&self) -> RuleFailure {
-        truncated_header(self.path, self.position)
+    fn truncated_header_failure(&self) -> ExceptionDetails {
+        truncated_header_failure_at(self.path, self.position)
     }
 
     /// Returns all bytes of a batch.
-    pub fn bytes(&mut self, batch: &Batch) -> StartupResult<&[u8]> {
+    pub fn bytes(&mut self, batch: &LocatedBatchHeader) -> StartupResult<&[u8]> {
         let ahead = self.ahead.as_ref();
-        if let Some(noted) = ahead.and_then(|ahead| ahead.cached_bytes(batch.position..batch.end()))
+        if let Some(noted) =
+            ahead.and_then(|ahead| ahead.cached_batch_bytes(batch.position..batch.end()))
         {
             return Ok(noted);
         }
@@ -274,12 +278,17 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Reproduces `RecordBatch.ensureValid`: verifies the checksum and, for v2, that the header is complete.
-    pub fn ensure_valid(&mut self, batch: &Batch) -> StartupResult {
+    pub fn ensure_valid(&mut self, batch: &LocatedBatchHeader) -> StartupResult {
         if batch.crc_verified {
             return Ok(());
         }
-        let corrupt =
-            |rule, place, facts| Err(BrokerException::Corrupt(RuleFailure { rule, place, facts }));
+        let corrupt = |rule, place, facts| {
+            Err(BrokerException::Corrupt(ExceptionDetails {
+                rule,
+                place,
+                facts,
+            }))
+        };
         let path = self.path;
         let at = batch.position;
         if batch.is_v2() && batch.size < batch::HEADER_U64 {
@@ -314,21 +323,25 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Decodes the records of a batch, decompressing them if necessary.
-    pub fn records(&mut self, batch: &Batch) -> StartupResult<DecodedRecords> {
+    pub fn records(&mut self, batch: &LocatedBatchHeader) -> StartupResult<DecodedRecords> {
         self.decode_with(batch, record::records)
     }
 
     /// Returns true if a worker thread has already decoded `batch` and found one record for each of its offsets. `batch` must be the one
     /// that was returned last.
-    pub fn is_known_to_have_every_offset(&self, batch: &Batch) -> bool {
-        let has_every_offset = |ahead: &VerifiedBatches| ahead.has_every_offset(batch.position);
+    pub fn is_known_to_have_every_offset(&self, batch: &LocatedBatchHeader) -> bool {
+        let has_every_offset =
+            |ahead: &VerifiedBatches| ahead.has_record_for_every_offset(batch.position);
         batch.crc_verified
             && self.ahead.as_ref().is_some_and(has_every_offset)
             && !self.has_unknown_zstd(batch)
     }
 
     /// Returns the type name of a control batch's first record.
-    pub fn control_record_type(&mut self, batch: &Batch) -> StartupResult<Option<&'static str>> {
+    pub fn control_record_type(
+        &mut self,
+        batch: &LocatedBatchHeader,
+    ) -> StartupResult<Option<&'static str>> {
         let read = self.records(batch)?;
         let first = read.records.first().filter(|_| batch.is_control());
         let control = first.and_then(|first| {
@@ -338,14 +351,17 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Decodes the records of a batch as a client does, which yields the records before an error.
-    pub fn streamed_records(&mut self, batch: &Batch) -> StartupResult<DecodedRecords> {
-        self.decode_with(batch, record::streamed_records)
+    pub fn decode_records_until_error(
+        &mut self,
+        batch: &LocatedBatchHeader,
+    ) -> StartupResult<DecodedRecords> {
+        self.decode_with(batch, record::decode_records_until_error)
     }
 
     fn decode_with(
         &mut self,
-        batch: &Batch,
-        read: fn(&[u8], ZstdTrailingBytes) -> DecodedRecords,
+        batch: &LocatedBatchHeader,
+        read: fn(&[u8], ZstdTrailingBytesHandling) -> DecodedRecords,
     ) -> StartupResult<DecodedRecords> {
         if self.decoded_bytes > self.max_decoded_bytes() {
             return Ok(DecodedRecords::from_error(RecordError::TooLarge));
@@ -357,8 +373,8 @@ impl<'f> BatchReader<'f> {
         let offset = batch.offset;
         let inner = self.wrapper_mode();
         let zstd = match self.read_mode {
-            SegmentReadMode::BatchesWithLenientZstd => ZstdTrailingBytes::ToTheLastFrame,
-            _ => ZstdTrailingBytes::ToTheEnd,
+            SegmentReadMode::BatchesWithLenientZstd => ZstdTrailingBytesHandling::ToTheLastFrame,
+            _ => ZstdTrailingBytesHandling::ToTheEnd,
         };
         let bytes = self.bytes(batch)?;
         let records = if is_v2 {
@@ -373,7 +389,7 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Returns true if the batch uses zstd and the release predates it.
-    pub fn has_unknown_zstd(&self, batch: &Batch) -> bool {
+    pub fn has_unknown_zstd(&self, batch: &LocatedBatchHeader) -> bool {
         let header = &batch.header;
         let codec = match batch.is_v2() {
             true if header.count() == Ok(0) => return false,
@@ -392,31 +408,31 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Returns the offset of each message in a legacy message or wrapper, and whether a client accepts it.
-    pub fn messages(&mut self, batch: &Batch) -> StartupResult<Vec<(i64, bool)>> {
+    pub fn messages(&mut self, batch: &LocatedBatchHeader) -> StartupResult<Vec<(i64, bool)>> {
         let (offset, path, at) = (batch.offset, self.path, batch.position);
         let inner = self.wrapper_mode();
         let bytes = self.bytes(batch)?;
         let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
         legacy::messages(message, offset, inner)
-            .map_err(|fault| exception_for_fault(fault, path, at))
+            .map_err(|fault| exception_for_record_error(fault, path, at))
     }
 
     /// Reproduces `RecordBatch.baseOffset`. A legacy wrapper has to be decompressed to find it.
-    pub fn base_offset(&mut self, batch: &Batch) -> StartupResult<i64> {
+    pub fn base_offset(&mut self, batch: &LocatedBatchHeader) -> StartupResult<i64> {
         if batch.is_v2() {
             return Ok(batch.offset);
         }
         let (offset, path) = (batch.offset, self.path);
         let at = batch.position;
         if self.has_unknown_zstd(batch) {
-            return Err(exception_for_fault(UNKNOWN_CODEC, path, at));
+            return Err(exception_for_record_error(UNKNOWN_CODEC, path, at));
         }
         let inner = self.wrapper_mode();
         let bytes = self.bytes(batch)?;
         let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
         let first = legacy::first_offset(message, offset, inner);
-        first.map_err(|fault| match exception_for_fault(fault, path, at) {
-            BrokerException::Corrupt(failure) => BrokerException::Corrupt(RuleFailure {
+        first.map_err(|fault| match exception_for_record_error(fault, path, at) {
+            BrokerException::Corrupt(failure) => BrokerException::Corrupt(ExceptionDetails {
                 rule: &rules::CHECK_WRAPPER,
                 ..failure
             }),
@@ -431,12 +447,12 @@ const UNKNOWN_CODEC: RecordError = RecordError::Throws("unknown compression type
 const JAVA_INT_MAX: u64 = 0x7fff_ffff;
 
 /// Converts a record decoding error to the exception that the broker throws: either corruption or a fatal error.
-pub(crate) fn exception_for_fault(
+pub(crate) fn exception_for_record_error(
     fault: RecordError,
     path: &StorePath,
     at: u64,
 ) -> BrokerException {
-    let failure = |rule, why: &'static str| RuleFailure {
+    let failure = |rule, why: &'static str| ExceptionDetails {
         rule,
         place: Some(Location::before(path, at, 0)),
         facts: facts! { path = path, at = at, why = why },
@@ -453,15 +469,15 @@ pub(crate) fn exception_for_fault(
     }
 }
 
-fn truncated_header(path: &StorePath, at: u64) -> RuleFailure {
-    RuleFailure {
+fn truncated_header_failure_at(path: &StorePath, at: u64) -> ExceptionDetails {
+    ExceptionDetails {
         rule: &rules::LOAD_THROWS,
         place: Some(Location::before(path, at, 0)),
         facts: facts! { path = path, at = at, why = "a header extends past the end of the file" },
     }
 }
 
-impl Batch {
+impl LocatedBatchHeader {
     /// Returns true if a client can read the batch's format version (magic). Unlike a client, a broker treats any magic above 2 as v2.
     pub fn has_known_magic(&self) -> bool {
         self.is_message || (0..=2).contains(&self.magic)
@@ -491,11 +507,15 @@ impl Batch {
     }
 
     /// Unwraps a header field, or returns Kafka's exception if the header extends past the end of the file.
-    pub fn field<T>(&self, path: &StorePath, field: Result<T, FieldPastEnd>) -> StartupResult<T> {
+    pub fn field<T>(
+        &self,
+        path: &StorePath,
+        field: Result<T, TruncatedFieldError>,
+    ) -> StartupResult<T> {
         let is_complete = !self.is_v2() || self.header.is_complete();
         match field {
             Ok(value) if is_complete => Ok(value),
-            _ => Err(truncated_header(path, self.position).into()),
+            _ => Err(truncated_header_failure_at(path, self.position).into()),
         }
     }
 
@@ -524,7 +544,7 @@ impl Batch {
 }
 
 /// Returns the record count that a batch states. Returns `None` for a legacy wrapper, which would have to be decompressed.
-pub(crate) fn record_count(batch: &Batch) -> Option<u64> {
+pub(crate) fn record_count(batch: &LocatedBatchHeader) -> Option<u64> {
     if !batch.is_v2() {
         let is_plain = batch
             .header
@@ -542,7 +562,7 @@ pub(crate) fn max_records_in(bytes: u64) -> u64 {
 }
 
 /// Returns the file position of the next batch.
-pub(crate) fn position_after(batch: &Batch) -> u64 {
+pub(crate) fn position_after(batch: &LocatedBatchHeader) -> u64 {
     batch.end()
 }
 

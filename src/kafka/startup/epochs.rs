@@ -1,10 +1,10 @@
 //! Reproduces `LeaderEpochFileCache`, which keeps the start offset of each leader epoch in `leader-epoch-checkpoint`.
 
-use super::{BrokerException, RuleFailure, StartupContext, StartupResult, fatal_at};
+use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult, fatal_exception_at};
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, TextFileError, epoch_entry};
 use crate::kafka::format::layout;
-use crate::kafka::release::EpochLoading;
+use crate::kafka::release::LeaderEpochLoadingMode;
 use crate::kafka::rules;
 use crate::recovery::{Facts, Location, Rule};
 use crate::store::StorePath;
@@ -39,10 +39,10 @@ impl LeaderEpochs {
         let bytes = broker.read_text(file)?;
         let entries = match checkpoint::entries(&bytes, epoch_entry) {
             Ok(entries) => entries,
-            Err(_) if !broker.has_rule(&rules::EPOCHS_UNREADABLE) => Vec::new(),
+            Err(_) if !broker.is_rule_enabled(&rules::EPOCHS_UNREADABLE) => Vec::new(),
             Err(bad) => return Err(epochs.malformed_file_exception(broker, &bad)),
         };
-        if broker.policy.epochs != EpochLoading::OneByOne {
+        if broker.policy.epochs != LeaderEpochLoadingMode::OneByOne {
             epochs.entries = entries;
             return Ok(epochs);
         }
@@ -59,10 +59,10 @@ impl LeaderEpochs {
         broker: &StartupContext<'_>,
         bad: &TextFileError,
     ) -> BrokerException {
-        let failure = RuleFailure {
+        let failure = ExceptionDetails {
             rule: &rules::EPOCHS_UNREADABLE,
             place: Some(Location::whole(&self.path, 0)),
-            facts: super::malformed_file_facts(&self.path, bad),
+            facts: super::malformed_file_message_args(&self.path, bad),
         };
         let is_plain =
             matches!(bad, TextFileError::Number(_)) && !broker.policy.bad_number_is_malformed;
@@ -78,14 +78,14 @@ impl LeaderEpochs {
         self.entries.last().map(|(epoch, _)| *epoch)
     }
 
-    fn last_start(&self) -> Option<i64> {
+    fn latest_epoch_start_offset(&self) -> Option<i64> {
         self.entries.last().map(|(_, start)| *start)
     }
 
     /// Adds an epoch and removes the entries that it contradicts. Returns true if the cache changed.
     fn assign(&mut self, epoch: i32, offset: i64) -> StartupResult<bool> {
         if epoch < 0 || offset < 0 {
-            return Err(fatal_at(
+            return Err(fatal_exception_at(
                 &self.path,
                 0,
                 "a leader epoch or its offset is below zero",
@@ -108,13 +108,15 @@ impl LeaderEpochs {
         epoch: i32,
         offset: i64,
     ) -> StartupResult {
-        let goes_back = self.last_start().is_some_and(|last| offset < last);
-        let is_skipped = goes_back && broker.policy.epochs == EpochLoading::Appended;
-        if is_skipped || !broker.has_rule(&rules::EPOCH_FOUND) {
+        let goes_back = self
+            .latest_epoch_start_offset()
+            .is_some_and(|last| offset < last);
+        let is_skipped = goes_back && broker.policy.epochs == LeaderEpochLoadingMode::Appended;
+        if is_skipped || !broker.is_rule_enabled(&rules::EPOCH_FOUND) {
             return Ok(());
         }
         if self.assign(epoch, offset)? {
-            self.write(
+            self.write_and_record_step(
                 broker,
                 &rules::EPOCH_FOUND,
                 facts! { path = &self.path, epoch = epoch, offset = offset },
@@ -131,7 +133,11 @@ impl LeaderEpochs {
         checkpoint::write(lines.collect::<Vec<_>>().into_iter())
     }
 
-    fn save(&self, broker: &mut StartupContext<'_>, later: bool) -> StartupResult {
+    fn write_or_schedule_checkpoint(
+        &self,
+        broker: &mut StartupContext<'_>,
+        later: bool,
+    ) -> StartupResult {
         if later {
             broker
                 .scheduled
@@ -141,13 +147,13 @@ impl LeaderEpochs {
         broker.replace_file(&self.path, &self.file_contents())
     }
 
-    fn write(
+    fn write_and_record_step(
         &self,
         broker: &mut StartupContext<'_>,
         rule: &'static Rule,
         facts: Facts,
     ) -> StartupResult {
-        self.save(broker, false)?;
+        self.write_or_schedule_checkpoint(broker, false)?;
         broker.record_step(
             rule,
             Some(Location::whole(&self.path, 0)),
@@ -159,13 +165,13 @@ impl LeaderEpochs {
 
     /// Rewrites `leader-epoch-checkpoint` and records a recovery step. From 3.8, a background task writes the file after loading, so the
     /// file stays unchanged if startup fails.
-    fn write_deferred(
+    fn write_truncation_and_record_step(
         &self,
         broker: &mut StartupContext<'_>,
         rule: &'static Rule,
         facts: Facts,
     ) -> StartupResult {
-        self.save(broker, broker.policy.epochs_flush_later)?;
+        self.write_or_schedule_checkpoint(broker, broker.policy.epochs_flush_later)?;
         broker.record_step(
             rule,
             Some(Location::whole(&self.path, 0)),
@@ -181,12 +187,14 @@ impl LeaderEpochs {
         broker: &mut StartupContext<'_>,
         end: i64,
     ) -> StartupResult {
-        let has_any = self.last_start().is_some_and(|start| start >= end);
-        if end < 0 || !has_any || !broker.has_rule(&rules::EPOCHS_BEHIND_END) {
+        let has_any = self
+            .latest_epoch_start_offset()
+            .is_some_and(|start| start >= end);
+        if end < 0 || !has_any || !broker.is_rule_enabled(&rules::EPOCHS_BEHIND_END) {
             return Ok(());
         }
         self.entries.retain(|(_, start)| *start < end);
-        self.write_deferred(
+        self.write_truncation_and_record_step(
             broker,
             &rules::EPOCHS_BEHIND_END,
             facts! { path = &self.path, end = end },
@@ -199,7 +207,7 @@ impl LeaderEpochs {
         broker: &mut StartupContext<'_>,
         start: i64,
     ) -> StartupResult {
-        if !broker.has_rule(&rules::EPOCHS_BEFORE_START) {
+        if !broker.is_rule_enabled(&rules::EPOCHS_BEFORE_START) {
             return Ok(());
         }
         let is_before = |(_, from): &&(i32, i64)| *from <= start;
@@ -210,14 +218,14 @@ impl LeaderEpochs {
         entries.extend(self.entries.iter().filter(|entry| !is_before(entry)));
         let is_as_before = entries == self.entries;
         self.entries = entries;
-        if is_as_before && broker.policy.epochs == EpochLoading::Appended {
+        if is_as_before && broker.policy.epochs == LeaderEpochLoadingMode::Appended {
             return Ok(());
         }
         if is_as_before {
             // The broker rewrites the file even though the entries are unchanged, which can normalise its formatting.
-            return self.save(broker, broker.policy.epochs_flush_later);
+            return self.write_or_schedule_checkpoint(broker, broker.policy.epochs_flush_later);
         }
-        self.write_deferred(
+        self.write_truncation_and_record_step(
             broker,
             &rules::EPOCHS_BEFORE_START,
             facts! { path = &self.path, start = start, epoch = epoch },
@@ -227,6 +235,6 @@ impl LeaderEpochs {
     /// Removes all epochs and rewrites the file.
     pub fn clear(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         self.entries.clear();
-        self.save(broker, false)
+        self.write_or_schedule_checkpoint(broker, false)
     }
 }

@@ -4,12 +4,12 @@
 //! full, so trailing zeros count as entries at the next startup.
 
 use super::batches::read_small_file;
-use super::{BrokerException, RuleFailure, StartupResult};
+use super::{BrokerException, ExceptionDetails, StartupResult};
 use crate::decode::Cursor;
 use crate::decode::num::{java_int, long_of, pos_of, u64_of};
 use crate::facts;
 use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
-use crate::kafka::release::OffsetIndexing;
+use crate::kafka::release::OffsetIndexMode;
 use crate::kafka::rules;
 use crate::recovery::Location;
 use crate::store::overlay::{FileNo, Overlay};
@@ -32,7 +32,7 @@ impl MappedIndexKind {
 }
 
 /// An index entry: `(offset, position)` in an offset index, and `(timestamp, offset)` in a time index.
-pub(crate) type IndexPair = (i64, i64);
+pub(crate) type MappedIndexEntry = (i64, i64);
 
 /// A memory-mapped offset or time index.
 #[derive(Clone, Debug)]
@@ -40,17 +40,17 @@ pub(crate) struct MappedIndex {
     pub file: FileNo,
     kind: MappedIndexKind,
     base_offset: i64,
-    indexing: OffsetIndexing,
+    indexing: OffsetIndexMode,
     pub max_size: u64,
     pub length: u64,
     pub entries: u64,
     max_entries: u64,
-    pub last: IndexPair,
+    pub last: MappedIndexEntry,
 }
 
 /// Returns an uncaught exception, which ends loading.
 fn uncaught_exception(path: &StorePath, at: u64, why: &'static str) -> BrokerException {
-    BrokerException::Fatal(RuleFailure {
+    BrokerException::Fatal(ExceptionDetails {
         rule: &rules::LOAD_THROWS,
         place: Some(Location::before(path, at, 0)),
         facts: facts! { path = path, at = at, why = why },
@@ -65,7 +65,7 @@ impl MappedIndex {
         kind: MappedIndexKind,
         base_offset: i64,
         max_size: u64,
-        indexing: OffsetIndexing,
+        indexing: OffsetIndexMode,
     ) -> StartupResult<Self> {
         let entry = kind.entry_size();
         let (file, is_new) = match disk.find(path) {
@@ -99,7 +99,7 @@ impl MappedIndex {
         Ok(index)
     }
 
-    fn default_entry(&self) -> IndexPair {
+    fn entry_for_empty_index(&self) -> MappedIndexEntry {
         match self.kind {
             MappedIndexKind::Offset => (self.base_offset, 0),
             MappedIndexKind::Time => (-1, self.base_offset),
@@ -107,19 +107,19 @@ impl MappedIndex {
     }
 
     /// Returns the last entry, or `None` if the index is empty.
-    pub fn last_written(&self, disk: &Overlay) -> Result<Option<IndexPair>, ReadError> {
+    pub fn last_written(&self, disk: &Overlay) -> Result<Option<MappedIndexEntry>, ReadError> {
         let last = self.entries.checked_sub(1);
         last.map(|last| self.entry(disk, last)).transpose()
     }
 
-    fn last_entry(&self, disk: &Overlay) -> Result<IndexPair, ReadError> {
+    fn last_entry(&self, disk: &Overlay) -> Result<MappedIndexEntry, ReadError> {
         Ok(self
             .last_written(disk)?
-            .unwrap_or_else(|| self.default_entry()))
+            .unwrap_or_else(|| self.entry_for_empty_index()))
     }
 
     /// Reads entry number `no`, with an absolute offset.
-    pub fn entry(&self, disk: &Overlay, no: u64) -> Result<IndexPair, ReadError> {
+    pub fn entry(&self, disk: &Overlay, no: u64) -> Result<MappedIndexEntry, ReadError> {
         let mut bytes = [0; 12];
         let len = self.kind.entry_size();
         let at = no.saturating_mul(len);
@@ -147,8 +147,8 @@ impl MappedIndex {
         disk.path(self.file)
     }
 
-    fn relative_or_throw(&self, disk: &Overlay, offset: i64) -> StartupResult<i32> {
-        if self.indexing == OffsetIndexing::First {
+    fn relative_offset_or_throw(&self, disk: &Overlay, offset: i64) -> StartupResult<i32> {
+        if self.indexing == OffsetIndexMode::First {
             return Ok(java_int(offset.wrapping_sub(self.base_offset)));
         }
         relative_offset(self.base_offset, offset).ok_or_else(|| {
@@ -172,7 +172,7 @@ impl MappedIndex {
         if self.entries > 0 && offset <= self.last.0 {
             return Err(BrokerException::InvalidOffset);
         }
-        let relative = self.relative_or_throw(disk, offset)?;
+        let relative = self.relative_offset_or_throw(disk, offset)?;
         let position = java_int(long_of(position));
         let mut bytes = [0; 8];
         let (front, back) = bytes.split_at_mut(4);
@@ -220,7 +220,7 @@ impl MappedIndex {
                 "no space in the time index",
             ));
         }
-        let relative = self.relative_or_throw(disk, offset)?;
+        let relative = self.relative_offset_or_throw(disk, offset)?;
         let mut bytes = [0; 12];
         let (front, back) = bytes.split_at_mut(8);
         front.copy_from_slice(&timestamp.to_be_bytes());
@@ -273,7 +273,7 @@ impl MappedIndex {
         self.resize(disk, max)
     }
 
-    fn offset_of(&self, entry: IndexPair) -> i64 {
+    fn offset_of(&self, entry: MappedIndexEntry) -> i64 {
         match self.kind {
             MappedIndexKind::Offset => entry.0,
             MappedIndexKind::Time => entry.1,
@@ -290,7 +290,7 @@ impl MappedIndex {
         &self,
         disk: &Overlay,
         target: i64,
-        key: impl Fn(IndexPair) -> i64,
+        key: impl Fn(MappedIndexEntry) -> i64,
     ) -> Result<Option<u64>, ReadError> {
         let Some(last) = self.entries.checked_sub(1) else {
             return Ok(None);
@@ -299,7 +299,7 @@ impl MappedIndex {
         let warm = 8192u64.checked_div(self.kind.entry_size()).unwrap_or(0);
         let first_hot = last.saturating_sub(warm);
         let (mut low, mut high) = (0, first_hot);
-        if self.indexing != OffsetIndexing::LastFromEnd {
+        if self.indexing != OffsetIndexMode::LastFromEnd {
             if at(0)? > target {
                 return Ok(None);
             }
@@ -324,7 +324,7 @@ impl MappedIndex {
     }
 
     /// Returns the entry from which to scan the log for an offset (`OffsetIndex.lookup`).
-    pub fn lookup(&self, disk: &Overlay, target: i64) -> Result<IndexPair, ReadError> {
+    pub fn lookup(&self, disk: &Overlay, target: i64) -> Result<MappedIndexEntry, ReadError> {
         match self.find_slot_for_offset(disk, target)? {
             Some(slot) => self.entry(disk, slot),
             None => Ok((self.base_offset, 0)),
@@ -336,7 +336,7 @@ impl MappedIndex {
         &self,
         disk: &Overlay,
         target: i64,
-    ) -> Result<Option<(u64, IndexPair)>, ReadError> {
+    ) -> Result<Option<(u64, MappedIndexEntry)>, ReadError> {
         self.slot_with_entry(disk, self.find_slot_for_offset(disk, target)?)
     }
 
@@ -345,7 +345,7 @@ impl MappedIndex {
         &self,
         disk: &Overlay,
         target: i64,
-    ) -> Result<Option<(u64, IndexPair)>, ReadError> {
+    ) -> Result<Option<(u64, MappedIndexEntry)>, ReadError> {
         self.slot_with_entry(disk, self.find_slot_by_key(disk, target, |entry| entry.0)?)
     }
 
@@ -353,7 +353,7 @@ impl MappedIndex {
         &self,
         disk: &Overlay,
         slot: Option<u64>,
-    ) -> Result<Option<(u64, IndexPair)>, ReadError> {
+    ) -> Result<Option<(u64, MappedIndexEntry)>, ReadError> {
         slot.map(|slot| Ok((slot, self.entry(disk, slot)?)))
             .transpose()
     }
@@ -369,7 +369,7 @@ impl MappedIndex {
     }
 
     /// Returns all entries of the index, for the dump of the broker's state after recovery.
-    pub fn all_entries(&self, disk: &Overlay) -> Result<Vec<IndexPair>, ReadError> {
+    pub fn all_entries(&self, disk: &Overlay) -> Result<Vec<MappedIndexEntry>, ReadError> {
         (0..self.entries).map(|no| self.entry(disk, no)).collect()
     }
 }
@@ -391,7 +391,7 @@ pub(crate) struct LazyIndex {
     kind: MappedIndexKind,
     base_offset: i64,
     max_size: u64,
-    indexing: OffsetIndexing,
+    indexing: OffsetIndexMode,
     pub opened: Option<MappedIndex>,
 }
 
@@ -402,7 +402,7 @@ impl LazyIndex {
         kind: MappedIndexKind,
         base_offset: i64,
         max_size: u64,
-        indexing: OffsetIndexing,
+        indexing: OffsetIndexMode,
     ) -> Self {
         Self {
             path,
@@ -540,7 +540,7 @@ impl TxnIndex {
             // Every release rejects an entry version above 0. Releases from 4.4 also reject a negative version.
             if version > 0 || version < 0 && !self.first_version_byte_only {
                 let at = u64_of(no).saturating_mul(ABORTED_TXN);
-                return Err(BrokerException::Fatal(RuleFailure {
+                return Err(BrokerException::Fatal(ExceptionDetails {
                     rule: &rules::TXN_INDEX_VERSION,
                     place: Some(Location::before(&self.path, at, 2)),
                     facts: facts! { path = &self.path, at = at, version = i64::from(version) },
@@ -564,7 +564,10 @@ impl TxnIndex {
     }
 
     /// Returns the first entry that ends before the segment's base offset (`sanityCheck`).
-    pub fn first_below_base(&self, disk: &Overlay) -> StartupResult<Option<AbortedTxn>> {
+    pub fn first_entry_below_base_offset(
+        &self,
+        disk: &Overlay,
+    ) -> StartupResult<Option<AbortedTxn>> {
         let mut found = None;
         self.for_each_entry(disk, |txn| {
             found = Some(txn).filter(|txn| txn.last_offset < self.base_offset);
@@ -599,6 +602,6 @@ impl TxnIndex {
 }
 
 /// Returns the file position of an offset index entry. A negative position becomes 0.
-pub(crate) fn position_of(entry: IndexPair) -> u64 {
+pub(crate) fn log_position_of_entry(entry: MappedIndexEntry) -> u64 {
     pos_of(entry.1)
 }

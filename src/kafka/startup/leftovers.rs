@@ -1,12 +1,12 @@
 //! Handles the files that an interrupted deletion, compaction or split leaves in a partition folder: `.deleted`, `.cleaned` and `.swap`.
 
 use super::load_log::LogLoader;
-use super::segment::{LogSegment, bases_between};
+use super::segment::{LogSegment, segment_base_offsets_between};
 use super::server_log;
 use super::{StartupContext, StartupResult};
 use crate::facts;
 use crate::kafka::format::layout;
-use crate::kafka::release::{IndexMapping, SwapFileHandling};
+use crate::kafka::release::{IndexMmapTiming, SwapFileHandling};
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location, Rule};
 
@@ -23,7 +23,7 @@ impl LogLoader {
         for name in broker.disk.names_in(&self.dir) {
             let path = self.dir.join(&name);
             // KRaft snapshots are left to the Raft log, which knows whether they are still needed.
-            let is_snapshot = layout::raft_snapshot_stem(&name).is_some();
+            let is_snapshot = layout::split_raft_snapshot_extension(&name).is_some();
             if broker.rule_applies(&rules::RAFT_OPENED, is_snapshot) {
                 continue;
             }
@@ -35,19 +35,19 @@ impl LogLoader {
                 let facts = facts! { path = &path };
                 self.delete_file(broker, &name, &rules::FILE_CLEANED, facts);
             } else if name.ends_with(layout::CLEANED) {
-                least_cleaned = least_cleaned.min(self.offset_of(&name)?);
+                least_cleaned = least_cleaned.min(self.base_offset_from_name(&name)?);
                 cleaned.push(name);
             } else if let Some(plain) = name.strip_suffix(layout::SWAP) {
-                let is_plain_index = layout::is_index(plain)
-                    && broker.policy.indexes == IndexMapping::AtOnceOrRebuilt;
+                let is_plain_index = layout::is_index_file_name(plain)
+                    && broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt;
                 if broker.policy.swap == SwapFileHandling::Renamed {
                     swaps.push(name);
                 } else if is_plain_index {
                     let facts = facts! { path = &path };
                     self.delete_file(broker, &name, &rules::SWAP_INDEX_DELETED, facts);
-                } else if layout::is_index(plain) || plain.ends_with(layout::LOG) {
+                } else if layout::is_index_file_name(plain) || plain.ends_with(layout::LOG) {
                     broker.log_line(&server_log::SWAP_FOUND, facts! { path = &path });
-                    self.delete_indexes(broker, plain, "")?;
+                    self.delete_swap_segment_indexes(broker, plain, "")?;
                     if plain.ends_with(layout::LOG) {
                         swaps.push(name);
                     }
@@ -56,11 +56,11 @@ impl LogLoader {
         }
         let mut valid = Vec::new();
         for name in swaps {
-            let is_part_of_split = self.offset_of(&name)? >= least_cleaned;
+            let is_part_of_split = self.base_offset_from_name(&name)? >= least_cleaned;
             if broker.rule_applies(&rules::SWAP_INVALID, is_part_of_split) {
                 if broker.policy.swap == SwapFileHandling::Recovered {
                     let plain = name.strip_suffix(layout::SWAP).unwrap_or(&name).to_owned();
-                    self.delete_indexes(broker, &plain, layout::SWAP)?;
+                    self.delete_swap_segment_indexes(broker, &plain, layout::SWAP)?;
                 }
                 let path = self.dir.join(&name);
                 let facts = facts! { path = &path, cleaned = least_cleaned };
@@ -78,17 +78,17 @@ impl LogLoader {
     }
 
     /// Deletes the indexes of a `.swap` segment. Releases up to 2.8 rebuild them.
-    fn delete_indexes(
+    fn delete_swap_segment_indexes(
         &self,
         broker: &mut StartupContext<'_>,
         of: &str,
         suffix: &str,
     ) -> StartupResult {
-        let base = self.offset_of(of)?;
+        let base = self.base_offset_from_name(of)?;
         let facts = facts! { path = &self.dir.join(of), suffix = Fact::word(suffix.to_owned()) };
         broker.log_line(&server_log::SWAP_INDEXES_DELETED, facts);
         for extension in [layout::INDEX, layout::TIME_INDEX, layout::TXN_INDEX] {
-            let path = layout::segment_file(&self.dir, base, extension, suffix);
+            let path = layout::segment_file_path(&self.dir, base, extension, suffix);
             let facts = facts! { path = &path };
             self.delete_file(broker, path.name(), &rules::SWAP_INDEX_DELETED, facts);
         }
@@ -107,7 +107,7 @@ impl LogLoader {
                 .strip_suffix(layout::SWAP)
                 .is_some_and(|plain| plain.ends_with(layout::LOG))
             {
-                let base = self.offset_of(name)?;
+                let base = self.base_offset_from_name(name)?;
                 broker.log_line(
                     &server_log::SWAP_FOUND,
                     facts! { path = &self.dir.join(name) },
@@ -134,11 +134,11 @@ impl LogLoader {
         }
         for name in broker.disk.names_in(&self.dir) {
             if let Some(plain) = name.strip_suffix(layout::SWAP)
-                && broker.has_rule(&rules::SWAP_RENAMED)
+                && broker.is_rule_enabled(&rules::SWAP_RENAMED)
             {
                 let (from, to) = (self.dir.join(&name), self.dir.join(plain));
                 if let Some(file) = broker.disk.find(&from) {
-                    broker.rename(file, to.clone());
+                    broker.rename_file(file, to.clone());
                 }
                 let facts = facts! { path = &from, to = &to };
                 broker.record_step(
@@ -160,7 +160,7 @@ impl LogLoader {
         swaps: &[String],
     ) -> StartupResult {
         for name in swaps {
-            let base = self.offset_of(name)?;
+            let base = self.base_offset_from_name(name)?;
             let mut segment = self.open_segment(broker, base, layout::SWAP);
             let path = segment.path();
             let facts = facts! { path = &path };
@@ -170,16 +170,16 @@ impl LogLoader {
                 facts,
                 Vec::new(),
             );
-            if broker.has_rule(&rules::SWAP_RECOVERED) {
+            if broker.is_rule_enabled(&rules::SWAP_RECOVERED) {
                 self.invalidate_snapshot_list();
                 self.recover_segment(broker, &mut segment, false)?;
             }
             let next = segment.read_next_offset(broker)?;
             let mut old = Vec::new();
             if !broker.policy.splits_overflowed_segments() {
-                old = bases_between(&self.segments, base, next.max(base));
+                old = segment_base_offsets_between(&self.segments, base, next.max(base));
             }
-            for covered in self.bases_between(base, next)? {
+            for covered in self.segment_base_offsets_between(base, next)? {
                 if old.contains(&covered) {
                     continue;
                 }
@@ -206,7 +206,7 @@ impl LogLoader {
             replaced.extend(self.segments.remove(base).map(|old| *old));
         }
         for mut segment in replaced {
-            self.mark_deleted(broker, &mut segment, &rules::SEGMENT_REPLACED);
+            self.mark_segment_deleted(broker, &mut segment, &rules::SEGMENT_REPLACED);
         }
         for mut segment in new {
             segment.change_suffix(broker, "");
@@ -216,18 +216,18 @@ impl LogLoader {
 
     /// Gives a segment's files the `.deleted` suffix and records a recovery step. Does nothing if the simulation has `rule`, the branch of
     /// the broker's code that deletes the segment, disabled.
-    pub(crate) fn mark_deleted(
+    pub(crate) fn mark_segment_deleted(
         &self,
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
         rule: &'static Rule,
     ) {
-        if !broker.has_rule(rule) {
+        if !broker.is_rule_enabled(rule) {
             return;
         }
         let path = segment.path();
         let size = segment.size;
-        let changes = broker.map.deletion_changes(&path);
+        let changes = broker.map.diagram_changes_for_deletion(&path);
         segment.change_suffix(broker, layout::DELETED);
         let facts = facts! { path = &path, base = segment.base_offset, bytes = size };
         broker.record_step(rule, Some(Location::whole(&path, size)), facts, changes);

@@ -6,11 +6,13 @@ use super::load_log::{CheckpointedState, LogLoader, PartitionLog};
 use super::producers::ProducerState;
 use super::segment::LogSegment;
 use super::server_log;
-use super::{BrokerException, RuleFailure, StartupContext, StartupResult, bad_name_exception};
+use super::{
+    BrokerException, ExceptionDetails, StartupContext, StartupResult, bad_file_name_exception,
+};
 use crate::decode::java;
 use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
-use crate::kafka::release::{LegacyPolicy, OffsetIndexing};
+use crate::kafka::release::{LegacyReleaseBehavior, OffsetIndexMode};
 use crate::kafka::rules;
 use crate::recovery::{Facts, Location};
 use crate::store::StorePath;
@@ -22,7 +24,7 @@ impl PartitionLog {
         dir: &StorePath,
         name: PartitionDirName,
         known: CheckpointedState,
-        old: LegacyPolicy,
+        old: LegacyReleaseBehavior,
     ) -> StartupResult<PartitionLog> {
         let (epochs, producers) = (LeaderEpochs::empty(dir), ProducerState::empty(dir));
         let mut loader = LogLoader::new(dir, known, producers, epochs);
@@ -56,7 +58,7 @@ impl LogLoader {
     fn load_legacy(
         &mut self,
         broker: &mut StartupContext<'_>,
-        old: LegacyPolicy,
+        old: LegacyReleaseBehavior,
         is_deleted: bool,
     ) -> StartupResult<i64> {
         let swaps = self.remove_legacy_leftovers(broker, old);
@@ -90,7 +92,7 @@ impl LogLoader {
     fn remove_legacy_leftovers(
         &self,
         broker: &mut StartupContext<'_>,
-        old: LegacyPolicy,
+        old: LegacyReleaseBehavior,
     ) -> Vec<String> {
         let mut swaps = Vec::new();
         for name in broker.disk.names_in(&self.dir) {
@@ -109,10 +111,10 @@ impl LogLoader {
                     self.delete_file(broker, &index, &rules::SWAP_INDEX_DELETED, of_index);
                     if old.replaces_swapped {
                         swaps.push(name);
-                    } else if broker.has_rule(&rules::SWAP_RECOVERED)
+                    } else if broker.is_rule_enabled(&rules::SWAP_RECOVERED)
                         && let Some(file) = broker.disk.find(&path)
                     {
-                        broker.rename(file, self.dir.join(plain));
+                        broker.rename_file(file, self.dir.join(plain));
                         let place = Location::whole(&path, 0);
                         broker.record_step(&rules::SWAP_RECOVERED, Some(place), facts, Vec::new());
                     }
@@ -125,7 +127,7 @@ impl LogLoader {
     fn load_legacy_segments(
         &mut self,
         broker: &mut StartupContext<'_>,
-        old: LegacyPolicy,
+        old: LegacyReleaseBehavior,
     ) -> StartupResult {
         for name in broker.disk.names_in(&self.dir) {
             let path = self.dir.join(&name);
@@ -141,7 +143,7 @@ impl LogLoader {
                     self.delete_file(broker, &name, &rules::INDEX_ORPHAN, facts);
                 }
             } else if let Some(stem) = name.strip_suffix(layout::LOG) {
-                let base = java::parse_long(stem).ok_or_else(|| bad_name_exception(&path))?;
+                let base = java::parse_long(stem).ok_or_else(|| bad_file_name_exception(&path))?;
                 let segment = self.open_legacy_segment(broker, base, old)?;
                 self.segments.insert(base, Box::new(segment));
             }
@@ -153,10 +155,10 @@ impl LogLoader {
         &mut self,
         broker: &mut StartupContext<'_>,
         base: i64,
-        old: LegacyPolicy,
+        old: LegacyReleaseBehavior,
     ) -> StartupResult<LogSegment> {
-        let index = layout::segment_file(&self.dir, base, layout::INDEX, "");
-        let times = layout::segment_file(&self.dir, base, layout::TIME_INDEX, "");
+        let index = layout::segment_file_path(&self.dir, base, layout::INDEX, "");
+        let times = layout::segment_file_path(&self.dir, base, layout::TIME_INDEX, "");
         let has_index = broker.disk.find(&index).is_some();
         let has_times = broker.disk.find(&times).is_some();
         let mut segment = self.open_segment(broker, base, "");
@@ -177,7 +179,7 @@ impl LogLoader {
         if !old.checks_indexes_first {
             return Ok(segment);
         }
-        let mut bad = segment.offset_index_corruption(broker)?;
+        let mut bad = segment.offset_index_corruption_details(broker)?;
         if bad.is_none() && old.has_time_index {
             let is_new = old.creates_empty_time_index && !has_times;
             if broker.rule_applies(&rules::TIME_INDEX_MISSING, is_new) {
@@ -189,9 +191,9 @@ impl LogLoader {
                 let facts = facts! { path = &times };
                 broker.record_step(&rules::TIME_INDEX_MISSING, Some(place), facts, Vec::new());
             }
-            bad = segment.time_index_corruption(broker)?;
+            bad = segment.time_index_corruption_details(broker)?;
         }
-        if let Some(facts) = bad.filter(|_| broker.has_rule(&rules::INDEX_CORRUPT)) {
+        if let Some(facts) = bad.filter(|_| broker.is_rule_enabled(&rules::INDEX_CORRUPT)) {
             let place = Location::whole(&index, 0);
             broker.record_step(&rules::INDEX_CORRUPT, Some(place), facts, Vec::new());
             self.rebuilt.push(base);
@@ -215,7 +217,7 @@ impl LogLoader {
         let path = self.dir.join(name);
         let base = stem
             .and_then(java::parse_long)
-            .ok_or_else(|| bad_name_exception(&path))?;
+            .ok_or_else(|| bad_file_name_exception(&path))?;
         let mut segment = self.open_segment(broker, base, layout::SWAP);
         segment.map_indexes(broker)?;
         let place = Location::whole(&path, segment.size);
@@ -225,11 +227,12 @@ impl LogLoader {
             facts! { path = &path },
             Vec::new(),
         );
-        if broker.has_rule(&rules::SWAP_RECOVERED) {
+        if broker.is_rule_enabled(&rules::SWAP_RECOVERED) {
             segment.recover(broker, &mut ProducerState::empty(&self.dir), None)?;
         }
         let next = segment.read_next_offset(broker)?;
-        let covered = super::segment::bases_between(&self.segments, base, next.max(base));
+        let covered =
+            super::segment::segment_base_offsets_between(&self.segments, base, next.max(base));
         self.replace_segments(broker, vec![segment], &covered);
         Ok(())
     }
@@ -237,9 +240,9 @@ impl LogLoader {
     /// Checks every offset index after recovery, as 0.8 does. A corrupt one fails startup.
     fn fail_on_corrupt_indexes(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         for segment in self.segments.values_mut() {
-            if let Some(facts) = segment.offset_index_corruption(broker)? {
+            if let Some(facts) = segment.offset_index_corruption_details(broker)? {
                 let path = segment.offset_index.path.clone();
-                return Err(BrokerException::Fatal(RuleFailure {
+                return Err(BrokerException::Fatal(ExceptionDetails {
                     rule: &rules::INDEX_REFUSED,
                     place: Some(Location::whole(&path, 0)),
                     facts,
@@ -253,14 +256,14 @@ impl LogLoader {
 impl LogSegment {
     /// Returns the values for the error message if the offset index fails `OffsetIndex.sanityCheck`. Before 2.0 the last entry must be
     /// above the base offset, so an index with the trailing zeros of a crash counts as corrupt.
-    pub fn offset_index_corruption(
+    pub fn offset_index_corruption_details(
         &mut self,
         broker: &mut StartupContext<'_>,
     ) -> StartupResult<Option<Facts>> {
         let base = self.base_offset;
         let path = self.offset_index.path.clone();
         let least = match broker.policy.entries {
-            OffsetIndexing::First => base.saturating_add(1),
+            OffsetIndexMode::First => base.saturating_add(1),
             _ => base,
         };
         let index = self.offset_index.get(&mut broker.disk)?;
@@ -272,7 +275,7 @@ impl LogSegment {
     }
 
     /// Returns the values for the error message if the time index fails `TimeIndex.sanityCheck`.
-    pub fn time_index_corruption(
+    pub fn time_index_corruption_details(
         &mut self,
         broker: &mut StartupContext<'_>,
     ) -> StartupResult<Option<Facts>> {

@@ -6,17 +6,20 @@
 use super::batches::BatchReader;
 use super::epochs::LeaderEpochs;
 use super::producers::{ProducerSnapshots, ProducerState};
-use super::rebuild_producers::{ReplayRange, bases_in_range, rebuild_producers};
+use super::rebuild_producers::{
+    ProducerReplayParams, checked_segment_base_offsets, rebuild_producers,
+};
 use super::segment::{LogSegment, Segments};
 use super::server_log;
 use super::{
-    BrokerException, RuleFailure, StartupContext, StartupResult, bad_name_exception, fatal_at,
+    BrokerException, ExceptionDetails, StartupContext, StartupResult, bad_file_name_exception,
+    fatal_exception_at,
 };
 use crate::decode::num::long_len;
 use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::options::SegmentConfig;
-use crate::kafka::release::{IndexMapping, SwapFileHandling};
+use crate::kafka::release::{IndexMmapTiming, SwapFileHandling};
 use crate::kafka::rules;
 use crate::recovery::{Facts, Location, Rule};
 use crate::store::StorePath;
@@ -104,18 +107,18 @@ impl PartitionLog {
             && broker.marked_offline
             && broker.policy.reads_check_offline
         {
-            return Err(BrokerException::Fatal(RuleFailure {
+            return Err(BrokerException::Fatal(ExceptionDetails {
                 rule: &rules::ALREADY_OFFLINE,
                 place: Some(Location::whole(dir, 0)),
                 facts: facts! { path = dir, offset = log.first_unstable.unwrap_or(0) },
             }));
         }
         if let Some(first) = unstable
-            && broker.has_rule(&rules::TRANSACTION_NOT_FOUND)
+            && broker.is_rule_enabled(&rules::TRANSACTION_NOT_FOUND)
         {
             log.ensure_transaction_start_exists(broker, first)?;
         } else if let Some(first) = unstable {
-            log.first_unstable = Some(log.read_start_offset(broker, first)?);
+            log.first_unstable = Some(log.resolve_fetch_start_offset(broker, first)?);
         }
         log.topic_id = super::partition_metadata::read_topic_id(broker, dir)?;
         Ok(log)
@@ -136,7 +139,7 @@ impl PartitionLog {
         if found.is_some() {
             return Ok(());
         }
-        Err(BrokerException::Fatal(RuleFailure {
+        Err(BrokerException::Fatal(ExceptionDetails {
             rule: &rules::TRANSACTION_NOT_FOUND,
             place: Some(Location::whole(&self.dir, 0)),
             facts: facts! { path = &self.dir, offset = offset, end = self.log_end },
@@ -145,7 +148,7 @@ impl PartitionLog {
 
     /// Returns the offset at which a fetch of `offset` begins (`convertToOffsetMetadata`). As in the broker, the lookup memory-maps the
     /// offset index of each segment that it visits.
-    fn read_start_offset(
+    fn resolve_fetch_start_offset(
         &mut self,
         broker: &mut StartupContext<'_>,
         offset: i64,
@@ -165,7 +168,7 @@ impl PartitionLog {
             return Ok(offset);
         }
         for (_, segment) in self.segments.range_mut(floor..) {
-            if let Some(found) = segment.read_start_offset(broker, offset)? {
+            if let Some(found) = segment.resolve_fetch_start_offset(broker, offset)? {
                 return Ok(found);
             }
         }
@@ -204,14 +207,14 @@ impl LogLoader {
         if broker.policy.swap == SwapFileHandling::Renamed {
             self.rename_swap_files(broker, &swaps)?;
         }
-        self.retry_on_overflow(broker, Self::load_segment_files)?;
+        self.split_and_retry_on_overflow(broker, Self::load_segment_files)?;
         if broker.policy.swap == SwapFileHandling::Recovered {
             self.recover_swap_files(broker, &swaps)?;
         }
         let starts_empty =
             self.segments.is_empty() && (is_deleted || !broker.policy.begins_at_log_start);
         if broker.rule_applies(&rules::DELETED_EMPTY, starts_empty) {
-            return Err(BrokerException::Fatal(RuleFailure {
+            return Err(BrokerException::Fatal(ExceptionDetails {
                 rule: &rules::DELETED_EMPTY,
                 place: Some(Location::whole(&self.dir, 0)),
                 facts: facts! { path = &self.dir },
@@ -230,7 +233,7 @@ impl LogLoader {
             };
             (0, log_end)
         } else {
-            let found = self.retry_on_overflow(broker, Self::recover_log)?;
+            let found = self.split_and_retry_on_overflow(broker, Self::recover_log)?;
             if let Some(mut last) = self.segments.last_entry() {
                 last.get_mut().resize_indexes(broker)?;
             }
@@ -253,7 +256,7 @@ impl LogLoader {
             &self.dir,
             &mut self.segments,
             &mut self.producers,
-            ReplayRange {
+            ProducerReplayParams {
                 log_start,
                 last_offset: log_end,
                 from_clean_shutdown: clean,
@@ -290,8 +293,8 @@ impl LogLoader {
     }
 
     /// Parses the base offset in a file name. An invalid name ends loading.
-    pub(crate) fn offset_of(&self, name: &str) -> StartupResult<i64> {
-        layout::offset_from_name(name).map_err(|_| bad_name_exception(&self.dir.join(name)))
+    pub(crate) fn base_offset_from_name(&self, name: &str) -> StartupResult<i64> {
+        layout::offset_from_name(name).map_err(|_| bad_file_name_exception(&self.dir.join(name)))
     }
 
     /// Deletes a file of this partition and records a recovery step. Does nothing if the simulation has `rule`, the branch of the broker's
@@ -304,18 +307,18 @@ impl LogLoader {
         facts: Facts,
     ) {
         let path = self.dir.join(name);
-        if !broker.has_rule(rule) {
+        if !broker.is_rule_enabled(rule) {
             return;
         }
         if let Some(file) = broker.disk.find(&path) {
             broker.disk.delete(file);
-            let changes = broker.map.deletion_changes(&path);
+            let changes = broker.map.diagram_changes_for_deletion(&path);
             broker.record_step(rule, Some(Location::whole(&path, 0)), facts, changes);
         }
     }
 
     /// Runs `attempt`. Whenever a segment's offsets overflow its indexes, splits that segment and tries again.
-    fn retry_on_overflow<T>(
+    fn split_and_retry_on_overflow<T>(
         &mut self,
         broker: &mut StartupContext<'_>,
         attempt: fn(&mut Self, &mut StartupContext<'_>) -> StartupResult<T>,
@@ -345,11 +348,11 @@ impl LogLoader {
         let path = segment.path();
         let facts = facts! { path = &path, base = base, offset = offset };
         let place = Some(Location::whole(&path, segment.size));
-        if !broker.has_rule(&rules::SEGMENT_SPLIT) {
-            return Err(fatal_at(&path, 0, "an offset that does not fit"));
+        if !broker.is_rule_enabled(&rules::SEGMENT_SPLIT) {
+            return Err(fatal_exception_at(&path, 0, "an offset that does not fit"));
         }
         if !segment.has_overflow(broker)? {
-            return Err(BrokerException::Fatal(RuleFailure {
+            return Err(BrokerException::Fatal(ExceptionDetails {
                 rule: &rules::SPLIT_IMPOSSIBLE,
                 place,
                 facts,
@@ -365,7 +368,7 @@ impl LogLoader {
                     BatchReader::with_small_buffer(&*file, &path, position, segment.size);
                 let batch = batches
                     .next()?
-                    .ok_or_else(|| fatal_at(&path, position, "no batch to split off"))?;
+                    .ok_or_else(|| fatal_exception_at(&path, position, "no batch to split off"))?;
                 batches.base_offset(&batch)?
             };
             for extension in [
@@ -374,7 +377,7 @@ impl LogLoader {
                 layout::TXN_INDEX,
                 layout::LOG,
             ] {
-                let path = layout::segment_file(&self.dir, first, extension, layout::CLEANED);
+                let path = layout::segment_file_path(&self.dir, first, extension, layout::CLEANED);
                 if let Some(file) = broker.disk.find(&path) {
                     broker.disk.delete(file);
                 }
@@ -383,7 +386,11 @@ impl LogLoader {
             let appended = part.append_from(broker, &segment, position)?;
             new.push(part);
             if appended == 0 {
-                return Err(fatal_at(&path, position, "nothing could be split off"));
+                return Err(fatal_exception_at(
+                    &path,
+                    position,
+                    "nothing could be split off",
+                ));
             }
             position = position.saturating_add(appended);
         }
@@ -400,7 +407,7 @@ impl LogLoader {
             .collect();
         let kept = new.iter().any(|part| part.base_offset == base);
         if old.is_empty() && broker.policy.split_leaves_files {
-            self.mark_deleted(broker, &mut segment, &rules::SEGMENT_REPLACED);
+            self.mark_segment_deleted(broker, &mut segment, &rules::SEGMENT_REPLACED);
         }
         self.replace_segments(broker, new, &old);
         if broker.policy.marks_snapshots && !kept && !old.is_empty() {
@@ -414,18 +421,18 @@ impl LogLoader {
         self.segments.clear();
         self.invalidate_snapshot_list();
         for name in broker.disk.names_in(&self.dir) {
-            if layout::is_index(&name) {
-                let base = self.offset_of(&name)?;
-                let log = layout::segment_file(&self.dir, base, layout::LOG, "");
+            if layout::is_index_file_name(&name) {
+                let base = self.base_offset_from_name(&name)?;
+                let log = layout::segment_file_path(&self.dir, base, layout::LOG, "");
                 if broker.disk.find(&log).is_none() {
                     let path = self.dir.join(&name);
                     let facts = facts! { path = &path, log = &log };
                     self.delete_file(broker, &name, &rules::INDEX_ORPHAN, facts);
                 }
             } else if name.ends_with(layout::LOG) {
-                let base = self.offset_of(&name)?;
+                let base = self.base_offset_from_name(&name)?;
                 let mut segment = self.open_segment(broker, base, "");
-                let checked = self.check_indexes(broker, &mut segment);
+                let checked = self.check_and_rebuild_indexes(broker, &mut segment);
                 if matches!(checked, Err(BrokerException::Overflow { .. })) {
                     self.overflowed = Some(segment);
                     return checked;
@@ -439,7 +446,7 @@ impl LogLoader {
 
     /// Reproduces `sanityCheck`: the offset index must exist, and no aborted transaction may end before the segment. From 2.3, offset and
     /// time index entries are not checked. From 1.1 to 2.2, a missing offset index has already been created by this point.
-    fn check_indexes(
+    fn check_and_rebuild_indexes(
         &mut self,
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
@@ -450,12 +457,12 @@ impl LogLoader {
         let are_mapped = broker.policy.indexes.are_checked();
         let mut is_missing = broker.disk.find(&index).is_none();
         if are_mapped {
-            is_missing &= broker.policy.indexes == IndexMapping::AtOnceOrRebuilt;
+            is_missing &= broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt;
             segment.map_indexes(broker)?;
             segment.max_timestamp(broker)?;
             if !is_missing
-                && let Some(bad) = segment.offset_index_corruption(broker)?
-                && broker.has_rule(&rules::INDEX_CORRUPT)
+                && let Some(bad) = segment.offset_index_corruption_details(broker)?
+                && broker.is_rule_enabled(&rules::INDEX_CORRUPT)
             {
                 return self.rebuild_corrupt_indexes(broker, segment, bad);
             }
@@ -493,13 +500,15 @@ impl LogLoader {
             );
         }
         if are_mapped
-            && let Some(bad) = segment.time_index_corruption(broker)?
-            && broker.has_rule(&rules::INDEX_CORRUPT)
+            && let Some(bad) = segment.time_index_corruption_details(broker)?
+            && broker.is_rule_enabled(&rules::INDEX_CORRUPT)
         {
             return self.rebuild_corrupt_indexes(broker, segment, bad);
         }
-        let below = segment.txn_index.first_below_base(&broker.disk)?;
-        if let Some(txn) = below.filter(|_| broker.has_rule(&rules::TXN_INDEX_BELOW)) {
+        let below = segment
+            .txn_index
+            .first_entry_below_base_offset(&broker.disk)?;
+        if let Some(txn) = below.filter(|_| broker.is_rule_enabled(&rules::TXN_INDEX_BELOW)) {
             let path = segment.txn_index.path.clone();
             let facts = facts! { path = &path, last = txn.last_offset, base = segment.base_offset };
             broker.record_step(
@@ -509,7 +518,7 @@ impl LogLoader {
                 Vec::new(),
             );
             self.rebuilt.push(segment.base_offset);
-            delete_bad_indexes(broker, segment);
+            delete_indexes_before_rebuild(broker, segment);
             let epochs = broker.policy.epochs_from_rebuilds;
             self.recover_segment(broker, segment, epochs)?;
         }
@@ -525,7 +534,7 @@ impl LogLoader {
         let place = Location::whole(&segment.offset_index.path, 0);
         broker.record_step(&rules::INDEX_CORRUPT, Some(place), bad, Vec::new());
         self.rebuilt.push(segment.base_offset);
-        delete_bad_indexes(broker, segment);
+        delete_indexes_before_rebuild(broker, segment);
         self.recover_segment(broker, segment, false).map(|_| ())
     }
 
@@ -551,7 +560,7 @@ impl LogLoader {
             &self.dir,
             &mut self.segments,
             &mut producers,
-            ReplayRange {
+            ProducerReplayParams {
                 log_start: start,
                 last_offset: segment.base_offset,
                 from_clean_shutdown: false,
@@ -571,8 +580,12 @@ impl LogLoader {
     }
 
     /// Returns the base offsets of the segments that hold offsets in `from..to` (`LogSegments.values`).
-    pub(crate) fn bases_between(&self, from: i64, to: i64) -> StartupResult<Vec<i64>> {
-        bases_in_range(&self.dir, &self.segments, from, to)
+    pub(crate) fn segment_base_offsets_between(
+        &self,
+        from: i64,
+        to: i64,
+    ) -> StartupResult<Vec<i64>> {
+        checked_segment_base_offsets(&self.dir, &self.segments, from, to)
     }
 
     /// Reproduces `recoverLog`: recovers the unflushed segments after a crash. Returns the recovery point and the log end offset.
@@ -581,7 +594,7 @@ impl LogLoader {
         if !self.checkpointed.had_clean_shutdown {
             self.recover_unflushed_segments(broker)?;
         }
-        let log_end = self.log_end_or_delete_all(broker)?;
+        let log_end = self.log_end_or_delete_segments(broker)?;
         if broker.rule_applies(&rules::SEGMENT_NEW, self.segments.is_empty()) {
             let start = self.checkpointed.log_start;
             self.create_segment(broker, start)?;
@@ -609,7 +622,7 @@ impl LogLoader {
     /// Recovers the segments from the recovery point on. After the first truncation, all later segments are deleted.
     pub fn recover_unflushed_segments(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         let recovery_point = self.checkpointed.recovery_point;
-        let unflushed = self.bases_between(recovery_point, i64::MAX)?;
+        let unflushed = self.segment_base_offsets_between(recovery_point, i64::MAX)?;
         let facts = facts! {
             path = &self.dir,
             point = recovery_point,
@@ -622,7 +635,7 @@ impl LogLoader {
             facts,
             Vec::new(),
         );
-        if !broker.has_rule(&rules::WALK_FROM) {
+        if !broker.is_rule_enabled(&rules::WALK_FROM) {
             return Ok(());
         }
         self.invalidate_snapshot_list();
@@ -633,10 +646,12 @@ impl LogLoader {
             self.recovered.push(*base);
             let path = segment.path();
             broker.log_line(&server_log::UNFLUSHED, facts! { path = &path });
-            let recovered = self.recover_unflushed(broker, &mut segment);
+            let recovered = self.recover_one_unflushed_segment(broker, &mut segment);
             let truncated = match recovered {
                 Ok(truncated) => truncated,
-                Err(BrokerException::InvalidOffset) if broker.has_rule(&rules::SEGMENT_EMPTIED) => {
+                Err(BrokerException::InvalidOffset)
+                    if broker.is_rule_enabled(&rules::SEGMENT_EMPTIED) =>
+                {
                     let facts = facts! { path = &path, base = *base, bytes = segment.size };
                     let place = Location::whole(&path, segment.size);
                     broker.record_step(&rules::SEGMENT_EMPTIED, Some(place), facts, Vec::new());
@@ -648,8 +663,8 @@ impl LogLoader {
                 }
             };
             if truncated > 0
-                && broker.has_rule(&rules::LATER_DELETED)
-                && broker.has_rule(&rules::LOG_TRUNCATED)
+                && broker.is_rule_enabled(&rules::LATER_DELETED)
+                && broker.is_rule_enabled(&rules::LOG_TRUNCATED)
             {
                 let next = segment.read_next_offset(broker)?;
                 self.segments.insert(*base, segment);
@@ -679,7 +694,7 @@ impl LogLoader {
     }
 
     /// Recovers one unflushed segment. The segment stays in `segments` while the producer state up to it is rebuilt.
-    fn recover_unflushed(
+    fn recover_one_unflushed_segment(
         &mut self,
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
@@ -699,13 +714,13 @@ impl LogLoader {
         }
         for base in bases {
             if let Some(mut segment) = self.segments.remove(base) {
-                self.mark_deleted(broker, &mut segment, &rules::LATER_DELETED);
+                self.mark_segment_deleted(broker, &mut segment, &rules::LATER_DELETED);
             }
         }
     }
 
     /// Returns the log end offset. If that is below the log start offset, deletes all segments and returns `None`.
-    fn log_end_or_delete_all(
+    fn log_end_or_delete_segments(
         &mut self,
         broker: &mut StartupContext<'_>,
     ) -> StartupResult<Option<i64>> {
@@ -742,8 +757,8 @@ impl LogLoader {
 
 /// Deletes a segment's three index files before a rebuild, so that no old entries remain. Does nothing after 1.0, where the broker reuses
 /// the files.
-fn delete_bad_indexes(broker: &mut StartupContext<'_>, segment: &mut LogSegment) {
-    if broker.policy.indexes == IndexMapping::AtOnceOrRebuilt {
+fn delete_indexes_before_rebuild(broker: &mut StartupContext<'_>, segment: &mut LogSegment) {
+    if broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt {
         segment.offset_index.delete(&mut broker.disk);
         segment.time_index.delete(&mut broker.disk);
         segment.txn_index.delete(&mut broker.disk);

@@ -2,14 +2,14 @@
 //! afterwards.
 
 use super::load_log::{CheckpointedState, PartitionLog};
-use super::observations::{CheckpointOffsets, LoadFailure, OffsetCheckpoint, PartitionLoad};
-use super::segment::bases_between;
+use super::observations::{CheckpointOffsets, LoadFailure, OffsetCheckpoint, PartitionLoadOutcome};
+use super::segment::segment_base_offsets_between;
 use super::server_log;
-use super::{BrokerException, RuleFailure, StartupContext, StartupResult};
+use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult};
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, TextFileError, offset_entry};
 use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
-use crate::kafka::release::{DeletedDirParsing, Policy};
+use crate::kafka::release::{DeletedDirParsing, ReleaseBehavior};
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location, Rule};
 use crate::store::StorePath;
@@ -61,11 +61,13 @@ impl StartupContext<'_> {
             };
             let failed = match loaded {
                 Ok(mut log) => {
-                    if log.name.mark == DirSuffix::Delete && !self.has_rule(&rules::DIR_TO_DELETE) {
+                    if log.name.mark == DirSuffix::Delete
+                        && !self.is_rule_enabled(&rules::DIR_TO_DELETE)
+                    {
                         log.name.mark = DirSuffix::None;
                     }
                     self.record_log_loaded(&log);
-                    if log.name.mark == DirSuffix::Delete || self.has_rule(&rules::LOADED) {
+                    if log.name.mark == DirSuffix::Delete || self.is_rule_enabled(&rules::LOADED) {
                         self.logs.push(log);
                     }
                     None
@@ -77,11 +79,11 @@ impl StartupContext<'_> {
         }
         match first_failure {
             Some(failure) => {
-                self.log_after_step(&server_log::LOADING_FAILED, facts! {});
+                self.log_line_to_previous_step(&server_log::LOADING_FAILED, facts! {});
                 Err(BrokerException::Fatal(failure))
             }
             None => {
-                self.log_after_step(&server_log::ALL_LOADED, facts! {});
+                self.log_line_to_previous_step(&server_log::ALL_LOADED, facts! {});
                 self.run_scheduled_writes()?;
                 if self.policy.removes_shutdown_file_after_loading {
                     self.remove_clean_shutdown_file();
@@ -144,18 +146,20 @@ impl StartupContext<'_> {
         failed: Option<LoadFailure>,
     ) {
         let last_step = self.next_step_number().saturating_sub(1);
-        self.observations.partition_loads.push(PartitionLoad {
-            dir,
-            first_step,
-            last_step,
-            failed,
-        });
+        self.observations
+            .partition_loads
+            .push(PartitionLoadOutcome {
+                dir,
+                first_step,
+                last_step,
+                failed,
+            });
     }
 
     fn remove_clean_shutdown_file(&mut self) {
         let path = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
         if let Some(file) = self.disk.find(&path)
-            && self.has_rule(&rules::FLAG_REMOVED)
+            && self.is_rule_enabled(&rules::FLAG_REMOVED)
         {
             let place = Location::whole(&path, self.disk.size(file));
             self.disk.delete(file);
@@ -181,7 +185,7 @@ impl StartupContext<'_> {
         &mut self,
         dir: &StorePath,
         thrown: BrokerException,
-        first: &mut Option<RuleFailure>,
+        first: &mut Option<ExceptionDetails>,
     ) -> Option<LoadFailure> {
         let (failure, is_caught) = match thrown {
             BrokerException::Io(failure) if !self.policy.takes_directories_offline => {
@@ -196,7 +200,7 @@ impl StartupContext<'_> {
                 (failure, self.policy.continues_after_storage_exception)
             }
             BrokerException::Corrupt(failure) => (
-                RuleFailure {
+                ExceptionDetails {
                     rule: &rules::CORRUPT_UNCAUGHT,
                     ..failure
                 },
@@ -213,12 +217,12 @@ impl StartupContext<'_> {
             ),
             BrokerException::Read(_) => return None,
         };
-        if !self.has_rule(failure.rule) {
+        if !self.is_rule_enabled(failure.rule) {
             return None;
         }
         let rule = failure.rule;
         self.record_failure(failure.clone());
-        self.log_after_step(&server_log::PARTITION_FAILED, facts! { path = dir });
+        self.log_line_to_previous_step(&server_log::PARTITION_FAILED, facts! { path = dir });
         if is_caught {
             self.offline.get_or_insert(failure);
         } else {
@@ -227,8 +231,8 @@ impl StartupContext<'_> {
         Some(LoadFailure { rule, is_caught })
     }
 
-    fn unexpected_failure(&self, why: &'static str) -> RuleFailure {
-        RuleFailure {
+    fn unexpected_failure(&self, why: &'static str) -> ExceptionDetails {
+        ExceptionDetails {
             rule: &rules::LOAD_THROWS,
             place: None,
             facts: facts! { path = "", at = 0, why = why },
@@ -242,7 +246,7 @@ impl StartupContext<'_> {
         let found = self.disk.find(&path);
         self.observations.clean_shutdown_file = found.map(|file| self.disk.shared(file));
         match found {
-            Some(file) if self.has_rule(&rules::FLAG_PRESENT) => {
+            Some(file) if self.is_rule_enabled(&rules::FLAG_PRESENT) => {
                 let size = self.disk.size(file);
                 self.record_step(
                     &rules::FLAG_PRESENT,
@@ -255,7 +259,7 @@ impl StartupContext<'_> {
                 }
                 true
             }
-            _ if self.has_rule(&rules::FLAG_ABSENT) => {
+            _ if self.is_rule_enabled(&rules::FLAG_ABSENT) => {
                 self.record_step(
                     &rules::FLAG_ABSENT,
                     Some(Location::missing(&path)),
@@ -277,7 +281,7 @@ impl StartupContext<'_> {
     ) -> StartupResult<OffsetCheckpoint> {
         let path = StorePath::new(name);
         let Some(file) = self.disk.find(&path) else {
-            if self.has_rule(&rules::CHECKPOINT_MADE) {
+            if self.is_rule_enabled(&rules::CHECKPOINT_MADE) {
                 self.disk.create(path.clone(), 0);
                 self.record_step(
                     &rules::CHECKPOINT_MADE,
@@ -294,7 +298,7 @@ impl StartupContext<'_> {
         let bytes = self.read_text(file)?;
         let place = Location::whole(&path, self.disk.size(file));
         let offsets = match parse_offset_checkpoint(&bytes, &self.policy) {
-            Ok(offsets) if self.has_rule(rule) => {
+            Ok(offsets) if self.is_rule_enabled(rule) => {
                 self.record_step(
                     rule,
                     Some(place),
@@ -308,13 +312,13 @@ impl StartupContext<'_> {
                 let is_plain_exception = !self.policy.takes_directories_offline
                     || matches!(bad, TextFileError::Number(_))
                         && !self.policy.bad_number_is_malformed;
-                let facts = super::malformed_file_facts(&path, &bad);
+                let facts = super::malformed_file_message_args(&path, &bad);
                 let refuses = self
                     .policy
                     .old
                     .is_some_and(|old| old.bad_checkpoint_is_fatal);
                 if self.rule_applies(&rules::CHECKPOINT_REFUSED, refuses) {
-                    let failure = RuleFailure {
+                    let failure = ExceptionDetails {
                         rule: &rules::CHECKPOINT_REFUSED,
                         place: Some(place),
                         facts,
@@ -324,13 +328,13 @@ impl StartupContext<'_> {
                     return Err(BrokerException::Fatal(failure));
                 }
                 let is_ignored = if is_plain_exception {
-                    self.has_rule(&rules::CHECKPOINT_RESET)
+                    self.is_rule_enabled(&rules::CHECKPOINT_RESET)
                 } else {
-                    !self.has_rule(&rules::CHECKPOINT_UNREADABLE)
+                    !self.is_rule_enabled(&rules::CHECKPOINT_UNREADABLE)
                 };
                 if !is_ignored {
                     self.marked_offline = true;
-                    let failure = RuleFailure {
+                    let failure = ExceptionDetails {
                         rule: &rules::CHECKPOINT_UNREADABLE,
                         place: Some(place),
                         facts,
@@ -352,7 +356,7 @@ impl StartupContext<'_> {
     /// Returns the partition folders with their parsed names. From 2.8, an invalid name fails startup before anything is loaded.
     fn partition_dirs(
         &mut self,
-    ) -> StartupResult<Vec<(StorePath, Result<PartitionDirName, RuleFailure>)>> {
+    ) -> StartupResult<Vec<(StorePath, Result<PartitionDirName, ExceptionDetails>)>> {
         let deleted = self.policy.old.map(|old| old.deleted);
         let mut known_marks = match deleted {
             None if self.policy.knows_future => vec![DirSuffix::Delete, DirSuffix::Future],
@@ -378,7 +382,7 @@ impl StartupContext<'_> {
             match name {
                 Some(name)
                     if Some(name.topic.as_str()) == self.policy.metadata_topic
-                        && self.has_rule(&rules::METADATA_LOG) =>
+                        && self.is_rule_enabled(&rules::METADATA_LOG) =>
                 {
                     self.record_step(
                         &rules::METADATA_LOG,
@@ -388,8 +392,8 @@ impl StartupContext<'_> {
                     )
                 }
                 Some(name) => dirs.push((dir, Ok(name))),
-                None if self.has_rule(&rules::DIR_NAME) => {
-                    let failure = RuleFailure {
+                None if self.is_rule_enabled(&rules::DIR_NAME) => {
+                    let failure = ExceptionDetails {
                         rule: &rules::DIR_NAME,
                         place: Some(Location::whole(&dir, 0)),
                         facts: facts! { path = &dir, name = Fact::path(entry.name) },
@@ -427,7 +431,7 @@ impl StartupContext<'_> {
             DirSuffix::Delete => &rules::DIR_TO_DELETE,
             _ => &rules::LOADED,
         };
-        let changes = self.map.load_changes(log);
+        let changes = self.map.diagram_changes_for_load(log);
         self.record_step(rule, Some(Location::whole(&log.dir, 0)), facts, changes);
     }
 
@@ -463,7 +467,7 @@ impl StartupContext<'_> {
             (layout::LOG_START_OFFSETS, starts),
         ] {
             let is_unknown = name == layout::LOG_START_OFFSETS && self.policy.old.is_some();
-            if is_unknown || !self.has_rule(&rules::STOP_CHECKPOINT) {
+            if is_unknown || !self.is_rule_enabled(&rules::STOP_CHECKPOINT) {
                 continue;
             }
             let path = StorePath::new(name);
@@ -477,7 +481,7 @@ impl StartupContext<'_> {
                 Vec::new(),
             );
         }
-        if !self.has_rule(&rules::STOP_FLAG) {
+        if !self.is_rule_enabled(&rules::STOP_FLAG) {
             return Ok(());
         }
         let path = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
@@ -511,7 +515,7 @@ impl StartupContext<'_> {
             let end = log.log_end;
             let to = if always { end.saturating_add(1) } else { end };
             if self.rule_applies(&rules::STOP_FLUSH, to > log.recovery_point) {
-                for base in bases_between(&log.segments, log.recovery_point, to) {
+                for base in segment_base_offsets_between(&log.segments, log.recovery_point, to) {
                     if let Some(segment) = log.segments.get_mut(&base) {
                         segment.flush(self)?;
                     }
@@ -537,7 +541,7 @@ impl StartupContext<'_> {
 /// Parses an offset checkpoint. Up to 0.10, a partition that is listed twice counts once when the file's entry count is checked.
 pub(crate) fn parse_offset_checkpoint(
     bytes: &[u8],
-    policy: &Policy,
+    policy: &ReleaseBehavior,
 ) -> Result<CheckpointOffsets, TextFileError> {
     let count = |entries: &[(String, i32, i64)]| match policy.old {
         None => entries.len(),

@@ -5,15 +5,16 @@
 
 use super::batches::BatchReader;
 use super::load_log::{CheckpointedState, PartitionLog};
-use super::rebuild_producers::{ReplayRange, rebuild_producers};
+use super::rebuild_producers::{ProducerReplayParams, rebuild_producers};
 use super::segment::LogSegment;
 use super::{
-    BrokerException, RuleFailure, StartupContext, StartupResult, bad_name_exception, fatal_at,
+    BrokerException, ExceptionDetails, StartupContext, StartupResult, bad_file_name_exception,
+    fatal_exception_at,
 };
 use crate::facts;
 use crate::kafka::format::batch::{BatchHeader, HEADER_TO_MAGIC};
 use crate::kafka::format::layout::{
-    self, DirSuffix, PartitionDirName, RaftSnapshot, SnapshotState,
+    self, DirSuffix, PartitionDirName, RaftSnapshotName, SnapshotState,
 };
 use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::format::{legacy, metadata_record};
@@ -37,12 +38,12 @@ const ALL_UNFLUSHED: CheckpointedState = CheckpointedState {
 };
 
 /// The metadata snapshots, oldest first.
-type RaftSnapshots = BTreeMap<RaftSnapshot, StorePath>;
+type RaftSnapshots = BTreeMap<RaftSnapshotName, StorePath>;
 
 impl StartupContext<'_> {
     /// Recovers the metadata log and initialises the Raft state.
     pub(crate) fn open_metadata_log(&mut self) -> StartupResult {
-        if !self.has_rule(&rules::RAFT_OPENED) {
+        if !self.is_rule_enabled(&rules::RAFT_OPENED) {
             return Ok(());
         }
         let dir = StorePath::new(layout::METADATA_DIR);
@@ -78,8 +79,8 @@ impl StartupContext<'_> {
 
     fn initialize_raft(&mut self, log: &mut PartitionLog) -> StartupResult {
         self.run_scheduled_writes()?;
-        self.assign_topic_id(log)?;
-        let mut snapshots = self.recover_snapshots(log)?;
+        self.ensure_metadata_topic_id(log)?;
+        let mut snapshots = self.recover_raft_snapshots(log)?;
         let mut next = 0;
         if let Some((newest, path)) = snapshots.pop_last() {
             let end = (log.epochs.latest().unwrap_or(0), log.log_end);
@@ -88,18 +89,22 @@ impl StartupContext<'_> {
             if self.rule_applies(&rules::RAFT_SNAPSHOT_AHEAD, is_ahead) {
                 self.truncate_to_snapshot(log, next, &snapshots)?;
             }
-            self.read_snapshot(&path)?;
+            self.validate_raft_snapshot(&path)?;
             if log.epochs.latest().is_none() && (log.log_start, log.log_end) != (next, next) {
-                return Err(fatal_at(&log.dir, 0, "a log without a leader epoch"));
+                return Err(fatal_exception_at(
+                    &log.dir,
+                    0,
+                    "a log without a leader epoch",
+                ));
             }
         }
         self.read_metadata_to_end(log, next)?;
-        self.read_quorum_state(&log.dir.join(layout::QUORUM_STATE))?;
+        self.validate_quorum_state(&log.dir.join(layout::QUORUM_STATE))?;
         self.record_log_loaded(log);
         Ok(())
     }
 
-    fn assign_topic_id(&mut self, log: &PartitionLog) -> StartupResult {
+    fn ensure_metadata_topic_id(&mut self, log: &PartitionLog) -> StartupResult {
         let path = log.dir.join(layout::PARTITION_METADATA);
         match log.topic_id.as_deref() {
             Some(TOPIC_ID) => Ok(()),
@@ -113,18 +118,18 @@ impl StartupContext<'_> {
 
     /// Reproduces `recoverSnapshots`: returns the complete snapshots that reach the log start offset and deletes the others. Fails without
     /// deleting anything if the log needs a snapshot and has none.
-    fn recover_snapshots(&mut self, log: &PartitionLog) -> StartupResult<RaftSnapshots> {
+    fn recover_raft_snapshots(&mut self, log: &PartitionLog) -> StartupResult<RaftSnapshots> {
         let (mut kept, mut useless) = (RaftSnapshots::new(), Vec::new());
         for name in self.disk.names_in(&log.dir) {
-            if layout::raft_snapshot_stem(&name).is_none() {
+            if layout::split_raft_snapshot_extension(&name).is_none() {
                 continue;
             }
             let path = log.dir.join(&name);
-            let snapshot =
-                layout::parse_raft_snapshot(&name).ok_or_else(|| bad_name_exception(&path))?;
+            let snapshot = layout::parse_raft_snapshot_name(&name)
+                .ok_or_else(|| bad_file_name_exception(&path))?;
             if snapshot.state == SnapshotState::Complete && snapshot.end_offset >= log.log_start {
                 kept.insert(snapshot, path);
-            } else if self.has_rule(&rules::RAFT_SNAPSHOT_DELETED) {
+            } else if self.is_rule_enabled(&rules::RAFT_SNAPSHOT_DELETED) {
                 useless.push(path);
             }
         }
@@ -150,7 +155,7 @@ impl StartupContext<'_> {
         let facts = facts! { path = &log.dir, end = log.log_end, snapshot = offset };
         let mut changes = Vec::new();
         for mut segment in std::mem::take(&mut log.segments).into_values() {
-            changes.extend(self.map.deletion_changes(&segment.path()));
+            changes.extend(self.map.diagram_changes_for_deletion(&segment.path()));
             segment.change_suffix(self, layout::DELETED);
         }
         let place = Some(Location::whole(&log.dir, 0));
@@ -161,7 +166,7 @@ impl StartupContext<'_> {
         log.recovery_point = log.recovery_point.min(offset);
         log.epochs.clear(self)?;
         log.producers.truncate_fully_and_start_at(self, offset);
-        let nothing = ReplayRange {
+        let nothing = ProducerReplayParams {
             log_start: offset,
             last_offset: offset,
             from_clean_shutdown: false,
@@ -176,7 +181,7 @@ impl StartupContext<'_> {
         )?;
         for path in older.values() {
             if let Some(file) = self.disk.find(path) {
-                self.rename(file, StorePath::new(&format!("{path}{}", layout::DELETED)));
+                self.rename_file(file, StorePath::new(&format!("{path}{}", layout::DELETED)));
                 self.record_file_step(&rules::RAFT_SNAPSHOT_DELETED, path);
             }
         }
@@ -184,14 +189,15 @@ impl StartupContext<'_> {
     }
 
     /// Reproduces `maybeLoadSnapshot`: the node reads the voters from the newest snapshot, and does not fall back to an older one.
-    fn read_snapshot(&mut self, path: &StorePath) -> StartupResult {
+    fn validate_raft_snapshot(&mut self, path: &StorePath) -> StartupResult {
         let file = self.disk.find(path);
-        let Some(file) = file.filter(|_| self.has_rule(&rules::RAFT_SNAPSHOT_CORRUPT)) else {
+        let Some(file) = file.filter(|_| self.is_rule_enabled(&rules::RAFT_SNAPSHOT_CORRUPT))
+        else {
             return Ok(());
         };
-        match first_corrupt_position(self.disk.reader(file), path)? {
+        match first_corrupt_snapshot_position(self.disk.reader(file), path)? {
             None => Ok(()),
-            Some(at) => Err(BrokerException::Fatal(RuleFailure {
+            Some(at) => Err(BrokerException::Fatal(ExceptionDetails {
                 rule: &rules::RAFT_SNAPSHOT_CORRUPT,
                 place: Some(Location::before(path, at, 0)),
                 facts: facts! { path = path, at = at },
@@ -209,7 +215,11 @@ impl StartupContext<'_> {
                 return Err(refusal_exception(&rules::RAFT_READ_STUCK, &log.dir, facts));
             }
             let Some((&floor, _)) = log.segments.range(..=next).next_back() else {
-                return Err(fatal_at(&log.dir, 0, "an offset before the log's start"));
+                return Err(fatal_exception_at(
+                    &log.dir,
+                    0,
+                    "an offset before the log's start",
+                ));
             };
             for (_, segment) in log.segments.range_mut(floor..) {
                 if segment.translate_offset(self, next)?.is_some() {
@@ -222,18 +232,18 @@ impl StartupContext<'_> {
     }
 
     /// Validates `quorum-state` as `QuorumState#initialize` does.
-    fn read_quorum_state(&mut self, path: &StorePath) -> StartupResult {
+    fn validate_quorum_state(&mut self, path: &StorePath) -> StartupResult {
         let Some(file) = self.disk.find(path) else {
             return Ok(());
         };
         let is_taken = |state: &QuorumState| match self.policy.release {
-            release if release < SupportedRelease::R3_7_2 => state.is_complete_for(0),
-            SupportedRelease::R3_7_2 => state.version == 0 && state.is_complete_for(0),
-            _ => state.is_complete_for(state.version),
+            release if release < SupportedRelease::R3_7_2 => state.has_fields_of_version(0),
+            SupportedRelease::R3_7_2 => state.version == 0 && state.has_fields_of_version(0),
+            _ => state.has_fields_of_version(state.version),
         };
         match QuorumState::read(&self.read_text(file)?) {
             Some(state) if is_taken(&state) => {}
-            None if self.has_rule(&rules::RAFT_QUORUM_RESET) => {
+            None if self.is_rule_enabled(&rules::RAFT_QUORUM_RESET) => {
                 self.disk.delete(file);
                 self.record_file_step(&rules::RAFT_QUORUM_RESET, path);
             }
@@ -257,19 +267,22 @@ impl StartupContext<'_> {
 fn refusal_exception(rule: &'static Rule, path: &StorePath, mut facts: Facts) -> BrokerException {
     facts.insert("path".into(), path.into());
     let place = Some(Location::whole(path, 0));
-    BrokerException::Fatal(RuleFailure { rule, place, facts })
+    BrokerException::Fatal(ExceptionDetails { rule, place, facts })
 }
 
 /// Returns the position in a KRaft snapshot file at which Kafka's `RecordsSnapshotReader` throws, if any. That reader ignores a partly
 /// written last batch and does not require the snapshot footer.
-fn first_corrupt_position(file: &dyn ReadAt, path: &StorePath) -> StartupResult<Option<u64>> {
+fn first_corrupt_snapshot_position(
+    file: &dyn ReadAt,
+    path: &StorePath,
+) -> StartupResult<Option<u64>> {
     if (1..HEADER_TO_MAGIC).contains(&file.size()) {
         return Ok(Some(0));
     }
     let mut batches = BatchReader::new(file, path, 0, file.size());
     loop {
         let at = batches.position();
-        match is_next_batch_valid(&mut batches) {
+        match is_next_snapshot_batch_valid(&mut batches) {
             Ok(Some(true)) => {}
             Ok(None) => {
                 // `RecordsSnapshotReader` validates the length of a torn batch as soon as its first twelve bytes are present.
@@ -291,7 +304,7 @@ fn is_plausible_header(header: &BatchHeader) -> bool {
     is_long && (0..=2).contains(&header.magic().unwrap_or(0))
 }
 
-fn is_next_batch_valid(batches: &mut BatchReader<'_>) -> StartupResult<Option<bool>> {
+fn is_next_snapshot_batch_valid(batches: &mut BatchReader<'_>) -> StartupResult<Option<bool>> {
     let Some(batch) = batches.next()? else {
         return Ok(None);
     };

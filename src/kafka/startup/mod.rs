@@ -38,25 +38,25 @@ pub(crate) mod server_log;
 
 use super::format::checkpoint::TextFileError;
 use super::options::Options;
-use super::release::{Policy, SupportedRelease};
+use super::release::{ReleaseBehavior, SupportedRelease};
 use super::rules;
 use crate::facts;
 use crate::recovery::replay::trace::{Change, TraceRecorder};
 use crate::recovery::result::outcome::EntryCounts;
-use crate::recovery::server_log::PendingLines;
+use crate::recovery::server_log::PendingLogLines;
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Facts, Location, Progress, Rule};
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadError, Store, StorePath};
-use axis::SegmentAxis;
+use axis::SegmentDiagramLayout;
 use load_log::PartitionLog;
-use observations::Observations;
+use observations::StartupObservations;
 use std::collections::BTreeMap;
 
 /// The details of a simulated broker exception: the branch of the broker's code that threw (`rule`), the file location, and the values for
 /// the error message (`facts`).
 #[derive(Clone, Debug)]
-pub(crate) struct RuleFailure {
+pub(crate) struct ExceptionDetails {
     pub(crate) rule: &'static Rule,
     pub(crate) place: Option<Location>,
     pub(crate) facts: Facts,
@@ -66,17 +66,17 @@ pub(crate) struct RuleFailure {
 #[derive(Debug)]
 pub(crate) enum BrokerException {
     /// `CorruptRecordException` or `InvalidRecordException`. Segment recovery truncates at it; anywhere else it fails startup.
-    Corrupt(RuleFailure),
+    Corrupt(ExceptionDetails),
     /// An `InvalidOffsetException` from an index.
     InvalidOffset,
     /// A `LogSegmentOffsetOverflowException`, which makes the loader split the segment.
     Overflow { segment: i64, offset: i64 },
     /// An `IOException`, which takes the directory offline.
-    Io(RuleFailure),
+    Io(ExceptionDetails),
     /// A `KafkaStorageException`, thrown after the directory was marked offline.
-    Storage(RuleFailure),
+    Storage(ExceptionDetails),
     /// Any other exception, which fails startup.
-    Fatal(RuleFailure),
+    Fatal(ExceptionDetails),
     /// An input file could not be read. This is storescope's error, not the broker's.
     Read(ReadError),
 }
@@ -87,8 +87,8 @@ impl From<ReadError> for BrokerException {
     }
 }
 
-impl From<RuleFailure> for BrokerException {
-    fn from(failure: RuleFailure) -> Self {
+impl From<ExceptionDetails> for BrokerException {
+    fn from(failure: ExceptionDetails) -> Self {
         Self::Fatal(failure)
     }
 }
@@ -97,8 +97,8 @@ impl From<RuleFailure> for BrokerException {
 pub(crate) type StartupResult<T = ()> = Result<T, BrokerException>;
 
 /// Returns the exception for a file whose name does not begin with an offset.
-pub(crate) fn bad_name_exception(path: &StorePath) -> BrokerException {
-    BrokerException::Fatal(RuleFailure {
+pub(crate) fn bad_file_name_exception(path: &StorePath) -> BrokerException {
+    BrokerException::Fatal(ExceptionDetails {
         rule: &rules::FILE_NAME,
         place: Some(Location::whole(path, 0)),
         facts: facts! { path = path, name = Fact::path(path.name()) },
@@ -106,7 +106,7 @@ pub(crate) fn bad_name_exception(path: &StorePath) -> BrokerException {
 }
 
 /// Returns the arguments for the error message about a malformed text file.
-pub(crate) fn malformed_file_facts(path: &StorePath, bad: &TextFileError) -> Facts {
+pub(crate) fn malformed_file_message_args(path: &StorePath, bad: &TextFileError) -> Facts {
     let (why, at) = match bad {
         TextFileError::Encoding => ("no UTF-8", 0),
         TextFileError::Line(line) | TextFileError::Number(line) => ("malformed", *line),
@@ -130,14 +130,14 @@ pub(crate) fn malformed_file_facts(path: &StorePath, bad: &TextFileError) -> Fac
 pub(crate) struct StartupContext<'s> {
     pub(crate) store: &'s Store,
     pub(crate) options: &'s Options,
-    pub(crate) policy: Policy,
+    pub(crate) policy: ReleaseBehavior,
     pub(crate) rules: ActiveRules<'s>,
     pub(crate) disk: Overlay,
     pub(crate) recorder: TraceRecorder,
-    server_log: PendingLines<SupportedRelease>,
+    server_log: PendingLogLines<SupportedRelease>,
     /// True while the metadata log is being opened. No `server.log` lines are recorded during that time.
     is_silent: bool,
-    pub(crate) map: SegmentAxis,
+    pub(crate) map: SegmentDiagramLayout,
     pub(crate) progress: &'s mut dyn FnMut(Progress),
     pub(crate) read: Progress,
     pub(crate) logs: Vec<PartitionLog>,
@@ -149,8 +149,8 @@ pub(crate) struct StartupContext<'s> {
     /// True if the directory was marked offline (`LogDirFailureChannel`).
     pub(crate) marked_offline: bool,
     /// The first failure that took the directory offline.
-    pub(crate) offline: Option<RuleFailure>,
-    pub(crate) observations: Observations,
+    pub(crate) offline: Option<ExceptionDetails>,
+    pub(crate) observations: StartupObservations,
 }
 
 impl<'s> StartupContext<'s> {
@@ -158,11 +158,11 @@ impl<'s> StartupContext<'s> {
     pub(crate) fn new(
         store: &'s Store,
         options: &'s Options,
-        policy: Policy,
+        policy: ReleaseBehavior,
         rules: ActiveRules<'s>,
         progress: &'s mut dyn FnMut(Progress),
     ) -> Self {
-        let map = SegmentAxis::new(store);
+        let map = SegmentDiagramLayout::new(store);
         Self {
             store,
             options,
@@ -170,7 +170,7 @@ impl<'s> StartupContext<'s> {
             rules,
             disk: Overlay::over(store),
             recorder: TraceRecorder::default(),
-            server_log: PendingLines::default(),
+            server_log: PendingLogLines::default(),
             is_silent: false,
             read: Progress {
                 bytes: 0,
@@ -184,7 +184,7 @@ impl<'s> StartupContext<'s> {
             scheduled: Vec::new(),
             marked_offline: false,
             offline: None,
-            observations: Observations::default(),
+            observations: StartupObservations::default(),
         }
     }
 
@@ -196,11 +196,11 @@ impl<'s> StartupContext<'s> {
 
     /// Returns true if the simulated broker takes the recovery branch `rule`: `condition` holds and the branch is enabled.
     pub(crate) fn rule_applies(&self, rule: &'static Rule, condition: bool) -> bool {
-        condition && self.has_rule(rule)
+        condition && self.is_rule_enabled(rule)
     }
 
     /// Returns true if the recovery branch `rule` is enabled: the simulated release has the branch, and the caller has not disabled it.
-    pub(crate) fn has_rule(&self, rule: &'static Rule) -> bool {
+    pub(crate) fn is_rule_enabled(&self, rule: &'static Rule) -> bool {
         self.rules.has(rule)
     }
 
@@ -219,12 +219,12 @@ impl<'s> StartupContext<'s> {
     }
 
     /// Records an exception as a recovery step.
-    pub(crate) fn record_failure(&mut self, failure: RuleFailure) {
+    pub(crate) fn record_failure(&mut self, failure: ExceptionDetails) {
         self.record_step(failure.rule, failure.place, failure.facts, Vec::new());
     }
 
     /// Renames a file on the simulated disk.
-    pub(crate) fn rename(&mut self, file: FileNo, to: StorePath) {
+    pub(crate) fn rename_file(&mut self, file: FileNo, to: StorePath) {
         self.disk.rename(file, to);
     }
 
@@ -249,15 +249,15 @@ impl<'s> StartupContext<'s> {
     }
 
     /// Reports that `bytes` more bytes have been read.
-    pub(crate) fn progress(&mut self, bytes: u64) {
+    pub(crate) fn report_bytes_read(&mut self, bytes: u64) {
         self.read.bytes = self.read.bytes.saturating_add(bytes).min(self.read.of);
         (self.progress)(self.read);
     }
 }
 
 /// Returns an exception that fails startup, at a position in a file.
-pub(crate) fn fatal_at(path: &StorePath, at: u64, why: &'static str) -> BrokerException {
-    BrokerException::Fatal(RuleFailure {
+pub(crate) fn fatal_exception_at(path: &StorePath, at: u64, why: &'static str) -> BrokerException {
+    BrokerException::Fatal(ExceptionDetails {
         rule: &rules::LOAD_THROWS,
         place: Some(Location::before(path, at, 0)),
         facts: facts! { path = path, at = at, why = why },

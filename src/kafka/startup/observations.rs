@@ -8,20 +8,20 @@ use std::rc::Rc;
 
 /// What a simulated startup read and did, kept for the later analysis because the broker's final state no longer shows it.
 #[derive(Default)]
-pub(crate) struct Observations {
+pub(crate) struct StartupObservations {
     /// The `.kafka_cleanshutdown` file, if it existed.
     pub clean_shutdown_file: Option<Rc<dyn ReadAt>>,
     pub recovery_points: OffsetCheckpoint,
     pub log_starts: OffsetCheckpoint,
     /// Every partition that startup tried to load, in order.
-    pub partition_loads: Vec<PartitionLoad>,
+    pub partition_loads: Vec<PartitionLoadOutcome>,
     pub walks: BTreeMap<StorePath, (Vec<i64>, Vec<i64>)>,
     /// The ids of the expired producers. It is a set because one producer can write to many partitions.
     pub expired_producers: BTreeSet<i64>,
 }
 
 /// The outcome of loading one partition: the numbers of its first and last recovery step, and the failure, if any.
-pub(crate) struct PartitionLoad {
+pub(crate) struct PartitionLoadOutcome {
     pub dir: StorePath,
     pub first_step: u32,
     pub last_step: u32,
@@ -36,7 +36,7 @@ pub(crate) struct LoadFailure {
     pub is_caught: bool,
 }
 
-impl Observations {
+impl StartupObservations {
     /// Records which segments of a partition were recovered as unflushed, and which for a missing or corrupt index.
     pub fn record_recovered_segments(
         &mut self,
@@ -49,7 +49,7 @@ impl Observations {
     }
 
     /// Returns true if recovery validated the segment's batches.
-    pub fn was_validated(&self, dir: &StorePath, base: i64) -> bool {
+    pub fn was_segment_validated(&self, dir: &StorePath, base: i64) -> bool {
         self.walks.get(dir).is_some_and(|(recovered, rebuilt)| {
             recovered.contains(&base) || rebuilt.contains(&base)
         })
@@ -67,7 +67,7 @@ impl Observations {
         let segments = broker.logs.iter().flat_map(|log| {
             log.segments
                 .values()
-                .filter(|segment| !self.was_validated(&log.dir, segment.base_offset))
+                .filter(|segment| !self.was_segment_validated(&log.dir, segment.base_offset))
         });
         segments.fold(0, |sum, segment| sum.saturating_add(segment.size))
     }

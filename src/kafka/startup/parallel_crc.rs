@@ -6,11 +6,12 @@
 
 use crate::decode::num::{u64_of, usize_of};
 use crate::kafka::format::batch::{self, BatchHeader};
-use crate::kafka::format::compression::ZstdTrailingBytes;
+use crate::kafka::format::compression::ZstdTrailingBytesHandling;
 use crate::kafka::format::record;
 use crate::store::ReadAt;
 use crate::store::stripes::{
-    MAX_RECORD_BYTES, ParallelScan, ScanBuffer, ScanOffer, ScanProgress, StripeScanner, VerifiedRun,
+    MAX_RECORD_BYTES, ParallelScan, ParallelScanLookup, ScanBuffer, ScanProgress, StripeScanner,
+    VerifiedRecordRange,
 };
 use std::ops::Range;
 
@@ -18,7 +19,7 @@ use std::ops::Range;
 pub(crate) struct VerifiedBatches {
     stripes: ParallelScan,
     /// The consecutive verified batches that have not been returned yet.
-    verified: VerifiedRun,
+    verified: VerifiedRecordRange,
     /// The byte range in `verified.notes` (the worker's output) that holds the header of the last returned batch and any data stored with
     /// it.
     note: Range<usize>,
@@ -36,7 +37,7 @@ impl VerifiedBatches {
         ))
     }
 
-    /// Starts verifying an entire file and also decoding its records, which [`Self::has_every_offset`] needs.
+    /// Starts verifying an entire file and also decoding its records, which [`Self::has_record_for_every_offset`] needs.
     pub fn with_decoding(file: &dyn ReadAt) -> Option<Self> {
         Some(Self::new(
             ParallelScan::start(file, BatchDecodeScanner)?,
@@ -47,7 +48,7 @@ impl VerifiedBatches {
     fn new(stripes: ParallelScan, is_decoded: bool) -> Self {
         Self {
             stripes,
-            verified: VerifiedRun::default(),
+            verified: VerifiedRecordRange::default(),
             note: 0..0,
             last: None,
             is_decoded,
@@ -57,11 +58,11 @@ impl VerifiedBatches {
     /// Returns the header of the batch at `position` if a worker has verified it. Successive calls must pass ascending positions, but may
     /// repeat the previous one.
     pub fn verified_header_at(&mut self, position: u64) -> Option<BatchHeader> {
-        if let Some(note) = self.output_at(position) {
+        if let Some(note) = self.worker_output_at(position) {
             return Some(BatchHeader::new(note));
         }
         if self.verified.is_empty() || self.verified.start != position {
-            let ScanOffer::Stretch(run) = self.stripes.offer_at(position) else {
+            let ParallelScanLookup::Stretch(run) = self.stripes.offer_at(position) else {
                 return None;
             };
             (self.verified, self.note, self.last) = (run, 0..0, None);
@@ -78,23 +79,25 @@ impl VerifiedBatches {
         Some(header)
     }
 
-    fn output_at(&self, position: u64) -> Option<&[u8]> {
+    fn worker_output_at(&self, position: u64) -> Option<&[u8]> {
         let note = self.verified.notes.get(self.note.clone());
         note.filter(|_| self.last == Some(position))
     }
 
     /// Returns the worker's copy of the last verified batch, which saves a second read of the file. Returns `None` unless `bytes` is
     /// exactly that batch's file range and the worker copied the entire batch.
-    pub fn cached_bytes(&self, bytes: Range<u64>) -> Option<&[u8]> {
-        let note = self.output_at(bytes.start).filter(|_| !self.is_decoded)?;
+    pub fn cached_batch_bytes(&self, bytes: Range<u64>) -> Option<&[u8]> {
+        let note = self
+            .worker_output_at(bytes.start)
+            .filter(|_| !self.is_decoded)?;
         (bytes.end == self.verified.start
             && plausible_batch_size(&BatchHeader::new(note)) == Some(note.len()))
         .then_some(note)
     }
 
     /// Returns true if the last verified batch is at `position` and a client decodes one record for each of its offsets.
-    pub fn has_every_offset(&self, position: u64) -> bool {
-        self.is_decoded && self.output_at(position).and_then(<[u8]>::last) == Some(&1)
+    pub fn has_record_for_every_offset(&self, position: u64) -> bool {
+        self.is_decoded && self.worker_output_at(position).and_then(<[u8]>::last) == Some(&1)
     }
 }
 
@@ -129,7 +132,7 @@ impl StripeScanner for BatchCrcScanner {
 }
 
 /// Verifies and also decodes the v2 batches in a slice of a segment, on a worker thread. For each batch it outputs the header and a flag
-/// byte for [`VerifiedBatches::has_every_offset`].
+/// byte for [`VerifiedBatches::has_record_for_every_offset`].
 pub(crate) struct BatchDecodeScanner;
 
 impl StripeScanner for BatchDecodeScanner {
@@ -140,7 +143,9 @@ impl StripeScanner for BatchDecodeScanner {
     fn note(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
         for_each_valid_batch(buffer, |header, bytes| {
             notes.extend(bytes.iter().take(batch::HEADER));
-            notes.push(u8::from(has_every_offset(header, bytes).unwrap_or(false)));
+            notes.push(u8::from(
+                decodes_record_for_every_offset(header, bytes).unwrap_or(false),
+            ));
         })
     }
 
@@ -149,11 +154,11 @@ impl StripeScanner for BatchDecodeScanner {
     }
 }
 
-fn has_every_offset(header: &BatchHeader, bytes: &[u8]) -> Option<bool> {
+fn decodes_record_for_every_offset(header: &BatchHeader, bytes: &[u8]) -> Option<bool> {
     let first = header.offset().ok()?;
     let last = first.checked_add(header.last_offset_delta().ok()?.into())?;
     // Use the strictest zstd mode, so that an accepted batch is valid for every release that supports zstd.
-    let read = record::streamed_records(bytes, ZstdTrailingBytes::ToTheEnd);
+    let read = record::decode_records_until_error(bytes, ZstdTrailingBytesHandling::ToTheEnd);
     let offsets = read.records.iter().map(|record| record.offset);
     Some(read.fault.is_none() && first <= last && offsets.eq(first..=last))
 }
@@ -221,7 +226,7 @@ mod tests {
         let mut ahead = VerifiedBatches::for_range(&ThreadedFile { bytes, block }, 0..201).unwrap();
         let whole = [0, 67, 134].map(|at| {
             ahead.verified_header_at(at).unwrap();
-            ahead.cached_bytes(at..at + 67).map(<[u8]>::to_vec)
+            ahead.cached_batch_bytes(at..at + 67).map(<[u8]>::to_vec)
         });
         assert_eq!(whole, [None, Some(marker), None]);
     }

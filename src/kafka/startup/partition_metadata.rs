@@ -1,7 +1,7 @@
 //! Reproduces `PartitionMetadataFile`, which stores the topic id in a partition's folder.
 
 use super::batches::read_small_file;
-use super::{BrokerException, RuleFailure, StartupContext, StartupResult, fatal_at};
+use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult, fatal_exception_at};
 use crate::kafka::format::checkpoint::{self, PartitionMetadataError};
 use crate::kafka::format::layout;
 use crate::kafka::rules;
@@ -15,18 +15,18 @@ pub(crate) fn read_topic_id(
 ) -> StartupResult<Option<String>> {
     let path = dir.join(layout::PARTITION_METADATA);
     let file = broker.disk.find(&path);
-    let Some(file) = file.filter(|_| broker.has_rule(&rules::METADATA_UNREADABLE)) else {
+    let Some(file) = file.filter(|_| broker.is_rule_enabled(&rules::METADATA_UNREADABLE)) else {
         return Ok(None);
     };
     let bytes =
         read_small_file(broker.disk.reader(file)).map_err(|error| error.in_file(path.as_str()))?;
     match checkpoint::topic_id(&bytes, broker.policy.has_local_log_start) {
         Ok(id) => Ok(Some(id)),
-        Err(PartitionMetadataError::Text(bad)) => Err(BrokerException::Storage(RuleFailure {
+        Err(PartitionMetadataError::Text(bad)) => Err(BrokerException::Storage(ExceptionDetails {
             rule: &rules::METADATA_UNREADABLE,
             place: Some(Location::whole(&path, broker.disk.size(file))),
-            facts: super::malformed_file_facts(&path, &bad),
+            facts: super::malformed_file_message_args(&path, &bad),
         })),
-        Err(PartitionMetadataError::Id) => Err(fatal_at(&path, 0, "an invalid topic id")),
+        Err(PartitionMetadataError::Id) => Err(fatal_exception_at(&path, 0, "an invalid topic id")),
     }
 }

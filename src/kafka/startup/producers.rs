@@ -1,8 +1,10 @@
 //! Reproduces `ProducerStateManager`, which tracks a partition's producers, their sequence numbers and their open transactions. The state
 //! is rebuilt from the newest usable snapshot and the batches after it, and is saved in new snapshots.
 
-use super::batches::{Batch, BatchReader, exception_for_fault, read_small_file};
-use super::{BrokerException, RuleFailure, StartupContext, StartupResult, fatal_at};
+use super::batches::{
+    BatchReader, LocatedBatchHeader, exception_for_record_error, read_small_file,
+};
+use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult, fatal_exception_at};
 use crate::decode::num::{java_int, u64_of};
 use crate::facts;
 use crate::kafka::format::batch::{CONTROL, NO_SEQUENCE, TRANSACTIONAL};
@@ -10,7 +12,7 @@ use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout;
 use crate::kafka::format::record::end_marker;
 use crate::kafka::format::snapshot::{self, SnapshotEntry, SnapshotError};
-use crate::kafka::release::{ProducerHashTable, ProducerQuirks};
+use crate::kafka::release::{ProducerHashTableKind, ProducerQuirks};
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location};
 use crate::store::StorePath;
@@ -144,28 +146,28 @@ impl ProducerAppendInfo {
         &mut self,
         broker: &StartupContext<'_>,
         batches: &mut BatchReader<'_>,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
         path: &StorePath,
     ) -> StartupResult<Option<CompletedTxn>> {
         let header = &batch.header;
         let attributes = batch.field(path, header.attributes())?;
         let epoch = batch.field(path, header.producer_epoch())?;
         let old = broker.policy.producer_quirks;
-        if attributes & CONTROL != 0 && broker.has_rule(&rules::CHECK_CONTROL) {
+        if attributes & CONTROL != 0 && broker.is_rule_enabled(&rules::CHECK_CONTROL) {
             let read = batches.records(batch)?;
             let record = match (read.records.first(), read.fault) {
                 (Some(record), _) => record,
                 (None, Some(fault)) => {
-                    return Err(exception_for_fault(fault, path, batch.position));
+                    return Err(exception_for_record_error(fault, path, batch.position));
                 }
                 (None, None) if old.empty_marker_throws => {
                     let why = "a control batch without records";
-                    return Err(fatal_at(path, batch.position, why));
+                    return Err(fatal_exception_at(path, batch.position, why));
                 }
                 (None, None) => return Ok(None),
             };
             let marker = end_marker(record)
-                .map_err(|fault| exception_for_fault(fault, path, batch.position))?;
+                .map_err(|fault| exception_for_record_error(fault, path, batch.position))?;
             let is_fenced =
                 epoch < self.entry.epoch || marker.coordinator_epoch < self.entry.coordinator_epoch;
             if broker.rule_applies(&rules::MARKER_FENCED, is_fenced) {
@@ -176,7 +178,7 @@ impl ProducerAppendInfo {
                     epoch = i64::from(epoch),
                     latest = i64::from(self.entry.epoch),
                 };
-                return Err(BrokerException::Fatal(RuleFailure {
+                return Err(BrokerException::Fatal(ExceptionDetails {
                     rule: &rules::MARKER_FENCED,
                     place: Some(Location::before(path, batch.position, batch.size)),
                     facts,
@@ -236,7 +238,7 @@ impl ProducerAppendInfo {
         self.entry.last_timestamp = timestamp;
         let is_transactional = attributes & TRANSACTIONAL != 0;
         match self.entry.txn_first_offset {
-            Some(_) if !is_transactional => Err(fatal_at(
+            Some(_) if !is_transactional => Err(fatal_exception_at(
                 path,
                 batch.position,
                 "a batch outside of its producer's open transaction",
@@ -277,7 +279,7 @@ impl ProducerState {
     /// Creates an empty state and lists the snapshot files in `dir`.
     pub fn new(broker: &StartupContext<'_>, dir: &StorePath) -> StartupResult<Self> {
         Ok(Self {
-            snapshots: snapshots_in(broker, dir)?,
+            snapshots: list_producer_snapshots(broker, dir)?,
             ..Self::empty(dir)
         })
     }
@@ -349,7 +351,7 @@ impl ProducerState {
                 *entry = appended.entry;
             }
             Some((_, entry)) => entry.update(appended.entry),
-            None => self.insert(id, appended.entry),
+            None => self.insert_new_producer(id, appended.entry),
         }
         if !broker.policy.markers_keep_producers
             && let Some((_, entry)) = self.entries.iter_mut().find(|(known, _)| *known == id)
@@ -362,7 +364,7 @@ impl ProducerState {
         }
     }
 
-    fn insert(&mut self, id: i64, entry: ProducerEntry) {
+    fn insert_new_producer(&mut self, id: i64, entry: ProducerEntry) {
         self.entries.push((id, entry));
         if self.entries.len() > self.slots.saturating_mul(3) / 4 {
             self.slots = self.slots.saturating_mul(2);
@@ -372,7 +374,7 @@ impl ProducerState {
     fn insert_or_replace(&mut self, id: i64, entry: ProducerEntry) {
         match self.entries.iter_mut().find(|(known, _)| *known == id) {
             Some((_, there)) => *there = entry,
-            None => self.insert(id, entry),
+            None => self.insert_new_producer(id, entry),
         }
     }
 
@@ -399,7 +401,11 @@ impl ProducerState {
         path: &StorePath,
     ) -> StartupResult {
         let Some((id, _)) = self.ongoing.remove(&completed.first_offset) else {
-            return Err(fatal_at(path, 0, "a transaction ends that was not begun"));
+            return Err(fatal_exception_at(
+                path,
+                0,
+                "a transaction ends that was not begun",
+            ));
         };
         let ended = (id, Some(completed.last_offset));
         self.unreplicated.insert(completed.first_offset, ended);
@@ -426,8 +432,8 @@ impl ProducerState {
             .filter(|offset| *offset > log_end || *offset <= log_start)
             .collect();
         for offset in outside {
-            if broker.has_rule(&rules::SNAPSHOT_OUTSIDE) {
-                self.delete_snapshot(broker, offset, &rules::SNAPSHOT_OUTSIDE);
+            if broker.is_rule_enabled(&rules::SNAPSHOT_OUTSIDE) {
+                self.delete_snapshot_and_record_step(broker, offset, &rules::SNAPSHOT_OUTSIDE);
             }
         }
         if log_end != self.map_end {
@@ -444,7 +450,7 @@ impl ProducerState {
 
     fn load_snapshot(&mut self, broker: &mut StartupContext<'_>, log_start: i64) -> StartupResult {
         while let Some((offset, path)) = self.snapshots.iter().next_back() {
-            if !broker.has_rule(&rules::SNAPSHOT_READ) {
+            if !broker.is_rule_enabled(&rules::SNAPSHOT_READ) {
                 break;
             }
             let (offset, path) = (*offset, path.clone());
@@ -490,13 +496,17 @@ impl ProducerState {
                 Err(bad) => {
                     let is_refused = broker.policy.producer_quirks.bad_snapshot_is_fatal
                         && !matches!(bad, SnapshotError::Crc { .. });
-                    if is_refused || !broker.has_rule(&rules::SNAPSHOT_BAD) {
-                        return Err(fatal_at(&path, 0, "a producer snapshot that is corrupt"));
+                    if is_refused || !broker.is_rule_enabled(&rules::SNAPSHOT_BAD) {
+                        return Err(fatal_exception_at(
+                            &path,
+                            0,
+                            "a producer snapshot that is corrupt",
+                        ));
                     }
                     broker.record_step(
                         &rules::SNAPSHOT_BAD,
                         Some(Location::whole(&path, u64_of(bytes.len()))),
-                        bad_snapshot_facts(&path, bad),
+                        corrupt_snapshot_message_args(&path, bad),
                         Vec::new(),
                     );
                     self.remove_snapshot(broker, offset);
@@ -522,7 +532,7 @@ impl ProducerState {
         }
     }
 
-    fn delete_snapshot(
+    fn delete_snapshot_and_record_step(
         &mut self,
         broker: &mut StartupContext<'_>,
         offset: i64,
@@ -545,7 +555,7 @@ impl ProducerState {
     pub fn mark_for_deletion(&mut self, broker: &mut StartupContext<'_>, offset: i64) {
         if let Some(path) = self.snapshots.remove(&offset)
             && let Some(file) = broker.disk.find(&path)
-            && broker.has_rule(&rules::SNAPSHOT_MARKED)
+            && broker.is_rule_enabled(&rules::SNAPSHOT_MARKED)
         {
             let to = StorePath::new(&format!("{path}{}", layout::DELETED));
             broker.disk.rename(file, to.clone());
@@ -563,7 +573,7 @@ impl ProducerState {
         self.clear();
         let all: Vec<i64> = self.snapshots.keys().copied().collect();
         for offset in all {
-            self.delete_snapshot(broker, offset, &rules::SNAPSHOT_OUTSIDE);
+            self.delete_snapshot_and_record_step(broker, offset, &rules::SNAPSHOT_OUTSIDE);
         }
         self.snap_end = 0;
         self.map_end = offset;
@@ -572,10 +582,10 @@ impl ProducerState {
     /// Writes a producer snapshot if the state has advanced since the last snapshot (`takeSnapshot`). An existing file is overwritten. From
     /// 2.1, a longer existing file keeps its length.
     pub fn take_snapshot(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
-        if self.map_end <= self.snap_end || !broker.has_rule(&rules::SNAPSHOT_WRITTEN) {
+        if self.map_end <= self.snap_end || !broker.is_rule_enabled(&rules::SNAPSHOT_WRITTEN) {
             return Ok(());
         }
-        let path = layout::segment_file(&self.dir, self.map_end, layout::SNAPSHOT, "");
+        let path = layout::segment_file_path(&self.dir, self.map_end, layout::SNAPSHOT, "");
         let bytes = snapshot::write(&self.entries_in_hash_table_order(broker.policy.table));
         let length = u64_of(bytes.len());
         let file = match broker.disk.find(&path) {
@@ -599,7 +609,7 @@ impl ProducerState {
     }
 
     /// Returns the snapshot entries in the iteration order of the broker's hash table.
-    fn entries_in_hash_table_order(&self, table: ProducerHashTable) -> Vec<SnapshotEntry> {
+    fn entries_in_hash_table_order(&self, table: ProducerHashTableKind) -> Vec<SnapshotEntry> {
         let mut entries: Vec<(u32, SnapshotEntry)> = self
             .entries
             .iter()
@@ -620,27 +630,27 @@ impl ProducerState {
             .collect();
         match table {
             // Scala 2.12 iterates from the last slot to the first, and within a slot from the newest entry.
-            ProducerHashTable::Scala2_12 => {
+            ProducerHashTableKind::Scala2_12 => {
                 entries.reverse();
                 entries.sort_by_key(|(slot, _)| std::cmp::Reverse(*slot));
             }
-            ProducerHashTable::Scala2_13 => {
+            ProducerHashTableKind::Scala2_13 => {
                 let hash = |entry: &SnapshotEntry| {
                     spread_hash(java_long_hash(entry.producer_id)).cast_signed()
                 };
                 entries.sort_by_key(|(slot, entry)| (*slot, hash(entry)));
             }
             // Java iterates within a slot from the oldest entry.
-            ProducerHashTable::Java => entries.sort_by_key(|(slot, _)| *slot),
+            ProducerHashTableKind::Java => entries.sort_by_key(|(slot, _)| *slot),
         }
         entries.into_iter().map(|(_, entry)| entry).collect()
     }
 
-    fn hash_slot(&self, id: i64, table: ProducerHashTable) -> u32 {
+    fn hash_slot(&self, id: i64, table: ProducerHashTableKind) -> u32 {
         let hash = java_long_hash(id);
         let slots = u32::try_from(self.slots).unwrap_or(u32::MAX);
         let last = slots.saturating_sub(1);
-        if table == ProducerHashTable::Scala2_12 {
+        if table == ProducerHashTableKind::Scala2_12 {
             const FACTOR: u32 = 0x9e37_75cd;
             let mixed = hash.wrapping_mul(FACTOR).swap_bytes().wrapping_mul(FACTOR);
             let bits = last.count_ones();
@@ -657,8 +667,8 @@ impl ProducerState {
         broker: &mut StartupContext<'_>,
         bases: &[i64],
     ) -> StartupResult {
-        self.snapshots = snapshots_in(broker, &self.dir.clone())?;
-        if !broker.has_rule(&rules::SNAPSHOT_STRAY) {
+        self.snapshots = list_producer_snapshots(broker, &self.dir.clone())?;
+        if !broker.is_rule_enabled(&rules::SNAPSHOT_STRAY) {
             return Ok(());
         }
         let all: Vec<i64> = self.snapshots.keys().copied().collect();
@@ -668,14 +678,14 @@ impl ProducerState {
                 continue;
             }
             if let Some(earlier) = latest {
-                self.delete_snapshot(broker, earlier, &rules::SNAPSHOT_STRAY);
+                self.delete_snapshot_and_record_step(broker, earlier, &rules::SNAPSHOT_STRAY);
             }
             latest = Some(offset);
         }
         if let (Some(stray), Some(last)) = (latest, bases.iter().max())
             && stray < *last
         {
-            self.delete_snapshot(broker, stray, &rules::SNAPSHOT_STRAY);
+            self.delete_snapshot_and_record_step(broker, stray, &rules::SNAPSHOT_STRAY);
         }
         Ok(())
     }
@@ -692,13 +702,16 @@ const fn spread_hash(hash: u32) -> u32 {
     hash ^ (hash >> 16)
 }
 
-fn snapshots_in(broker: &StartupContext<'_>, dir: &StorePath) -> StartupResult<ProducerSnapshots> {
+fn list_producer_snapshots(
+    broker: &StartupContext<'_>,
+    dir: &StorePath,
+) -> StartupResult<ProducerSnapshots> {
     let mut snapshots = BTreeMap::new();
     for name in broker.disk.names_in(dir) {
         if name.ends_with(layout::SNAPSHOT) {
             let path = dir.join(&name);
-            let offset =
-                layout::offset_from_name(&name).map_err(|_| super::bad_name_exception(&path))?;
+            let offset = layout::offset_from_name(&name)
+                .map_err(|_| super::bad_file_name_exception(&path))?;
             snapshots.insert(offset, path);
         }
     }
@@ -707,14 +720,14 @@ fn snapshots_in(broker: &StartupContext<'_>, dir: &StorePath) -> StartupResult<P
 
 /// Returns the `IOException` for reading a snapshot that is listed but no longer exists.
 fn missing_snapshot_exception(path: &StorePath) -> BrokerException {
-    BrokerException::Io(RuleFailure {
+    BrokerException::Io(ExceptionDetails {
         rule: &rules::LOAD_THROWS,
         place: Some(Location::missing(path)),
         facts: facts! { path = path, at = 0, why = "a producer snapshot that is gone" },
     })
 }
 
-fn bad_snapshot_facts(path: &StorePath, bad: SnapshotError) -> crate::recovery::Facts {
+fn corrupt_snapshot_message_args(path: &StorePath, bad: SnapshotError) -> crate::recovery::Facts {
     let mut facts = facts! { path = path };
     match bad {
         SnapshotError::Cut => {

@@ -2,9 +2,9 @@
 
 use super::batches::BatchReader;
 use super::producers::{ProducerAppendInfo, ProducerState};
-use super::segment::{LogSegment, Segments, bases_between};
+use super::segment::{LogSegment, Segments, segment_base_offsets_between};
 use super::server_log;
-use super::{StartupContext, StartupResult, fatal_at};
+use super::{StartupContext, StartupResult, fatal_exception_at};
 use crate::facts;
 use crate::kafka::release::ReplaySnapshotPolicy;
 use crate::kafka::rules;
@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The offset range and the circumstances of a producer state rebuild.
 #[derive(Clone, Copy)]
-pub(crate) struct ReplayRange {
+pub(crate) struct ProducerReplayParams {
     pub log_start: i64,
     pub last_offset: i64,
     pub from_clean_shutdown: bool,
@@ -28,9 +28,9 @@ pub(crate) fn rebuild_producers(
     dir: &StorePath,
     segments: &mut Segments,
     producers: &mut ProducerState,
-    replay: ReplayRange,
+    replay: ProducerReplayParams,
 ) -> StartupResult {
-    let ReplayRange {
+    let ProducerReplayParams {
         log_start,
         last_offset,
         from_clean_shutdown,
@@ -38,7 +38,7 @@ pub(crate) fn rebuild_producers(
     } = replay;
     let old = broker.policy.producer_quirks;
     if before_segment_recovery && old.replay != ReplaySnapshotPolicy::Complete {
-        return replay_before_segment(broker, dir, segments, producers, replay);
+        return replay_producers_up_to_segment(broker, dir, segments, producers, replay);
     }
     broker.log_line(
         &server_log::PRODUCERS_LOADED,
@@ -77,7 +77,7 @@ pub(crate) fn rebuild_producers(
             .range(..=last_offset)
             .next_back()
             .map(|(base, _)| *base);
-        for base in bases_in_range(dir, segments, producers.map_end, last_offset)? {
+        for base in checked_segment_base_offsets(dir, segments, producers.map_end, last_offset)? {
             let Some(segment) = segments.get_mut(&base) else {
                 continue;
             };
@@ -94,12 +94,13 @@ pub(crate) fn rebuild_producers(
                 segment.size
             };
             let unlimited = u64::from(u32::MAX >> 1);
-            if let Some((from, to)) = segment.read_range(broker, start, unlimited, max_position)?
-                && broker.has_rule(&rules::PRODUCERS_REPLAYED)
+            if let Some((from, to)) =
+                segment.byte_range_for_fetch(broker, start, unlimited, max_position)?
+                && broker.is_rule_enabled(&rules::PRODUCERS_REPLAYED)
             {
                 let ignores_earlier_state =
                     before_segment_recovery && broker.policy.replays_by_segment;
-                load_producers(
+                replay_producer_batches(
                     broker,
                     segment,
                     producers,
@@ -121,34 +122,34 @@ pub(crate) fn rebuild_producers(
 }
 
 /// Rebuilds the producer state up to a segment by replaying every batch after the last snapshot, as `recoverSegment` does up to 1.1.
-fn replay_before_segment(
+fn replay_producers_up_to_segment(
     broker: &mut StartupContext<'_>,
     dir: &StorePath,
     segments: &mut Segments,
     producers: &mut ProducerState,
-    replay: ReplayRange,
+    replay: ProducerReplayParams,
 ) -> StartupResult {
     let end = replay.last_offset;
     producers.truncate_and_reload(broker, replay.log_start, end)?;
     let floor = segments.range(..=producers.map_end).next_back();
     if floor.is_some_and(|(base, _)| *base > end) {
-        return Err(fatal_at(
+        return Err(fatal_exception_at(
             dir,
             0,
             "a log start offset after the segment being recovered",
         ));
     }
-    for base in bases_between(segments, producers.map_end, end) {
+    for base in segment_base_offsets_between(segments, producers.map_end, end) {
         let Some(segment) = segments.get_mut(&base) else {
             continue;
         };
         let start = base.max(producers.map_end);
         let size = segment.size;
-        if let Some(byte_range) = segment.read_range(broker, start, size, size)?
-            && broker.has_rule(&rules::PRODUCERS_REPLAYED)
+        if let Some(byte_range) = segment.byte_range_for_fetch(broker, start, size, size)?
+            && broker.is_rule_enabled(&rules::PRODUCERS_REPLAYED)
         {
             let ignores_earlier_state = broker.policy.replays_by_segment;
-            load_producers(
+            replay_producer_batches(
                 broker,
                 segment,
                 producers,
@@ -165,7 +166,7 @@ fn replay_before_segment(
 }
 
 /// Replays a byte range of a segment into the producer state (`loadProducersFromRecords`).
-fn load_producers(
+fn replay_producer_batches(
     broker: &mut StartupContext<'_>,
     segment: &LogSegment,
     producers: &mut ProducerState,
@@ -210,7 +211,7 @@ fn load_producers(
 }
 
 /// Returns the base offsets of the segments that hold offsets in `from..to`, and throws if `to < from` (`LogSegments.values`).
-pub(crate) fn bases_in_range(
+pub(crate) fn checked_segment_base_offsets(
     dir: &StorePath,
     segments: &Segments,
     from: i64,
@@ -220,11 +221,11 @@ pub(crate) fn bases_in_range(
         return Ok(Vec::new());
     }
     if to < from {
-        return Err(fatal_at(
+        return Err(fatal_exception_at(
             dir,
             0,
             "an offset range that ends before it begins",
         ));
     }
-    Ok(bases_between(segments, from, to))
+    Ok(segment_base_offsets_between(segments, from, to))
 }

@@ -2,16 +2,16 @@
 
 pub(crate) mod look_up;
 
-use super::batches::{Batch, BatchReader, position_after};
+use super::batches::{BatchReader, LocatedBatchHeader, position_after};
 use super::epochs::LeaderEpochs;
-use super::index::{LazyIndex, MappedIndexKind, TxnIndex, position_of, relative_offset};
+use super::index::{LazyIndex, MappedIndexKind, TxnIndex, log_position_of_entry, relative_offset};
 use super::producers::ProducerState;
 use super::{BrokerException, StartupContext, StartupResult};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::options::SegmentConfig;
-use crate::kafka::release::{IndexMapping, OffsetIndexing};
+use crate::kafka::release::{IndexMmapTiming, OffsetIndexMode};
 use crate::kafka::rules;
 use crate::recovery::Location;
 use crate::recovery::replay::trace::Change;
@@ -48,14 +48,14 @@ pub(crate) struct LogSegment {
 }
 
 /// The result of recovering a segment.
-pub(crate) struct SegmentRecovery {
+pub(crate) struct SegmentRecoveryResult {
     /// The number of bytes truncated after the last valid batch.
     pub truncated: u64,
 }
 
 /// Totals for consecutive valid batches, which are reported together as one recovery step.
 #[derive(Default)]
-struct ValidRun {
+struct ValidBatchTotals {
     from: u64,
     batches: u64,
     records: Option<u64>,
@@ -75,7 +75,7 @@ impl LogSegment {
         config: SegmentConfig,
         suffix: &'static str,
     ) -> Self {
-        let path = |extension| layout::segment_file(dir, base_offset, extension, suffix);
+        let path = |extension| layout::segment_file_path(dir, base_offset, extension, suffix);
         let log_path = path(layout::LOG);
         let log = match broker.disk.find(&log_path) {
             Some(file) => file,
@@ -146,7 +146,7 @@ impl LogSegment {
         Ok(last)
     }
 
-    fn ensure_in_range(&self, offset: i64) -> StartupResult {
+    fn ensure_offset_fits_index(&self, offset: i64) -> StartupResult {
         match relative_offset(self.base_offset, offset) {
             Some(_) => Ok(()),
             None => Err(BrokerException::Overflow {
@@ -162,7 +162,7 @@ impl LogSegment {
         broker: &mut StartupContext<'_>,
         producers: &mut ProducerState,
         mut epochs: Option<&mut LeaderEpochs>,
-    ) -> StartupResult<SegmentRecovery> {
+    ) -> StartupResult<SegmentRecoveryResult> {
         let has_times = broker.policy.has_time_index();
         let mut entries = (self.offset_index.get(&mut broker.disk)?.entries, 0);
         self.offset_index
@@ -177,10 +177,10 @@ impl LogSegment {
         self.txn_index.reset(&mut broker.disk);
         self.max_timestamp = None;
         let mut valid = 0;
-        let stopped = self.check_batches(broker, producers, &mut epochs, &mut valid);
+        let stopped = self.validate_and_index_batches(broker, producers, &mut epochs, &mut valid);
         match stopped {
             Ok(()) => {}
-            Err(BrokerException::Corrupt(found)) if broker.has_rule(found.rule) => {
+            Err(BrokerException::Corrupt(found)) if broker.is_rule_enabled(found.rule) => {
                 broker.record_failure(found)
             }
             // The caller has disabled the check that detects this corruption, so the simulation treats all bytes of the segment as valid.
@@ -188,7 +188,7 @@ impl LogSegment {
             Err(other) => return Err(other),
         }
         let truncated = self.size.saturating_sub(valid);
-        if truncated > 0 && broker.has_rule(&rules::SEGMENT_CUT) {
+        if truncated > 0 && broker.is_rule_enabled(&rules::SEGMENT_CUT) {
             self.truncate_file(broker, valid)?;
         }
         self.offset_index
@@ -197,16 +197,16 @@ impl LogSegment {
         if broker.policy.has_time_index() {
             let (timestamp, offset) = self.max_timestamp(broker)?;
             let index = self.time_index.get(&mut broker.disk)?;
-            if broker.has_rule(&rules::TIME_INDEX_LAST) {
+            if broker.is_rule_enabled(&rules::TIME_INDEX_LAST) {
                 index.maybe_append(&mut broker.disk, timestamp, offset, true)?;
             }
             index.trim(&mut broker.disk)?;
         }
         self.record_rebuilt_indexes(broker, entries)?;
-        Ok(SegmentRecovery { truncated })
+        Ok(SegmentRecoveryResult { truncated })
     }
 
-    fn check_batches(
+    fn validate_and_index_batches(
         &mut self,
         broker: &mut StartupContext<'_>,
         producers: &mut ProducerState,
@@ -216,11 +216,11 @@ impl LogSegment {
         let path = self.path();
         let file = broker.disk.shared(self.log);
         let mut batches = BatchReader::new(&*file, &path, 0, self.size)
-            .with_workers(&*file, 0..file.size())
+            .with_parallel_crc_verification(&*file, 0..file.size())
             .with_max_message_size(self.config.largest_message)
             .with_read_mode(broker.policy.read_mode);
         let mut last_index_entry = 0u64;
-        let mut run = ValidRun::default();
+        let mut run = ValidBatchTotals::default();
         self.counted = (!batches.is_legacy()).then_some((0, Some(0)));
         let interval = self.config.index_interval_bytes;
         let ended = loop {
@@ -236,12 +236,12 @@ impl LogSegment {
                 Ok(last) => last,
                 Err(thrown) => break Err(thrown),
             };
-            if let Err(thrown) = self.ensure_in_range(last)
+            if let Err(thrown) = self.ensure_offset_fits_index(last)
                 && broker.policy.splits_overflowed_segments()
             {
                 break Err(thrown);
             }
-            if !broker.has_rule(&rules::BATCHES_GOOD) {
+            if !broker.is_rule_enabled(&rules::BATCHES_GOOD) {
                 break Ok(());
             }
             let has_times = broker.policy.has_time_index();
@@ -252,11 +252,11 @@ impl LogSegment {
                 }
             }
             if long_of(valid.saturating_sub(last_index_entry)) > interval
-                && broker.has_rule(&rules::INDEX_REBUILT)
+                && broker.is_rule_enabled(&rules::INDEX_REBUILT)
             {
                 // Finding a compressed legacy message's first offset needs decompression, so it is done only in releases whose index stores
                 // first offsets.
-                let is_by_first = broker.policy.entries == OffsetIndexing::First;
+                let is_by_first = broker.policy.entries == OffsetIndexMode::First;
                 let indexed = match is_by_first.then(|| batches.base_offset(&batch)) {
                     None => last,
                     Some(Ok(first)) => first,
@@ -287,10 +287,10 @@ impl LogSegment {
                 }
             }
             if valid.saturating_sub(run.from) >= STEP_BYTES {
-                self.record_valid_run(broker, &mut run, *valid);
+                self.record_valid_batches_step(broker, &mut run, *valid);
             }
         };
-        self.record_valid_run(broker, &mut run, *valid);
+        self.record_valid_batches_step(broker, &mut run, *valid);
         ended
     }
 
@@ -309,7 +309,12 @@ impl LogSegment {
         Ok(())
     }
 
-    fn record_valid_run(&mut self, broker: &mut StartupContext<'_>, run: &mut ValidRun, to: u64) {
+    fn record_valid_batches_step(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        run: &mut ValidBatchTotals,
+        to: u64,
+    ) {
         let path = self.path();
         let bytes = to.saturating_sub(run.from);
         if run.batches > 0 {
@@ -318,7 +323,7 @@ impl LogSegment {
                 (to, both.map(|(before, more)| before.saturating_add(more)))
             });
             let mut changes = Vec::new();
-            if let Some(axis) = broker.map.start_of(&path) {
+            if let Some(axis) = broker.map.segment_start_position(&path) {
                 changes.push(Change::Verified {
                     from: axis.saturating_add(long_of(run.from)),
                     to: axis.saturating_add(long_of(to)),
@@ -334,11 +339,11 @@ impl LogSegment {
             };
             let place = Location::before(&path, run.from, bytes);
             broker.record_step(&rules::BATCHES_GOOD, Some(place), facts, changes);
-            broker.progress(bytes);
+            broker.report_bytes_read(bytes);
         }
-        *run = ValidRun {
+        *run = ValidBatchTotals {
             from: to,
-            ..ValidRun::default()
+            ..ValidBatchTotals::default()
         };
     }
 
@@ -418,7 +423,7 @@ impl LogSegment {
         broker: &mut StartupContext<'_>,
         producers: &mut ProducerState,
         batches: &mut BatchReader<'_>,
-        batch: &Batch,
+        batch: &LocatedBatchHeader,
     ) -> StartupResult {
         let path = self.path();
         if batch.header.producer_id().unwrap_or(-1) > -1 {
@@ -457,8 +462,8 @@ impl LogSegment {
         offset: i64,
     ) -> StartupResult<u64> {
         let found = self.translate_offset(broker, offset)?;
-        let is_left =
-            broker.policy.old.is_some() || broker.policy.indexes == IndexMapping::AtOnceOrRebuilt;
+        let is_left = broker.policy.old.is_some()
+            || broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt;
         if found.is_none() && is_left {
             return Ok(0);
         }
@@ -492,7 +497,7 @@ impl LogSegment {
     ) -> StartupResult<(i64, i64)> {
         let last = self.time_index.get(&mut broker.disk)?.last;
         let index = self.offset_index.get(&mut broker.disk)?.clone();
-        let from = position_of(index.lookup(&broker.disk, last.1)?);
+        let from = log_position_of_entry(index.lookup(&broker.disk, last.1)?);
         let path = self.path();
         let file = broker.disk.shared(self.log);
         let mut batches = BatchReader::with_small_buffer(&*file, &path, from, self.size)
@@ -549,18 +554,18 @@ impl LogSegment {
                 let to = at.saturating_add(batch.position.saturating_sub(position));
                 broker.disk.write(self.log, to, &copied)?;
             }
-            self.index_appended(broker, &path, &chunk, at)?;
+            self.index_appended_batches(broker, &path, &chunk, at)?;
             position = position.saturating_add(bytes);
         }
     }
 
     /// Adds the index entries for appended batches. From 3.0, the index interval is checked for each batch; earlier releases check it once
     /// per append.
-    fn index_appended(
+    fn index_appended_batches(
         &mut self,
         broker: &mut StartupContext<'_>,
         path: &StorePath,
-        chunk: &[Batch],
+        chunk: &[LocatedBatchHeader],
         at: u64,
     ) -> StartupResult {
         let by_batch = broker.policy.index_by_batch;
@@ -612,7 +617,7 @@ impl LogSegment {
 
     /// Reproduces `close`: writes the final time index entry and trims the mapped indexes. The broker ignores exceptions here.
     pub fn close(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
-        if broker.policy.indexes != IndexMapping::Lazy {
+        if broker.policy.indexes != IndexMmapTiming::Lazy {
             self.map_indexes(broker)?;
             self.max_timestamp(broker)?;
         }
@@ -648,20 +653,21 @@ impl LogSegment {
 
     /// Changes the suffix of the log file and of the indexes that exist (`changeFileSuffixes`).
     pub fn change_suffix(&mut self, broker: &mut StartupContext<'_>, to: &'static str) {
-        let path = |extension| layout::segment_file(&self.dir, self.base_offset, extension, to);
-        broker.rename(self.log, path(layout::LOG));
+        let path =
+            |extension| layout::segment_file_path(&self.dir, self.base_offset, extension, to);
+        broker.rename_file(self.log, path(layout::LOG));
         self.offset_index
             .rename(&mut broker.disk, path(layout::INDEX));
         self.time_index
             .rename(&mut broker.disk, path(layout::TIME_INDEX));
         self.txn_index
             .rename(&mut broker.disk, path(layout::TXN_INDEX));
-        self.path = layout::segment_file(&self.dir, self.base_offset, layout::LOG, to);
+        self.path = layout::segment_file_path(&self.dir, self.base_offset, layout::LOG, to);
     }
 }
 
-impl ValidRun {
-    fn add_batch(&mut self, batch: &Batch, last: i64) {
+impl ValidBatchTotals {
+    fn add_batch(&mut self, batch: &LocatedBatchHeader, last: i64) {
         let records = super::batches::record_count(batch);
         self.records = if self.batches == 0 {
             records
@@ -677,7 +683,7 @@ impl ValidRun {
 }
 
 /// Returns the base offsets of the segments from the one that contains `from` to the last one that begins before `to`.
-pub(crate) fn bases_between(segments: &Segments, from: i64, to: i64) -> Vec<i64> {
+pub(crate) fn segment_base_offsets_between(segments: &Segments, from: i64, to: i64) -> Vec<i64> {
     let floor = segments.range(..=from).next_back().map(|(base, _)| *base);
     segments
         .range(floor.unwrap_or(i64::MIN)..to)

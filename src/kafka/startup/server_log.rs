@@ -19,7 +19,7 @@ use crate::store::StorePath;
 /// The name of the broker's application log.
 pub const NAME: &str = "server.log";
 
-type LogLine = server_log::LogEvent<SupportedRelease>;
+type ServerLogLineTemplates = server_log::LogEvent<SupportedRelease>;
 
 macro_rules! rows {
     ($($level:ident $since:ident $(to $until:ident)? $text:literal;)+) => {
@@ -215,18 +215,18 @@ by_rule! {
 }
 
 /// Logged when a `.swap` file is found.
-pub(crate) static SWAP_FOUND: LogLine = rows! {
+pub(crate) static SWAP_FOUND: ServerLogLineTemplates = rows! {
     Info R1_1_0 to R1_1_1 "{loader} Found * file $STORE/{path} from interrupted swap operation. Deleting index files (if they exist).";
     Info R2_0_0 to R2_8_2 "{loader} Found file $STORE/{path} from interrupted swap operation.";
     Info R3_0_2 "{loader} Found log file $STORE/{path} from interrupted swap operation, which is recoverable from .swap files by renaming.";
 };
 /// Logged when the indexes of a `.swap` segment are deleted.
-pub(crate) static SWAP_INDEXES_DELETED: LogLine = rows! {
+pub(crate) static SWAP_INDEXES_DELETED: ServerLogLineTemplates = rows! {
     Info R2_0_0 to R2_8_2 "{loader} Deleting index files with suffix {suffix} for baseFile $STORE/{path}";
 };
 
 /// Logged when an offset index is missing.
-pub(crate) static INDEX_MISSING: LogLine = rows! {
+pub(crate) static INDEX_MISSING: ServerLogLineTemplates = rows! {
     Error R0_8_2 to R0_10_2 "Could not find index file corresponding to log file $STORE/{path}, rebuilding index...";
     Error R0_11_0_0 to R0_11_0 "Could not find offset index file corresponding to log file $STORE/{path}, rebuilding index...";
     Error R1_0_2 to R1_0_2 "{loader} Could not find offset index file corresponding to log file $STORE/{path}, rebuilding index...";
@@ -234,7 +234,7 @@ pub(crate) static INDEX_MISSING: LogLine = rows! {
 };
 
 /// Logged before an unflushed segment is recovered.
-pub(crate) static UNFLUSHED: LogLine = rows! {
+pub(crate) static UNFLUSHED: ServerLogLineTemplates = rows! {
     Info R0_8_2 to R0_11_0 "Recovering unflushed segment {base} in log {dir}.";
     Info R1_0_2 to R3_2_0 "{loader} Recovering unflushed segment {base}";
     Info R3_4_1 to R3_9_2 "{loader} Recovering unflushed segment {base}. #/# recovered for {partition}.";
@@ -242,13 +242,13 @@ pub(crate) static UNFLUSHED: LogLine = rows! {
 };
 
 /// Logged once for all segments that recovery deletes. The template matches only the first segment that the line lists.
-pub(crate) static SEGMENTS_REMOVED: LogLine = rows! {
+pub(crate) static SEGMENTS_REMOVED: ServerLogLineTemplates = rows! {
     Info R2_4_0 to R2_6_3 "{loader} Scheduling segments for deletion *";
     Info R2_7_2 "{loader} Deleting segments as part of log recovery: LogSegment(baseOffset={base}, size={size}, *";
 };
 
 /// Logged when `rebuildProducerState` begins.
-pub(crate) static PRODUCERS_LOADED: LogLine = rows! {
+pub(crate) static PRODUCERS_LOADED: ServerLogLineTemplates = rows! {
     Info R0_11_0_0 to R0_11_0 "Loading producer state from offset {end} for partition {partition} with message format version #";
     Info R1_0_2 to R1_1_1 "{loader} Loading producer state from offset {end} with message format version #";
     Info R2_0_0 to R3_9_2 "{loader} Loading producer state till offset {end} with message format version #";
@@ -256,46 +256,51 @@ pub(crate) static PRODUCERS_LOADED: LogLine = rows! {
 };
 
 /// Logged when `rebuildProducerState` has a snapshot or batches to load.
-pub(crate) static PRODUCERS_RELOADED: LogLine = rows! {
+pub(crate) static PRODUCERS_RELOADED: ServerLogLineTemplates = rows! {
     Info R3_0_2 "{loader} Reloading from producer snapshot and rebuilding producer state from offset {end}";
 };
 /// Logged when `rebuildProducerState` has finished.
-pub(crate) static PRODUCERS_RECOVERED: LogLine = rows! {
+pub(crate) static PRODUCERS_RECOVERED: ServerLogLineTemplates = rows! {
     Info R3_0_2 "{loader} Producer state recovery took #ms for snapshot load and #ms for segment recovery from offset {end}";
 };
 
 /// Logged after loading a partition has thrown.
-pub(crate) static PARTITION_FAILED: LogLine = rows! {
+pub(crate) static PARTITION_FAILED: ServerLogLineTemplates = rows! {
     Info R3_4_1 "Error while loading logs in $STORE/{path} in #ms (#/# completed in $STORE)";
 };
 
 /// Logged after the last partition has loaded.
-pub(crate) static ALL_LOADED: LogLine = rows! {
+pub(crate) static ALL_LOADED: ServerLogLineTemplates = rows! {
     Info R0_8_2 to R0_10_0 "Logs loading complete.";
     Info R0_10_1 to R2_5_1 "Logs loading complete in # ms.";
     Info R2_6_0 to R3_4_1 "Loaded # logs in #ms.";
     Info R3_5_2 "Loaded # logs in #ms *";
 };
 /// Logged when an uncaught exception ends loading.
-pub(crate) static LOADING_FAILED: LogLine = rows! {
+pub(crate) static LOADING_FAILED: ServerLogLineTemplates = rows! {
     Error R0_8_2 to R4_3_2 "There was an error in one of the threads during logs loading: *";
     Error R4_4_0 "There was an error in one of the threads during logs loading";
 };
 
 impl StartupContext<'_> {
     /// Adds a simulated `server.log` line to the recovery step that was recorded last.
-    pub(crate) fn log_after_step(&mut self, line: &'static LogLine, facts: Facts) {
+    pub(crate) fn log_line_to_previous_step(
+        &mut self,
+        line: &'static ServerLogLineTemplates,
+        facts: Facts,
+    ) {
         self.log_line(line, facts);
         let printed = self.server_log.take();
-        self.recorder.append_to_last_log(printed);
+        self.recorder.append_log_to_last_step(printed);
     }
 
     /// Queues a simulated `server.log` line for the next recovery step that is recorded.
-    pub(crate) fn log_line(&mut self, line: &'static LogLine, facts: Facts) {
+    pub(crate) fn log_line(&mut self, line: &'static ServerLogLineTemplates, facts: Facts) {
         let release = self.policy.release;
         if let Some(row) = line.row(release).filter(|_| !self.is_silent) {
-            self.server_log
-                .add(row, || with_path_values(facts, row.text, release));
+            self.server_log.add(row, || {
+                with_path_placeholder_values(facts, row.text, release)
+            });
         }
     }
 
@@ -312,7 +317,11 @@ impl StartupContext<'_> {
 
 /// Adds values for the log line placeholders that derive from the `path` entry of `facts`, such as `{dir}`. Startup logs several lines per
 /// segment, so only the placeholders in the template `wording` are computed, to save time.
-fn with_path_values(mut facts: Facts, wording: &'static str, release: SupportedRelease) -> Facts {
+fn with_path_placeholder_values(
+    mut facts: Facts,
+    wording: &'static str,
+    release: SupportedRelease,
+) -> Facts {
     let Some(path) = facts.get("path").and_then(Fact::as_text) else {
         return facts;
     };

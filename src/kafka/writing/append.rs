@@ -5,7 +5,7 @@
 //!
 //! The append writes no index entries. One is due every 4,096 bytes, and segment recovery or a clean shutdown adds those that are due.
 
-use super::batch::{BatchSettings, encode_batch};
+use super::batch::{BatchHeaderFields, encode_batch};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::kafka::analysis::recover_without;
 use crate::kafka::format::checkpoint::{self, offset_entry};
@@ -15,7 +15,7 @@ use crate::kafka::open::detect_version::detect_release;
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::{BatchReader, read_small_file};
 use crate::recovery::edit::{self, Edit, HexBytes};
-use crate::recovery::lab_action::{LabMessage, WriteStage};
+use crate::recovery::lab_action::{SimulatedMessageSpec, WriteStage};
 use crate::store::{ReadError, Store, StorePath};
 
 /// Returns the edits that remove all partitions and leave the files of a clean shutdown.
@@ -44,7 +44,7 @@ pub fn edits_to_empty(store: &Store) -> Vec<Edit> {
 pub fn simulate_append(
     started: &RecoveryResult,
     request: &RecoveryOptions,
-    message: &LabMessage,
+    message: &SimulatedMessageSpec,
     until: WriteStage,
 ) -> Result<Option<Store>, BadRequest> {
     let Some(ready) = started.stages.first().map(|stage| stage.after.to_store()) else {
@@ -68,17 +68,20 @@ pub fn simulate_append(
     Ok(stopped.stages.last().map(|stage| stage.after.to_store()))
 }
 
-fn partition_dir(message: &LabMessage) -> StorePath {
+fn partition_dir(message: &SimulatedMessageSpec) -> StorePath {
     StorePath::new(&format!("{}-{}", message.topic, message.queue))
 }
 
 /// Appends a batch to the partition's last segment. Returns the new store and the new log end offset.
-fn append_batch(ready: &Store, message: &LabMessage) -> Result<Option<(Store, i64)>, ReadError> {
+fn append_batch(
+    ready: &Store,
+    message: &SimulatedMessageSpec,
+) -> Result<Option<(Store, i64)>, ReadError> {
     let folder = partition_dir(message);
     let is_segment =
         |path: &&StorePath| path.parent() == folder && path.name().ends_with(layout::LOG);
     let segments = ready.files().map(|(path, _)| path).filter(is_segment);
-    let first = layout::segment_file(&folder, 0, layout::LOG, "");
+    let first = layout::segment_file_path(&folder, 0, layout::LOG, "");
     let path = segments.max().cloned().unwrap_or(first);
     let mut end = layout::offset_from_name(path.name()).unwrap_or(0);
     let mut time = FIRST_TIME;
@@ -106,7 +109,7 @@ fn append_batch(ready: &Store, message: &LabMessage) -> Result<Option<(Store, i6
         })
         .collect();
     let end = end.saturating_add(i64::try_from(records.len()).unwrap_or(0));
-    let Some(bytes) = encode_batch(&BatchSettings::PLAIN, &records) else {
+    let Some(bytes) = encode_batch(&BatchHeaderFields::PLAIN, &records) else {
         return Ok(None);
     };
     let bytes = HexBytes(bytes);
@@ -129,7 +132,7 @@ const FIRST_TIME: i64 = 1_767_225_600_000;
 /// Returns the edit that sets the partition's recovery point to `end` in the checkpoint file, which marks the log as flushed up to there.
 fn advance_recovery_point(
     store: &Store,
-    message: &LabMessage,
+    message: &SimulatedMessageSpec,
     end: i64,
 ) -> Result<Edit, ReadError> {
     let path = StorePath::new(layout::RECOVERY_POINTS);

@@ -7,7 +7,7 @@ use crate::kafka::format::varint::{put_varint, put_varlong};
 
 /// The header fields of a batch that do not derive from its records.
 #[derive(Clone, Copy, Debug)]
-pub struct BatchSettings {
+pub struct BatchHeaderFields {
     pub leader_epoch: i32,
     pub attributes: i16,
     pub producer_id: i64,
@@ -15,7 +15,7 @@ pub struct BatchSettings {
     pub base_sequence: i32,
 }
 
-impl BatchSettings {
+impl BatchHeaderFields {
     /// The header fields of a producer that is not idempotent.
     pub const PLAIN: Self = Self {
         leader_epoch: 0,
@@ -28,7 +28,7 @@ impl BatchSettings {
 
 /// Encodes an uncompressed batch (`DefaultRecordBatch.writeHeader`, `DefaultRecord.writeTo`). Returns `None` if there are no records or a
 /// field overflows.
-pub fn encode_batch(head: &BatchSettings, records: &[Record]) -> Option<Vec<u8>> {
+pub fn encode_batch(head: &BatchHeaderFields, records: &[Record]) -> Option<Vec<u8>> {
     let (first, last) = (records.first()?, records.last()?);
     let latest = records.iter().map(|record| record.timestamp).max()?;
     let offset_delta =
@@ -38,12 +38,12 @@ pub fn encode_batch(head: &BatchSettings, records: &[Record]) -> Option<Vec<u8>>
         let mut fields = vec![0];
         put_varlong(&mut fields, record.timestamp.checked_sub(first.timestamp)?);
         put_varint(&mut fields, offset_delta(record)?);
-        put_bytes(&mut fields, record.key.as_deref())?;
-        put_bytes(&mut fields, record.value.as_deref())?;
+        put_length_prefixed_bytes(&mut fields, record.key.as_deref())?;
+        put_length_prefixed_bytes(&mut fields, record.value.as_deref())?;
         put_varint(&mut fields, i32::try_from(record.headers.len()).ok()?);
         for (name, value) in &record.headers {
-            put_bytes(&mut fields, Some(name))?;
-            put_bytes(&mut fields, value.as_deref())?;
+            put_length_prefixed_bytes(&mut fields, Some(name))?;
+            put_length_prefixed_bytes(&mut fields, value.as_deref())?;
         }
         put_varint(&mut bytes, i32::try_from(fields.len()).ok()?);
         bytes.extend(fields);
@@ -72,7 +72,7 @@ pub fn encode_batch(head: &BatchSettings, records: &[Record]) -> Option<Vec<u8>>
 }
 
 /// Appends a length-prefixed field, with the length -1 for null.
-fn put_bytes(into: &mut Vec<u8>, bytes: Option<&[u8]>) -> Option<()> {
+fn put_length_prefixed_bytes(into: &mut Vec<u8>, bytes: Option<&[u8]>) -> Option<()> {
     let length = bytes.map_or(Ok(-1), |bytes| i32::try_from(bytes.len()));
     put_varint(into, length.ok()?);
     into.extend_from_slice(bytes.unwrap_or_default());
@@ -81,4 +81,4 @@ fn put_bytes(into: &mut Vec<u8>, bytes: Option<&[u8]>) -> Option<()> {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{BatchSettings as Head, encode_batch as batch};
+pub use self::{BatchHeaderFields as Head, encode_batch as batch};

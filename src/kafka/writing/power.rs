@@ -9,7 +9,7 @@
 
 use crate::kafka::format::checkpoint::{self, offset_entry};
 use crate::kafka::format::layout;
-use crate::kafka::startup::batches::{Batch, BatchReader, read_small_file};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::recovery::Location;
 use crate::recovery::lab_action::UnflushedRange;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
@@ -24,7 +24,9 @@ pub fn unflushed_ranges(store: &Store, place: &Location) -> Result<Vec<Unflushed
     else {
         return Ok(Vec::new());
     };
-    let Some(chosen) = first_batch(&**file, &place.file, |batch| batch.end() > place.offset) else {
+    let Some(chosen) =
+        first_matching_batch(&**file, &place.file, |batch| batch.end() > place.offset)
+    else {
         return Ok(Vec::new());
     };
     let folder = place.file.parent();
@@ -40,7 +42,9 @@ pub fn unflushed_ranges(store: &Store, place: &Location) -> Result<Vec<Unflushed
         .files()
         .filter(|(path, _)| is_segment(path) && path.parent() == folder)
     {
-        if let Some(first) = first_batch(&**file, path, |batch| batch.offset >= chosen.offset) {
+        if let Some(first) =
+            first_matching_batch(&**file, path, |batch| batch.offset >= chosen.offset)
+        {
             written.push(UnflushedRange {
                 file: path.clone(),
                 from: first.position,
@@ -54,11 +58,11 @@ pub fn unflushed_ranges(store: &Store, place: &Location) -> Result<Vec<Unflushed
 }
 
 /// Returns the first batch of a segment that satisfies `is_wanted`.
-fn first_batch(
+fn first_matching_batch(
     file: &dyn ReadAt,
     path: &StorePath,
-    is_wanted: impl Fn(&Batch) -> bool,
-) -> Option<Batch> {
+    is_wanted: impl Fn(&LocatedBatchHeader) -> bool,
+) -> Option<LocatedBatchHeader> {
     let mut batches = BatchReader::new(file, path, 0, file.size());
     while let Ok(Some(batch)) = batches.next() {
         if is_wanted(&batch) {

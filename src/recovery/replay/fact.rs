@@ -28,7 +28,7 @@ pub type Facts = litemap::LiteMap<Cow<'static, str>, Fact>;
 pub enum Fact {
     Int(i64),
     Word(Cow<'static, str>),
-    Name(NameKind, String),
+    Name(UserDataKind, String),
     /// A number that could reveal user data: a checksum, or bytes of a message that were read as a number. Redacted reports remove it,
     /// because short data could be recovered from it by brute force.
     Content(i64),
@@ -36,7 +36,7 @@ pub enum Fact {
 
 /// The kind of a user-chosen name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NameKind {
+pub enum UserDataKind {
     /// A file or folder of the store.
     Path,
     Topic,
@@ -70,27 +70,27 @@ impl Fact {
 
     /// Creates a template argument for a topic name, which redacted reports hide.
     pub fn topic(name: impl Into<String>) -> Self {
-        Self::Name(NameKind::Topic, name.into())
+        Self::Name(UserDataKind::Topic, name.into())
     }
 
     /// Creates a template argument for a queue label such as `TopicA/0`, which redacted reports hide.
     pub fn queue(label: impl Into<String>) -> Self {
-        Self::Name(NameKind::Queue, label.into())
+        Self::Name(UserDataKind::Queue, label.into())
     }
 
     /// Creates a template argument for a consumer group name, which redacted reports hide.
     pub fn group(name: impl Into<String>) -> Self {
-        Self::Name(NameKind::Group, name.into())
+        Self::Name(UserDataKind::Group, name.into())
     }
 
     /// Creates a template argument for a path in the store. Redacted reports hide its user-chosen components.
     pub fn path(path: impl Into<String>) -> Self {
-        Self::Name(NameKind::Path, path.into())
+        Self::Name(UserDataKind::Path, path.into())
     }
 
     /// Creates a template argument for user text such as a key or a tag, which redacted reports hide.
     pub fn text(text: impl Into<String>) -> Self {
-        Self::Name(NameKind::Text, text.into())
+        Self::Name(UserDataKind::Text, text.into())
     }
 
     /// Creates a template argument for a number that is derived from user data, such as a checksum. Redacted reports remove it.
@@ -127,7 +127,7 @@ impl Fact {
     pub fn is_user_data(&self) -> bool {
         match self {
             Self::Int(_) | Self::Word(_) => false,
-            Self::Name(NameKind::Path, path) => !reserved_names::is_broker_defined(path),
+            Self::Name(UserDataKind::Path, path) => !reserved_names::is_broker_defined_path(path),
             Self::Name(..) | Self::Content(_) => true,
         }
     }
@@ -217,11 +217,11 @@ impl<'f> TaggedFact<'f> {
         match fact {
             Fact::Int(number) => Self::Int(*number),
             Fact::Word(word) => Self::Word(word.as_ref().into()),
-            Fact::Name(NameKind::Path, path) => Self::Path(path.into()),
-            Fact::Name(NameKind::Topic, topic) => Self::Topic(topic.into()),
-            Fact::Name(NameKind::Queue, label) => Self::Queue(label.into()),
-            Fact::Name(NameKind::Group, group) => Self::Group(group.into()),
-            Fact::Name(NameKind::Text, text) => Self::Text(text.into()),
+            Fact::Name(UserDataKind::Path, path) => Self::Path(path.into()),
+            Fact::Name(UserDataKind::Topic, topic) => Self::Topic(topic.into()),
+            Fact::Name(UserDataKind::Queue, label) => Self::Queue(label.into()),
+            Fact::Name(UserDataKind::Group, group) => Self::Group(group.into()),
+            Fact::Name(UserDataKind::Text, text) => Self::Text(text.into()),
             Fact::Content(number) => Self::Content(*number),
         }
     }
@@ -296,7 +296,7 @@ impl From<&StorePath> for Fact {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{FactValue as Told, NameKind as Name};
+pub use self::{FactValue as Told, UserDataKind as Name};
 #[doc(hidden)]
 impl Fact {
     pub fn told(&self) -> FactValue<'_> {

@@ -13,7 +13,7 @@ pub enum LaneKind {
 }
 
 /// Returns true if a topic, queue or partition has a name that RocketMQ or Kafka reserves for its own use.
-pub(crate) fn is_internal(name: &str) -> bool {
+pub(crate) fn is_internal_topic(name: &str) -> bool {
     const PREFIXES: [&str; 8] = [
         "__",
         "rmq_sys_",

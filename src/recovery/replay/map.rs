@@ -63,7 +63,7 @@ pub struct FileState {
 
 /// A range of log offsets that the entries of a queue or an index file point to, and what recovery did to those entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LaneRange {
+pub struct EntryLogRange {
     pub from: i64,
     pub to: i64,
     pub entries: i64,
@@ -78,23 +78,23 @@ pub struct LaneState {
     pub known: bool,
     pub rebuilt: i64,
     pub cut: i64,
-    pub stretches: Vec<LaneRange>,
+    pub stretches: Vec<EntryLogRange>,
 }
 
 /// The numbers of rebuilt and truncated entries, summed over all queues or over all index files.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct EntrySums {
+pub struct RebuiltAndTruncatedCounts {
     pub rebuilt: i64,
     pub cut: i64,
 }
 
 /// The state of the store's files, queues and scanned log ranges after some recovery step. Cloning is cheap however many files there are.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct MapState {
+pub struct StoreStateAtStep {
     pub files: Vector<FileState>,
     pub lanes: Vector<LaneState>,
-    pub of_queues: EntrySums,
-    pub of_index: EntrySums,
+    pub of_queues: RebuiltAndTruncatedCounts,
+    pub of_index: RebuiltAndTruncatedCounts,
     pub log: ScannedRanges,
     pub marks: BTreeMap<Mark, Option<i64>>,
     /// True once the startup has finished. Log ranges that are still unread at that point will never be read.
@@ -103,8 +103,8 @@ pub struct MapState {
 
 impl StoreMap {
     /// Returns the state after step `number` of the trace. Step 0 is the input store.
-    pub fn at(&self, trace: &Trace, number: u32) -> MapState {
-        let mut now = MapState::default();
+    pub fn at(&self, trace: &Trace, number: u32) -> StoreStateAtStep {
+        let mut now = StoreStateAtStep::default();
         now.complete(self);
         now.replay(trace, 0, number);
         now
@@ -112,7 +112,7 @@ impl StoreMap {
 
     /// Returns the state of the store before recovery, including the ends of its queues and indexes and its checkpoint times. The state at
     /// step 0 lacks these values, because the broker reads them only in later steps.
-    pub fn as_found(&self, trace: &Trace) -> MapState {
+    pub fn as_found(&self, trace: &Trace) -> StoreStateAtStep {
         let mut found = self.at(trace, 0);
         for change in trace.steps.iter().flat_map(|step| &step.changes) {
             match change {
@@ -153,7 +153,7 @@ impl LaneState {
     }
 }
 
-impl MapState {
+impl StoreStateAtStep {
     /// Adds the files and diagram rows of `map` that this state does not have yet. It must be called before any step is replayed.
     pub fn complete(&mut self, map: &StoreMap) {
         let files = map.files.iter().skip(self.files.len());
@@ -241,7 +241,7 @@ impl MapState {
                     let sums = match lane.lane.kind {
                         LaneKind::Queue => &mut self.of_queues,
                         LaneKind::Index => &mut self.of_index,
-                        LaneKind::Log => &mut EntrySums::default(),
+                        LaneKind::Log => &mut RebuiltAndTruncatedCounts::default(),
                     };
                     lane.move_end(*from, *to, *how, sums);
                 }
@@ -251,7 +251,13 @@ impl MapState {
 }
 
 impl LaneState {
-    fn move_end(&mut self, from: LaneEnd, to: LaneEnd, how: LaneMove, sums: &mut EntrySums) {
+    fn move_end(
+        &mut self,
+        from: LaneEnd,
+        to: LaneEnd,
+        how: LaneMove,
+        sums: &mut RebuiltAndTruncatedCounts,
+    ) {
         let entries = to.entries.saturating_sub(from.entries);
         // The first rebuild of a queue or index file starts at the first rebuilt message. A later rebuild continues from the current end.
         let continues_rebuild = how == LaneMove::Rebuilt && self.rebuilt > 0;
@@ -289,7 +295,7 @@ impl LaneState {
             return;
         }
         let start = self.lane.log_start.max(0);
-        self.stretches.push(LaneRange {
+        self.stretches.push(EntryLogRange {
             from: if how == LaneMove::Read || low < 0 {
                 start
             } else {
@@ -305,6 +311,6 @@ impl LaneState {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    EntrySums as Sums, FileState as FileNow, LaneRange as Stretch, LaneState as LaneNow,
-    MapState as MapNow,
+    EntryLogRange as Stretch, FileState as FileNow, LaneState as LaneNow,
+    RebuiltAndTruncatedCounts as Sums, StoreStateAtStep as MapNow,
 };

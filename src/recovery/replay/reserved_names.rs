@@ -86,7 +86,7 @@ pub enum NameOrigin {
 }
 
 /// Yields each component of a path with its classification.
-pub fn classify_components(path: &str) -> impl Iterator<Item = (&str, NameOrigin)> {
+pub fn classify_path_components(path: &str) -> impl Iterator<Item = (&str, NameOrigin)> {
     let (mut before, mut before_that) = ("", "");
     path.split('/').map(move |part| {
         let origin = classify_component(part, before, before_that);
@@ -96,8 +96,8 @@ pub fn classify_components(path: &str) -> impl Iterator<Item = (&str, NameOrigin
 }
 
 /// Returns true if every component of a path is broker-defined.
-pub fn is_broker_defined(path: &str) -> bool {
-    classify_components(path).all(|(_, origin)| origin == NameOrigin::Brokers)
+pub fn is_broker_defined_path(path: &str) -> bool {
+    classify_path_components(path).all(|(_, origin)| origin == NameOrigin::Brokers)
 }
 
 fn classify_component(part: &str, before: &str, before_that: &str) -> NameOrigin {
@@ -163,7 +163,9 @@ fn is_digits(text: &str) -> bool {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{NameOrigin as Whose, classify_components as parts, is_broker_defined as all_in};
+pub use self::{
+    NameOrigin as Whose, classify_path_components as parts, is_broker_defined_path as all_in,
+};
 
 #[cfg(test)]
 mod tests {
@@ -179,7 +181,7 @@ mod tests {
             "00000000000000000000.timeindex",
             "checkpoint",
         ] {
-            assert!(is_broker_defined(path), "{path}");
+            assert!(is_broker_defined_path(path), "{path}");
         }
     }
 
@@ -193,14 +195,14 @@ mod tests {
             "138001380001/checkpoint",
             "consumequeue/Pay/138001380001",
         ] {
-            assert!(!is_broker_defined(path), "{path}");
+            assert!(!is_broker_defined_path(path), "{path}");
         }
     }
 
     #[test]
     fn a_topic_that_looks_like_a_word_or_a_number_is_a_topic() {
         let topics =
-            |path| classify_components(path).any(|(_, origin)| origin == NameOrigin::Topics);
+            |path| classify_path_components(path).any(|(_, origin)| origin == NameOrigin::Topics);
         assert!(topics("consumequeue/13800138000/0/00000000000000000020"));
         assert!(topics("consumequeue/index/0"));
     }

@@ -61,7 +61,7 @@ impl RuleCitation {
     /// Returns the known broker bug that causes this behaviour. Returns `None` if there is none, or if `release` has the fix.
     pub fn fault_of(&self, release: &str) -> Option<&UpstreamBug> {
         let fault = self.fault.as_ref();
-        fault.filter(|fault| first_version_of(release) < first_version_of(&fault.mended))
+        fault.filter(|fault| first_version_in_line(release) < first_version_in_line(&fault.mended))
     }
 }
 
@@ -78,17 +78,17 @@ impl From<&'static Rule> for RuleCitation {
 
 /// Returns true if a release is within the release lines `since` and `until`, inclusive.
 pub fn is_between(release: VersionNumber, since: &str, until: Option<&str>) -> bool {
-    first_version_of(since) <= release
-        && release <= until.map_or(VersionNumber::MAX, last_version_of)
+    first_version_in_line(since) <= release
+        && release <= until.map_or(VersionNumber::MAX, last_version_in_line)
 }
 
 /// Returns the highest version number in a release line, so that `4.9` includes every 4.9.x.
-pub const fn last_version_of(line: &str) -> VersionNumber {
+pub const fn last_version_in_line(line: &str) -> VersionNumber {
     encode_version(line, VERSION_RADIX - 1)
 }
 
 /// Returns the lowest version number in a release line.
-pub const fn first_version_of(line: &str) -> VersionNumber {
+pub const fn first_version_in_line(line: &str) -> VersionNumber {
     encode_version(line, 0)
 }
 
@@ -96,9 +96,9 @@ pub const fn first_version_of(line: &str) -> VersionNumber {
 const VERSION_RADIX: VersionNumber = 1 << 16;
 
 const fn encode_version(text: &str, missing: VersionNumber) -> VersionNumber {
-    let (major, rest) = parse_component(text.as_bytes(), missing);
-    let (minor, rest) = parse_component(rest, missing);
-    let (patch, _) = parse_component(rest, missing);
+    let (major, rest) = parse_version_component(text.as_bytes(), missing);
+    let (minor, rest) = parse_version_component(rest, missing);
+    let (patch, _) = parse_version_component(rest, missing);
     major
         .wrapping_mul(VERSION_RADIX)
         .wrapping_add(minor)
@@ -107,7 +107,10 @@ const fn encode_version(text: &str, missing: VersionNumber) -> VersionNumber {
 }
 
 /// Parses the number up to the next dot, and returns it with the rest of the text.
-const fn parse_component(mut text: &[u8], missing: VersionNumber) -> (VersionNumber, &[u8]) {
+const fn parse_version_component(
+    mut text: &[u8],
+    missing: VersionNumber,
+) -> (VersionNumber, &[u8]) {
     if text.is_empty() {
         return (missing, text);
     }
@@ -199,12 +202,12 @@ macro_rules! rules {
 #[doc(hidden)]
 pub use self::{
     RuleCitation as Cited, StepKind as Kind, UpstreamBug as Fault, VersionNumber as Number,
-    first_version_of as first_of, last_version_of as last_of,
+    first_version_in_line as first_of, last_version_in_line as last_of,
 };
 
 #[cfg(test)]
 mod tests {
-    use super::{Rule, first_version_of};
+    use super::{Rule, first_version_in_line};
 
     rules! {
         CLOSED "closed" "" Load Notice "4.9" to "5.1";
@@ -213,7 +216,7 @@ mod tests {
 
     #[test]
     fn a_rule_applies_only_within_its_release_range() {
-        let is_in = |rule: &Rule, release| rule.is_in(first_version_of(release));
+        let is_in = |rule: &Rule, release| rule.is_in(first_version_in_line(release));
         assert!(is_in(&CLOSED, "4.9.0") && is_in(&CLOSED, "5.1.4"));
         assert!(!is_in(&CLOSED, "5.2.0") && !is_in(&CLOSED, "4.8.9"));
         assert!(!is_in(&OPEN, "5.1.1") && is_in(&OPEN, "5.1.2") && is_in(&OPEN, "6.0.0"));

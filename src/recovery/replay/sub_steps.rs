@@ -4,7 +4,7 @@
 //! reads each message. There is no second implementation of the rules.
 
 use super::fact::Fact;
-use super::map::MapState;
+use super::map::StoreStateAtStep;
 use super::rule::Phase;
 use super::trace::{Change, LaneEnd, Step};
 use serde::{Deserialize, Serialize};
@@ -78,7 +78,11 @@ impl SubSteps {
 
     /// Returns the state of the store at the playback position with index `moment`. `after_step` supplies the state after a completed
     /// recovery step.
-    pub fn map(&self, after_step: impl FnOnce(u32) -> MapState, moment: usize) -> MapState {
+    pub fn map(
+        &self,
+        after_step: impl FnOnce(u32) -> StoreStateAtStep,
+        moment: usize,
+    ) -> StoreStateAtStep {
         let steps = self.moments.get(moment).map_or(0, |moment| moment.steps);
         let mut now = after_step(steps);
         for moment in self.moments.iter().take(moment.saturating_add(1)) {

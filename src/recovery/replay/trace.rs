@@ -18,7 +18,7 @@ pub type RuleId = Cow<'static, str>;
 /// Identifies the state of the store at one point of the startup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Snapshot {
+pub enum StoreSnapshotPoint {
     /// The input files.
     Before,
     /// The files after `load()`.
@@ -37,7 +37,7 @@ pub struct Location {
     pub file: StorePath,
     pub offset: u64,
     pub length: u64,
-    pub image: Snapshot,
+    pub image: StoreSnapshotPoint,
     /// The zero-based index of a record inside the compressed batch at this location.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inner: Option<u32>,
@@ -50,7 +50,7 @@ impl Location {
             file: file.clone(),
             offset,
             length,
-            image: Snapshot::Before,
+            image: StoreSnapshotPoint::Before,
             inner: None,
         }
     }
@@ -63,13 +63,13 @@ impl Location {
     /// Returns the location of a file that does not exist.
     pub fn missing(file: &StorePath) -> Self {
         Self {
-            image: Snapshot::Missing,
+            image: StoreSnapshotPoint::Missing,
             ..Self::before(file, 0, 0)
         }
     }
 
     /// Returns the same byte range in the file as it is at another point of the startup.
-    pub fn in_snapshot(mut self, image: Snapshot) -> Self {
+    pub fn in_snapshot(mut self, image: StoreSnapshotPoint) -> Self {
         self.image = image;
         self
     }
@@ -207,12 +207,12 @@ pub struct LogLine {
     pub more: u64,
     /// The user-chosen names in `text`, in order. Redaction replaces them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub names: Vec<NameInText>,
+    pub names: Vec<RedactableName>,
 }
 
 /// A user-chosen name within a log line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NameInText {
+pub struct RedactableName {
     /// The byte offset of the name in the text.
     pub at: usize,
     pub name: Fact,
@@ -351,7 +351,7 @@ impl TraceRecorder {
     }
 
     /// Appends server log lines to the most recent step. Use it for lines that the broker logs after that step.
-    pub fn append_to_last_log(&mut self, log: Vec<LogLine>) {
+    pub fn append_log_to_last_step(&mut self, log: Vec<LogLine>) {
         if let Some(last) = self.trace.steps.last_mut() {
             last.log.extend(log);
         }
@@ -377,12 +377,12 @@ impl TraceRecorder {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    Location as Place, LogLevel as Level, NameInText as Named, Snapshot as Image,
+    Location as Place, LogLevel as Level, RedactableName as Named, StoreSnapshotPoint as Image,
     TraceRecorder as Recorder,
 };
 #[doc(hidden)]
 impl Location {
-    pub fn in_image(self, image: Snapshot) -> Self {
+    pub fn in_image(self, image: StoreSnapshotPoint) -> Self {
         self.in_snapshot(image)
     }
 }
@@ -412,6 +412,6 @@ impl TraceRecorder {
         self.step_with_log(rule, place, facts, changes, tally, log)
     }
     pub fn printed_last(&mut self, log: Vec<LogLine>) {
-        self.append_to_last_log(log)
+        self.append_log_to_last_step(log)
     }
 }

@@ -79,7 +79,7 @@ impl CheckReport {
     }
 
     /// Returns the number of errors and warnings that affect a step of the startup.
-    pub fn decisive_problem_count(&self) -> usize {
+    pub fn startup_affecting_problem_count(&self) -> usize {
         let is_met = |finding: &&Finding| finding.severity < Severity::Info && finding.decisive;
         self.findings.iter().filter(is_met).count()
     }
@@ -102,6 +102,6 @@ impl CheckReport {
         self.problem_count()
     }
     pub fn met_by_start(&self) -> usize {
-        self.decisive_problem_count()
+        self.startup_affecting_problem_count()
     }
 }

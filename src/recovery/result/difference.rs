@@ -2,8 +2,8 @@
 //!
 //! Steps are aligned in order by their rule and location. Two aligned steps may still have different values.
 
+pub use super::outcome::{AffectedMessageCount, ComparedVerdictField};
 use super::outcome::{Amount, EntryCounts, FileFate, Ledger, Outcome};
-pub use super::outcome::{HazardCost, VerdictPart};
 use crate::recovery::replay::trace::{Change, Mark, Step};
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[serde(rename_all = "camelCase")]
 pub struct OutcomeDifference {
     /// The differences in the verdict. It is empty if the verdicts are the same.
-    pub verdict: Vec<VerdictPart>,
+    pub verdict: Vec<ComparedVerdictField>,
     pub files: Vec<FileDifference>,
     /// The alignment of all steps of both sides, in order.
     pub steps: Vec<StepAlignment>,
@@ -95,15 +95,15 @@ impl OutcomeDifference {
 pub const UNUSED_MARK: i64 = -1;
 
 /// Returns the differences between the overall results of two startups. The list is empty if the results are the same.
-pub fn verdict_differences(left: &Outcome, right: &Outcome) -> Vec<VerdictPart> {
-    let mut compared = verdict_parts(left, right);
-    compared.retain(VerdictPart::is_different);
+pub fn verdict_differences(left: &Outcome, right: &Outcome) -> Vec<ComparedVerdictField> {
+    let mut compared = compare_verdict_fields(left, right);
+    compared.retain(ComparedVerdictField::is_different);
     compared
 }
 
 /// Pairs up the overall results of two startups (end, offsets, byte totals, entry counts and silent harm), including the equal parts.
-pub fn verdict_parts(left: &Outcome, right: &Outcome) -> Vec<VerdictPart> {
-    let end = VerdictPart::End {
+pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVerdictField> {
+    let end = ComparedVerdictField::End {
         left: left.end.kind,
         right: right.end.kind,
         left_rule: left.end.rule.clone(),
@@ -114,15 +114,15 @@ pub fn verdict_parts(left: &Outcome, right: &Outcome) -> Vec<VerdictPart> {
         moved.map_or(Some(UNUSED_MARK), |moved| moved.after)
     };
     let marks: BTreeSet<&Mark> = left.marks.keys().chain(right.marks.keys()).collect();
-    let marks = marks.into_iter().map(|mark| VerdictPart::Mark {
+    let marks = marks.into_iter().map(|mark| ComparedVerdictField::Mark {
         mark: mark.clone(),
         left: after(left, mark),
         right: after(right, mark),
     });
-    let ledgers = ledger_parts(&left.ledger)
+    let ledgers = log_amounts_by_category(&left.ledger)
         .into_iter()
-        .zip(ledger_parts(&right.ledger));
-    let ledgers = ledgers.map(|((part, left), (_, right))| VerdictPart::Ledger {
+        .zip(log_amounts_by_category(&right.ledger));
+    let ledgers = ledgers.map(|((part, left), (_, right))| ComparedVerdictField::Ledger {
         part: part.to_owned(),
         left,
         right,
@@ -130,18 +130,23 @@ pub fn verdict_parts(left: &Outcome, right: &Outcome) -> Vec<VerdictPart> {
     let entries = entry_counts(&left.counts)
         .into_iter()
         .zip(entry_counts(&right.counts));
-    let entries = entries.map(|((count, left), (_, right))| VerdictPart::Count {
+    let entries = entries.map(|((count, left), (_, right))| ComparedVerdictField::Count {
         count: count.to_owned(),
         left,
         right,
     });
-    let (ours, theirs) = (hazard_costs(left), hazard_costs(right));
+    let (ours, theirs) = (
+        affected_messages_by_hazard(left),
+        affected_messages_by_hazard(right),
+    );
     let hazards: BTreeSet<&String> = ours.keys().chain(theirs.keys()).copied().collect();
-    let hazards = hazards.into_iter().map(|hazard| VerdictPart::Hazard {
-        hazard: hazard.clone(),
-        left: ours.get(hazard).copied(),
-        right: theirs.get(hazard).copied(),
-    });
+    let hazards = hazards
+        .into_iter()
+        .map(|hazard| ComparedVerdictField::Hazard {
+            hazard: hazard.clone(),
+            left: ours.get(hazard).copied(),
+            right: theirs.get(hazard).copied(),
+        });
     std::iter::once(end)
         .chain(marks)
         .chain(ledgers)
@@ -150,7 +155,7 @@ pub fn verdict_parts(left: &Outcome, right: &Outcome) -> Vec<VerdictPart> {
         .collect()
 }
 
-impl VerdictPart {
+impl ComparedVerdictField {
     /// Returns true if the two sides differ.
     pub fn is_different(&self) -> bool {
         match self {
@@ -172,8 +177,8 @@ impl VerdictPart {
 }
 
 /// Returns each kind of silent harm that a startup does, by finding id, with the total number of affected messages.
-fn hazard_costs(outcome: &Outcome) -> BTreeMap<&String, HazardCost> {
-    let mut costs: BTreeMap<&String, HazardCost> = BTreeMap::new();
+fn affected_messages_by_hazard(outcome: &Outcome) -> BTreeMap<&String, AffectedMessageCount> {
+    let mut costs: BTreeMap<&String, AffectedMessageCount> = BTreeMap::new();
     for finding in outcome
         .hazards()
         .filter(|finding| !finding.blocks_startup())
@@ -187,7 +192,7 @@ fn hazard_costs(outcome: &Outcome) -> BTreeMap<&String, HazardCost> {
 }
 
 /// Returns each category of log bytes (kept, truncated, unread and so on) with its name in the JSON output.
-fn ledger_parts(ledger: &Ledger) -> [(&'static str, Amount); 7] {
+fn log_amounts_by_category(ledger: &Ledger) -> [(&'static str, Amount); 7] {
     [
         ("kept", ledger.kept),
         ("cutReadable", ledger.cut_readable),
@@ -252,7 +257,7 @@ fn align_steps(left: &Outcome, right: &Outcome) -> Vec<StepAlignment> {
         let rights = right.trace.steps.get(from_right).unwrap_or(&[]);
         if matches!(op, DiffOp::Equal { .. }) {
             for (a, b) in lefts.iter().zip(rights) {
-                push_matched(&mut pairs, a, b);
+                push_aligned_step_pair(&mut pairs, a, b);
             }
         } else {
             pairs.extend(
@@ -270,7 +275,7 @@ fn align_steps(left: &Outcome, right: &Outcome) -> Vec<StepAlignment> {
     pairs
 }
 
-fn push_matched(pairs: &mut Vec<StepAlignment>, a: &Step, b: &Step) {
+fn push_aligned_step_pair(pairs: &mut Vec<StepAlignment>, a: &Step, b: &Step) {
     if !has_same_values(a, b) {
         pairs.push(StepAlignment::Otherwise {
             left: a.number,
@@ -314,12 +319,12 @@ fn without_map_indexes(change: &Change) -> Change {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    FileDifference as FileDiffers, HazardCost as Cost, OutcomeDifference as Difference,
-    StepAlignment as Pair, UNUSED_MARK as NOT_KEPT, VerdictPart as Differs,
-    verdict_differences as verdict, verdict_parts as compared,
+    AffectedMessageCount as Cost, ComparedVerdictField as Differs, FileDifference as FileDiffers,
+    OutcomeDifference as Difference, StepAlignment as Pair, UNUSED_MARK as NOT_KEPT,
+    compare_verdict_fields as compared, verdict_differences as verdict,
 };
 #[doc(hidden)]
-impl VerdictPart {
+impl ComparedVerdictField {
     pub fn is_otherwise(&self) -> bool {
         self.is_different()
     }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 /// The side effects of starting the broker on a store. Every member is a count.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Effects {
+pub struct StartupSideEffects {
     /// Messages that consumers receive a second time.
     pub redelivered: u64,
     /// Delayed messages that are delivered before they are due.
@@ -32,7 +32,7 @@ pub struct Effects {
     pub metadata_lost: u64,
 }
 
-impl Effects {
+impl StartupSideEffects {
     /// Returns the number of transactions that are stuck or changed.
     pub fn transactions_affected(&self) -> u64 {
         self.transactions_stuck
@@ -42,7 +42,7 @@ impl Effects {
 
 /// Whether other nodes hold a copy of a log, and in which direction they copy it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Replication {
+pub(crate) enum ReplicationRole {
     /// The log has no other replica.
     OnlyCopy,
     /// Another replica is in sync. After startup, this node fetches the truncated data from that replica again.

@@ -93,7 +93,7 @@ impl Loss {
     }
 
     /// Returns true if an application sent this message and expects it to be delivered.
-    pub fn is_user(&self) -> bool {
+    pub fn is_user_message(&self) -> bool {
         self.kind
             .map_or(!self.internal, |kind| kind == LossKind::User)
     }
@@ -125,10 +125,10 @@ impl Loss {
 
     /// Offers this loss to `firsts`, which holds one example per [`LossFate`]. It replaces the earlier example only if it is more useful.
     /// An example with a known position is preferred, and after that a user message.
-    pub(crate) fn keep_if_first(&self, firsts: &mut Vec<Self>) {
+    pub(crate) fn keep_if_best_example(&self, firsts: &mut Vec<Self>) {
         let rank = |loss: &Self| {
             let is_located = loss.place.is_some() || loss.physical_offset.is_some();
-            (is_located, loss.is_user())
+            (is_located, loss.is_user_message())
         };
         let without_content = || Self {
             keys: None,
@@ -363,7 +363,7 @@ impl LossCount {
         if !loss.fate.is_loss() {
             return;
         }
-        let is_user = loss.is_user();
+        let is_user = loss.is_user_message();
         for (count, applies) in [
             (&mut self.readable, loss.readable),
             (&mut self.readable_other, loss.readable && !is_user),
@@ -380,24 +380,24 @@ impl LossCount {
     }
 
     /// Returns the number of user messages that this node loses.
-    pub fn user(self) -> u64 {
+    pub fn lost_user_messages(self) -> u64 {
         self.lost()
             .saturating_sub(self.internal)
             .saturating_sub(self.aborted)
     }
 
     /// Returns the number of lost user messages that are intact on disk.
-    pub(crate) fn user_readable(self) -> u64 {
+    pub(crate) fn intact_lost_user_messages(self) -> u64 {
         self.readable.saturating_sub(self.readable_other)
     }
 
     /// Returns the number of lost user messages that another replica sends again.
-    pub fn user_refetched(self) -> u64 {
+    pub fn refetched_user_messages(self) -> u64 {
         self.refetched.saturating_sub(self.refetched_other)
     }
 
     /// Returns the number of messages that are lost for the given reason.
-    pub fn with_fate(self, fate: LossFate) -> u64 {
+    pub fn count_for_fate(self, fate: LossFate) -> u64 {
         match fate {
             LossFate::Cut => self.cut,
             LossFate::Unreachable => self.unreachable,
@@ -411,7 +411,7 @@ impl LossCount {
     /// Returns the total number of lost messages, excluding those that retention deleted.
     pub fn lost(self) -> u64 {
         let fates = LossFate::ALL.into_iter().filter(|fate| fate.is_loss());
-        fates.fold(0, |sum, fate| sum.saturating_add(self.with_fate(fate)))
+        fates.fold(0, |sum, fate| sum.saturating_add(self.count_for_fate(fate)))
     }
 }
 
@@ -439,7 +439,7 @@ impl LossEvidence {
 #[doc(hidden)]
 impl LossCount {
     pub fn of(self, fate: LossFate) -> u64 {
-        self.with_fate(fate)
+        self.count_for_fate(fate)
     }
 }
 

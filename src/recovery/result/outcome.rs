@@ -149,7 +149,7 @@ pub struct AlternativeReleases {
     /// How the startup ends under these releases.
     pub end: StartupEnd,
     /// How the result under these releases (the right side) differs from the main result (the left side). It is empty if they are the same.
-    pub differs: Vec<VerdictPart>,
+    pub differs: Vec<ComparedVerdictField>,
 }
 
 /// The broker's in-memory state, as a tree that a view can show without knowing the broker.
@@ -160,7 +160,7 @@ pub type StateTree = serde_json::Value;
 pub struct BrokerInfo {
     /// The display name, such as `RocketMQ`.
     pub name: &'static str,
-    pub log: LogUnit,
+    pub log: LogEntryKind,
     pub rebuilds_entries: bool,
     /// The marker file that shows whether the broker shut down cleanly.
     pub stop_file: Option<&'static str>,
@@ -169,7 +169,7 @@ pub struct BrokerInfo {
 /// The unit in which a broker's log stores data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum LogUnit {
+pub enum LogEntryKind {
     Messages,
     /// Records in batches, with separate offsets for each partition.
     Records,
@@ -193,7 +193,7 @@ pub struct BrokerUsed {
     pub is_proved: bool,
     /// All tested releases of this broker, oldest first.
     pub releases: Vec<String>,
-    pub log: LogUnit,
+    pub log: LogEntryKind,
     /// Whether startup rebuilds the queues and the index from the log, so that their entries are counted.
     pub rebuilds_entries: bool,
     /// The marker file that shows whether the broker shut down cleanly.
@@ -231,7 +231,7 @@ impl BrokerUsed {
 
     /// Returns true if the broker stores records in partitions, as Kafka does.
     pub fn has_records(&self) -> bool {
-        self.log == LogUnit::Records
+        self.log == LogEntryKind::Records
     }
 
     /// If this release was never tested, returns the tested release whose recovery behaviour was simulated instead.
@@ -397,7 +397,7 @@ impl Ledger {
     }
 
     /// Sets the total number of messages to the sum of the parts, or to `None` if any part is unknown.
-    pub(crate) fn sum_messages(&mut self) {
+    pub(crate) fn update_total_message_count(&mut self) {
         let parts = [
             self.kept,
             self.cut_readable,
@@ -488,7 +488,7 @@ pub enum StageName {
     rename_all = "camelCase",
     rename_all_fields = "camelCase"
 )]
-pub enum VerdictPart {
+pub enum ComparedVerdictField {
     End {
         left: EndKind,
         right: EndKind,
@@ -516,14 +516,14 @@ pub enum VerdictPart {
     /// A hazard (harm that startup does silently), identified by the id of its finding. A side without the hazard is `None`.
     Hazard {
         hazard: String,
-        left: Option<HazardCost>,
-        right: Option<HazardCost>,
+        left: Option<AffectedMessageCount>,
+        right: Option<AffectedMessageCount>,
     },
 }
 
 /// The number of messages that one kind of silent harm affects, in one of two compared startups.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HazardCost {
+pub struct AffectedMessageCount {
     /// The number of affected messages, or `None` if they were not read.
     pub messages: Option<u64>,
 }
@@ -531,7 +531,7 @@ pub struct HazardCost {
 impl LossCount {
     /// Returns the loss count from which counting starts for a startup. Only `torn_bytes` is set: the truncated bytes that hold no intact
     /// message.
-    pub(crate) fn of_startup(outcome: &Outcome) -> Self {
+    pub(crate) fn from_torn_bytes(outcome: &Outcome) -> Self {
         Self {
             torn_bytes: outcome.ledger.cut_unreadable.bytes,
             ..Self::default()
@@ -542,9 +542,10 @@ impl LossCount {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    AlternativeReleases as Candidate, BeforeAfter as Moved, BrokerInfo as Family,
-    EntryCounts as Counts, HazardCost as Cost, LARGE_LOG_BYTES as UNASKED_BYTES, LogUnit as Holds,
-    SettingSource as Source, StartupEnd as End, VerdictPart as Differs,
+    AffectedMessageCount as Cost, AlternativeReleases as Candidate, BeforeAfter as Moved,
+    BrokerInfo as Family, ComparedVerdictField as Differs, EntryCounts as Counts,
+    LARGE_LOG_BYTES as UNASKED_BYTES, LogEntryKind as Holds, SettingSource as Source,
+    StartupEnd as End,
 };
 #[doc(hidden)]
 impl Outcome {

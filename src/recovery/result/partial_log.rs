@@ -11,13 +11,13 @@ const PERHAPS: &str = "partial-perhaps";
 
 /// What the remaining files of a log show about why its older files are absent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum AbsenceCause {
+pub enum MissingLogFilesCause {
     /// Retention cannot be the cause, because it would have deleted other files too.
     NotCleanedUp,
     Unexplained,
 }
 
-impl AbsenceCause {
+impl MissingLogFilesCause {
     /// Returns the finding that the predicted result depends on older files that are absent from `folder`. It is a warning if the store is
     /// certainly a partial copy, and only informational otherwise.
     pub fn limit(self, folder: &StorePath) -> Finding {
@@ -30,7 +30,7 @@ impl AbsenceCause {
     }
 }
 
-/// Returns the outcome's finding that older log files are absent (see [`AbsenceCause::limit`]), if it has one.
+/// Returns the outcome's finding that older log files are absent (see [`MissingLogFilesCause::limit`]), if it has one.
 pub fn partial_log_finding(outcome: &Outcome) -> Option<&Finding> {
     outcome
         .limits()
@@ -39,4 +39,4 @@ pub fn partial_log_finding(outcome: &Outcome) -> Option<&Finding> {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{AbsenceCause as Absence, partial_log_finding as limit_of};
+pub use self::{MissingLogFilesCause as Absence, partial_log_finding as limit_of};

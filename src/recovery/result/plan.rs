@@ -1,7 +1,7 @@
 //! Plans: ways to start a broker on a repaired copy of its store, with their expected results. [`crate::what_if::plans`] finds them.
 
 use super::advice::AdvisedAction;
-use super::effects::Effects;
+use super::effects::StartupSideEffects;
 use super::losses::{Loss, LossCount};
 use crate::recovery::edit::Edit;
 use crate::recovery::finding::Finding;
@@ -36,7 +36,7 @@ impl Repair {
 pub struct Plan {
     /// The repairs in order. The list is empty for starting the store unchanged.
     pub remedies: Vec<Repair>,
-    pub expect: ExpectedResult,
+    pub expect: ExpectedPlanResult,
     /// What is still wrong after the broker has loaded the store: the id of a repair that is still needed, or [`NEVER_READY`]. The text
     /// `lacks.<id>` describes the consequence.
     pub lacks: Option<String>,
@@ -49,7 +49,7 @@ pub struct Plan {
     #[serde(default)]
     pub notes: Vec<Finding>,
     #[serde(default)]
-    pub prerequisite: Option<Prerequisite>,
+    pub prerequisite: Option<ManualPrerequisite>,
     /// Settings that keep retention from deleting files soon after startup.
     #[serde(default)]
     pub retention: Vec<(String, String)>,
@@ -66,17 +66,17 @@ pub struct Plan {
 
 /// A manual action that the operator should take, for a problem that no edit to a copy of the store can solve.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Prerequisite {
+pub struct ManualPrerequisite {
     /// The advice for the store, given this prerequisite. It is [`AdvisedAction::Start`] if the broker may be started before the operator
     /// has dealt with the prerequisite.
     pub action: AdvisedAction,
     pub finding: Finding,
 }
 
-impl Prerequisite {
+impl ManualPrerequisite {
     /// Returns the most urgent prerequisite. `table` maps finding ids to actions in order of priority, and the first id that occurs in
     /// `findings` as a warning or an error wins.
-    pub(crate) fn first<'f>(
+    pub(crate) fn most_urgent<'f>(
         table: &[(&str, AdvisedAction)],
         findings: impl Iterator<Item = &'f Finding> + Clone,
     ) -> Option<Self> {
@@ -130,7 +130,7 @@ impl Plan {
 /// The simulated result of a plan.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct ExpectedResult {
+pub struct ExpectedPlanResult {
     pub starts: bool,
     /// `None` if the broker does not start, or if the result depends on a backup.
     pub losses: Option<LossCount>,
@@ -148,17 +148,21 @@ pub struct ExpectedResult {
     pub destroyed: u64,
     /// The side effects on applications. They are `None` if the plan needs a backup, or if an older storescope version saved the plan.
     #[serde(default)]
-    pub effects: Option<Effects>,
+    pub effects: Option<StartupSideEffects>,
     /// Bytes of older log files that were not searched for damage, because startup leaves them as they are.
     #[serde(default)]
     pub unexamined_bytes: u64,
 }
 
-impl ExpectedResult {
+impl ExpectedPlanResult {
     /// Returns the number of user messages that applications will not receive, excluding those that another replica sends again.
     pub fn user_lost(&self) -> Option<u64> {
         let hidden = self.effects.map_or(0, |effects| effects.committed_hidden);
-        let lost = |losses: LossCount| losses.user().saturating_sub(losses.user_refetched());
+        let lost = |losses: LossCount| {
+            losses
+                .lost_user_messages()
+                .saturating_sub(losses.refetched_user_messages())
+        };
         self.losses
             .map(|losses| lost(losses).saturating_add(hidden))
     }
@@ -182,7 +186,7 @@ impl ExpectedResult {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{ExpectedResult as Expected, Repair as Remedy};
+pub use self::{ExpectedPlanResult as Expected, Repair as Remedy};
 #[doc(hidden)]
 impl Plan {
     pub fn is_as_it_is(&self) -> bool {
@@ -190,7 +194,7 @@ impl Plan {
     }
 }
 #[doc(hidden)]
-impl ExpectedResult {
+impl ExpectedPlanResult {
     pub fn blocking(&self) -> u64 {
         self.decoder_failures()
     }

@@ -12,7 +12,7 @@ use std::collections::HashSet;
 
 /// What is known about a startup before the log is scanned.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Preview {
+pub struct StartupPreview {
     /// The first and the last step so far in which the broker makes a choice or refuses to start. The first one says whether the shutdown
     /// was clean.
     pub steps: Vec<Step>,
@@ -22,7 +22,7 @@ pub struct Preview {
     pub is_refused: bool,
 }
 
-impl Preview {
+impl StartupPreview {
     /// Creates a preview from the steps so far.
     pub fn of(trace: &Trace, reads: Option<u64>, is_refused: bool) -> Self {
         let decides = |step: &&Step| matches!(step.kind, StepKind::Choice | StepKind::Refuse);
@@ -48,4 +48,4 @@ pub fn preview_file_filter<'d>(dirs: impl Iterator<Item = &'d str>) -> impl Fn(&
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{Preview as Foreseen, preview_file_filter as is_glanced_at};
+pub use self::{StartupPreview as Foreseen, preview_file_filter as is_glanced_at};

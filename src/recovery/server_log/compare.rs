@@ -2,7 +2,7 @@
 //! simulation. Lines from any time that report an earlier truncation or deletion are collected too.
 
 use super::layout::{self, ParsedLine};
-use super::template::{self, Tolerance};
+use super::template::{self, LineMatchTolerance};
 use crate::recovery::Outcome;
 use crate::recovery::replay::fact::{Fact, Facts};
 use crate::recovery::replay::trace::LogLine;
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// A pattern for log lines that report that data was truncated, deleted or moved. The text `own-log.<id>` explains such a line.
-pub struct HistoryPattern {
+pub struct PastEventLogPattern {
     pub id: &'static str,
     pub wording: &'static str,
 }
@@ -75,7 +75,7 @@ struct ExpectedLine<'o> {
 /// Compares `log` with the lines that `outcome` predicts. Lines that match neither a prediction nor one of `patterns` are ignored.
 pub fn compare_server_log(
     outcome: &Outcome,
-    patterns: &[HistoryPattern],
+    patterns: &[PastEventLogPattern],
     log: &str,
 ) -> ServerLogCheck {
     let steps = outcome.trace.steps.iter();
@@ -98,11 +98,11 @@ pub fn compare_server_log(
     }
     let lines: Vec<(&str, ParsedLine)> = log
         .lines()
-        .map(|line| (line, layout::parse(line)))
+        .map(|line| (line, layout::parse_log_line(line)))
         .collect();
     let begins = |(_, parsed): &(&str, ParsedLine)| {
         first.is_some_and(|first| {
-            template::line_matches(&first.text, &parsed.message, Tolerance::Subject)
+            template::line_matches(&first.text, &parsed.message, LineMatchTolerance::Subject)
         })
     };
     let begin = lines.iter().rposition(begins);
@@ -115,7 +115,7 @@ pub fn compare_server_log(
         let same_template = by_key
             .get_mut(&template::template_key(says))
             .filter(|_| is_of_start);
-        match same_template.and_then(|same_template| match_expected(same_template, says)) {
+        match same_template.and_then(|same_template| match_expected_line(same_template, says)) {
             Some(LineMatch::Alone) => unexpected.push((line, parsed)),
             Some(says) => {
                 unexpected
@@ -124,14 +124,14 @@ pub fn compare_server_log(
                 result.record_line(line, says);
             }
             None => {
-                if let Some(says) = match_history(patterns, parsed) {
+                if let Some(says) = match_past_event_line(patterns, parsed) {
                     result.record_line(line, says);
                 }
             }
         }
     }
     for (line, parsed) in unexpected {
-        if let Some(says) = match_history(patterns, parsed) {
+        if let Some(says) = match_past_event_line(patterns, parsed) {
             result.record_line(line, says);
         }
     }
@@ -144,7 +144,7 @@ pub fn compare_server_log(
 }
 
 /// Matches a line against the expected lines that start with the same words.
-fn match_expected(same_template: &mut [ExpectedLine<'_>], says: &str) -> Option<LineMatch> {
+fn match_expected_line(same_template: &mut [ExpectedLine<'_>], says: &str) -> Option<LineMatch> {
     let find = |may| {
         let mut same_template = same_template.iter();
         same_template.position(|expected| {
@@ -152,9 +152,9 @@ fn match_expected(same_template: &mut [ExpectedLine<'_>], says: &str) -> Option<
             is_free && template::line_matches(&expected.line.text, says, may)
         })
     };
-    let same = find(Tolerance::Exact);
+    let same = find(LineMatchTolerance::Exact);
     if let Some(expected) = same
-        .or_else(|| find(Tolerance::Values))
+        .or_else(|| find(LineMatchTolerance::Values))
         .and_then(|at| same_template.get_mut(at))
     {
         expected.is_matched = true;
@@ -172,7 +172,7 @@ fn match_expected(same_template: &mut [ExpectedLine<'_>], says: &str) -> Option<
     let is_of_series = |expected: &&mut ExpectedLine<'_>| {
         expected.is_matched
             && expected.more > 0
-            && template::line_matches(&expected.line.text, says, Tolerance::Subject)
+            && template::line_matches(&expected.line.text, says, LineMatchTolerance::Subject)
     };
     if let Some(expected) = same_template.iter_mut().find(is_of_series) {
         expected.more = expected.more.saturating_sub(1);
@@ -181,13 +181,14 @@ fn match_expected(same_template: &mut [ExpectedLine<'_>], says: &str) -> Option<
         });
     }
     let mut same_template = same_template.iter();
-    let is_known = same_template
-        .any(|expected| template::line_matches(&expected.line.text, says, Tolerance::Subject));
+    let is_known = same_template.any(|expected| {
+        template::line_matches(&expected.line.text, says, LineMatchTolerance::Subject)
+    });
     is_known.then_some(LineMatch::Alone)
 }
 
 /// Matches a line against the patterns for earlier events.
-fn match_history(patterns: &[HistoryPattern], line: &ParsedLine) -> Option<LineMatch> {
+fn match_past_event_line(patterns: &[PastEventLogPattern], line: &ParsedLine) -> Option<LineMatch> {
     patterns.iter().find_map(|pattern| {
         let mut facts = template::extract_values(pattern.wording, &line.message)?;
         // Ignore a line that reports a count of zero, because the broker's periodic tasks also log when they did nothing.

@@ -22,8 +22,8 @@ pub(super) struct ParsedLine {
 }
 
 /// Splits a line in any supported layout into its time and its message.
-pub(super) fn parse(line: &str) -> ParsedLine {
-    let line = without_colours(line);
+pub(super) fn parse_log_line(line: &str) -> ParsedLine {
+    let line = strip_ansi_colours(line);
     let line = line.trim_start_matches('\u{feff}').trim();
     parse_json_line(line).unwrap_or_else(|| {
         let (header, message) = match split_at_level(line) {
@@ -37,7 +37,7 @@ pub(super) fn parse(line: &str) -> ParsedLine {
     })
 }
 
-fn without_colours(line: &str) -> String {
+fn strip_ansi_colours(line: &str) -> String {
     let mut parts = line.split("\x1b[");
     let first = parts.next();
     let rest = parts.map(|part| part.split_once('m').map_or(part, |(_, text)| text));
@@ -54,7 +54,7 @@ fn parse_json_line(line: &str) -> Option<ParsedLine> {
     let object: Value = serde_json::from_str(json).ok()?;
     let member = |names: &[&str]| names.iter().find_map(|name| object.get(name)?.as_str());
     // The member holds a complete log line if a log collector wrote the JSON, and only the message if the logger did. `parse` handles both.
-    let mut parsed = parse(member(&["message", "msg", "log", "MESSAGE"])?);
+    let mut parsed = parse_log_line(member(&["message", "msg", "log", "MESSAGE"])?);
     if parsed.time.is_empty() {
         let time = member(&["@timestamp", "timestamp", "time"]);
         extract_time(time.unwrap_or(prefix)).clone_into(&mut parsed.time);
@@ -154,13 +154,13 @@ mod tests {
                 "Dec 17 15:00:00 mq1 java[812]: ",
             ] {
                 assert_eq!(
-                    parse(&format!("{prefix}{line}")),
+                    parse_log_line(&format!("{prefix}{line}")),
                     expected,
                     "{prefix}{line}"
                 );
             }
             let docker = serde_json::json!({"log": format!("{line}\n"), "stream": "stdout"});
-            assert_eq!(parse(&docker.to_string()), expected, "{docker}");
+            assert_eq!(parse_log_line(&docker.to_string()), expected, "{docker}");
         }
     }
 
@@ -168,7 +168,7 @@ mod tests {
     fn a_dash_inside_a_message_stays() {
         let message = "Deleting the segments in range 3 - 7";
         assert_eq!(
-            parse(&format!("[2026-02-03] INFO {message} (a.B)")).message,
+            parse_log_line(&format!("[2026-02-03] INFO {message} (a.B)")).message,
             message
         );
     }

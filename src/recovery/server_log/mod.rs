@@ -17,10 +17,12 @@ mod compare;
 mod layout;
 mod template;
 
-pub use compare::{HistoryPattern, LineMatch, MatchedLine, ServerLogCheck, compare_server_log};
+pub use compare::{
+    LineMatch, MatchedLine, PastEventLogPattern, ServerLogCheck, compare_server_log,
+};
 
 use super::replay::fact::Facts;
-use super::replay::trace::{LogLevel, LogLine, NameInText};
+use super::replay::trace::{LogLevel, LogLine, RedactableName};
 
 /// The number of lines with the same template that are kept in one step.
 const MAX_REPEATS: usize = 3;
@@ -57,17 +59,17 @@ impl<R: Copy + PartialOrd> LogTemplate<R> {
 }
 
 /// The log lines that have been printed since the last step.
-pub struct PendingLines<R: 'static> {
+pub struct PendingLogLines<R: 'static> {
     lines: Vec<(&'static LogTemplate<R>, LogLine)>,
 }
 
-impl<R> Default for PendingLines<R> {
+impl<R> Default for PendingLogLines<R> {
     fn default() -> Self {
         Self { lines: Vec::new() }
     }
 }
 
-impl<R> PendingLines<R> {
+impl<R> PendingLogLines<R> {
     /// Adds a line. `values` is called only if the line is kept, because a scan may log a line for every message.
     #[inline]
     pub fn add(&mut self, row: &'static LogTemplate<R>, values: impl FnOnce() -> Facts) {
@@ -108,7 +110,7 @@ impl<R> PendingLines<R> {
 }
 
 /// Fills a template with values. Returns the text, and the positions of the values that are user data.
-pub fn fill_template(text: &str, values: &Facts) -> (String, Vec<NameInText>) {
+pub fn fill_template(text: &str, values: &Facts) -> (String, Vec<RedactableName>) {
     let mut names = Vec::new();
     let mut filled = String::with_capacity(text.len().saturating_mul(2));
     let mut rest = text;
@@ -120,7 +122,7 @@ pub fn fill_template(text: &str, values: &Facts) -> (String, Vec<NameInText>) {
         };
         if let Some(value) = values.get(name) {
             if value.is_user_data() {
-                names.push(NameInText {
+                names.push(RedactableName {
                     at: filled.len(),
                     name: value.clone(),
                 });
@@ -140,7 +142,7 @@ pub fn fill_template(text: &str, values: &Facts) -> (String, Vec<NameInText>) {
 /// `time`.
 ///
 /// Only the lines that contain `marker` are parsed, because a log can have millions.
-pub(crate) fn matching_lines(
+pub(crate) fn values_from_matching_lines(
     log: &str,
     marker: &str,
     wordings: &[&str],
@@ -148,7 +150,7 @@ pub(crate) fn matching_lines(
     log.lines()
         .filter(move |line| line.contains(marker))
         .filter_map(|line| {
-            let line = layout::parse(line);
+            let line = layout::parse_log_line(line);
             let mut facts = wordings
                 .iter()
                 .find_map(|wording| template::extract_values(wording, &line.message))?;
@@ -160,7 +162,7 @@ pub(crate) fn matching_lines(
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    HistoryPattern as Memory, LineMatch as Says, LogEvent as Line, LogTemplate as Row,
-    MatchedLine as Held, PendingLines as Waiting, ServerLogCheck as HeldLog,
+    LineMatch as Says, LogEvent as Line, LogTemplate as Row, MatchedLine as Held,
+    PastEventLogPattern as Memory, PendingLogLines as Waiting, ServerLogCheck as HeldLog,
     compare_server_log as hold, fill_template as fill,
 };

@@ -4,7 +4,7 @@ use crate::recovery::replay::fact::{Fact, Facts};
 
 /// What may differ between an expected line and an actual one.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Tolerance {
+pub enum LineMatchTolerance {
     /// Only the store's directory and machine-dependent numbers may differ.
     Exact,
     /// Standalone numbers, such as offsets, lengths and counts, may differ too.
@@ -39,14 +39,19 @@ fn match_words<'w>(
 }
 
 /// Returns true if an actual message matches the expected one within the given tolerance.
-pub fn line_matches(expected: &str, actual: &str, tolerance: Tolerance) -> bool {
+pub fn line_matches(expected: &str, actual: &str, tolerance: LineMatchTolerance) -> bool {
     match_words(expected, actual, |expected, actual| {
         word_matches(expected, actual, tolerance, true)
     })
 }
 
 /// Matches one word. `is_value` is true if a number at this position is standalone and not part of a name.
-fn word_matches(expected: &str, actual: &str, tolerance: Tolerance, is_value: bool) -> bool {
+fn word_matches(
+    expected: &str,
+    actual: &str,
+    tolerance: LineMatchTolerance,
+    is_value: bool,
+) -> bool {
     if let Some(below) = expected.strip_prefix("$STORE") {
         let mut rests = actual
             .char_indices()
@@ -62,9 +67,9 @@ fn word_matches(expected: &str, actual: &str, tolerance: Tolerance, is_value: bo
         return actual.is_empty();
     };
     let may_differ = match tolerance {
-        Tolerance::Exact => false,
-        Tolerance::Values => is_value,
-        Tolerance::Subject => true,
+        LineMatchTolerance::Exact => false,
+        LineMatchTolerance::Values => is_value,
+        LineMatchTolerance::Subject => true,
     };
     let number = |text: &str| text.len().saturating_sub(skip_digits(text).len());
     if first == '#' || first.is_ascii_digit() && may_differ {
@@ -93,7 +98,7 @@ pub fn extract_values(template: &str, actual: &str) -> Option<Facts> {
                 Some((before, name, after))
             });
         let Some((before, name, after)) = slot else {
-            return word_matches(template, actual, Tolerance::Exact, true);
+            return word_matches(template, actual, LineMatchTolerance::Exact, true);
         };
         let value = actual
             .strip_prefix(before)
@@ -131,15 +136,15 @@ mod tests {
         let expected = "load $STORE/commitlog/00000000000000000000 OK";
         let actual = "load /data/store/commitlog/00000000000000000000 OK";
         let other = "load /data/store/commitlog/00000000000000016384 OK";
-        assert!(line_matches(expected, actual, Tolerance::Exact));
+        assert!(line_matches(expected, actual, LineMatchTolerance::Exact));
         assert!(
-            !line_matches(expected, other, Tolerance::Values)
-                && line_matches(expected, other, Tolerance::Subject)
+            !line_matches(expected, other, LineMatchTolerance::Values)
+                && line_matches(expected, other, LineMatchTolerance::Subject)
         );
         assert!(!line_matches(
             expected,
             "load /data/store/commitlog/0 ERROR",
-            Tolerance::Subject
+            LineMatchTolerance::Subject
         ));
     }
 
@@ -152,22 +157,22 @@ mod tests {
         assert!(line_matches(
             expected,
             &at("orders-0", "12"),
-            Tolerance::Exact
+            LineMatchTolerance::Exact
         ));
         assert!(!line_matches(
             expected,
             &at("orders-0", "13"),
-            Tolerance::Exact
+            LineMatchTolerance::Exact
         ));
         assert!(line_matches(
             expected,
             &at("orders-0", "13"),
-            Tolerance::Values
+            LineMatchTolerance::Values
         ));
         assert!(!line_matches(
             expected,
             &at("orders-1", "12"),
-            Tolerance::Values
+            LineMatchTolerance::Values
         ));
     }
 

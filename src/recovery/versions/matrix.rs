@@ -23,11 +23,15 @@ pub enum ReleaseTestResult {
 }
 
 /// Parses a tab-separated table that has a header line and lists the oldest release first.
-pub fn parse_table(table: &str) -> Vec<TestedRelease> {
-    table.lines().skip(1).filter_map(parse_line).collect()
+pub fn parse_release_test_table(table: &str) -> Vec<TestedRelease> {
+    table
+        .lines()
+        .skip(1)
+        .filter_map(parse_release_test_row)
+        .collect()
 }
 
-fn parse_line(text: &str) -> Option<TestedRelease> {
+fn parse_release_test_row(text: &str) -> Option<TestedRelease> {
     let fields: Vec<&str> = text.split('\t').collect();
     let (release, rules_of, proof) = match *fields.as_slice() {
         [release, rules_of, cases, differences, date] => {
@@ -54,4 +58,6 @@ fn parse_line(text: &str) -> Option<TestedRelease> {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{ReleaseTestResult as Proof, TestedRelease as Line, parse_table as lines};
+pub use self::{
+    ReleaseTestResult as Proof, TestedRelease as Line, parse_release_test_table as lines,
+};

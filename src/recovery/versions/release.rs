@@ -3,7 +3,7 @@
 //! Each broker defines its own rule sets, and the features of the files that reveal a version.
 
 use crate::facts;
-use crate::recovery::replay::rule::{Rule, VersionNumber, first_version_of, is_between};
+use crate::recovery::replay::rule::{Rule, VersionNumber, first_version_in_line, is_between};
 use crate::recovery::{Finding, Location, Severity};
 use crate::store::{ReadError, Store};
 
@@ -38,7 +38,7 @@ pub trait ReleaseRuleSet: Copy + PartialEq + 'static {
 
     /// Returns the version as a number that can be compared.
     fn number(self) -> VersionNumber {
-        first_version_of(self.name())
+        first_version_in_line(self.name())
     }
 }
 
@@ -78,7 +78,7 @@ impl<'c> ActiveRules<'c> {
     }
 
     /// Returns the release's rules with none disabled.
-    pub fn all_enabled(self) -> ActiveRules<'static> {
+    pub fn with_all_rules_enabled(self) -> ActiveRules<'static> {
         ActiveRules {
             release: self.release,
             without: None,
@@ -308,7 +308,7 @@ pub use self::{
 #[doc(hidden)]
 impl<'c> ActiveRules<'c> {
     pub fn whole(self) -> ActiveRules<'static> {
-        self.all_enabled()
+        self.with_all_rules_enabled()
     }
 }
 #[doc(hidden)]

@@ -13,15 +13,15 @@ use super::options::Options;
 use super::release::Release;
 use super::startup::metadata::config;
 use super::{consumer_offsets, repairs};
-use crate::broker::advisor::{Advisor, StartupImpact, StartupTrial};
+use crate::broker::advisor::{SimulatedStartup, StartupImpact, StartupImpactAnalyzer};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::facts;
 use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::effects::{Effects, Replication};
+use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::recovery::result::losses::{Loss, LossCount, LossFate};
-use crate::recovery::result::plan::Prerequisite;
+use crate::recovery::result::plan::ManualPrerequisite;
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Finding, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
@@ -68,10 +68,10 @@ const CONSUMER_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("clean-up-old", AdvisedAction::Start),
 ];
 
-/// The [`Advisor`] for RocketMQ stores.
+/// The [`StartupImpactAnalyzer`] for RocketMQ stores.
 pub(super) struct RocketMqAdvisor;
 
-impl Advisor for RocketMqAdvisor {
+impl StartupImpactAnalyzer for RocketMqAdvisor {
     fn unaffected_files(
         &self,
         original: &Store,
@@ -82,11 +82,11 @@ impl Advisor for RocketMqAdvisor {
 
     fn impact(
         &self,
-        trial: &StartupTrial<'_>,
+        trial: &SimulatedStartup<'_>,
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<StartupImpact, ReadError> {
-        let StartupTrial {
+        let SimulatedStartup {
             edited, started, ..
         } = *trial;
         let request = &RecoveryOptions {
@@ -104,7 +104,7 @@ impl Advisor for RocketMqAdvisor {
                     LossFate::Cut | LossFate::Gone | LossFate::Damaged
                 );
             if loss.topic == topics::HALF
-                && loss.is_user()
+                && loss.is_user_message()
                 && loss.fate.is_loss()
                 && !loss.refetched
             {
@@ -112,13 +112,13 @@ impl Advisor for RocketMqAdvisor {
             }
             visit(loss);
         };
-        let defects = annotated_losses(trial.examined, started, request, visit, progress)?;
+        let defects = visit_annotated_losses(trial.examined, started, request, visit, progress)?;
         let positions = match edited.is_dir(&layout::config_dir()) {
             true => consumer_offsets::analyse_offsets(edited, started, request, &release)?,
             false => ConsumerOffsets::default(),
         };
         let clean_up = match request.at {
-            Some(at) => super::analysis::retention::forecast_after_startup(
+            Some(at) => super::analysis::retention::forecast_retention_after_startup(
                 edited, started, request, &release, at,
             )?,
             None => RetentionForecast::default(),
@@ -129,7 +129,8 @@ impl Advisor for RocketMqAdvisor {
         let outcome = &started.outcome;
         // Only a master delivers delayed, timer and transactional messages. A follower that fetches lost messages again also refills its
         // queues, so its consumers are not reset.
-        let delivers = !is_slave && (replication != Replication::Follower || count.refetched == 0);
+        let delivers =
+            !is_slave && (replication != ReplicationRole::Follower || count.refetched == 0);
         let truncates =
             outcome.ledger.cut_readable.bytes > 0 || outcome.ledger.cut_unreadable.bytes > 0;
         let has_filler = trial
@@ -138,11 +139,14 @@ impl Advisor for RocketMqAdvisor {
             .any(|remedy| remedy.id == repairs::BRIDGE);
         // A slave never truncates its log to match the master's, so the two diverge if the master loses data. The files of an asynchronous
         // master do not show whether it has a slave.
-        let may_have_slaves = matches!(replication, Replication::Source | Replication::Unknown);
+        let may_have_slaves = matches!(
+            replication,
+            ReplicationRole::Source | ReplicationRole::Unknown
+        );
         let early = outcome
             .hazards()
             .find(|hazard| hazard.id == "hazard-delivery-time");
-        let effects = Effects {
+        let effects = StartupSideEffects {
             redelivered: if delivers {
                 consumer_offsets::count_redelivered(trial.found, &positions, started, &release)?
             } else {
@@ -159,9 +163,9 @@ impl Advisor for RocketMqAdvisor {
             deleted_by_retention: clean_up.log_files_deleted(),
             replicas_diverge: u64::from(
                 may_have_slaves && (truncates || has_filler)
-                    || replication != Replication::OnlyCopy && log_lacks_messages,
+                    || replication != ReplicationRole::OnlyCopy && log_lacks_messages,
             ),
-            ..Effects::default()
+            ..StartupSideEffects::default()
         };
         let offset_findings = positions.findings.iter().filter(|_| delivers);
         let findings = outcome
@@ -169,16 +173,18 @@ impl Advisor for RocketMqAdvisor {
             .iter()
             .chain(&clean_up.findings)
             .chain(offset_findings);
-        let missing = Prerequisite::first(MISSING_DATA_PREREQUISITES, findings.clone());
+        let missing = ManualPrerequisite::most_urgent(MISSING_DATA_PREREQUISITES, findings.clone());
         let is_short = missing.is_some();
         let missing = missing
-            .filter(|_| replication != Replication::Follower || count.lost() > count.refetched);
+            .filter(|_| replication != ReplicationRole::Follower || count.lost() > count.refetched);
         let note = match replication {
-            Replication::Follower if count.refetched > 0 || is_short || truncates => {
+            ReplicationRole::Follower if count.refetched > 0 || is_short || truncates => {
                 Some("plan-needs-master")
             }
-            Replication::Unknown if has_filler => Some("plan-only-without-replicas"),
-            Replication::Unknown if truncates && count.lost() > 0 && trial.remedies.is_empty() => {
+            ReplicationRole::Unknown if has_filler => Some("plan-only-without-replicas"),
+            ReplicationRole::Unknown
+                if truncates && count.lost() > 0 && trial.remedies.is_empty() =>
+            {
                 Some("plan-if-slave")
             }
             _ => None,
@@ -196,15 +202,18 @@ impl Advisor for RocketMqAdvisor {
                 .into_iter()
                 .collect(),
             prerequisite: missing
-                .or_else(|| Prerequisite::first(NODE_FILE_PREREQUISITES, findings.clone()))
                 .or_else(|| {
-                    Prerequisite::first(CONSUMER_PREREQUISITES, findings).filter(|_| !is_slave)
+                    ManualPrerequisite::most_urgent(NODE_FILE_PREREQUISITES, findings.clone())
+                })
+                .or_else(|| {
+                    ManualPrerequisite::most_urgent(CONSUMER_PREREQUISITES, findings)
+                        .filter(|_| !is_slave)
                 }),
             retention: hours
                 .map(|hours| ("fileReservedTime".to_owned(), hours.to_string()))
                 .into_iter()
                 .collect(),
-            prefers_restore: replication == Replication::Source,
+            prefers_restore: replication == ReplicationRole::Source,
         })
     }
 
@@ -233,7 +242,7 @@ impl Advisor for RocketMqAdvisor {
 }
 
 /// Passes each lost message to `visit`, marked with whether consumers have already read it and whether another replica will send it again.
-pub(super) fn annotated_losses(
+pub(super) fn visit_annotated_losses(
     original: &Store,
     started: &RecoveryResult,
     request: &RecoveryOptions,
@@ -247,9 +256,9 @@ pub(super) fn annotated_losses(
         ..options_of(original, request)
     };
     let tables = ConfigTables::of(&config::load(original, release.known)?, &release);
-    let slowest = LowestOffsets::new(&tables);
+    let slowest = LowestCommittedOffsets::new(&tables);
     let is_follower =
-        replication::replication_role(original, request, &options) == Replication::Follower;
+        replication::replication_role(original, request, &options) == ReplicationRole::Follower;
     let follower = RunningBroker::new(started, &release).filter(|_| is_follower);
     let is_slave = replication::is_fixed_slave(original, request, &options);
     let annotate = &mut |mut loss: Loss| {
@@ -273,9 +282,9 @@ pub(super) fn annotated_losses(
 }
 
 /// The lowest committed offset of any group on each queue of a user topic.
-pub(super) struct LowestOffsets<'t>(BTreeMap<&'t str, BTreeMap<i32, i64>>);
+pub(super) struct LowestCommittedOffsets<'t>(BTreeMap<&'t str, BTreeMap<i32, i64>>);
 
-impl<'t> LowestOffsets<'t> {
+impl<'t> LowestCommittedOffsets<'t> {
     /// Collects the lowest committed offset of each queue from the broker's consumer offset table.
     pub fn new(tables: &'t ConfigTables) -> Self {
         let mut topics: BTreeMap<&str, BTreeMap<i32, i64>> = BTreeMap::new();

@@ -7,7 +7,7 @@ use crate::broker::RecoveryResult;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, usize_of};
 use crate::rocketmq::analysis::losses::{self, records};
-use crate::rocketmq::contents::running::BrokerMemory;
+use crate::rocketmq::contents::running::BrokerStateAfterStartup;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::message::{self, BLANK_MAGIC};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
@@ -23,7 +23,7 @@ pub(super) fn unaffected_log_files(
     let mut unaffected = BTreeSet::new();
     let (Some(stage), Some(memory)) = (
         started.stages.last(),
-        started.memory.downcast_ref::<BrokerMemory>(),
+        started.memory.downcast_ref::<BrokerStateAfterStartup>(),
     ) else {
         return Ok(unaffected);
     };
@@ -33,7 +33,7 @@ pub(super) fn unaffected_log_files(
     let written = losses::write_position_by_file(&started.outcome);
     for (path, ..) in losses::queue_files(&ready) {
         if let (Some(file), Some(written)) = (ready.get(&path), written.get(&path)) {
-            add_queued_sizes(&**file, *written, &mut queued_bytes)
+            sum_message_sizes_per_file(&**file, *written, &mut queued_bytes)
                 .map_err(|error| error.in_file(path.as_str()))?;
         }
     }
@@ -62,14 +62,14 @@ pub(super) fn unaffected_log_files(
 }
 
 /// Adds the message size in each entry of a queue file to the total in `queued_bytes` for the commit log file that the entry points into.
-fn add_queued_sizes(
+fn sum_message_sizes_per_file(
     queue: &dyn ReadAt,
     written: u64,
     queued_bytes: &mut BTreeMap<i64, i64>,
 ) -> Result<(), ReadError> {
     let mut window = ReadWindow::growing(queue);
     for at in (0..written).step_by(usize_of(UNIT_U64)) {
-        let unit = consume_queue::parse_unit(
+        let unit = consume_queue::parse_queue_entry(
             &mut Cursor::whole(window.bytes_at(at, usize_of(UNIT_U64))?),
             &mut (),
         );
@@ -92,7 +92,7 @@ fn has_blank_at(file: &dyn ReadAt, position: u64) -> Result<bool, ReadError> {
         return Ok(false);
     }
     file.read_exact_at(position, &mut bytes)?;
-    let frame = message::parse_frame(&mut Cursor::whole(&bytes), &mut ());
+    let frame = message::parse_size_and_magic(&mut Cursor::whole(&bytes), &mut ());
     Ok(frame.is_ok_and(|frame| {
         frame.magic == BLANK_MAGIC && i64::from(frame.total_size) == long_of(left)
     }))

@@ -5,7 +5,7 @@ use crate::decode::num::long_of;
 use crate::rocketmq::format::index_file::{ENTRY, entry_at};
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::key_index::index_service::IndexFile;
-use crate::rocketmq::startup::key_index::lazy_rebuild::{RebuiltIndexFile, each_entry};
+use crate::rocketmq::startup::key_index::lazy_rebuild::{RebuiltIndexFile, for_each_index_entry};
 use crate::store::find::end_of_data_before;
 use crate::store::{ReadAt, ReadError};
 use std::collections::HashMap;
@@ -37,11 +37,11 @@ pub(crate) fn count_lost_entries(
     let present: Vec<RemainingIndexFile> = files
         .map(|(at, index)| RemainingIndexFile::new(broker, at, index))
         .collect::<Result<_, _>>()?;
-    let mut batch = EntrySearchBatch::default();
+    let mut batch = DeletedIndexEntryBatch::default();
     for file in destroyed {
         let bytes = broker.disk.reader(file.file);
         let entries = written_entry_count(bytes, broker.index.slots(), file.entries)?;
-        each_entry(bytes, broker.index.slots(), entries, &mut |entry| {
+        for_each_index_entry(bytes, broker.index.slots(), entries, &mut |entry| {
             if broker.log.is_written_at(entry.phy_offset) {
                 let seconds = i64::from(entry.time_diff);
                 let time = file
@@ -91,7 +91,7 @@ impl RemainingIndexFile {
         let slots = broker.index.slots();
         let entries = written_entry_count(&*opened, slots, header.entries())?;
         let (mut min, mut max) = (i64::MAX, i64::MIN);
-        each_entry(&*opened, slots, entries, &mut |entry| {
+        for_each_index_entry(&*opened, slots, entries, &mut |entry| {
             min = min.min(entry.phy_offset);
             max = max.max(entry.phy_offset);
             Ok(())
@@ -101,12 +101,12 @@ impl RemainingIndexFile {
             slots,
             entries,
             offsets: min..=max,
-            rebuilt: broker.rebuilt_index(at),
+            rebuilt: broker.lazily_rebuilt_index_file(at),
         })
     }
 
     fn for_each_original_entry(&self, visit: &mut dyn FnMut(i32, i64)) -> Result<(), ReadError> {
-        each_entry(&*self.opened, self.slots, self.entries, &mut |entry| {
+        for_each_index_entry(&*self.opened, self.slots, self.entries, &mut |entry| {
             visit(entry.key_hash, entry.phy_offset);
             Ok(())
         })
@@ -116,11 +116,11 @@ impl RemainingIndexFile {
 /// A batch of entries from deleted index files, to be looked up in the remaining files. The map's key is (key hash, log offset), and its
 /// value is (number of occurrences, store time).
 #[derive(Default)]
-struct EntrySearchBatch {
+struct DeletedIndexEntryBatch {
     entries: HashMap<(i32, i64), (u64, i64)>,
 }
 
-impl EntrySearchBatch {
+impl DeletedIndexEntryBatch {
     fn add(&mut self, entry: (i32, i64), time: i64) {
         let (count, _) = self.entries.entry(entry).or_insert((0, time));
         *count = count.saturating_add(1);

@@ -8,11 +8,11 @@ use crate::recovery::result::outcome::{Amount, Ledger};
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::record::check_message::{CheckResult, NeedMore, check_message};
+use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
 use crate::rocketmq::startup::record::dispatch_request::DispatchRequest;
 use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
 use crate::store::find::end_of_data;
-use crate::store::stripes::{ParallelScan, ScanOffer};
+use crate::store::stripes::{ParallelScan, ParallelScanLookup};
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 
 /// The byte totals of the log, with the ranges that are truncated or skipped.
@@ -40,7 +40,7 @@ pub(crate) fn classify_log(
     load_failed: bool,
 ) -> Result<ClassifiedLog, ReadError> {
     let (mut dirty, mut skipped) = (Vec::new(), Vec::new());
-    let mut sums = TailTotals::default();
+    let mut sums = TruncatedTailTotals::default();
     let mut kept_messages = Some(0u64);
     let mut ledger = Ledger::default();
     let log_end = broker.scan.end();
@@ -71,7 +71,7 @@ pub(crate) fn classify_log(
                 ledger.kept.bytes = ledger.kept.bytes.saturating_add(good);
                 kept_messages = kept_messages.map(|sum| sum.saturating_add(messages));
                 let from = match has_blank {
-                    true => resume_after_blank(&**file, start, good)?,
+                    true => scan_position_after_blank(&**file, start, good)?,
                     false => good,
                 };
                 let mut rest = classify_tail(&**file, &path, start, from)?;
@@ -90,9 +90,9 @@ pub(crate) fn classify_log(
                         });
                     }
                     rest.blank = size.saturating_sub(good).saturating_sub(rest.readable);
-                    rest = TailTotals {
+                    rest = TruncatedTailTotals {
                         blank: rest.blank,
-                        ..TailTotals::default()
+                        ..TruncatedTailTotals::default()
                     };
                 }
                 dirty.extend(rest.data_range);
@@ -115,7 +115,7 @@ pub(crate) fn classify_log(
     ledger.blank = Amount::new(sums.blank, 0);
     ledger.unwritten = Amount::new(sums.unwritten, 0);
     ledger.unread.messages = (ledger.unread.bytes == 0).then_some(0);
-    ledger.sum_messages();
+    ledger.update_total_message_count();
     Ok(ClassifiedLog {
         ledger,
         dirty,
@@ -127,7 +127,7 @@ pub(crate) fn classify_log(
 fn count_intact_before(file: &dyn ReadAt, start: i64, end: u64) -> Result<u64, ReadError> {
     let mut window = ReadWindow::scan(file);
     let (mut at, mut messages) = (0u64, 0u64);
-    while let RecordClass::Intact { len, .. } = classify_entry(
+    while let RecordClass::Intact { len, .. } = classify_with_dledger_header(
         &mut window,
         at,
         file.size(),
@@ -145,11 +145,11 @@ fn count_intact_before(file: &dyn ReadAt, start: i64, end: u64) -> Result<u64, R
 /// Returns the position at which to continue scanning after the blank record (end-of-file marker) at `at`. A real blank reaches the end of
 /// its file, and the result is then `at`. Messages may follow a false blank, so the result is then the position of the next possible
 /// message.
-fn resume_after_blank(file: &dyn ReadAt, start: i64, at: u64) -> Result<u64, ReadError> {
+fn scan_position_after_blank(file: &dyn ReadAt, start: i64, at: u64) -> Result<u64, ReadError> {
     let mut window = ReadWindow::scan(file);
     let bytes = window.bytes_at(at, 8)?;
-    let claimed =
-        message::parse_frame(&mut Cursor::whole(bytes), &mut ()).map(|frame| frame.total_size);
+    let claimed = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ())
+        .map(|frame| frame.total_size);
     let left = file.size().saturating_sub(at);
     let is_filler = claimed.is_ok_and(|claimed| u64::try_from(claimed) == Ok(left));
     if is_filler || dledger::is_filler(bytes, left) || left < 8 {
@@ -160,7 +160,7 @@ fn resume_after_blank(file: &dyn ReadAt, start: i64, at: u64) -> Result<u64, Rea
 
 /// Byte and record counts for the part of the log that recovery does not keep.
 #[derive(Default)]
-struct TailTotals {
+struct TruncatedTailTotals {
     readable: u64,
     messages: u64,
     unreadable: u64,
@@ -174,8 +174,8 @@ struct TailTotals {
     data_range: Option<(i64, i64)>,
 }
 
-impl TailTotals {
-    fn add(&mut self, more: &TailTotals) {
+impl TruncatedTailTotals {
+    fn add(&mut self, more: &TruncatedTailTotals) {
         for (sum, more) in [
             (&mut self.readable, more.readable),
             (&mut self.messages, more.messages),
@@ -196,8 +196,8 @@ fn classify_tail(
     path: &StorePath,
     start: i64,
     from: u64,
-) -> Result<TailTotals, ReadError> {
-    let mut sums = TailTotals::default();
+) -> Result<TruncatedTailTotals, ReadError> {
+    let mut sums = TruncatedTailTotals::default();
     let size = file.size();
     let written_end = end_of_data(file, from)?;
     sums.unwritten = size.saturating_sub(written_end);
@@ -213,7 +213,7 @@ fn classify_tail(
             .and_then(|stripes| intact_run_from_parallel_scan(stripes, at, here))
         {
             Some(messages) => messages,
-            None => classify_entry(&mut window, at, size, here)
+            None => classify_with_dledger_header(&mut window, at, size, here)
                 .map_err(|error| error.in_file(path.as_str()))?,
         };
         match found {
@@ -282,7 +282,7 @@ fn intact_run_from_parallel_scan(
     at: u64,
     log_offset: i64,
 ) -> Option<RecordClass> {
-    let ScanOffer::Stretch(good) = stripes.offer_at(at) else {
+    let ParallelScanLookup::Stretch(good) = stripes.offer_at(at) else {
         return None;
     };
     let (mut messages, mut len) = (0u64, 0u64);
@@ -297,7 +297,7 @@ fn intact_run_from_parallel_scan(
 }
 
 /// Classifies the record at the position `at`. A DLedger header counts as part of its message.
-fn classify_entry(
+fn classify_with_dledger_header(
     window: &mut ReadWindow<'_>,
     at: u64,
     size: u64,
@@ -307,7 +307,7 @@ fn classify_entry(
     if dledger::is_filler(bytes, size.saturating_sub(at)) {
         return Ok(RecordClass::Blank);
     }
-    if dledger::valid_header(bytes).is_none() {
+    if dledger::parse_valid_entry_header(bytes).is_none() {
         return classify_record(window, at, size, log_offset);
     }
     let body = at.saturating_add(dledger::BODY_AT);
@@ -337,16 +337,16 @@ fn classify_record(
                 want = more;
                 continue;
             }
-            Ok(CheckResult::Message(request)) if request.commit_log_offset == log_offset => {
+            Ok(RecordCheckResult::Message(request)) if request.commit_log_offset == log_offset => {
                 RecordClass::Intact {
                     messages: 1,
                     len: pos_of(i64::from(request.msg_size)),
                 }
             }
-            Ok(CheckResult::Blank) => RecordClass::Blank,
-            Ok(CheckResult::Message(_)) => RecordClass::Broken,
-            Ok(CheckResult::Bad(_)) => {
-                let magic = message::parse_frame(&mut Cursor::whole(bytes), &mut ())
+            Ok(RecordCheckResult::Blank) => RecordClass::Blank,
+            Ok(RecordCheckResult::Message(_)) => RecordClass::Broken,
+            Ok(RecordCheckResult::Bad(_)) => {
+                let magic = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ())
                     .map(|frame| frame.magic);
                 if magic.is_ok_and(message::MessageVersion::is_message) {
                     RecordClass::Broken

@@ -18,7 +18,9 @@ use crate::rocketmq::startup::metadata::membership::{
 use crate::store::{ReadError, StorePath};
 
 /// Returns the findings about the epoch and identity files. There are none outside controller mode.
-pub(crate) fn findings(broker: &StartupContext<'_>) -> Result<Vec<Finding>, ReadError> {
+pub(crate) fn epoch_and_identity_findings(
+    broker: &StartupContext<'_>,
+) -> Result<Vec<Finding>, ReadError> {
     let confirm_policy = broker.options.release.policy().confirm_offset;
     if !broker.options.controller_mode || confirm_policy == ConfirmOffset::NotKept {
         return Ok(Vec::new());

@@ -22,12 +22,12 @@ pub(crate) mod partial;
 pub(crate) mod retention;
 pub(crate) mod state;
 
-use super::contents::running::BrokerMemory;
+use super::contents::running::BrokerStateAfterStartup;
 use super::format::layout::{FileRole, Layout};
 use super::open::{auxiliary, preflight};
 use super::options;
 use super::release::{BROKER_INFO, Release};
-use super::startup::common::store_log::StoreLog;
+use super::startup::common::store_log::SimulatedBrokerLog;
 use super::startup::{StartupContext, StartupError, StartupResult, TIMER_TOPIC};
 use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::LogEnds;
@@ -36,7 +36,7 @@ use crate::recovery::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps
 use crate::recovery::result::outcome::{
     BrokerUsed, EntryCounts, Outcome, Stage, StageName, StartupEnd,
 };
-use crate::recovery::result::preview::Preview;
+use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity};
 use crate::store::Store;
 use std::collections::BTreeSet;
@@ -59,7 +59,7 @@ pub fn simulate_startup(
     chosen.options.without_rule = without_rule.map(str::to_owned);
     let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
     broker.observations.with_state = with_state;
-    broker.store_log = StoreLog::new(chosen.options.release, with_state);
+    broker.store_log = SimulatedBrokerLog::new(chosen.options.release, with_state);
 
     let mut stages = Vec::new();
     let loaded = broker
@@ -76,7 +76,7 @@ pub fn simulate_startup(
         after_load = false;
         stages.clear();
     }
-    let without_peers = preflight::dledger_without_peers(store, request)
+    let without_peers = preflight::missing_dledger_peers_finding(store, request)
         .filter(|_| chosen.options.dledger_commit_log);
     let end = match (&without_peers, ended) {
         (Some(finding), _) => StartupEnd::refused_by(finding),
@@ -98,7 +98,7 @@ pub fn simulate_startup(
         index_entries_rebuilt: broker.index.rebuilt_count(),
         index_entries_lost: index_lost.entries,
     };
-    let mut findings = input_findings(store, &layout, &chosen.ignored);
+    let mut findings = ignored_setting_and_file_findings(store, &layout, &chosen.ignored);
     findings.append(&mut chosen.findings);
     findings.extend(auxiliary::findings(store, &layout, &chosen.options));
     findings.extend(preflight::findings(store, request, &release));
@@ -122,9 +122,9 @@ pub fn simulate_startup(
             &mut findings,
         );
         findings.extend(hazards.unwrap_or_default());
-        findings.extend(membership::findings(&broker).unwrap_or_default());
+        findings.extend(membership::epoch_and_identity_findings(&broker).unwrap_or_default());
     }
-    findings.extend(partial::findings(&broker));
+    findings.extend(partial::missing_older_file_findings(&broker));
     let files = broker.file_fates(&layout, &end, &classified.dirty);
     let state = with_state.then(|| broker.state_tree(&end));
     let mut map = std::mem::take(&mut broker.map.before);
@@ -132,9 +132,11 @@ pub fn simulate_startup(
     map.clock.sort_unstable();
     map.clock.dedup_by_key(|(offset, _)| *offset);
     let marks = broker.observations.marks();
-    broker.recorder.append_to_last_log(broker.store_log.take());
+    broker
+        .recorder
+        .append_log_to_last_step(broker.store_log.take());
     let (trace, rules) = broker.recorder.finish();
-    let memory = BrokerMemory {
+    let memory = BrokerStateAfterStartup {
         reput_from: broker.observations.reput_from,
         timer_queue: broker.observations.timer_queue,
         undelivered: BTreeSet::new(),
@@ -168,20 +170,20 @@ pub fn preview(
     store: &Store,
     request: &RecoveryOptions,
     release: &Release,
-) -> Result<Preview, BadSetting> {
+) -> Result<StartupPreview, BadSetting> {
     let layout = Layout::of(store);
     let mut chosen = options::resolve_options(request, store, &layout)?;
     chosen.options.release = release.known;
     let progress = &mut |_| {};
     let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
-    let start = broker.preview_start_file();
+    let start = broker.predict_first_scanned_file();
     let is_refused = matches!(start, Err(StartupError::Refused { .. }));
     let reads = start.ok().flatten().map(|start| {
-        let all = broker.bytes_before(broker.log.files.len());
-        all.saturating_sub(broker.bytes_before(start))
+        let all = broker.log_bytes_before_file(broker.log.files.len());
+        all.saturating_sub(broker.log_bytes_before_file(start))
     });
     let (trace, _) = broker.recorder.finish();
-    Ok(Preview::of(&trace, reads, is_refused))
+    Ok(StartupPreview::of(&trace, reads, is_refused))
 }
 
 /// Previews a startup from the file listing. It reports only whether the shutdown was clean, because the rest depends on file sizes.
@@ -189,7 +191,7 @@ pub fn preview_from_listing(
     listed: &Store,
     request: &RecoveryOptions,
     release: &Release,
-) -> Result<Preview, BadSetting> {
+) -> Result<StartupPreview, BadSetting> {
     let layout = Layout::of(listed);
     let mut chosen = options::resolve_options(request, listed, &layout)?;
     chosen.options.release = release.known;
@@ -197,11 +199,11 @@ pub fn preview_from_listing(
     let mut broker = StartupContext::new(listed, &chosen.options, &layout, progress);
     broker.last_exit_ok();
     let (trace, _) = broker.recorder.finish();
-    Ok(Preview::of(&trace, None, false))
+    Ok(StartupPreview::of(&trace, None, false))
 }
 
 /// Repeats a startup to record how it handles each message in `range`, so that the page can replay it. About `limit` events are kept.
-pub fn record_sub_steps(
+pub fn record_playback_sub_steps(
     store: &Store,
     request: &RecoveryOptions,
     release: &Release,
@@ -226,7 +228,11 @@ pub fn record_sub_steps(
 }
 
 /// Returns the findings about ignored settings, unknown files and empty files.
-fn input_findings(store: &Store, layout: &Layout, ignored: &[String]) -> Vec<Finding> {
+fn ignored_setting_and_file_findings(
+    store: &Store,
+    layout: &Layout,
+    ignored: &[String],
+) -> Vec<Finding> {
     let mut findings = Vec::new();
     for key in ignored {
         let id = if options::UNSIMULATED_SETTINGS.contains(&key.as_str()) {
@@ -311,6 +317,6 @@ impl StartupContext<'_> {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    preview as foresee, preview_from_listing as glance, record_sub_steps as moments,
+    preview as foresee, preview_from_listing as glance, record_playback_sub_steps as moments,
     simulate_startup as recover_without,
 };

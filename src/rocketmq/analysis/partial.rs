@@ -6,18 +6,18 @@
 use crate::decode::num::long_len;
 use crate::facts;
 use crate::recovery::replay::map::LaneKind;
-use crate::recovery::result::partial_log::AbsenceCause;
+use crate::recovery::result::partial_log::MissingLogFilesCause;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::layout;
-use crate::rocketmq::release::{NormalStartFile, ReputStart};
+use crate::rocketmq::release::{CleanShutdownScanStart, ReputStart};
 use crate::rocketmq::startup::queues::consume_queues::first_log_offset;
 use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::rocketmq::startup::{LOG_LANE, StartupContext};
 use crate::store::StorePath;
 
 /// Returns the findings about older log and queue files that were not provided.
-pub(crate) fn findings(broker: &StartupContext<'_>) -> Vec<Finding> {
-    let Some(log) = PartialLog::new(broker) else {
+pub(crate) fn missing_older_file_findings(broker: &StartupContext<'_>) -> Vec<Finding> {
+    let Some(log) = ProvidedLogFiles::new(broker) else {
         return Vec::new();
     };
     let mut findings = log.older_log_file_findings();
@@ -26,7 +26,7 @@ pub(crate) fn findings(broker: &StartupContext<'_>) -> Vec<Finding> {
 }
 
 /// The commit log files of the input.
-struct PartialLog<'b, 's> {
+struct ProvidedLogFiles<'b, 's> {
     broker: &'b StartupContext<'s>,
     dir: StorePath,
     /// The offset of the first file.
@@ -35,7 +35,7 @@ struct PartialLog<'b, 's> {
     file_size: i64,
 }
 
-impl<'b, 's> PartialLog<'b, 's> {
+impl<'b, 's> ProvidedLogFiles<'b, 's> {
     /// Returns `None` if startup ended before it reached the log, because older files would then make no difference.
     fn new(broker: &'b StartupContext<'s>) -> Option<Self> {
         if broker.scan.files.is_empty() && !broker.scan.no_log {
@@ -97,11 +97,13 @@ impl<'b, 's> PartialLog<'b, 's> {
             _ if scan.start > 0 || scan.start_matched => exactly(0),
             // Even if DLedger's scan would begin in the provided files, older entries can still prevent startup.
             _ if self.broker.dledger.is_some() => at_most(i64::MAX),
-            (Some(RecoveryMode::Normal), NormalStartFile::ThirdLastFile) => {
+            (Some(RecoveryMode::Normal), CleanShutdownScanStart::ThirdLastFile) => {
                 exactly(3i64.saturating_sub(self.files))
             }
-            (Some(RecoveryMode::Normal), NormalStartFile::FileAtQueues) => exactly(to_queues),
-            (_, NormalStartFile::ThirdLastFile | NormalStartFile::FileAtQueues) => {
+            (Some(RecoveryMode::Normal), CleanShutdownScanStart::FileAtQueues) => {
+                exactly(to_queues)
+            }
+            (_, CleanShutdownScanStart::ThirdLastFile | CleanShutdownScanStart::FileAtQueues) => {
                 at_most(i64::MAX)
             }
             _ if first_would_match => exactly(0),
@@ -161,7 +163,7 @@ impl<'b, 's> PartialLog<'b, 's> {
     /// Decides whether retention can explain the missing log files. Retention also deletes the queue and index files that point only into
     /// deleted log files, except the last file of each. Retention is therefore ruled out if the second file of a queue or of the index
     /// points before the start of the log.
-    fn cause_of_missing_files(&self) -> AbsenceCause {
+    fn cause_of_missing_files(&self) -> MissingLogFilesCause {
         let map = &self.broker.map.before;
         let index = map.lanes.iter().filter(|lane| lane.kind == LaneKind::Index);
         let index = index.skip(1).map(|lane| lane.log_start);
@@ -172,8 +174,8 @@ impl<'b, 's> PartialLog<'b, 's> {
             .chain(queues)
             .any(|begins| (1..self.start).contains(&begins))
         {
-            true => AbsenceCause::NotCleanedUp,
-            false => AbsenceCause::Unexplained,
+            true => MissingLogFilesCause::NotCleanedUp,
+            false => MissingLogFilesCause::Unexplained,
         }
     }
 

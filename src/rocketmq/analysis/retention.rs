@@ -116,7 +116,7 @@ impl<'r> LogFileAges<'r> {
 }
 
 /// Simulates retention in the first hour after a startup at the time `at`.
-pub(crate) fn forecast_after_startup(
+pub(crate) fn forecast_retention_after_startup(
     original: &Store,
     started: &RecoveryResult,
     request: &RecoveryOptions,
@@ -168,17 +168,19 @@ fn simulate_retention(
     simulation.delete_queue_files(at_once, all)?;
     simulation.delete_index_files(at_once, all)?;
     if let Some(disk) = original.disk().filter(|_| at_once > 0) {
-        let finding = simulation.finding("clean-up-disk", 0, at_once, disk.percent())?;
+        let finding =
+            simulation.log_deletion_finding("clean-up-disk", 0, at_once, disk.percent())?;
         simulation
             .forecast
             .add_finding(finding, all_expired || at_once > expired);
     }
     if let Some(disk) = original.disk().filter(|_| all > expired.max(at_once)) {
-        let finding = simulation.finding("clean-up-forced", at_once, all, disk.percent())?;
+        let finding =
+            simulation.log_deletion_finding("clean-up-forced", at_once, all, disk.percent())?;
         simulation.forecast.add_finding(finding, true);
     }
     if expired > at_once {
-        let finding = simulation.finding("clean-up-old", at_once, expired, 0)?;
+        let finding = simulation.log_deletion_finding("clean-up-old", at_once, expired, 0)?;
         simulation.forecast.add_finding(finding, all_expired);
     }
     let first_kept = running.memory.log.files.get(expired);
@@ -200,7 +202,7 @@ fn simulate_retention(
     }
     let by_messages = simulation.ages.count_expired_by_messages(at);
     if by_messages > all {
-        let finding = simulation.finding("clean-up-copied", 0, by_messages, 0)?;
+        let finding = simulation.log_deletion_finding("clean-up-copied", 0, by_messages, 0)?;
         simulation.forecast.add_finding(finding, false);
     }
     Ok(simulation.forecast)
@@ -333,7 +335,7 @@ impl RetentionSimulation<'_> {
     }
 
     /// Builds a finding about the commit log files `from..to`. `full` is the disk usage in percent.
-    fn finding(
+    fn log_deletion_finding(
         &mut self,
         id: &str,
         from: usize,

@@ -12,7 +12,7 @@ use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use crate::rocketmq::startup::common::store_log::lines;
 use crate::rocketmq::startup::key_index::index_service::{IndexFile, slots_crc};
-use crate::rocketmq::startup::key_index::lazy_rebuild::each_entry;
+use crate::rocketmq::startup::key_index::lazy_rebuild::for_each_index_entry;
 use crate::rocketmq::startup::queues::consume_queues::ConsumeQueue;
 use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::store::{ReadError, ReadWindow, StorePath};
@@ -37,13 +37,13 @@ fn sort_log_lines(lines: Vec<String>) -> Vec<String> {
     for block in lines.chunk_by_mut(|a, b| of_folder(a) && of_folder(b)) {
         block.sort();
     }
-    renumber_new_files(&mut lines);
+    renumber_new_file_placeholders(&mut lines);
     lines
 }
 
 /// Renumbers the `<new-N>` placeholders for new file names in order of first mention in the log lines, as the dumps of real brokers do. The
 /// order of creation can differ, because the log never mentions a file that is exactly full when a message arrives.
-fn renumber_new_files(lines: &mut [String]) {
+fn renumber_new_file_placeholders(lines: &mut [String]) {
     let mut named: Vec<String> = Vec::new();
     for line in lines {
         let Some((before, rest)) = line.split_once("<new-") else {
@@ -68,7 +68,7 @@ impl StartupContext<'_> {
     /// Records the state at the end of `load()`, if a dump was requested.
     pub(crate) fn record_state_after_load(&mut self) -> Result<(), ReadError> {
         if self.observations.with_state {
-            self.observations.after_load = Some(self.state()?);
+            self.observations.after_load = Some(self.dump_in_memory_state()?);
         }
         Ok(())
     }
@@ -76,7 +76,7 @@ impl StartupContext<'_> {
     /// Records the state after dispatch has caught up, if a dump was requested.
     pub(crate) fn record_state_after_reput(&mut self) -> Result<(), ReadError> {
         if self.observations.with_state {
-            self.observations.after_reput = Some(self.state()?);
+            self.observations.after_reput = Some(self.dump_in_memory_state()?);
         }
         Ok(())
     }
@@ -99,9 +99,9 @@ impl StartupContext<'_> {
         tree.insert("lastExitOK".into(), json!(last_exit_ok));
         tree.insert(
             "commitLogFilesBefore".into(),
-            json!(self.log_files_before()),
+            json!(self.input_log_file_names()),
         );
-        tree.insert("checkpointFileBefore".into(), self.checkpoint_file_before());
+        tree.insert("checkpointFileBefore".into(), self.dump_input_checkpoint());
         tree.insert(
             "load".into(),
             json!({"result": result, "exception": exception, "timeout": timeout}),
@@ -146,7 +146,7 @@ impl StartupContext<'_> {
         let abort =
             self.observations.abort_after || self.disk.find(&layout::abort_file()).is_some();
         tree.insert("abortAfter".into(), json!(abort));
-        tree.insert("abortBackup".into(), json!(self.abort_backup()));
+        tree.insert("abortBackup".into(), json!(self.read_abort_backup_file()));
         tree.insert(
             "log".into(),
             json!(sort_log_lines(self.store_log.take_transcript())),
@@ -155,14 +155,14 @@ impl StartupContext<'_> {
     }
 
     /// Returns the backed-up contents of the `abort` file from before this startup.
-    fn abort_backup(&self) -> Option<String> {
+    fn read_abort_backup_file(&self) -> Option<String> {
         let file = self.disk.find(&layout::abort_backup_file())?;
         let mut bytes = vec![0; usize_of(self.disk.size(file).min(1 << 10))];
         self.disk.reader(file).read_exact_at(0, &mut bytes).ok()?;
         Some(crate::decode::java::string(&bytes).into_owned())
     }
 
-    fn log_files_before(&self) -> Vec<String> {
+    fn input_log_file_names(&self) -> Vec<String> {
         let entries = self
             .store
             .list(&layout::commit_log_dir())
@@ -170,7 +170,7 @@ impl StartupContext<'_> {
         entries.into_iter().map(|entry| entry.name).collect()
     }
 
-    fn checkpoint_file_before(&self) -> Value {
+    fn dump_input_checkpoint(&self) -> Value {
         let Some(file) = self.store.get(&layout::checkpoint_file()) else {
             return Value::Null;
         };
@@ -221,7 +221,7 @@ impl StartupContext<'_> {
     }
 
     /// Dumps the broker's current in-memory state.
-    fn state(&self) -> Result<Value, ReadError> {
+    fn dump_in_memory_state(&self) -> Result<Value, ReadError> {
         let queues = self
             .queues
             .iter()
@@ -274,7 +274,7 @@ impl StartupContext<'_> {
         Some(json!({"maxPhyOffset": copy.max_phy_offset, "topicQueueTable": queues}))
     }
 
-    fn extension_state(&self, row: &MappedFileQueue) -> Result<Value, ReadError> {
+    fn dump_queue_extension_files(&self, row: &MappedFileQueue) -> Result<Value, ReadError> {
         let state = |file: &MappedFile| {
             let mut window = ReadWindow::scan(self.disk.reader(file.file));
             let (mut crc, size) = (crc32fast::Hasher::new(), pos_of(row.file_size.into()));
@@ -372,7 +372,9 @@ impl StartupContext<'_> {
             let mut at = 0u64;
             while at.saturating_add(UNIT_U64) <= wrote {
                 let bytes = window.bytes_at(at, 20)?;
-                if let Ok(unit) = consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()) {
+                if let Ok(unit) =
+                    consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
+                {
                     units.push(json!([unit.offset, unit.size, unit.tags_code]));
                 }
                 at = at.saturating_add(UNIT_U64);
@@ -389,7 +391,10 @@ impl StartupContext<'_> {
             "units": units,
         });
         if let (Some(state), Some(extension)) = (state.as_object_mut(), &queue.extension) {
-            state.insert("extension".into(), self.extension_state(&extension.files)?);
+            state.insert(
+                "extension".into(),
+                self.dump_queue_extension_files(&extension.files)?,
+            );
         }
         Ok(state)
     }
@@ -400,11 +405,11 @@ impl StartupContext<'_> {
         let mut units = Vec::new();
         for number in (min..max).take(MAX_DUMPED_ENTRIES) {
             let mut bytes = [0; 20];
-            if let Some((file, at)) = queue.locate_unit(number) {
+            if let Some((file, at)) = queue.locate_entry(number) {
                 let file = self.disk.reader(file.file);
                 file.read_exact_at(pos_of(i64::from(at)), &mut bytes)?;
             }
-            let unit = consume_queue::parse_unit(&mut Cursor::whole(&bytes), &mut ()).ok();
+            let unit = consume_queue::parse_queue_entry(&mut Cursor::whole(&bytes), &mut ()).ok();
             let unit = unit.filter(|unit| unit.size != 0);
             units.push(unit.map(|unit| json!([unit.offset, unit.size, unit.tags_code])));
         }
@@ -420,7 +425,7 @@ impl StartupContext<'_> {
     fn index_state(&self, index: &IndexFile) -> Result<Value, ReadError> {
         let mut entries = Vec::new();
         let (slots, count) = (self.index.slots(), index.header.entries());
-        each_entry(self.disk.reader(index.file), slots, count, &mut |entry| {
+        for_each_index_entry(self.disk.reader(index.file), slots, count, &mut |entry| {
             entries.push(json!([
                 entry.key_hash,
                 entry.phy_offset,

@@ -11,9 +11,9 @@ use crate::rocketmq::rules;
 /// Returns the findings of the check and of the recovery together, the most severe first.
 pub(super) fn merge_findings(notes: FindingCollector, outcome: &Outcome) -> Vec<Finding> {
     let mut findings = notes.finish();
-    findings.extend(blocking_file_finding(outcome));
+    findings.extend(startup_blocking_file_finding(outcome));
     for finding in &mut findings {
-        if let Some(depends_on) = dependent_step(finding, outcome) {
+        if let Some(depends_on) = first_step_affected_by(finding, outcome) {
             finding.depends_on = Some(depends_on);
             finding.decisive = true;
         }
@@ -39,7 +39,7 @@ pub(super) fn merge_findings(notes: FindingCollector, outcome: &Outcome) -> Vec<
 }
 
 /// Reports a queue extension or RocksDB file that stopped the startup. The check does not read these files itself.
-fn blocking_file_finding(outcome: &Outcome) -> Option<Finding> {
+fn startup_blocking_file_finding(outcome: &Outcome) -> Option<Finding> {
     let step = outcome.trace.steps.last()?;
     let blocking_rules = [
         &rules::EXTENSION_LENGTH,
@@ -60,7 +60,7 @@ fn blocking_file_finding(outcome: &Outcome) -> Option<Finding> {
 
 /// Returns the first recovery step that the problem in `finding` affects. That step either decides on the bytes that the finding points to,
 /// or truncates or rebuilds the finding's queue or index file.
-fn dependent_step(finding: &Finding, outcome: &Outcome) -> Option<StepReference> {
+fn first_step_affected_by(finding: &Finding, outcome: &Outcome) -> Option<StepReference> {
     let place = finding.place.as_ref()?;
     let lane = outcome
         .map
@@ -71,7 +71,7 @@ fn dependent_step(finding: &Finding, outcome: &Outcome) -> Option<StepReference>
     let step = outcome.trace.steps.iter().find(|step| {
         step_depends_on_location(step, place)
             || (is_about_entire_queue_or_index(finding)
-                && (modifies_lane(step, lane) || rebuilds_queue(step, finding)))
+                && (modifies_queue_or_index(step, lane) || rebuilds_queue(step, finding)))
     })?;
     Some(StepReference {
         step: step.number,
@@ -106,7 +106,7 @@ fn rebuilds_queue(step: &Step, finding: &Finding) -> bool {
     queue.is_some() && step.facts.get("queue") == queue && step.kind == StepKind::Rebuild
 }
 
-fn modifies_lane(step: &Step, lane: Option<usize>) -> bool {
+fn modifies_queue_or_index(step: &Step, lane: Option<usize>) -> bool {
     step.changes.iter().any(|change| {
         matches!(change, Change::Lane { lane: of, how, .. }
             if Some(*of) == lane && *how != LaneMove::Read)

@@ -23,7 +23,7 @@ pub(super) struct IndexChecker<'s> {
     current: usize,
     next: i64,
     window: Option<ReadWindow<'s>>,
-    chains: HashChains,
+    chains: NewestEntryPerSlot,
     last_offset: i64,
     /// The offset of the first log file. `expired` counts the current file's entries that point before it.
     log_start: i64,
@@ -77,7 +77,7 @@ impl IndexFile<'_> {
 
 /// The newest entry of each slot of the file that is being read.
 #[derive(Default)]
-struct HashChains {
+struct NewestEntryPerSlot {
     newest: Vec<i32>,
 }
 
@@ -152,7 +152,7 @@ impl<'s> IndexChecker<'s> {
             current: 0,
             next: 1,
             window: None,
-            chains: HashChains::default(),
+            chains: NewestEntryPerSlot::default(),
             last_offset: -1,
             log_start: log_start(layout),
             log_end: units::log_end_of_files(context),
@@ -202,7 +202,7 @@ impl<'s> IndexChecker<'s> {
 
     /// Returns true if `entry` has a higher log offset than the next entry, while the previous and next entries are in order. The check
     /// skips such an entry, so that one corrupt offset does not make all later entries look wrong.
-    fn is_outlier(&mut self, entry: IndexEntry) -> Result<bool, ReadError> {
+    fn is_entry_out_of_order(&mut self, entry: IndexEntry) -> Result<bool, ReadError> {
         let Some(file) = self.files.get(self.current) else {
             return Ok(false);
         };
@@ -330,10 +330,10 @@ impl<'s> IndexChecker<'s> {
         let KeyHashes { mut wanted, of_tag } = key_hashes(message);
         while let Some(entry) = self.peek(context, notes)? {
             if entry.phy_offset > message.offset {
-                if !self.is_outlier(entry)? {
+                if !self.is_entry_out_of_order(entry)? {
                     break;
                 }
-                self.report_entry_ahead(entry, notes);
+                self.report_entry_pointing_too_far(entry, notes);
                 self.consume_entry(context, entry, notes);
                 continue;
             }
@@ -404,7 +404,7 @@ impl<'s> IndexChecker<'s> {
         notes.add(id, severity, file.entry_location(self.next), facts);
     }
 
-    fn report_entry_ahead(&self, entry: IndexEntry, notes: &mut FindingCollector) {
+    fn report_entry_pointing_too_far(&self, entry: IndexEntry, notes: &mut FindingCollector) {
         if let Some(file) = self.files.get(self.current) {
             let inside = entry.phy_offset < self.log_end && entry.phy_offset >= 0;
             notes.add(
@@ -429,7 +429,7 @@ impl<'s> IndexChecker<'s> {
     ) -> Result<(), ReadError> {
         self.log_end = log_end;
         while let Some(entry) = self.peek(context, notes)? {
-            self.report_entry_ahead(entry, notes);
+            self.report_entry_pointing_too_far(entry, notes);
             self.consume_entry(context, entry, notes);
         }
         if self.unindexed > 0

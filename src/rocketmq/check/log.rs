@@ -6,7 +6,7 @@
 //! store their real offset.
 
 use super::index::IndexChecker;
-use super::units::{QueueChecker, QueuedStatus};
+use super::units::{QueueChecker, QueueEntryPresence};
 use super::{CheckContext, LogMessage};
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
@@ -17,7 +17,8 @@ use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message;
 use crate::rocketmq::startup::record::check_message::{
-    CheckOptions, CheckResult, CopyBuffer, InvalidRecord, NeedMore, check_message,
+    BrokerCopyBufferSize, InvalidRecord, NeedMore, RecordCheckOptions, RecordCheckResult,
+    check_message,
 };
 use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::store::find::{end_of_data_before, search};
@@ -168,7 +169,7 @@ impl LogChecker<'_, '_> {
                 }
             };
             let reason = match checked {
-                CheckResult::Message(request) => {
+                RecordCheckResult::Message(request) => {
                     let len = pos_of(i64::from(request.msg_size)).max(1);
                     let record = bytes.get(..usize_of(len)).unwrap_or(bytes);
                     let message = LogMessage {
@@ -181,25 +182,28 @@ impl LogChecker<'_, '_> {
                     };
                     let stores_real_offset = request.commit_log_offset == message.offset;
                     if invalid.is_none() || stores_real_offset {
-                        self.handle_message(&message, &mut invalid, file)?;
+                        self.check_intact_message(&message, &mut invalid, file)?;
                         at = at.saturating_add(len);
                         continue;
                     }
                     // Within an invalid range, a record that does not store its real offset is only data that looks like a message.
                     None
                 }
-                CheckResult::Blank => Some(InvalidReason::Blank),
-                CheckResult::Bad(_)
-                    if let Some(own) =
-                        dledger::framing_len(bytes, file.start.wrapping_add(long_of(at)), left) =>
+                RecordCheckResult::Blank => Some(InvalidReason::Blank),
+                RecordCheckResult::Bad(_)
+                    if let Some(own) = dledger::header_or_padding_len(
+                        bytes,
+                        file.start.wrapping_add(long_of(at)),
+                        left,
+                    ) =>
                 {
                     at = at.saturating_add(own);
                     continue;
                 }
-                CheckResult::Bad(bad) if bad.reject == RejectReason::NothingWritten => {
+                RecordCheckResult::Bad(bad) if bad.reject == RejectReason::NothingWritten => {
                     Some(InvalidReason::Zeros)
                 }
-                CheckResult::Bad(bad) => Some(InvalidReason::Bad(Box::new(bad))),
+                RecordCheckResult::Bad(bad) => Some(InvalidReason::Bad(Box::new(bad))),
             };
             if let (None, Some(reason)) = (&invalid, reason) {
                 invalid = Some(InvalidRange {
@@ -218,13 +222,13 @@ impl LogChecker<'_, '_> {
         Ok(())
     }
 
-    fn check_options(&self) -> CheckOptions<'_> {
-        CheckOptions {
+    fn check_options(&self) -> RecordCheckOptions<'_> {
+        RecordCheckOptions {
             crc: true,
             body: true,
             dup_info: false,
             property_crc: self.context.options.force_verify_prop_crc,
-            buffer: CopyBuffer::PER_RECORD,
+            buffer: BrokerCopyBufferSize::PER_RECORD,
             delays: &self.context.delays,
             splits_values: self.context.options.release.policy().splits_values,
             rules: self.context.options.rules(),
@@ -232,7 +236,7 @@ impl LogChecker<'_, '_> {
     }
 
     /// Handles an intact message, which is either part of the log or stale.
-    fn handle_message(
+    fn check_intact_message(
         &mut self,
         message: &LogMessage<'_>,
         invalid: &mut Option<InvalidRange>,
@@ -243,9 +247,9 @@ impl LogChecker<'_, '_> {
             .match_entry(self.context.store, message, self.notes)?;
         if let Some(before) = invalid {
             let is_part_of_log = match before.reason {
-                InvalidReason::Bad(_) => queued != QueuedStatus::No || !file.is_last,
-                InvalidReason::Zeros => queued == QueuedStatus::Yes || !file.is_last,
-                InvalidReason::Blank => queued == QueuedStatus::Yes,
+                InvalidReason::Bad(_) => queued != QueueEntryPresence::No || !file.is_last,
+                InvalidReason::Zeros => queued == QueueEntryPresence::Yes || !file.is_last,
+                InvalidReason::Blank => queued == QueueEntryPresence::Yes,
             };
             if !is_part_of_log {
                 let len = u64_of(message.record.len());
@@ -263,7 +267,7 @@ impl LogChecker<'_, '_> {
             self.report_damage(file, before, message.at);
             *invalid = None;
         }
-        if queued == QueuedStatus::No && message.request.commit_log_offset != message.offset {
+        if queued == QueueEntryPresence::No && message.request.commit_log_offset != message.offset {
             self.report_adjacent_stale_record(message);
             return Ok(());
         }
@@ -411,11 +415,17 @@ impl LogChecker<'_, '_> {
             );
         }
         let mut cursor = Cursor::whole(message.record);
-        let read = message::parse_frame(&mut cursor, &mut ())
+        let read = message::parse_size_and_magic(&mut cursor, &mut ())
             .ok()
-            .and_then(|_| message::parse_head(&mut cursor, None, true, &mut ()).ok())
+            .and_then(|_| message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok())
             .and_then(|head| {
-                let tail = message::parse_tail(&mut cursor, request.version, None, &mut ()).ok()?;
+                let tail = message::parse_topic_and_properties(
+                    &mut cursor,
+                    request.version,
+                    None,
+                    &mut (),
+                )
+                .ok()?;
                 Some((head, tail))
             });
         let Some((head, tail)) = read else { return };
@@ -444,7 +454,7 @@ impl LogChecker<'_, '_> {
                 facts! { offset = message.offset, field = field },
             );
         }
-        if let Some(zeros) = zeros_in(tail.properties) {
+        if let Some(zeros) = first_zero_and_zero_count(tail.properties) {
             let start = u64_of(message.record.len().saturating_sub(tail.properties.len()));
             let at = message.at.saturating_add(start).saturating_add(zeros.0);
             self.notes.add(
@@ -481,7 +491,7 @@ fn begins_with_a_record(context: &CheckContext<'_>, path: &StorePath) -> Result<
     let mut bytes = [0; 8];
     data.read_exact_at(0, &mut bytes)
         .map_err(|error| error.in_file(path.as_str()))?;
-    let frame = message::parse_frame(&mut Cursor::whole(&bytes), &mut ());
+    let frame = message::parse_size_and_magic(&mut Cursor::whole(&bytes), &mut ());
     Ok(frame.is_ok_and(|frame| {
         frame.magic == message::BLANK_MAGIC || message::MessageVersion::is_message(frame.magic)
     }))
@@ -492,9 +502,9 @@ const PROGRESS_INTERVAL_BYTES: u64 = 4 << 20;
 /// A record that claims to be larger than this is treated as corrupt. By default the broker accepts messages of up to 4 MiB.
 pub(super) const MAX_RECORD_SIZE: usize = 64 << 20;
 
-fn reject_oversized(bytes: &[u8]) -> CheckResult {
+fn reject_oversized(bytes: &[u8]) -> RecordCheckResult {
     let stored = Cursor::whole(bytes).i32().unwrap_or(0);
-    CheckResult::Bad(InvalidRecord {
+    RecordCheckResult::Bad(InvalidRecord {
         reject: RejectReason::HugeSize { stored },
         stopped_at: 0,
         size: None,
@@ -503,7 +513,7 @@ fn reject_oversized(bytes: &[u8]) -> CheckResult {
 }
 
 /// Returns the position of the first zero byte and the number of zeros. Properties are text, so zeros indicate a torn write.
-fn zeros_in(properties: &[u8]) -> Option<(u64, u64)> {
+fn first_zero_and_zero_count(properties: &[u8]) -> Option<(u64, u64)> {
     let first = memchr::memchr(0, properties)?;
     let zeros = properties.iter().filter(|byte| **byte == 0).count();
     Some((u64_of(first), u64_of(zeros)))

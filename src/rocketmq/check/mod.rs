@@ -51,7 +51,7 @@ impl LogMessage<'_> {
         Location::before(self.path, self.at, size)
     }
 
-    fn queue(&self) -> Fact {
+    fn queue_label_fact(&self) -> Fact {
         Fact::queue(format!("{}/{}", self.topic, self.request.queue_id))
     }
 }

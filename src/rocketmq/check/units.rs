@@ -17,7 +17,7 @@ use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::queue_ext;
-use crate::rocketmq::startup::queues::special_queues::SpecialQueues;
+use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
@@ -26,7 +26,7 @@ use std::collections::HashMap;
 
 /// States whether a queue entry points to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum QueuedStatus {
+pub(super) enum QueueEntryPresence {
     Yes,
     No,
     /// The message belongs to no queue, like a prepared transaction, or its queue has no files.
@@ -39,7 +39,7 @@ pub(super) struct QueueChecker<'s> {
     by_topic: HashMap<String, Vec<(i32, usize)>, FixedState>,
     log_end: i64,
     log_start: i64,
-    special_queues: SpecialQueues,
+    special_queues: RocksDbAndBatchQueues,
 }
 
 struct CheckedQueue<'s> {
@@ -90,7 +90,7 @@ impl<'s> QueueChecker<'s> {
             by_topic: HashMap::default(),
             log_end: -1,
             log_start: 0,
-            special_queues: SpecialQueues::detect(layout, &context.options),
+            special_queues: RocksDbAndBatchQueues::detect(layout, &context.options),
         };
         let (mut log_start, mut log_end) = (i64::MAX, 0);
         for (path, role) in layout.files() {
@@ -172,20 +172,20 @@ impl<'s> QueueChecker<'s> {
         store: &Store,
         message: &LogMessage<'_>,
         notes: &mut FindingCollector,
-    ) -> Result<QueuedStatus, ReadError> {
-        if !is_queued(message.request.sys_flag) {
-            return Ok(QueuedStatus::Unknown);
+    ) -> Result<QueueEntryPresence, ReadError> {
+        if !transaction_state_allows_queueing(message.request.sys_flag) {
+            return Ok(QueueEntryPresence::Unknown);
         }
         let queue_count = self.queues.len();
         let Some(queue) = self
             .queue_of(message)
             .filter(|queue| !queue.files.is_empty())
         else {
-            return Ok(QueuedStatus::Unknown);
+            return Ok(QueueEntryPresence::Unknown);
         };
         let number = message.request.queue_offset;
-        let Some(unit) = queue.unit(number, queue_count)? else {
-            return Ok(QueuedStatus::No);
+        let Some(unit) = queue.read_queue_entry(number, queue_count)? else {
+            return Ok(QueueEntryPresence::No);
         };
         // Also accept an entry that points to the record's stored `physicalOffset` instead of its real offset. The entry must be unmatched
         // so far, or a leftover copy of a message would match the entry of the original.
@@ -194,24 +194,26 @@ impl<'s> QueueChecker<'s> {
         let points_to_message =
             unit.size == message.request.msg_size && (unit.offset == message.offset || by_field);
         if !points_to_message {
-            return Ok(QueuedStatus::No);
+            return Ok(QueueEntryPresence::No);
         }
         queue.mark_matched(number);
         // This message has an entry, so the queue is not lagging. Earlier missing entries are a gap in the queue, and are reported after
         // the log scan.
         queue.lag = None;
         queue.check_tags_code(store, message, number, unit, notes)?;
-        Ok(QueuedStatus::Yes)
+        Ok(QueueEntryPresence::Yes)
     }
 
     /// Checks a message that is part of the log for a missing queue, a jump in queue offsets or a missing entry.
     pub fn check_queue_position(
         &mut self,
         message: &LogMessage<'_>,
-        queued: QueuedStatus,
+        queued: QueueEntryPresence,
         notes: &mut FindingCollector,
     ) {
-        if !is_queued(message.request.sys_flag) || self.special_queues.contains(message.topic) {
+        if !transaction_state_allows_queueing(message.request.sys_flag)
+            || self.special_queues.contains(message.topic)
+        {
             return;
         }
         let number = message.request.queue_offset;
@@ -224,7 +226,7 @@ impl<'s> QueueChecker<'s> {
                 "queue-missing",
                 Severity::Warning,
                 message.place(),
-                facts! { queue = message.queue(), offset = message.offset },
+                facts! { queue = message.queue_label_fact(), offset = message.offset },
             );
             // Register the missing queue as an empty one, so that its later messages do not repeat the finding.
             let at = self.queues.len();
@@ -255,7 +257,7 @@ impl<'s> QueueChecker<'s> {
                     Severity::Warning,
                     Location::before(message.path, message.at.saturating_add(20), 8),
                     facts! {
-                        queue = message.queue(),
+                        queue = message.queue_label_fact(),
                         offset = message.offset,
                         expected = expected,
                         found = number,
@@ -263,7 +265,7 @@ impl<'s> QueueChecker<'s> {
                 );
             }
         }
-        if queued == QueuedStatus::Yes || queue.files.is_empty() {
+        if queued == QueueEntryPresence::Yes || queue.files.is_empty() {
             return;
         }
         let first = queue.files.first().map_or(0, |file| file.start);
@@ -272,13 +274,13 @@ impl<'s> QueueChecker<'s> {
                 "queue-front-missing",
                 Severity::Warning,
                 message.place(),
-                facts! { queue = message.queue(), offset = message.offset, number = number },
+                facts! { queue = message.queue_label_fact(), offset = message.offset, number = number },
             );
         } else if queue.is_after_last_match(number) {
             let mut lag = queue.lag.take().unwrap_or_else(|| QueueLag {
                 messages: 0,
                 first: message.offset,
-                place: queue.end_location(),
+                place: queue.location_after_last_match(),
             });
             lag.messages = lag.messages.saturating_add(1);
             queue.lag = Some(lag);
@@ -324,7 +326,7 @@ pub(super) fn log_end_of_files(context: &CheckContext<'_>) -> i64 {
 }
 
 /// Returns false for prepared and rolled-back transactions, which are in no queue.
-fn is_queued(sys_flag: i32) -> bool {
+fn transaction_state_allows_queueing(sys_flag: i32) -> bool {
     matches!(
         message::transaction(sys_flag),
         Transaction::None | Transaction::Commit
@@ -363,7 +365,7 @@ impl<'s> CheckedQueue<'s> {
     }
 
     /// Returns the index of the file that contains an entry, and the entry's position in that file.
-    fn locate(&self, number: i64) -> Option<(usize, u64)> {
+    fn file_and_position_of(&self, number: i64) -> Option<(usize, u64)> {
         let pos = number.checked_mul(long_of(UNIT_U64))?;
         let at = self
             .files
@@ -374,8 +376,12 @@ impl<'s> CheckedQueue<'s> {
         (inside.saturating_add(UNIT_U64) <= file.data.size()).then_some((at, inside))
     }
 
-    fn unit(&mut self, number: i64, queue_count: usize) -> Result<Option<Unit>, ReadError> {
-        let Some((at, inside)) = self.locate(number) else {
+    fn read_queue_entry(
+        &mut self,
+        number: i64,
+        queue_count: usize,
+    ) -> Result<Option<Unit>, ReadError> {
+        let Some((at, inside)) = self.file_and_position_of(number) else {
             return Ok(None);
         };
         let Some(file) = self.files.get(at) else {
@@ -385,18 +391,18 @@ impl<'s> CheckedQueue<'s> {
         let window = match &mut self.window {
             Some((of, window)) if *of == at => window,
             slot => {
-                let fresh = ReadWindow::one_of_many(data, queue_count);
+                let fresh = ReadWindow::with_share_of_memory_budget(data, queue_count);
                 &mut slot.insert((at, fresh)).1
             }
         };
         let bytes = window
             .bytes_at(inside, usize_of(UNIT_U64))
             .map_err(|error| error.in_file(file.path.as_str()))?;
-        Ok(consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()).ok())
+        Ok(consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok())
     }
 
     fn entry_location(&self, number: i64) -> Option<Location> {
-        let (at, inside) = self.locate(number)?;
+        let (at, inside) = self.file_and_position_of(number)?;
         let file = self.files.get(at)?;
         Some(Location::before(&file.path, inside, UNIT_U64))
     }
@@ -424,7 +430,9 @@ impl<'s> CheckedQueue<'s> {
         let request = message.request;
         let tags = request.properties(message.record).tags_code();
         let expected = request.deliver_at.unwrap_or(tags);
-        if unit.tags_code == expected && queue_ext::extension_offset(expected).is_none() {
+        if unit.tags_code == expected
+            && queue_ext::extension_offset_from_tags_code(expected).is_none()
+        {
             return Ok(());
         }
         let extended = extension::resolve_tags_code(store, &self.key.label(), unit.tags_code)?;
@@ -437,7 +445,7 @@ impl<'s> CheckedQueue<'s> {
         };
         let of_unit = Location::before(&place.file, place.offset.saturating_add(12), 8);
         let Some(found) = found else {
-            let offset = queue_ext::extension_offset(unit.tags_code).unwrap_or(0);
+            let offset = queue_ext::extension_offset_from_tags_code(unit.tags_code).unwrap_or(0);
             notes.add(
                 "unit-no-extension",
                 Severity::Warning,
@@ -479,7 +487,7 @@ impl<'s> CheckedQueue<'s> {
     }
 
     /// Returns the location just after the last entry that matched a message.
-    fn end_location(&self) -> Location {
+    fn location_after_last_match(&self) -> Location {
         let end = self.matched.last().map_or(0, |(_, to)| *to);
         let last = self.files.last();
         self.entry_location(end).map_or_else(
@@ -525,8 +533,8 @@ impl<'s> CheckedQueue<'s> {
                 let numbers = first.saturating_add(long_of(start))..;
                 let units: Vec<_> = numbers.zip(bytes.as_chunks::<20>().0).collect();
                 let found = units.into_iter().rev().find_map(|(number, bytes)| {
-                    let unit =
-                        consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()).ok()?;
+                    let unit = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
+                        .ok()?;
                     find(number, unit)
                 });
                 if found.is_some() {

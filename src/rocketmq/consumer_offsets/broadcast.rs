@@ -2,7 +2,7 @@
 //!
 //! The broker never reads these files: each client resumes from its own. Source: `LocalFileOffsetStore`.
 
-use crate::contents::consumer_offsets::{GroupProgress, OffsetFile};
+use crate::contents::consumer_offsets::{ConsumerOffsetFile, GroupProgress};
 use crate::contents::rows::Explanation;
 use crate::decode::num::java_int;
 use crate::facts;
@@ -36,7 +36,13 @@ impl BroadcastClient {
         for (topic, queues) in &self.offsets {
             for (id, position) in queues {
                 let queue = (topic.as_str(), *id);
-                let row = super::group_row(running, release, &self.group, queue, Some(*position))?;
+                let row = super::consumer_progress_row(
+                    running,
+                    release,
+                    &self.group,
+                    queue,
+                    Some(*position),
+                )?;
                 rows.push(GroupProgress {
                     is_clients_own: true,
                     ..row
@@ -47,8 +53,8 @@ impl BroadcastClient {
     }
 
     /// Returns the client's entry in the list of offset files.
-    pub fn offset_file_status(&self) -> OffsetFile {
-        OffsetFile {
+    pub fn offset_file_status(&self) -> ConsumerOffsetFile {
+        ConsumerOffsetFile {
             path: self.path.clone(),
             taken: false,
             why: Explanation::new("client", facts! {}),
@@ -75,7 +81,7 @@ pub fn report_changing_client_ids(clients: &[BroadcastClient], notes: &mut Findi
 }
 
 /// Reads all client offset files in the store.
-pub fn read_clients(original: &Store) -> Result<Vec<BroadcastClient>, ReadError> {
+pub fn read_client_offset_files(original: &Store) -> Result<Vec<BroadcastClient>, ReadError> {
     let mut clients = Vec::new();
     let dir = StorePath::new(layout::CLIENT_OFFSETS);
     for (path, _) in original.files() {

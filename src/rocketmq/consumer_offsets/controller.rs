@@ -7,11 +7,11 @@
 //!
 //! Source: `CommitLog#recoverAbnormally`, `ConsumeQueueStore#compensateForHA`.
 
-use crate::contents::consumer_offsets::{QueueEnds, ReplicaState};
+use crate::contents::consumer_offsets::{QueueEnds, ReplicaEpochState};
 use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Location, Severity};
-use crate::rocketmq::contents::running::{BrokerMemory, RunningBroker};
+use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::membership::{EpochLoadResult, read_epochs};
@@ -20,13 +20,13 @@ use crate::store::{ReadError, Store};
 /// Returns the replica's epochs and offsets. Returns `None` outside controller mode, or if the epoch file prevents startup.
 pub fn replica_state(
     original: &Store,
-    memory: &BrokerMemory,
-) -> Result<Option<ReplicaState>, ReadError> {
+    memory: &BrokerStateAfterStartup,
+) -> Result<Option<ReplicaEpochState>, ReadError> {
     let Some((confirmed, end)) = memory.waited_from else {
         return Ok(None);
     };
     Ok(match read_epochs(original)? {
-        EpochLoadResult::Taken { epochs, .. } => Some(ReplicaState {
+        EpochLoadResult::Taken { epochs, .. } => Some(ReplicaEpochState {
             epochs,
             confirmed,
             end,
@@ -36,7 +36,7 @@ pub fn replica_state(
 }
 
 /// Reports the messages that other replicas have not confirmed, if this release may assign their queue offsets to new messages.
-pub fn report_unconfirmed(
+pub fn report_unconfirmed_messages(
     original: &Store,
     running: &RunningBroker<'_>,
     queues: &[QueueEnds],

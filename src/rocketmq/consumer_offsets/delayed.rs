@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const FLUSH_INTERVAL_MS: i64 = 10_000;
 
 /// Reports delayed messages that were delivered and will be delivered again. `last_write` is the store time of the last message.
-pub fn find_redelivered(
+pub fn delayed_redelivery_finding(
     original: &Store,
     running: &RunningBroker<'_>,
     delivered: &LoadedConfig,
@@ -27,7 +27,7 @@ pub fn find_redelivered(
     let Some(path) = &delivered.taken else {
         return Ok(None);
     };
-    let from = overdue_queues(running, &delivered.said, last_write)?;
+    let from = overdue_delay_queue_offsets(running, &delivered.said, last_write)?;
     if from.is_empty() {
         return Ok(None);
     }
@@ -67,7 +67,7 @@ pub fn find_redelivered(
 }
 
 /// Returns the delay queues whose next message was due well before `last_write`, with the offset at which delivery resumes.
-fn overdue_queues(
+fn overdue_delay_queue_offsets(
     running: &RunningBroker<'_>,
     delivered: &Value,
     last_write: i64,

@@ -15,13 +15,13 @@ use crate::store::{ReadAt, ReadError, Store, StorePath};
 const SECOND: i64 = 1000;
 
 /// Looks up store times in the index files of the input.
-struct IndexTimes<'s> {
+struct IndexedStoreTimeLookup<'s> {
     files: Vec<(&'s StorePath, &'s dyn ReadAt, IndexHeader)>,
     options: &'s Options,
 }
 
 /// Fills in the time range of the deleted messages that each group skips.
-pub fn fill_in_skipped_times(
+pub fn estimate_skipped_message_times(
     original: &Store,
     running: &RunningBroker<'_>,
     options: &Options,
@@ -31,11 +31,11 @@ pub fn fill_in_skipped_times(
     let Some(first) = cleaned.next() else {
         return Ok(());
     };
-    let clock = IndexTimes::new(original, options)?;
+    let clock = IndexedStoreTimeLookup::new(original, options)?;
     for row in std::iter::once(first).chain(cleaned) {
         let (topic, id) = (row.topic.as_str(), row.queue_id);
         if let Some(span) = &mut row.next.skipped {
-            let stored = |number| match running.unit_ignoring_min_offset(topic, id, number)? {
+            let stored = |number| match running.entry_ignoring_min_offset(topic, id, number)? {
                 Some(unit) => clock.store_time(unit.offset),
                 None => Ok(None),
             };
@@ -51,7 +51,7 @@ fn last_offset(span: &MessageSpan) -> i64 {
     end.saturating_sub(1)
 }
 
-impl<'s> IndexTimes<'s> {
+impl<'s> IndexedStoreTimeLookup<'s> {
     fn new(original: &'s Store, options: &'s Options) -> Result<Self, ReadError> {
         let mut files = Vec::new();
         let dir = layout::index_dir();

@@ -8,7 +8,7 @@ use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::rows::RecoveredLogState;
 use crate::recovery::Finding;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::rocketmq::contents::look_up;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::layout;
@@ -87,7 +87,7 @@ fn redelivered_to_caught_up_consumer(
             original,
             &recovered,
             &queue.label(),
-            Snapshot::Before,
+            StoreSnapshotPoint::Before,
             None,
         )?;
         let Some(ends) = ends else { continue };

@@ -26,7 +26,7 @@ const MINUTE_MS: i64 = 60_000;
 const MAX_NORMAL_LAG_MS: i64 = 10 * MINUTE_MS;
 
 /// Diagnoses consumer problems from the committed offsets, the queues and the files in `config/`, and stores them in `offsets.findings`.
-pub fn find_incidents(
+pub fn diagnose_consumer_offset_problems(
     original: &Store,
     outcome: &Outcome,
     (loaded, tables): (&[LoadedConfig], &ConfigTables),
@@ -44,14 +44,14 @@ pub fn find_incidents(
             || Location::missing(&layout::config_dir().join(file.name)),
             |path| Location::whole(path, original.get(path).map_or(0, |file| file.size())),
         );
-        report_backup_used(original, running, file, offsets, &mut notes)?;
+        report_offsets_backup_used(original, running, file, offsets, &mut notes)?;
         if has_any_config_file(original) {
             report_missing_offsets(tables, &place, &mut notes);
         }
         // Every broker writes the topic and group files. If neither exists, they were not provided, so the topics cannot be checked.
         if has_config_file(original, layout::TOPICS) || has_config_file(original, layout::GROUPS) {
             report_missing_topics(loaded, tables, &offsets.topics, &mut notes);
-            report_hidden_queues(tables, &offsets.topics, &mut notes);
+            report_queues_beyond_read_count(tables, &offsets.topics, &mut notes);
         }
         if original.get(&layout::abort_file()).is_some() && !tables.positions.is_empty() {
             let facts = facts! { path = &place.file };
@@ -71,7 +71,7 @@ pub fn find_incidents(
         let place = finding.place.as_ref();
         place.is_none_or(|place| !is_reported || place.file != positions_file)
     };
-    findings.extend(config::damage_findings(loaded).filter(is_other));
+    findings.extend(config::unparsable_config_findings(loaded).filter(is_other));
     findings.extend(config::unsupported_metadata_dir(original).map(|path| {
         let facts = facts! { path = &path };
         let place = Some(Location::whole(&path, 0));
@@ -90,7 +90,7 @@ pub fn find_incidents(
         .filter_map(|queue| queue.last_update)
         .max();
     let delivered = config::load_one(original, release, layout::DELAY_OFFSETS)?;
-    findings.extend(delayed::find_redelivered(
+    findings.extend(delayed::delayed_redelivery_finding(
         original,
         running,
         &delivered,
@@ -114,7 +114,7 @@ fn has_config_file(original: &Store, name: &str) -> bool {
 
 /// Reports that the broker falls back to an older backup of a corrupt offsets file. The readable part of the corrupt file shows how
 /// many messages will be redelivered.
-fn report_backup_used(
+fn report_offsets_backup_used(
     original: &Store,
     running: &RunningBroker<'_>,
     file: &LoadedConfig,
@@ -240,7 +240,11 @@ fn report_missing_topics(
 }
 
 /// Reports unconsumed messages in queues that consumers do not read, because the topic's `readQueueNums` is too low.
-fn report_hidden_queues(tables: &ConfigTables, queues: &[QueueEnds], notes: &mut FindingCollector) {
+fn report_queues_beyond_read_count(
+    tables: &ConfigTables,
+    queues: &[QueueEnds],
+    notes: &mut FindingCollector,
+) {
     for of_topic in queues.chunk_by(|a, b| a.topic == b.topic) {
         let topic = of_topic.first().map(|queue| &queue.topic);
         let topic = topic.filter(|topic| !BUILT_IN_TOPICS.iter().any(|own| topic.starts_with(own)));

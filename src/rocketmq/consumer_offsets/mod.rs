@@ -35,17 +35,17 @@ use super::startup::MAX_PHY_OFFSET_OF_CONSUME_QUEUE;
 use super::startup::metadata::config::{self, LoadedConfig};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::{
-    ConsumerOffsets, DispatchLag, GroupProgress, LogEnds, OffsetFile, QueueEnds,
+    ConsumerOffsetFile, ConsumerOffsets, DispatchLag, GroupProgress, LogEnds, QueueEnds,
 };
 use crate::contents::rows::{Explanation, RecoveredLogState};
 use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Finding, Severity};
 use crate::store::{ReadError, Store, StorePath};
 pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
-use retention::GroupRetention;
+use retention::UnreadMessageRetention;
 use std::collections::BTreeSet;
 use tables::ConfigTables;
 
@@ -72,7 +72,7 @@ pub fn analyse_offsets(
     };
     let memory = running.memory;
     let tables = ConfigTables::of(&loaded, release);
-    offsets.topics = queue_rows(&running, &tables)?;
+    offsets.topics = topic_status_rows(&running, &tables)?;
     let recovered = RecoveredLogState::of(&started.outcome);
     let log_start = records::commit_log_files(original)
         .first()
@@ -85,13 +85,18 @@ pub fn analyse_offsets(
     let has_queues = original.is_dir(&layout::consume_queue_dir()) && !in_rocksdb;
     for queue in &mut offsets.topics {
         let name = format!("{}/{}", queue.topic, queue.queue_id);
-        let before =
-            look_up::queue_offset_range(original, &recovered, &name, Snapshot::Before, log_start)?;
+        let before = look_up::queue_offset_range(
+            original,
+            &recovered,
+            &name,
+            StoreSnapshotPoint::Before,
+            log_start,
+        )?;
         let after = (queue.min_offset, queue.max_offset);
         let before = before.or(has_queues.then_some(LogEnds::default()));
         queue.before = before.filter(|ends| (ends.min_offset, ends.max_offset) != after);
     }
-    offsets.groups = group_rows(&running, &tables, release)?;
+    offsets.groups = consumer_progress_rows(&running, &tables, release)?;
     offsets.commit_log = Some(LogEnds {
         min_offset: memory.log.min_offset(),
         max_offset: memory.log.max_offset(),
@@ -107,16 +112,21 @@ pub fn analyse_offsets(
         index_to,
     });
     let mut notes = FindingCollector::default();
-    let clients = broadcast::read_clients(original)?;
+    let clients = broadcast::read_client_offset_files(original)?;
     broadcast::report_changing_client_ids(&clients, &mut notes);
     for client in clients {
         offsets.groups.extend(client.rows(&running, release)?);
         offsets.sources.push(client.offset_file_status());
     }
     let options = options_of(original, request);
-    deleted_times::fill_in_skipped_times(original, &running, &options, &mut offsets.groups)?;
+    deleted_times::estimate_skipped_message_times(
+        original,
+        &running,
+        &options,
+        &mut offsets.groups,
+    )?;
     let outcome = &started.outcome;
-    incidents::find_incidents(
+    incidents::diagnose_consumer_offset_problems(
         original,
         outcome,
         (&loaded, &tables),
@@ -127,10 +137,17 @@ pub fn analyse_offsets(
     let written = offsets.topics.iter();
     let written = written.filter_map(|queue| queue.last_update).max();
     if !options.dledger_commit_log {
-        GroupRetention::new(original, &running, &options).annotate(&mut offsets, &mut notes)?;
+        UnreadMessageRetention::new(original, &running, &options)
+            .add_deadlines_and_findings(&mut offsets, &mut notes)?;
     }
     retries::report_failing_consumers(&running, &offsets, written.unwrap_or(0), &mut notes)?;
-    controller::report_unconfirmed(original, &running, &offsets.topics, release, &mut notes)?;
+    controller::report_unconfirmed_messages(
+        original,
+        &running,
+        &offsets.topics,
+        release,
+        &mut notes,
+    )?;
     offsets.findings.extend(notes.finish());
     offsets.findings.sort_by_key(finding_rank);
     Ok(offsets)
@@ -176,12 +193,12 @@ pub fn from_offsets_file(path: &StorePath, text: &str) -> Option<ConsumerOffsets
             is_clients_own: false,
             log_offset: None,
             kept: None,
-            next: resume::queue_not_in_input(),
+            next: resume::resume_point_for_missing_queue(),
         }));
     }
     (!groups.is_empty()).then(|| ConsumerOffsets {
         groups,
-        sources: vec![OffsetFile {
+        sources: vec![ConsumerOffsetFile {
             path: path.clone(),
             taken: true,
             why: Explanation::new("taken", facts! {}),
@@ -203,21 +220,21 @@ fn last_indexed_offset(original: &Store) -> Result<Option<i64>, ReadError> {
     Ok(reaches)
 }
 
-fn offset_file_statuses(loaded: &[LoadedConfig]) -> Vec<OffsetFile> {
+fn offset_file_statuses(loaded: &[LoadedConfig]) -> Vec<ConsumerOffsetFile> {
     let mut sources = Vec::new();
     for file in loaded
         .iter()
         .filter(|file| file.name == layout::CONSUMER_OFFSETS)
     {
         for place in &file.unreadable {
-            sources.push(OffsetFile {
+            sources.push(ConsumerOffsetFile {
                 path: place.file.clone(),
                 taken: false,
                 why: Explanation::new("unreadable", facts! { at = place.offset }),
             });
         }
         for path in &file.empty {
-            sources.push(OffsetFile {
+            sources.push(ConsumerOffsetFile {
                 path: path.clone(),
                 taken: false,
                 why: Explanation::new("empty", facts! {}),
@@ -225,7 +242,7 @@ fn offset_file_statuses(loaded: &[LoadedConfig]) -> Vec<OffsetFile> {
         }
         if let Some(path) = &file.taken {
             let backup = path.name() != file.name;
-            sources.push(OffsetFile {
+            sources.push(ConsumerOffsetFile {
                 path: path.clone(),
                 taken: true,
                 why: Explanation::new(if backup { "backup" } else { "taken" }, facts! {}),
@@ -236,7 +253,7 @@ fn offset_file_statuses(loaded: &[LoadedConfig]) -> Vec<OffsetFile> {
 }
 
 /// Lists the queues like `mqadmin topicStatus`: those that exist, and those that their topics configure but that are not created yet.
-fn queue_rows(
+fn topic_status_rows(
     running: &RunningBroker<'_>,
     tables: &ConfigTables,
 ) -> Result<Vec<QueueEnds>, ReadError> {
@@ -273,7 +290,7 @@ fn queue_rows(
 }
 
 /// Lists the offsets like `mqadmin consumerProgress`: all queues of every topic on which a group has committed an offset.
-fn group_rows(
+fn consumer_progress_rows(
     running: &RunningBroker<'_>,
     tables: &ConfigTables,
     release: &Release,
@@ -287,13 +304,19 @@ fn group_rows(
         let ids: BTreeSet<i32> = read.chain(stored.keys().copied()).collect();
         for id in ids {
             let position = stored.get(&id).copied();
-            rows.push(group_row(running, release, group, (topic, id), position)?);
+            rows.push(consumer_progress_row(
+                running,
+                release,
+                group,
+                (topic, id),
+                position,
+            )?);
         }
     }
     Ok(rows)
 }
 
-fn group_row(
+fn consumer_progress_row(
     running: &RunningBroker<'_>,
     release: &Release,
     group: &str,

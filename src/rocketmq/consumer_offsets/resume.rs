@@ -5,7 +5,7 @@ use crate::contents::rows::Explanation;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::{Fact, Facts};
-use crate::rocketmq::contents::running::{OffsetReset, PullEnd, RunningBroker};
+use crate::rocketmq::contents::running::{OffsetReset, PullOutcome, RunningBroker};
 use crate::rocketmq::release::Release;
 use crate::store::ReadError;
 
@@ -18,20 +18,20 @@ pub fn resume_point(
     position: Option<i64>,
 ) -> Result<NextDelivery, ReadError> {
     if !running.serves {
-        return Ok(resume_result(None, "not-served", facts! {}));
+        return Ok(new_next_delivery(None, "not-served", facts! {}));
     }
     match position.filter(|position| *position >= 0) {
-        Some(position) => resume_from(running, topic, id, position),
+        Some(position) => resume_from_committed_offset(running, topic, id, position),
         None => resume_without_offset(running, release, topic, id),
     }
 }
 
 /// Returns the resume point for a queue whose files were not provided. Its offset is unknown.
-pub fn queue_not_in_input() -> NextDelivery {
-    resume_result(None, "elsewhere", facts! {})
+pub fn resume_point_for_missing_queue() -> NextDelivery {
+    new_next_delivery(None, "elsewhere", facts! {})
 }
 
-fn resume_result(offset: Option<i64>, id: &str, facts: Facts) -> NextDelivery {
+fn new_next_delivery(offset: Option<i64>, id: &str, facts: Facts) -> NextDelivery {
     NextDelivery {
         offset,
         why: Explanation::new(id, facts),
@@ -40,7 +40,7 @@ fn resume_result(offset: Option<i64>, id: &str, facts: Facts) -> NextDelivery {
     }
 }
 
-fn resume_from(
+fn resume_from_committed_offset(
     running: &RunningBroker<'_>,
     topic: &str,
     id: i32,
@@ -52,10 +52,10 @@ fn resume_from(
     } = running.offset_range(topic, id);
     let pulled = running.pull(topic, id, position)?;
     let (offset, waits) = match pulled.to {
-        PullEnd::Message(offset) => (offset, false),
-        PullEnd::Waits(offset) => (offset, true),
-        PullEnd::EndlessLoop => {
-            return Ok(resume_result(
+        PullOutcome::Message(offset) => (offset, false),
+        PullOutcome::Waits(offset) => (offset, true),
+        PullOutcome::EndlessLoop => {
+            return Ok(new_next_delivery(
                 None,
                 "circle",
                 facts! { position = position },
@@ -73,7 +73,7 @@ fn resume_from(
         None if waits => "all-read",
         None => "goes-on",
     };
-    let mut next = resume_result(Some(offset), why, facts);
+    let mut next = new_next_delivery(Some(offset), why, facts);
     match pulled.first_reset {
         Some(OffsetReset::Start) => {
             next.again = match message_span(running, topic, id, offset, max)? {
@@ -129,23 +129,23 @@ fn resume_without_offset(
 ) -> Result<NextDelivery, ReadError> {
     let ends = running.offset_range(topic, id);
     if ends.max_offset == 0 {
-        return Ok(resume_result(Some(0), "new-on-empty", facts! {}));
+        return Ok(new_next_delivery(Some(0), "new-on-empty", facts! {}));
     }
     let facts = facts! { min = ends.min_offset, end = ends.max_offset };
     let first = running.log_offset(topic, id, 0)?;
     if topic.starts_with(RETRY_PREFIX) {
-        let mut next = resume_from(running, topic, id, ends.min_offset)?;
+        let mut next = resume_from_committed_offset(running, topic, id, ends.min_offset)?;
         next.why = Explanation::new("new-on-retry", facts);
         return Ok(next);
     }
-    let client_decides = |facts| Ok(resume_result(None, "client-decides", facts));
+    let client_decides = |facts| Ok(new_next_delivery(None, "client-decides", facts));
     if ends.min_offset > 0 {
         return client_decides(facts);
     }
     if release.is_since("5.0.0") {
         // 5.x asks the operating system whether the message is in the page cache, which the files cannot show.
         return match first {
-            Some(_) => Ok(resume_result(None, "cache-decides", facts)),
+            Some(_) => Ok(new_next_delivery(None, "cache-decides", facts)),
             None => client_decides(facts),
         };
     }
@@ -159,9 +159,9 @@ fn resume_without_offset(
     if needed > MIN_MEMORY_BYTES {
         let facts =
             facts! { min = ends.min_offset, end = ends.max_offset, memory = Fact::from(needed) };
-        return Ok(resume_result(None, "memory-decides", facts));
+        return Ok(new_next_delivery(None, "memory-decides", facts));
     }
-    let mut next = resume_from(running, topic, id, 0)?;
+    let mut next = resume_from_committed_offset(running, topic, id, 0)?;
     next.why = Explanation::new("new-from-start", facts);
     Ok(next)
 }

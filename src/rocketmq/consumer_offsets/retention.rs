@@ -18,7 +18,7 @@ use crate::store::{ReadError, Store};
 const HOUR: i64 = 3_600_000;
 
 /// Works out when retention deletes the messages that consumer groups have not read yet.
-pub struct GroupRetention<'r> {
+pub struct UnreadMessageRetention<'r> {
     running: &'r RunningBroker<'r>,
     options: &'r Options,
     ages: LogFileAges<'r>,
@@ -39,7 +39,7 @@ struct UnreadMessages<'g> {
     last: Option<i64>,
 }
 
-impl<'r> GroupRetention<'r> {
+impl<'r> UnreadMessageRetention<'r> {
     /// Creates the analysis for a running broker. File times come from the input store `original`.
     pub fn new(original: &'r Store, running: &'r RunningBroker<'r>, options: &'r Options) -> Self {
         Self {
@@ -138,7 +138,7 @@ impl<'r> GroupRetention<'r> {
     }
 
     /// Records in each group's progress row how long its next message is retained. Also reports the log files that have expired at startup.
-    pub fn annotate(
+    pub fn add_deadlines_and_findings(
         &mut self,
         offsets: &mut ConsumerOffsets,
         notes: &mut FindingCollector,

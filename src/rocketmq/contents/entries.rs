@@ -6,13 +6,13 @@
 use super::extension::{self, ResolvedTagsCode};
 use super::messages::{LocatedMessage, MessageLookup, MessageReader};
 use crate::contents::rows::{
-    EntryList, EntryRow, EntryRun, Explanation, RecoveredLogState, RowFate,
+    EntryRow, Explanation, FileEntryRange, QueueOrIndexEntryList, RecoveredLogState, RowFate,
 };
 use crate::decode::num::{long_of, pos_of, usize_of};
 use crate::decode::{Cursor, FieldTree, java};
 use crate::facts;
 use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Fact, Location};
 use crate::rocketmq::format::index_file::{entry_at, read_header};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
@@ -30,19 +30,19 @@ pub fn entry_list(
     options: &Options,
     kind: LaneKind,
     name: &str,
-    image: Snapshot,
-) -> Result<EntryList, ReadError> {
+    image: StoreSnapshotPoint,
+) -> Result<QueueOrIndexEntryList, ReadError> {
     let (columns, pieces): (&[&str], _) = match kind {
         LaneKind::Index => (
             &["keyHash", "phyOffset", "timeDiff", "prevIndex"],
-            index_extents(store, options, name)?,
+            index_file_entry_ranges(store, options, name)?,
         ),
         _ => (
             &["offset", "size", "tagsCode"],
-            queue_extents(store, recovered, name, image)?,
+            queue_file_entry_ranges(store, recovered, name, image)?,
         ),
     };
-    Ok(EntryList {
+    Ok(QueueOrIndexEntryList {
         kind,
         name: name.to_owned(),
         image,
@@ -61,12 +61,12 @@ pub fn list_of(store: &Store, path: &StorePath) -> Option<(LaneKind, String)> {
 }
 
 /// Returns the files of a queue, each with the range of entries that it holds.
-pub(crate) fn queue_extents(
+pub(crate) fn queue_file_entry_ranges(
     store: &Store,
     recovered: &RecoveredLogState,
     name: &str,
-    image: Snapshot,
-) -> Result<Vec<EntryRun>, ReadError> {
+    image: StoreSnapshotPoint,
+) -> Result<Vec<FileEntryRange>, ReadError> {
     let step = consume_queue::UNIT_U64;
     let dir = layout::consume_queue_dir().join(name);
     let mut files: Vec<(i64, StorePath)> = store
@@ -82,12 +82,12 @@ pub(crate) fn queue_extents(
         let Some(file) = store.get(&path) else {
             continue;
         };
-        let end = if number == last && image == Snapshot::Before {
+        let end = if number == last && image == StoreSnapshotPoint::Before {
             end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?
         } else {
             recovered.written(image, &path, file.size())
         };
-        pieces.push(EntryRun {
+        pieces.push(FileEntryRange {
             file: path,
             start: 0,
             step,
@@ -98,7 +98,11 @@ pub(crate) fn queue_extents(
     Ok(pieces)
 }
 
-fn index_extents(store: &Store, options: &Options, name: &str) -> Result<Vec<EntryRun>, ReadError> {
+fn index_file_entry_ranges(
+    store: &Store,
+    options: &Options,
+    name: &str,
+) -> Result<Vec<FileEntryRange>, ReadError> {
     let path = layout::index_dir().join(name);
     let Some(file) = store.get(&path) else {
         return Ok(Vec::new());
@@ -112,7 +116,7 @@ fn index_extents(store: &Store, options: &Options, name: &str) -> Result<Vec<Ent
     let count = pos_of(i64::from(header.index_count))
         .saturating_sub(1)
         .min(capacity);
-    Ok(vec![EntryRun {
+    Ok(vec![FileEntryRange {
         file: path,
         start,
         step: index_file::ENTRY,
@@ -126,7 +130,7 @@ pub fn for_each_row(
     store: &Store,
     recovered: &RecoveredLogState,
     options: &Options,
-    list: &EntryList,
+    list: &QueueOrIndexEntryList,
     mut visit: impl FnMut(u64, EntryRow) -> bool,
 ) -> Result<(), ReadError> {
     let mut log = MessageReader::new(store, options);
@@ -145,7 +149,7 @@ pub fn for_each_row(
             let mut cursor = Cursor::new(bytes, piece.step);
             let entry = match list.kind {
                 LaneKind::Index => index_row(&mut cursor, number, &place, &mut log, recovered)?,
-                _ => unit_row(&mut cursor, number, &place, &list.name, &mut log, recovered)?,
+                _ => queue_entry_row(&mut cursor, number, &place, &list.name, &mut log, recovered)?,
             };
             if !visit(row, entry) {
                 return Ok(());
@@ -158,7 +162,7 @@ pub fn for_each_row(
 }
 
 /// Builds the row for a queue entry, including the message that it points to.
-pub(crate) fn unit_row(
+pub(crate) fn queue_entry_row(
     cursor: &mut Cursor<'_>,
     number: i64,
     place: &Location,
@@ -175,7 +179,7 @@ pub(crate) fn unit_row(
         note,
         wrong,
     };
-    let Ok(unit) = consume_queue::parse_unit(cursor, &mut fields) else {
+    let Ok(unit) = consume_queue::parse_queue_entry(cursor, &mut fields) else {
         return Ok(row(
             fields,
             None,
@@ -218,12 +222,12 @@ pub(crate) fn unit_row(
     let wrong = entry_mismatch(&unit, &extended, number, queue, &message);
     Ok(EntryRow {
         wrong: wrong.or_else(|| truncated_reason(&message)),
-        target: Some(target_in_snapshot(&message, place)),
+        target: Some(target_message_in_snapshot(&message, place)),
         ..row(fields, note, None)
     })
 }
 
-fn target_in_snapshot(
+fn target_message_in_snapshot(
     message: &LocatedMessage<'_>,
     place: &Location,
 ) -> crate::contents::rows::TargetMessage {
@@ -290,7 +294,7 @@ fn entry_mismatch(
     let delayed =
         message.topic() == crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
     let Some(written) = extended.tags_code(unit.tags_code) else {
-        let offset = queue_ext::extension_offset(unit.tags_code).unwrap_or(0);
+        let offset = queue_ext::extension_offset_from_tags_code(unit.tags_code).unwrap_or(0);
         return Some(Explanation::new("no-extension", facts! { offset = offset }));
     };
     if !delayed && code != written {
@@ -346,7 +350,7 @@ pub(crate) fn index_row(
     });
     Ok(EntryRow {
         wrong: wrong.or_else(|| truncated_reason(&message)),
-        target: Some(target_in_snapshot(&message, place)),
+        target: Some(target_message_in_snapshot(&message, place)),
         ..row(fields, None)
     })
 }

@@ -41,7 +41,7 @@ pub fn resolve_tags_code(
     queue: &str,
     tags_code: i64,
 ) -> Result<ResolvedTagsCode, ReadError> {
-    let Some(offset) = queue_ext::extension_offset(tags_code) else {
+    let Some(offset) = queue_ext::extension_offset_from_tags_code(tags_code) else {
         return Ok(ResolvedTagsCode::Plain);
     };
     let dir = layout::extension_dir().join(queue);
@@ -59,7 +59,7 @@ pub fn resolve_tags_code(
     let bytes = window
         .bytes_at(at, queue_ext::HEADER)
         .map_err(|error| error.in_file(path.as_str()))?;
-    let unit = queue_ext::parse_unit(&mut Cursor::whole(bytes), &mut ()).ok();
+    let unit = queue_ext::parse_extension_entry(&mut Cursor::whole(bytes), &mut ()).ok();
     Ok(match unit.filter(|unit| unit.size > 0) {
         None => ResolvedTagsCode::Missing { offset },
         Some(unit) => ResolvedTagsCode::Unit {

@@ -12,7 +12,7 @@ use crate::rocketmq::format::message;
 use crate::rocketmq::format::{batch_queue, dledger, queue_ext, timer};
 use crate::rocketmq::format::{checkpoint, consume_queue, index_file};
 use crate::rocketmq::options::{self, Options};
-use crate::rocketmq::startup::record::check_message::{CheckResult, NeedMore, check_message};
+use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
 use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
@@ -29,21 +29,28 @@ pub fn fields(store: &Store, place: &Location, options: &Options) -> Result<Fiel
     let layout = Layout::of(store);
     match layout.role(&place.file) {
         FileRole::CommitLog { .. } if place.file.parent() != layout::commit_log_dir() => {
-            auxiliary_fields(&**file, AuxiliaryStore::DLedger, &place.file, place.offset)
+            decode_auxiliary_file_record(
+                &**file,
+                AuxiliaryStore::DLedger,
+                &place.file,
+                place.offset,
+            )
         }
         FileRole::CommitLog { start } => message_fields(&**file, start.unwrap_or(0), place.offset),
-        FileRole::Queue { .. } => unit_fields(&**file, place.offset),
+        FileRole::Queue { .. } => queue_entry_fields(&**file, place.offset),
         FileRole::Index => index_fields(&**file, place.offset, options),
         FileRole::Checkpoint => decode_fields(&**file, 0, 48, "checkpoint", |cursor, tree| {
             checkpoint::parse_checkpoint(cursor, tree).is_ok()
         }),
-        FileRole::Beside(kind) => auxiliary_fields(&**file, kind, &place.file, place.offset),
+        FileRole::Beside(kind) => {
+            decode_auxiliary_file_record(&**file, kind, &place.file, place.offset)
+        }
         _ => Ok(FieldTree::new("", place.offset)),
     }
 }
 
 /// Decodes the record at a position of an auxiliary file, such as a batch queue or a timer file.
-fn auxiliary_fields(
+fn decode_auxiliary_file_record(
     file: &dyn ReadAt,
     kind: AuxiliaryStore,
     path: &StorePath,
@@ -58,12 +65,12 @@ fn auxiliary_fields(
                 start,
                 batch_queue::UNIT,
                 "batch unit",
-                |cursor, tree| batch_queue::parse_unit(cursor, tree).is_ok(),
+                |cursor, tree| batch_queue::parse_batch_queue_entry(cursor, tree).is_ok(),
             )
         }
         AuxiliaryStore::QueueExtension => {
             let size = |cursor: &mut Cursor<'_>| {
-                let unit = queue_ext::parse_unit(cursor, &mut ()).ok()?;
+                let unit = queue_ext::parse_extension_entry(cursor, &mut ()).ok()?;
                 u64::try_from(unit.size).ok().filter(|size| *size > 0)
             };
             let start = find_record_start(file, at, queue_ext::HEADER, size)?;
@@ -72,12 +79,12 @@ fn auxiliary_fields(
                 start,
                 queue_ext::HEADER,
                 "extension unit",
-                |cursor, tree| queue_ext::parse_unit(cursor, tree).is_ok(),
+                |cursor, tree| queue_ext::parse_extension_entry(cursor, tree).is_ok(),
             )
         }
         AuxiliaryStore::DLedger if path.as_str().contains("/data/") => {
             let size = |cursor: &mut Cursor<'_>| {
-                let entry = dledger::parse_entry(cursor, &mut ()).ok()?;
+                let entry = dledger::parse_entry_header(cursor, &mut ()).ok()?;
                 entry.total_size()
             };
             let start = find_record_start(file, at, dledger::HEADER, size)?;
@@ -119,13 +126,13 @@ fn auxiliary_fields(
 fn dledger_fields(file: &dyn ReadAt, start: u64) -> Result<FieldTree, ReadError> {
     let mut window = ReadWindow::for_point_reads(file);
     let head = window.bytes_at(start, dledger::HEADER)?;
-    let size = dledger::parse_entry(&mut Cursor::whole(head), &mut ())
+    let size = dledger::parse_entry_header(&mut Cursor::whole(head), &mut ())
         .ok()
         .and_then(dledger::EntryHeader::total_size)
         .map_or(dledger::HEADER, usize_of)
         .min(MAX_DECODED_BYTES);
     decode_fields(file, start, size, "DLedger entry", |cursor, tree| {
-        let is_complete = dledger::parse_entry(cursor, tree).is_ok();
+        let is_complete = dledger::parse_entry_header(cursor, tree).is_ok();
         // Ignore a failure to decode the message, because the leader's control entries hold none.
         let title = tree.title.clone();
         let _ = read_message(cursor, tree);
@@ -218,7 +225,7 @@ fn read_message(
     cursor: &mut Cursor<'_>,
     tree: &mut FieldTree,
 ) -> Result<(), message::RecordParseError> {
-    let frame = message::parse_frame(cursor, tree)?;
+    let frame = message::parse_size_and_magic(cursor, tree)?;
     if frame.magic == message::BLANK_MAGIC {
         "blank".clone_into(&mut tree.title);
         return Ok(());
@@ -227,13 +234,13 @@ fn read_message(
         String::clear(&mut tree.title);
         return Ok(());
     };
-    let head = message::parse_head(cursor, None, true, tree)?;
+    let head = message::parse_header_and_body(cursor, None, true, tree)?;
     let computed = rocketmq_crc32(head.body);
     let stored = u32_bits(head.body_crc);
     if head.body_len > 0 && computed != stored {
         tree.set("bodyCRC", Value::Differs { stored, computed });
     }
-    message::parse_tail(cursor, version, None, tree)?;
+    message::parse_topic_and_properties(cursor, version, None, tree)?;
     Ok(())
 }
 
@@ -248,11 +255,11 @@ fn find_message_start(file: &dyn ReadAt, base: i64, at: u64) -> Result<u64, Read
     };
     loop {
         let bytes = window.bytes_at(start, dledger::HEADER)?;
-        if dledger::valid_header(bytes).is_some() {
+        if dledger::parse_valid_entry_header(bytes).is_some() {
             start = start.saturating_add(dledger::BODY_AT);
             continue;
         }
-        let Ok(frame) = message::parse_frame(&mut Cursor::whole(bytes), &mut ()) else {
+        let Ok(frame) = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()) else {
             return Ok(at);
         };
         let size = match u64::try_from(frame.total_size) {
@@ -310,10 +317,10 @@ fn is_message_at(head: &[u8], log_offset: i64) -> bool {
         && head.get(28..36) == Some(log_offset.to_be_bytes().as_slice())
 }
 
-fn unit_fields(file: &dyn ReadAt, at: u64) -> Result<FieldTree, ReadError> {
+fn queue_entry_fields(file: &dyn ReadAt, at: u64) -> Result<FieldTree, ReadError> {
     let start = at.saturating_sub(at % consume_queue::UNIT_U64);
     decode_fields(file, start, 20, "unit", |cursor, tree| {
-        consume_queue::parse_unit(cursor, tree).is_ok()
+        consume_queue::parse_queue_entry(cursor, tree).is_ok()
     })
 }
 
@@ -370,7 +377,7 @@ pub fn records(
     let mut start = find_message_start(&**data, file.start, from)?;
     let mut window = ReadWindow::with_block(&**data, 1 << 20);
     while start < to {
-        if dledger::valid_header(window.bytes_at(start, dledger::HEADER)?).is_some() {
+        if dledger::parse_valid_entry_header(window.bytes_at(start, dledger::HEADER)?).is_some() {
             start = start.saturating_add(dledger::BODY_AT);
         }
         let (kind, len, label) = record_at(&mut window, start, data.size())?;
@@ -397,7 +404,7 @@ fn record_at(
         let bytes = window.bytes_at(at, want)?;
         match check_message(&mut Cursor::new(bytes, left), check) {
             Err(NeedMore(more)) => want = more,
-            Ok(CheckResult::Message(request)) => {
+            Ok(RecordCheckResult::Message(request)) => {
                 let label = format!(
                     "{}/{} #{}",
                     request.topic(bytes),
@@ -410,12 +417,12 @@ fn record_at(
                     label,
                 ));
             }
-            Ok(CheckResult::Blank) => return Ok((RecordKind::Blank, left, String::new())),
-            Ok(CheckResult::Bad(_)) if dledger::is_filler(bytes, left) => {
+            Ok(RecordCheckResult::Blank) => return Ok((RecordKind::Blank, left, String::new())),
+            Ok(RecordCheckResult::Bad(_)) if dledger::is_filler(bytes, left) => {
                 return Ok((RecordKind::Blank, left, String::new()));
             }
-            Ok(CheckResult::Bad(bad)) => {
-                let frame = message::parse_frame(&mut Cursor::whole(bytes), &mut ()).ok();
+            Ok(RecordCheckResult::Bad(bad)) => {
+                let frame = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()).ok();
                 let claimed = pos_of(i64::from(bad.claimed));
                 if frame.is_some_and(|frame| message::MessageVersion::is_message(frame.magic)) {
                     let len = if claimed > 0 && claimed <= left {

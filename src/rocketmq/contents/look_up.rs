@@ -8,14 +8,14 @@ use super::extension;
 use super::messages::{MessageLookup, MessageReader};
 use crate::contents::consumer_offsets::LogEnds;
 use crate::contents::rows::{
-    ChainEntry, EntryRow, Explanation, HashSlot, IndexFileSearch, KeyMatch, KeyQuery,
+    EntryRow, Explanation, HashChainEntry, HashSlot, IndexFileSearch, KeyMatch, KeyQuery,
     KeyQueryResult, PullRequest, PullResponse, PulledEntry, RecoveredLogState, RowFate,
 };
 use crate::decode::num::{java_rem, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, Value, java};
 use crate::facts;
 use crate::recovery::Location;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::rocketmq::format::{consume_queue, index_file};
 use crate::rocketmq::options::Options;
 use crate::rocketmq::release::Release;
@@ -30,7 +30,7 @@ pub fn look_up(
     recovered: &RecoveredLogState,
     options: &Options,
     query: &KeyQuery,
-    image: Snapshot,
+    image: StoreSnapshotPoint,
 ) -> Result<KeyQueryResult, ReadError> {
     let (hashed, hash) = entries::index_key_hash(&query.topic, &query.key);
     let mut result = KeyQueryResult {
@@ -106,7 +106,7 @@ struct ChainQuery<'c> {
     options: &'c Options,
     query: &'c KeyQuery,
     hash: i64,
-    image: Snapshot,
+    image: StoreSnapshotPoint,
     /// The number of results that are still needed.
     remaining: usize,
 }
@@ -185,7 +185,7 @@ fn follow_hash_chain(
         if why == "taken" {
             offsets.push(entry.phy_offset);
         }
-        file_result.chain.push(ChainEntry {
+        file_result.chain.push(HashChainEntry {
             entry: row,
             time_ms,
             taken: why == "taken",
@@ -221,7 +221,7 @@ fn read_query_result(
     query: &KeyQuery,
     log: &mut MessageReader<'_>,
     recovered: &RecoveredLogState,
-    image: Snapshot,
+    image: StoreSnapshotPoint,
 ) -> Result<KeyMatch, ReadError> {
     let none = |why| KeyMatch {
         log_offset: offset,
@@ -257,7 +257,7 @@ pub fn pull(
     options: &Options,
     release: &Release,
     query: &PullRequest,
-    image: Snapshot,
+    image: StoreSnapshotPoint,
 ) -> Result<PullResponse, ReadError> {
     let mut pull = PullResponse {
         codes: subscription_tag_codes(&query.tags),
@@ -300,13 +300,13 @@ pub fn pull(
         && pull.units.len() < MAX_ENTRIES_PER_PULL
         && taken < query.most.max(1)
     {
-        let Some(row) = units.row(at, &mut log, recovered)? else {
+        let Some(row) = units.read_entry_row(at, &mut log, recovered)? else {
             "OFFSET_FOUND_NULL".clone_into(&mut pull.status);
             break;
         };
         let code = extension::resolve_tags_code(store, &query.queue, int_field(&row, "tagsCode"))?
             .tags_code(int_field(&row, "tagsCode"));
-        let why = decide_pulled_entry(&row, code, &pull.codes, &mut roll_to, options, recovered);
+        let why = pull_outcome_for_entry(&row, code, &pull.codes, &mut roll_to, options, recovered);
         if why == "taken" {
             taken = taken.saturating_add(1);
             "FOUND".clone_into(&mut pull.status);
@@ -331,7 +331,7 @@ pub(crate) fn queue_offset_range(
     store: &Store,
     recovered: &RecoveredLogState,
     queue: &str,
-    image: Snapshot,
+    image: StoreSnapshotPoint,
     min_log_offset: Option<i64>,
 ) -> Result<Option<LogEnds>, ReadError> {
     let units = QueueReader::new(store, recovered, queue, image)?;
@@ -365,7 +365,7 @@ fn int_field(row: &EntryRow, name: &str) -> i64 {
     }
 }
 
-fn decide_pulled_entry(
+fn pull_outcome_for_entry(
     row: &EntryRow,
     code: Option<i64>,
     codes: &[(String, i64)],
@@ -382,7 +382,9 @@ fn decide_pulled_entry(
     if !code.is_none_or(passes) {
         return "other-tag";
     }
-    if row.target.is_none() || (row.place.image != Snapshot::Before && recovered.is_cut(offset)) {
+    if row.target.is_none()
+        || (row.place.image != StoreSnapshotPoint::Before && recovered.is_cut(offset))
+    {
         // The message is missing, so the broker skips all entries up to the next log file.
         let size = i64::from(options.mapped_file_size_commit_log);
         *roll_to = Some(
@@ -400,8 +402,8 @@ fn decide_pulled_entry(
 struct QueueReader<'s> {
     store: &'s Store,
     queue: &'s str,
-    list: Vec<crate::contents::rows::EntryRun>,
-    image: Snapshot,
+    list: Vec<crate::contents::rows::FileEntryRange>,
+    image: StoreSnapshotPoint,
 }
 
 impl<'s> QueueReader<'s> {
@@ -409,18 +411,18 @@ impl<'s> QueueReader<'s> {
         store: &'s Store,
         recovered: &RecoveredLogState,
         queue: &'s str,
-        image: Snapshot,
+        image: StoreSnapshotPoint,
     ) -> Result<Self, ReadError> {
         Ok(Self {
             store,
             queue,
-            list: entries::queue_extents(store, recovered, queue, image)?,
+            list: entries::queue_file_entry_ranges(store, recovered, queue, image)?,
             image,
         })
     }
 
     fn entry_bytes(&self, number: i64) -> Result<Option<(Location, Vec<u8>)>, ReadError> {
-        let holds = |piece: &&crate::contents::rows::EntryRun| {
+        let holds = |piece: &&crate::contents::rows::FileEntryRange| {
             let end = piece.first.saturating_add(long_of(piece.count));
             (piece.first..end).contains(&number)
         };
@@ -438,14 +440,14 @@ impl<'s> QueueReader<'s> {
         Ok(Some((place, bytes)))
     }
 
-    fn unit(&self, number: i64) -> Result<Option<consume_queue::Unit>, ReadError> {
+    fn read_queue_entry(&self, number: i64) -> Result<Option<consume_queue::Unit>, ReadError> {
         let bytes = self.entry_bytes(number)?;
         Ok(bytes.and_then(|(_, bytes)| {
-            consume_queue::parse_unit(&mut Cursor::whole(&bytes), &mut ()).ok()
+            consume_queue::parse_queue_entry(&mut Cursor::whole(&bytes), &mut ()).ok()
         }))
     }
 
-    fn row(
+    fn read_entry_row(
         &self,
         number: i64,
         log: &mut MessageReader<'_>,
@@ -455,7 +457,7 @@ impl<'s> QueueReader<'s> {
             return Ok(None);
         };
         let mut cursor = Cursor::whole(&bytes);
-        entries::unit_row(&mut cursor, number, &place, self.queue, log, recovered).map(Some)
+        entries::queue_entry_row(&mut cursor, number, &place, self.queue, log, recovered).map(Some)
     }
 
     /// Returns the queue's minimum and maximum offsets (`getMinOffsetInQueue`, `getMaxOffsetInQueue`). The minimum is the offset of the
@@ -468,7 +470,7 @@ impl<'s> QueueReader<'s> {
         let mut min = first.first;
         let end = first.first.saturating_add(long_of(first.count));
         while let (Some(log_start), true) = (min_log_offset, min < end) {
-            match self.unit(min)? {
+            match self.read_queue_entry(min)? {
                 Some(unit) if unit.offset < log_start || unit == consume_queue::Unit::BLANK => {
                     min = min.saturating_add(1);
                 }

@@ -16,12 +16,16 @@ use crate::decode::{Cursor, FieldTree, Value, java};
 use crate::facts;
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Location};
-use crate::rocketmq::format::message::{self, Frame, Host, RecordHead, RecordTail};
+use crate::rocketmq::format::message::{
+    self, Frame, Host, RecordHeaderAndBody, TopicAndProperties,
+};
 use crate::rocketmq::format::{body, dledger, layout};
 use crate::rocketmq::options::Options;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
-use crate::rocketmq::startup::record::check_message::{CheckOptions, CheckResult, check_message};
+use crate::rocketmq::startup::record::check_message::{
+    RecordCheckOptions, RecordCheckResult, check_message,
+};
 use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
 use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
@@ -41,8 +45,8 @@ enum DumpItem<'w> {
 struct DecodedMessage<'w> {
     bytes: &'w [u8],
     frame: Frame,
-    head: RecordHead<'w>,
-    tail: RecordTail<'w>,
+    head: RecordHeaderAndBody<'w>,
+    tail: TopicAndProperties<'w>,
 }
 
 /// Returns true if the requested release supports IPv6 hosts, as all do since 4.6. Returns true if no release was requested.
@@ -80,10 +84,10 @@ fn scan_file(
     loop {
         let left = size.saturating_sub(at);
         let head = window.bytes_at(at, dledger::HEADER)?;
-        let end = match message::parse_frame(&mut Cursor::new(head, left), &mut ()) {
+        let end = match message::parse_size_and_magic(&mut Cursor::new(head, left), &mut ()) {
             Err(_) => DumpItem::End("endOfFile", Vec::new()),
-            Ok(frame) => match end_of_scan(frame, left) {
-                Some(_) if dledger::valid_header(head).is_some() => {
+            Ok(frame) => match scan_end_for_invalid_frame(frame, left) {
+                Some(_) if dledger::parse_valid_entry_header(head).is_some() => {
                     at = at.saturating_add(dledger::BODY_AT);
                     continue;
                 }
@@ -103,7 +107,7 @@ fn scan_file(
                             at = next;
                             continue;
                         }
-                        None => DumpItem::End("undecodable", frame_fields(frame)),
+                        None => DumpItem::End("undecodable", size_and_magic_fields(frame)),
                     }
                 }
             },
@@ -114,7 +118,7 @@ fn scan_file(
     }
 }
 
-fn frame_fields(frame: Frame) -> Vec<(&'static str, i64)> {
+fn size_and_magic_fields(frame: Frame) -> Vec<(&'static str, i64)> {
     vec![
         ("totalSize", i64::from(frame.total_size)),
         ("magic", i64::from(frame.magic)),
@@ -122,7 +126,7 @@ fn frame_fields(frame: Frame) -> Vec<(&'static str, i64)> {
 }
 
 /// Returns the item that ends the scan if `frame` cannot begin a message.
-fn end_of_scan(frame: Frame, left: u64) -> Option<DumpItem<'static>> {
+fn scan_end_for_invalid_frame(frame: Frame, left: u64) -> Option<DumpItem<'static>> {
     let total = i64::from(frame.total_size);
     if frame.magic == message::BLANK_MAGIC {
         return Some(DumpItem::End("blank", vec![("totalSize", total)]));
@@ -138,7 +142,7 @@ fn end_of_scan(frame: Frame, left: u64) -> Option<DumpItem<'static>> {
     } else {
         return None;
     };
-    Some(DumpItem::End(why, frame_fields(frame)))
+    Some(DumpItem::End(why, size_and_magic_fields(frame)))
 }
 
 /// Decodes a message like `MessageDecoder.decode`. Returns `None` if a field extends past the record or a port is invalid.
@@ -147,9 +151,9 @@ fn decode(bytes: &[u8], frame: Frame, v6_hosts: bool) -> Option<DecodedMessage<'
     let bytes = bytes.get(..usize_of(total)).unwrap_or(bytes);
     let mut cursor = Cursor::new(bytes, total);
     let version = message::MessageVersion::from_magic(frame.magic)?;
-    message::parse_frame(&mut cursor, &mut ()).ok()?;
+    message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
     let head = message::parse_head_for_release(&mut cursor, None, true, v6_hosts, &mut ()).ok()?;
-    let tail = message::parse_tail(&mut cursor, version, None, &mut ()).ok()?;
+    let tail = message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).ok()?;
     let is_port = |host: Host<'_>| (0..=65_535).contains(&host.port());
     (is_port(head.born_host) && is_port(head.store_host)).then_some(DecodedMessage {
         bytes,
@@ -378,12 +382,13 @@ fn message_defects(
     log_offset: Option<i64>,
     recovered: &RecoveredLogState,
 ) -> Vec<Explanation> {
-    let check = CheckOptions {
+    let check = RecordCheckOptions {
         crc: recovered.sums,
         ..INTEGRITY_VALIDATOR.options()
     };
     let mut found = Vec::new();
-    if let Ok(CheckResult::Bad(bad)) = check_message(&mut Cursor::whole(decoded.bytes), check) {
+    if let Ok(RecordCheckResult::Bad(bad)) = check_message(&mut Cursor::whole(decoded.bytes), check)
+    {
         found.push(match bad.reject {
             RejectReason::BodyCrc { stored, computed } => Explanation::new(
                 "body-crc",
@@ -496,8 +501,8 @@ impl<'s> MessageReader<'s> {
         let left = file.size().saturating_sub(pos);
         let error = |error: ReadError| error.in_file(path.as_str());
         let bytes = window.bytes_at(pos, 8).map_err(error)?;
-        let frame = match message::parse_frame(&mut Cursor::new(bytes, left), &mut ()) {
-            Ok(frame) if end_of_scan(frame, left).is_none() => frame,
+        let frame = match message::parse_size_and_magic(&mut Cursor::new(bytes, left), &mut ()) {
+            Ok(frame) if scan_end_for_invalid_frame(frame, left).is_none() => frame,
             _ => return Ok(MessageLookup::NoMessage),
         };
         let total = pos_of(i64::from(frame.total_size));
@@ -529,7 +534,7 @@ impl<'s> MessageReader<'s> {
 }
 
 /// Reads the fields, the properties and the body of the message at a location.
-pub fn open_message(
+pub fn read_message_details(
     store: &Store,
     place: &Location,
     options: &Options,
@@ -579,21 +584,21 @@ pub fn open_message(
     }
     if let Some(part) = open.parts.first_mut().filter(|_| open.compressed) {
         let stored = read(part.at.unwrap_or(0), part.size.min(MAX_COMPRESSED_BYTES))?;
-        if let Some(mut body) = body::decompressed(&stored, sys_flag).map(Cow::into_owned) {
+        if let Some(mut body) = body::decompress_body(&stored, sys_flag).map(Cow::into_owned) {
             (part.size, part.at, open.compressed) = (u64_of(body.len()), None, false);
             body.truncate(usize_of(MAX_BODY_BYTES));
             part.bytes = Some(body);
         }
     }
     Ok(MessageDetails {
-        heading: heading(&fields),
+        heading: message_title(&fields),
         fields,
         ..open
     })
 }
 
 /// Returns the title of a message, such as `TopicA/0 #12`.
-fn heading(fields: &FieldTree) -> Option<String> {
+fn message_title(fields: &FieldTree) -> Option<String> {
     let value = |name: &str| {
         fields
             .rows
@@ -616,4 +621,4 @@ fn heading(fields: &FieldTree) -> Option<String> {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{for_each_message as each, open_message as open};
+pub use self::{for_each_message as each, read_message_details as open};

@@ -22,7 +22,7 @@ use std::rc::Rc;
 
 /// The broker's in-memory state after startup.
 #[derive(Default)]
-pub(crate) struct BrokerMemory {
+pub(crate) struct BrokerStateAfterStartup {
     pub log: MappedFileQueue,
     pub queues: ConsumeQueues,
     /// True if the queue entries are in RocksDB.
@@ -37,7 +37,7 @@ pub(crate) struct BrokerMemory {
     pub waited_from: Option<(i64, i64)>,
 }
 
-impl BrokerMemory {
+impl BrokerStateAfterStartup {
     /// Returns the queues in RocksDB as equivalent queue files, each with its path and its write position.
     pub fn rocksdb_queues_as_files(&self, disk: &Overlay) -> Vec<(StorePath, Rc<dyn ReadAt>, u64)> {
         let in_rocksdb = self.queues.iter();
@@ -63,7 +63,7 @@ impl BrokerMemory {
 /// A read-only view of the broker after startup.
 #[derive(Clone, Copy)]
 pub(crate) struct RunningBroker<'r> {
-    pub memory: &'r BrokerMemory,
+    pub memory: &'r BrokerStateAfterStartup,
     pub disk: &'r Overlay,
     /// False if startup hangs, so that the broker never opens its port.
     pub serves: bool,
@@ -74,14 +74,14 @@ pub(crate) struct RunningBroker<'r> {
 /// What happens when a consumer pulls from an offset until it receives a message or has to wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PullResult {
-    pub to: PullEnd,
+    pub to: PullOutcome,
     /// How the broker first reset the consumer's offset, if that offset was outside the queue.
     pub first_reset: Option<OffsetReset>,
 }
 
 /// The outcome of a consumer's repeated pulls: a message, a wait for new messages, or an endless loop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PullEnd {
+pub(crate) enum PullOutcome {
     /// The consumer receives the message at this queue offset first.
     Message(i64),
     /// The consumer has caught up, and waits for a message at this queue offset.
@@ -109,7 +109,7 @@ impl<'r> RunningBroker<'r> {
         let mut stages = started.stages.iter();
         let ready = stages.find(|stage| stage.name == StageName::Reput)?;
         Some(Self {
-            memory: started.memory.downcast_ref::<BrokerMemory>()?,
+            memory: started.memory.downcast_ref::<BrokerStateAfterStartup>()?,
             disk: &ready.after,
             serves: started.outcome.end.gets_ready(),
             resets_overflow_to_zero: !release.is_since("4.9.4"),
@@ -236,10 +236,10 @@ impl<'r> RunningBroker<'r> {
         for _ in 0..MAX_REDIRECTS {
             let arrived = |to| Ok(PullResult { to, first_reset });
             if max == 0 {
-                return arrived(PullEnd::Waits(0));
+                return arrived(PullOutcome::Waits(0));
             }
             if at == max {
-                return arrived(PullEnd::Waits(max));
+                return arrived(PullOutcome::Waits(max));
             }
             let elsewhere = if at < min {
                 Some((OffsetReset::Min, min))
@@ -256,12 +256,12 @@ impl<'r> RunningBroker<'r> {
                 continue;
             }
             match self.first_message_in_file(topic, id, at)? {
-                Ok(found) => return arrived(PullEnd::Message(found)),
+                Ok(found) => return arrived(PullOutcome::Message(found)),
                 Err(next) => at = next,
             }
         }
         Ok(PullResult {
-            to: PullEnd::EndlessLoop,
+            to: PullOutcome::EndlessLoop,
             first_reset,
         })
     }
@@ -290,7 +290,8 @@ impl<'r> RunningBroker<'r> {
         let mut log_from = None;
         while position < i64::from(file.wrote) {
             let bytes = window.bytes_at(pos_of(position), usize_of(pos_of(i64::from(UNIT))))?;
-            let Ok(unit) = consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()) else {
+            let Ok(unit) = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
+            else {
                 break;
             };
             let passed = log_from.is_some_and(|from| unit.offset < from);
@@ -317,28 +318,31 @@ impl<'r> RunningBroker<'r> {
     /// Returns the entry at a queue offset, unless it is below the minimum offset (`getIndexBuffer`).
     pub fn unit(&self, topic: &str, id: i32, number: i64) -> Result<Option<Unit>, ReadError> {
         let queue = self.queue(topic, id);
-        self.read_unit(queue.and_then(|queue| locate_entry(queue, number)))
+        self.read_queue_entry(queue.and_then(|queue| locate_entry(queue, number)))
     }
 
     /// Returns the entry at a queue offset even if it is below the minimum offset, as long as its file still exists.
-    pub fn unit_ignoring_min_offset(
+    pub fn entry_ignoring_min_offset(
         &self,
         topic: &str,
         id: i32,
         number: i64,
     ) -> Result<Option<Unit>, ReadError> {
         let queue = self.queue(topic, id);
-        self.read_unit(queue.and_then(|queue| queue.locate_unit(number)))
+        self.read_queue_entry(queue.and_then(|queue| queue.locate_entry(number)))
     }
 
-    fn read_unit(&self, place: Option<(&MappedFile, i32)>) -> Result<Option<Unit>, ReadError> {
+    fn read_queue_entry(
+        &self,
+        place: Option<(&MappedFile, i32)>,
+    ) -> Result<Option<Unit>, ReadError> {
         let Some((file, position)) = place else {
             return Ok(None);
         };
         let mut bytes = [0; 20];
         let at = pos_of(i64::from(position));
         self.disk.reader(file.file).read_exact_at(at, &mut bytes)?;
-        Ok(consume_queue::parse_unit(&mut Cursor::whole(&bytes), &mut ()).ok())
+        Ok(consume_queue::parse_queue_entry(&mut Cursor::whole(&bytes), &mut ()).ok())
     }
 
     /// Returns the log file and the position that an entry points to, if that range is written. Like `CommitLog#getMessage`, it does not
@@ -357,5 +361,5 @@ fn locate_entry(queue: &ConsumeQueue, number: i64) -> Option<(&MappedFile, i32)>
     if offset < queue.min_logic_offset {
         return None;
     }
-    queue.locate_unit(number)
+    queue.locate_entry(number)
 }

@@ -36,7 +36,7 @@ impl BatchUnit {
 }
 
 /// Parses one batch queue entry and reports each field to `fields`.
-pub fn parse_unit(
+pub fn parse_batch_queue_entry(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<BatchUnit, CursorError> {
@@ -73,4 +73,4 @@ pub fn parse_unit(
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::parse_unit as unit;
+pub use self::parse_batch_queue_entry as unit;

@@ -16,7 +16,7 @@ use std::io::Read;
 const MAX_BODY_BYTES: usize = 64 << 20;
 
 /// Returns the body as the application sent it, or `None` if it cannot be decompressed.
-pub(crate) fn decompressed(stored: &[u8], sys_flag: i32) -> Option<Cow<'_, [u8]>> {
+pub(crate) fn decompress_body(stored: &[u8], sys_flag: i32) -> Option<Cow<'_, [u8]>> {
     if !message::is_compressed(sys_flag) {
         return Some(Cow::Borrowed(stored));
     }
@@ -24,14 +24,14 @@ pub(crate) fn decompressed(stored: &[u8], sys_flag: i32) -> Option<Cow<'_, [u8]>
         0 | 3 => {
             miniz_oxide::inflate::decompress_to_vec_zlib_with_limit(stored, MAX_BODY_BYTES).ok()
         }
-        1 => read_all(lz4_flex::frame::FrameDecoder::new(stored)),
-        2 => read_all(ruzstd::decoding::StreamingDecoder::new(stored).ok()?),
+        1 => read_with_size_limit(lz4_flex::frame::FrameDecoder::new(stored)),
+        2 => read_with_size_limit(ruzstd::decoding::StreamingDecoder::new(stored).ok()?),
         _ => None,
     };
     body.map(Cow::Owned)
 }
 
-fn read_all(decoder: impl Read) -> Option<Vec<u8>> {
+fn read_with_size_limit(decoder: impl Read) -> Option<Vec<u8>> {
     let mut body = Vec::new();
     decoder
         .take(u64_of(MAX_BODY_BYTES))
@@ -61,13 +61,13 @@ mod tests {
             (0x201, zstd),
         ] {
             assert_eq!(
-                decompressed(&stored, flag).as_deref(),
+                decompress_body(&stored, flag).as_deref(),
                 Some(&body[..]),
                 "{flag:x}"
             );
         }
         for flag in [1, 0x101, 0x201, 0x701] {
-            assert_eq!(decompressed(b"not compressed", flag), None);
+            assert_eq!(decompress_body(b"not compressed", flag), None);
         }
     }
 }

@@ -60,7 +60,10 @@ impl Unit {
 
 /// Parses one consume queue entry and reports each field to `fields`.
 #[inline]
-pub fn parse_unit(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<Unit, CursorError> {
+pub fn parse_queue_entry(
+    cursor: &mut Cursor<'_>,
+    fields: &mut impl Fields,
+) -> Result<Unit, CursorError> {
     let at = cursor.pos();
     let offset = cursor.i64()?;
     fields.field("offset", at, 8, || Value::Int(offset));
@@ -79,7 +82,7 @@ pub fn parse_unit(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<U
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::parse_unit as unit;
+pub use self::parse_queue_entry as unit;
 #[doc(hidden)]
 impl Unit {
     pub fn is_one(self) -> bool {

@@ -70,7 +70,7 @@ impl EntryHeader {
 }
 
 /// Returns the log offset at which an entry ends, according to its 32-byte record (unit) in DLedger's index.
-pub fn entry_end_from_unit(unit: &[u8]) -> Result<i64, CursorError> {
+pub fn entry_end_from_index_record(unit: &[u8]) -> Result<i64, CursorError> {
     let mut cursor = Cursor::whole(unit);
     cursor.take(4)?;
     Ok(cursor.i64()?.wrapping_add(cursor.i32()?.into()))
@@ -78,8 +78,8 @@ pub fn entry_end_from_unit(unit: &[u8]) -> Result<i64, CursorError> {
 
 /// Returns the valid DLedger entry header at the start of `bytes`, if any. A plain commit log record never passes this check, so a scanner
 /// that skips the header cannot skip part of a message.
-pub fn valid_header(bytes: &[u8]) -> Option<EntryHeader> {
-    let found = parse_entry(&mut Cursor::whole(bytes), &mut ()).ok();
+pub fn parse_valid_entry_header(bytes: &[u8]) -> Option<EntryHeader> {
+    let found = parse_entry_header(&mut Cursor::whole(bytes), &mut ()).ok();
     found.filter(|entry| entry.magic == MAGIC && entry.has_consistent_size())
 }
 
@@ -94,15 +94,15 @@ pub fn is_filler(bytes: &[u8], left: u64) -> bool {
 
 /// Returns how many bytes at the start of `bytes` belong to DLedger and not to a message: an entry header whose `pos` equals `offset`, or
 /// the padding at the end of a file.
-pub fn framing_len(bytes: &[u8], offset: i64, left: u64) -> Option<u64> {
-    match valid_header(bytes) {
+pub fn header_or_padding_len(bytes: &[u8], offset: i64, left: u64) -> Option<u64> {
+    match parse_valid_entry_header(bytes) {
         Some(entry) => (entry.pos == offset).then_some(BODY_AT),
         None => is_filler(bytes, left).then_some(left),
     }
 }
 
 /// Parses an entry header without validating it, and reports each field to `fields`.
-pub fn parse_entry(
+pub fn parse_entry_header(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<EntryHeader, CursorError> {
@@ -142,8 +142,9 @@ pub fn parse_entry(
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    EntryHeader as Entry, entry_end_from_unit as end_by_unit, framing_len as own_bytes,
-    parse_entry as entry, valid_header as header,
+    EntryHeader as Entry, entry_end_from_index_record as end_by_unit,
+    header_or_padding_len as own_bytes, parse_entry_header as entry,
+    parse_valid_entry_header as header,
 };
 #[doc(hidden)]
 impl EntryHeader {

@@ -98,7 +98,7 @@ impl<'t> Parser<'t> {
     fn parse_object(&mut self, depth: u32) -> ParseResult<Value> {
         let mut members = Map::new();
         self.advance();
-        while !self.at_closing_bracket(b'}')? {
+        while !self.consume_commas_and_closing_bracket(b'}')? {
             match self.parse_member(depth) {
                 Ok((key, value)) => members.insert(key, value),
                 Err(()) if self.accepts_truncation => break,
@@ -137,14 +137,14 @@ impl<'t> Parser<'t> {
     fn parse_array(&mut self, depth: u32) -> ParseResult<Value> {
         let mut items = Vec::new();
         self.advance();
-        while !self.at_closing_bracket(b']')? {
+        while !self.consume_commas_and_closing_bracket(b']')? {
             items.push(self.parse_value(depth.saturating_add(1))?);
         }
         Ok(Value::Array(items))
     }
 
     /// Skips commas. Returns true, and consumes the bracket, if the object or array ends here.
-    fn at_closing_bracket(&mut self, close: u8) -> ParseResult<bool> {
+    fn consume_commas_and_closing_bracket(&mut self, close: u8) -> ParseResult<bool> {
         loop {
             let start = self.at;
             self.skip_whitespace();

@@ -7,7 +7,7 @@ use crate::store::{Store, StorePath};
 
 /// Infers the slot and entry counts from the store's index files, by finding counts that put every entry in the slot of its hash.
 /// Returns `None` if a file has the default size or if no counts fit.
-pub fn infer_geometry(
+pub fn infer_slot_and_entry_counts(
     store: &Store,
     layout: &Layout,
     default_size: Option<u64>,
@@ -29,12 +29,12 @@ pub fn infer_geometry(
     candidates
         .iter()
         .take(3)
-        .find_map(|(path, size, header)| find_geometry(store, path, *size, header))
+        .find_map(|(path, size, header)| search_slot_and_entry_counts(store, path, *size, header))
 }
 
 /// Finds the slot and entry counts of a small index file by trying every pair that matches its size. The slot count is right if, for every
 /// entry, slot `hash % slots` holds the number of that entry or of a later one.
-fn find_geometry(
+fn search_slot_and_entry_counts(
     store: &Store,
     path: &StorePath,
     size: u64,
@@ -87,4 +87,4 @@ fn find_geometry(
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::infer_geometry as geometry_of;
+pub use self::infer_slot_and_entry_counts as geometry_of;

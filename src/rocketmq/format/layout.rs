@@ -286,7 +286,7 @@ fn first_dledger_entry(store: &Store, path: &StorePath) -> Option<dledger::Entry
     let file = store.get(path)?;
     let mut window = ReadWindow::for_point_reads(&**file);
     let bytes = window.bytes_at(0, dledger::HEADER).ok()?;
-    dledger::parse_entry(&mut Cursor::whole(bytes), &mut ()).ok()
+    dledger::parse_entry_header(&mut Cursor::whole(bytes), &mut ()).ok()
 }
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.

@@ -23,8 +23,8 @@
 //! | … | 2 | propertiesLength | a negative length means 0 |
 //! | … | … | properties | name, byte 01, value; pairs are separated by byte 02, and a trailing separator is optional |
 //!
-//! Parsing has three stages, because the broker validates between them: [`parse_frame`] (size and magic), [`parse_head`] (up to and
-//! including the body) and [`parse_tail`] (topic and properties).
+//! Parsing has three stages, because the broker validates between them: [`parse_size_and_magic`] (size and magic), [`parse_header_and_body`] (up to and
+//! including the body) and [`parse_topic_and_properties`] (topic and properties).
 //!
 //! Source: `CommitLog.MessageExtEncoder`, `MessageDecoder`; since 5.0 `MessageExtEncoder`, `MessageVersion`.
 
@@ -66,7 +66,7 @@ impl MessageVersion {
         Self::from_magic(magic).is_some()
     }
 
-    fn topic_length_len(self) -> i32 {
+    fn topic_length_field_size(self) -> i32 {
         match self {
             Self::V1 => 1,
             Self::V2 => 2,
@@ -160,7 +160,7 @@ pub fn expected_length(
     properties_len: i32,
 ) -> i32 {
     FIXED_FIELDS_LEN
-        .wrapping_add(version.topic_length_len())
+        .wrapping_add(version.topic_length_field_size())
         .wrapping_add(born_host_len(sys_flag))
         .wrapping_add(store_host_len(sys_flag))
         .wrapping_add(body_len.max(0))
@@ -236,7 +236,7 @@ pub struct Frame {
 
 /// Parses the size and magic code at the start of a record.
 #[inline(always)]
-pub fn parse_frame(
+pub fn parse_size_and_magic(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<Frame, CursorError> {
@@ -253,7 +253,7 @@ pub struct Host<'a>(pub &'a [u8]);
 
 /// The fields of a record from `bodyCRC` up to and including the body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RecordHead<'a> {
+pub struct RecordHeaderAndBody<'a> {
     pub body_crc: i32,
     pub queue_id: i32,
     pub flag: i32,
@@ -275,16 +275,16 @@ pub struct RecordHead<'a> {
 /// The broker copies each variable-length field into an array of `capacity` bytes, and a longer field is an error; `None` means no limit.
 /// With `with_body: false` the body is exempt from that limit, because dispatch skips the body.
 #[inline]
-pub fn parse_head<'a>(
+pub fn parse_header_and_body<'a>(
     cursor: &mut Cursor<'a>,
     capacity: Option<i32>,
     with_body: bool,
     fields: &mut impl Fields,
-) -> Result<RecordHead<'a>, RecordParseError> {
+) -> Result<RecordHeaderAndBody<'a>, RecordParseError> {
     parse_head_for_release(cursor, capacity, with_body, true, fields)
 }
 
-/// Parses like [`parse_head`], but reads every host as eight bytes unless `v6_hosts` is set, as releases before 4.6 do.
+/// Parses like [`parse_header_and_body`], but reads every host as eight bytes unless `v6_hosts` is set, as releases before 4.6 do.
 #[inline(always)]
 pub fn parse_head_for_release<'a>(
     cursor: &mut Cursor<'a>,
@@ -292,7 +292,7 @@ pub fn parse_head_for_release<'a>(
     with_body: bool,
     v6_hosts: bool,
     fields: &mut impl Fields,
-) -> Result<RecordHead<'a>, RecordParseError> {
+) -> Result<RecordHeaderAndBody<'a>, RecordParseError> {
     let at = cursor.pos();
     let body_crc = cursor.i32()?;
     fields.field("bodyCRC", at, 4, || Value::Hex(num::u32_bits(body_crc)));
@@ -315,7 +315,7 @@ pub fn parse_head_for_release<'a>(
     } else {
         &[]
     };
-    Ok(RecordHead {
+    Ok(RecordHeaderAndBody {
         body_crc,
         queue_id,
         flag,
@@ -335,7 +335,7 @@ pub fn parse_head_for_release<'a>(
 
 /// The raw topic and properties of a record, with their positions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RecordTail<'a> {
+pub struct TopicAndProperties<'a> {
     pub topic_at: usize,
     pub topic: &'a [u8],
     pub topic_len: i32,
@@ -346,12 +346,12 @@ pub struct RecordTail<'a> {
 
 /// Parses the topic and properties, which follow the body.
 #[inline(always)]
-pub fn parse_tail<'a>(
+pub fn parse_topic_and_properties<'a>(
     cursor: &mut Cursor<'a>,
     version: MessageVersion,
     capacity: Option<i32>,
     fields: &mut impl Fields,
-) -> Result<RecordTail<'a>, RecordParseError> {
+) -> Result<TopicAndProperties<'a>, RecordParseError> {
     let at = cursor.pos();
     let topic_len = match version {
         MessageVersion::V1 => i32::from(cursor.i8()?),
@@ -373,7 +373,7 @@ pub fn parse_tail<'a>(
     } else {
         &[]
     };
-    Ok(RecordTail {
+    Ok(TopicAndProperties {
         topic_at,
         topic,
         topic_len,
@@ -525,7 +525,7 @@ fn read_host<'a>(
     name: &'static str,
 ) -> Result<Host<'a>, RecordParseError> {
     let at = cursor.pos();
-    let host = Host(take_bounded(cursor, capacity, len, name)?);
+    let host = Host(take_field_within_capacity(cursor, capacity, len, name)?);
     fields.field(name, at, host.0.len(), || {
         Value::Text(format!("{}:{}", host.address(), host.port()))
     });
@@ -541,7 +541,7 @@ fn read_bytes_field<'a>(
     name: &'static str,
 ) -> Result<&'a [u8], RecordParseError> {
     let at = cursor.pos();
-    let bytes = take_bounded(cursor, capacity, len, name)?;
+    let bytes = take_field_within_capacity(cursor, capacity, len, name)?;
     fields.field(name, at, bytes.len(), || match name {
         "topic" => Value::Text(java::string(bytes).into_owned()),
         "properties" => Value::Text(format_properties(bytes)),
@@ -558,7 +558,7 @@ fn format_properties(bytes: &[u8]) -> String {
 }
 
 #[inline(always)]
-fn take_bounded<'a>(
+fn take_field_within_capacity<'a>(
     cursor: &mut Cursor<'a>,
     capacity: Option<i32>,
     len: i32,
@@ -583,10 +583,11 @@ pub fn decode_text(bytes: &[u8]) -> Cow<'_, str> {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    MessageVersion as Version, PropertyIter as Properties, RecordHead as Head,
-    RecordParseError as Broken, RecordTail as Tail, decode_text as text,
-    find_next_record as next_begin, is_repair_filler as is_stand_in, parse_frame as frame,
-    parse_head as head, parse_head_for_release as head_by, parse_tail as tail,
+    MessageVersion as Version, PropertyIter as Properties, RecordHeaderAndBody as Head,
+    RecordParseError as Broken, TopicAndProperties as Tail, decode_text as text,
+    find_next_record as next_begin, is_repair_filler as is_stand_in,
+    parse_head_for_release as head_by, parse_header_and_body as head,
+    parse_size_and_magic as frame, parse_topic_and_properties as tail,
 };
 #[doc(hidden)]
 impl MessageVersion {

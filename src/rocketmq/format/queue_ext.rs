@@ -70,12 +70,12 @@ pub fn tags_code_for(offset: i64) -> Option<i64> {
 }
 
 /// Decodes a `tagsCode` into an offset in the extension files, or returns `None` for an ordinary tag hash (`isExtAddr`, `unDecorate`).
-pub fn extension_offset(tags_code: i64) -> Option<i64> {
+pub fn extension_offset_from_tags_code(tags_code: i64) -> Option<i64> {
     (tags_code <= LAST_ADDRESS).then(|| tags_code.wrapping_sub(i64::MIN))
 }
 
 /// Parses one extension entry and reports each field to `fields`.
-pub fn parse_unit(
+pub fn parse_extension_entry(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<ExtUnit, CursorError> {
@@ -116,7 +116,7 @@ pub fn parse_unit(
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{extension_offset as address, parse_unit as unit};
+pub use self::{extension_offset_from_tags_code as address, parse_extension_entry as unit};
 
 #[cfg(test)]
 mod tests {
@@ -124,8 +124,12 @@ mod tests {
 
     #[test]
     fn address_is_the_offset_minus_two_to_the_63rd() {
-        assert_eq!(extension_offset(i64::MIN), Some(0));
-        assert_eq!(extension_offset(i64::MIN + 46), Some(46));
-        assert_eq!(extension_offset(-2_147_483_648), None, "the smallest hash");
+        assert_eq!(extension_offset_from_tags_code(i64::MIN), Some(0));
+        assert_eq!(extension_offset_from_tags_code(i64::MIN + 46), Some(46));
+        assert_eq!(
+            extension_offset_from_tags_code(-2_147_483_648),
+            None,
+            "the smallest hash"
+        );
     }
 }

@@ -70,7 +70,7 @@ pub fn end_key() -> Vec<u8> {
 }
 
 /// Decodes an entry key into its queue and queue offset, or returns `None` if it is malformed.
-pub fn parse_unit_key(key: &[u8]) -> Option<(QueueKey, i64)> {
+pub fn parse_queue_entry_key(key: &[u8]) -> Option<(QueueKey, i64)> {
     let mut key = Cursor::whole(key);
     let topic = parse_topic(&mut key)?;
     let id = key.i32().ok()?;
@@ -112,7 +112,9 @@ pub fn parse_offset_record(key: &[u8], value: &[u8]) -> Option<OffsetRecord> {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{OffsetRecord as Offset, parse_offset_record as offset, parse_unit_key as unit_of};
+pub use self::{
+    OffsetRecord as Offset, parse_offset_record as offset, parse_queue_entry_key as unit_of,
+};
 
 #[cfg(test)]
 mod tests {
@@ -131,6 +133,6 @@ mod tests {
                 0, 0, 0, 1, 1, b'A', 1, 0, 0, 0, 3, 1, 0, 0, 0, 0, 0, 0, 1, 2
             ]
         );
-        assert_eq!(parse_unit_key(&key), Some((queue, 258)));
+        assert_eq!(parse_queue_entry_key(&key), Some((queue, 258)));
     }
 }

@@ -16,7 +16,7 @@ pub const SELF_TEST: &str = "SELF_TEST_TOPIC";
 pub const TRANSACTION_GROUP: &str = "CID_RMQ_SYS_TRANS";
 
 /// Returns true for a topic that holds messages until the broker stores them again under their real topic.
-pub fn is_staging(topic: &str) -> bool {
+pub fn is_deferred_delivery_topic(topic: &str) -> bool {
     [SCHEDULE, TIMER, HALF].contains(&topic)
 }
 
@@ -34,13 +34,13 @@ pub fn is_internal(topic: &str) -> bool {
 }
 
 /// Returns true for a retry or dead-letter topic, which holds copies of messages that a consumer rejected.
-pub fn is_retry(topic: &str) -> bool {
+pub fn is_retry_or_dead_letter(topic: &str) -> bool {
     topic.starts_with("%RETRY%") || topic.starts_with("%DLQ%")
 }
 
 /// Parses the body of a record in the transaction topic [`OP`]: the queue offsets of half messages that were committed or rolled back. The
 /// body is one decimal offset up to 5.0, and a comma-separated list since 5.1.
-pub fn decided_offsets(body: &[u8]) -> impl Iterator<Item = i64> {
+pub fn parse_resolved_half_offsets(body: &[u8]) -> impl Iterator<Item = i64> {
     let numbers = body.split(|byte| *byte == b',');
     numbers.filter_map(|number| std::str::from_utf8(number).ok()?.parse().ok())
 }

@@ -2,7 +2,7 @@
 //! files, a DLedger log next to a commit log, the messages of compacted topics, and tiered storage.
 //!
 //! Each is recognised by its path and reported in a [`Finding`]. If the verdict depends on the store, the finding is marked as a limit of
-//! the analysis. Dispatch still takes these stores into account: `SpecialQueues` keeps it from creating queue files for queues that are
+//! the analysis. Dispatch still takes these stores into account: `RocksDbAndBatchQueues` keeps it from creating queue files for queues that are
 //! stored in another form.
 //!
 //! Their byte formats are in `format`, and their display is in `inspect`.
@@ -25,13 +25,13 @@ struct AuxiliaryFiles {
 }
 
 impl AuxiliaryFiles {
-    fn bytes(&self) -> u64 {
+    fn total_size(&self) -> u64 {
         let sizes = self.files.iter().map(|(_, size)| *size);
         sizes.fold(0, u64::saturating_add)
     }
 
-    fn facts(&self) -> Facts {
-        facts! { path = &self.folder, files = self.files.len(), bytes = self.bytes() }
+    fn finding_arguments(&self) -> Facts {
+        facts! { path = &self.folder, files = self.files.len(), bytes = self.total_size() }
     }
 }
 
@@ -71,15 +71,15 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
         AuxiliaryStore::QueueExtension => !options.consume_queue_ext,
         _ => true,
     });
-    findings.extend(double_write_limitation(options));
+    findings.extend(unsimulated_double_write_finding(options));
     for auxiliary in &kinds {
         // Read errors are ignored here, because they only make the counts in a finding too low.
-        findings.extend(findings_for_store(store, auxiliary, both_forms));
+        findings.extend(auxiliary_store_findings(store, auxiliary, both_forms));
     }
     findings
 }
 
-fn double_write_limitation(options: &Options) -> Option<Finding> {
+fn unsimulated_double_write_finding(options: &Options) -> Option<Finding> {
     let (id, facts) = match options.simulates_double_write() {
         false if options.writes_twice() => ("setting-not-followed", facts! { key = DOUBLE_WRITE }),
         true if options.reads_copy() => ("copy-read", facts! {}),
@@ -97,14 +97,18 @@ fn top_level_folder(path: &StorePath) -> StorePath {
     }
 }
 
-fn findings_for_store(store: &Store, auxiliary: &AuxiliaryFiles, both_forms: bool) -> Vec<Finding> {
+fn auxiliary_store_findings(
+    store: &Store,
+    auxiliary: &AuxiliaryFiles,
+    both_forms: bool,
+) -> Vec<Finding> {
     let place = auxiliary
         .files
         .first()
         .map(|(path, size)| Location::whole(path, *size));
     let limiting_finding =
         |id, severity, facts| vec![Finding::new(id, severity, place.clone(), facts).limiting()];
-    let mut facts = auxiliary.facts();
+    let mut facts = auxiliary.finding_arguments();
     match auxiliary.kind {
         AuxiliaryStore::RocksDbQueues if both_forms => {
             limiting_finding("beside-rocksdb-too", Severity::Warning, facts)
@@ -116,7 +120,7 @@ fn findings_for_store(store: &Store, auxiliary: &AuxiliaryFiles, both_forms: boo
             vec![Finding::new("beside-rocksdb", Severity::Info, place, facts)]
         }
         AuxiliaryStore::BatchQueue => {
-            let read = count_batch_units(store, auxiliary);
+            let read = count_batch_entries_and_messages(store, auxiliary);
             facts.extend(facts! { units = read.units, messages = read.messages });
             limiting_finding("beside-batch-queues", Severity::Warning, facts)
         }
@@ -194,11 +198,12 @@ struct BatchQueueTotals {
     messages: u64,
 }
 
-fn count_batch_units(store: &Store, auxiliary: &AuxiliaryFiles) -> BatchQueueTotals {
+fn count_batch_entries_and_messages(store: &Store, auxiliary: &AuxiliaryFiles) -> BatchQueueTotals {
     let mut read = BatchQueueTotals::default();
     for (path, _) in &auxiliary.files {
         let _ = scan_records(store, path, batch_queue::UNIT, |bytes| {
-            let unit = batch_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()).ok()?;
+            let unit =
+                batch_queue::parse_batch_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok()?;
             if !unit.is_written() {
                 return None;
             }
@@ -223,7 +228,7 @@ fn count_dledger_entries(store: &Store) -> DLedgerTotals {
     let data = store.files().filter(|(path, _)| is_dledger_data(path));
     for (path, _) in data {
         let _ = scan_records(store, path, dledger::HEADER, |bytes| {
-            let entry = dledger::parse_entry(&mut Cursor::whole(bytes), &mut ()).ok()?;
+            let entry = dledger::parse_entry_header(&mut Cursor::whole(bytes), &mut ()).ok()?;
             let size = entry.total_size()?;
             read.entries = read.entries.saturating_add(1);
             read.end = entry.pos.saturating_add(i64::from(entry.size));

@@ -2,7 +2,7 @@
 //! be inferred from the store.
 
 use crate::broker::BrokerConf;
-use crate::decode::properties::is_malformed;
+use crate::decode::properties::has_malformed_unicode_escape;
 use crate::rocketmq::options::{UNSIMULATED_SETTINGS, file};
 use crate::store::{ReadAt, Store, StorePath};
 
@@ -43,8 +43,8 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
         .into_iter()
         .filter(|(key, value)| {
             is_known(key) && affects_recovery(key, value)
-                || is_malformed(value)
-                || file::is_empty_pool(key, value)
+                || has_malformed_unicode_escape(value)
+                || file::is_nonpositive_pool_size(key, value)
         })
         .collect();
     is_brokers.then_some(BrokerConf::new(file, settings))

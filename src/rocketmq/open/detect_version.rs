@@ -211,7 +211,7 @@ fn read_message_features(
 ) -> Result<Option<(MessageFeatures, u64)>, ReadError> {
     let left = size.saturating_sub(at);
     let head = window.bytes_at(at, 8)?;
-    let Ok(frame) = message::parse_frame(&mut Cursor::new(head, left), &mut ()) else {
+    let Ok(frame) = message::parse_size_and_magic(&mut Cursor::new(head, left), &mut ()) else {
         return Ok(None);
     };
     let len = pos_of(i64::from(frame.total_size));
@@ -221,10 +221,12 @@ fn read_message_features(
     };
     let bytes = window.bytes_at(at, usize_of(len))?;
     let mut cursor = Cursor::new(bytes, left);
-    let tail = message::parse_frame(&mut cursor, &mut ())
+    let tail = message::parse_size_and_magic(&mut cursor, &mut ())
         .ok()
-        .and_then(|_| message::parse_head(&mut cursor, None, true, &mut ()).ok())
-        .and_then(|_| message::parse_tail(&mut cursor, version, None, &mut ()).ok());
+        .and_then(|_| message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok())
+        .and_then(|_| {
+            message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).ok()
+        });
     let Some(tail) = tail.filter(|_| u64_of(cursor.pos()) == len) else {
         return Ok(None);
     };

@@ -15,7 +15,7 @@ use crate::store::{ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;
 
 /// A folder that contains commit log files.
-struct LogFolder {
+struct CommitLogFolder {
     path: StorePath,
     names: BTreeSet<String>,
 }
@@ -25,7 +25,7 @@ struct LogFolder {
 pub fn pick_store_root<'r>(input: &Store, roots: &'r [StorePath]) -> Option<&'r StorePath> {
     let (bare, complete): (Vec<&StorePath>, Vec<&StorePath>) = roots
         .iter()
-        .partition(|root| holds_no_more_than_a_log(input, root));
+        .partition(|root| lacks_queues_index_and_checkpoint(input, root));
     let [root] = complete.as_slice() else {
         return None;
     };
@@ -33,7 +33,7 @@ pub fn pick_store_root<'r>(input: &Store, roots: &'r [StorePath]) -> Option<&'r 
     (!bare.is_empty() && lacks_log).then_some(*root)
 }
 
-fn holds_no_more_than_a_log(input: &Store, folder: &StorePath) -> bool {
+fn lacks_queues_index_and_checkpoint(input: &Store, folder: &StorePath) -> bool {
     !input.is_dir(&folder.join("consumequeue"))
         && !input.is_dir(&folder.join("index"))
         && input.get(&folder.join("checkpoint")).is_none()
@@ -50,13 +50,13 @@ pub fn merge_log_folders(
     } else {
         input.rooted_at(root)
     };
-    let folders = log_folders(input, root);
+    let folders = find_commit_log_folders(input, root);
     let own = root.join("commitlog");
     let mut findings = Vec::new();
-    let chosen: Vec<&LogFolder> = match setting {
+    let chosen: Vec<&CommitLogFolder> = match setting {
         Some(setting) => folders_named_by_setting(&folders, setting, &mut findings),
         None if folders.iter().any(|folder| folder.path == own) => {
-            findings.extend(report_other_folders(&folders, root, &own));
+            findings.extend(sibling_log_folder_findings(&folders, root, &own));
             return (store, findings);
         }
         None => folders.iter().collect(),
@@ -96,7 +96,7 @@ pub fn merge_log_folders(
 }
 
 /// Returns the folders that contain log files, inside or outside the store, except those that belong to another store.
-fn log_folders(input: &Store, root: &StorePath) -> Vec<LogFolder> {
+fn find_commit_log_folders(input: &Store, root: &StorePath) -> Vec<CommitLogFolder> {
     let holds_other_data = |path: &StorePath| {
         let parts: Vec<&str> = path.as_str().split('/').collect();
         let inside = path.below(root).unwrap_or("");
@@ -108,7 +108,7 @@ fn log_folders(input: &Store, root: &StorePath) -> Vec<LogFolder> {
     };
     let belongs = |path: &StorePath| {
         let parent = path.parent();
-        parent == *root || holds_no_more_than_a_log(input, &parent)
+        parent == *root || lacks_queues_index_and_checkpoint(input, &parent)
     };
     let folders = input
         .dirs()
@@ -117,7 +117,7 @@ fn log_folders(input: &Store, root: &StorePath) -> Vec<LogFolder> {
         .filter_map(|path| {
             let names = log_file_names(input, path);
             let first = path.join(names.first()?);
-            begins_with_a_record(input, &first).then(|| LogFolder {
+            begins_with_a_record(input, &first).then(|| CommitLogFolder {
                 path: path.clone(),
                 names,
             })
@@ -142,20 +142,20 @@ fn begins_with_a_record(input: &Store, path: &StorePath) -> bool {
     };
     let mut window = ReadWindow::with_block(&**file, 64);
     let bytes = window.bytes_at(0, 8).unwrap_or(&[]);
-    message::parse_frame(&mut Cursor::whole(bytes), &mut ()).is_ok_and(|frame| {
+    message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()).is_ok_and(|frame| {
         frame.magic == message::BLANK_MAGIC || message::MessageVersion::is_message(frame.magic)
     })
 }
 
 /// Matches each path in the setting to the input folder with the longest common suffix. A path without a match is reported.
 fn folders_named_by_setting<'f>(
-    folders: &'f [LogFolder],
+    folders: &'f [CommitLogFolder],
     setting: &str,
     findings: &mut Vec<Finding>,
-) -> Vec<&'f LogFolder> {
-    let mut chosen: Vec<&LogFolder> = Vec::new();
+) -> Vec<&'f CommitLogFolder> {
+    let mut chosen: Vec<&CommitLogFolder> = Vec::new();
     for path in setting.split(',').map(str::trim) {
-        let parts_in_common = |folder: &LogFolder| {
+        let parts_in_common = |folder: &CommitLogFolder| {
             let configured = path.rsplit(['/', '\\']).filter(|part| !part.is_empty());
             let there = folder.path.as_str().rsplit('/');
             configured.zip(there).take_while(|(a, b)| a == b).count()
@@ -181,7 +181,11 @@ fn folders_named_by_setting<'f>(
 
 /// Reports the folders next to `commitlog/` that contain log files. A folder that shares a file name with `commitlog/` is reported as a
 /// copy. Any other folder is reported as a possible part of the log.
-fn report_other_folders(folders: &[LogFolder], root: &StorePath, own: &StorePath) -> Vec<Finding> {
+fn sibling_log_folder_findings(
+    folders: &[CommitLogFolder],
+    root: &StorePath,
+    own: &StorePath,
+) -> Vec<Finding> {
     let main_folder = folders.iter().find(|folder| folder.path == *own);
     let others = folders
         .iter()
@@ -198,7 +202,12 @@ fn report_other_folders(folders: &[LogFolder], root: &StorePath, own: &StorePath
         .collect()
 }
 
-fn folder_finding(id: &str, severity: Severity, folder: &LogFolder, root: &StorePath) -> Finding {
+fn folder_finding(
+    id: &str,
+    severity: Severity,
+    folder: &CommitLogFolder,
+    root: &StorePath,
+) -> Finding {
     let inside = folder.path.below(root).map(StorePath::new);
     let place = inside.as_ref().zip(folder.names.first());
     Finding::new(

@@ -29,7 +29,7 @@ enum LooseFileKind {
 }
 
 /// Returns a store with each file in its proper folder, and findings about what was and was not placed.
-pub fn place_loose_files(store: &Store) -> (Store, Vec<Finding>) {
+pub fn sort_files_into_store_layout(store: &Store) -> (Store, Vec<Finding>) {
     let mut placed = store.emptied();
     let mut findings = Vec::new();
     let mut queues: Vec<(StorePath, Rc<dyn ReadAt>, i64)> = Vec::new();
@@ -110,7 +110,8 @@ fn classify_file(name: &str, file: &dyn ReadAt) -> LooseFileKind {
     let Ok(bytes) = window.bytes_at(0, 20) else {
         return LooseFileKind::Unknown;
     };
-    let magic = message::parse_frame(&mut Cursor::whole(bytes), &mut ()).map(|frame| frame.magic);
+    let magic =
+        message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()).map(|frame| frame.magic);
     if magic.is_ok_and(|magic| {
         magic == message::BLANK_MAGIC || message::MessageVersion::is_message(magic)
     }) {
@@ -120,7 +121,7 @@ fn classify_file(name: &str, file: &dyn ReadAt) -> LooseFileKind {
     if name.len() == 17 && file.size() >= index_file::HEADER {
         return LooseFileKind::Index;
     }
-    match consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()) {
+    match consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()) {
         Ok(unit)
             if name.len() == 20
                 && unit.offset >= 0
@@ -137,7 +138,7 @@ fn classify_file(name: &str, file: &dyn ReadAt) -> LooseFileKind {
 fn first_physical_offset(file: &dyn ReadAt) -> Option<i64> {
     let mut head = [0; 36];
     file.read_exact_at(0, &mut head).ok()?;
-    let frame = message::parse_frame(&mut Cursor::whole(&head), &mut ()).ok()?;
+    let frame = message::parse_size_and_magic(&mut Cursor::whole(&head), &mut ()).ok()?;
     let offset = i64::from_be_bytes(*head.last_chunk()?);
     (message::MessageVersion::is_message(frame.magic) && offset >= 0).then_some(offset)
 }
@@ -156,10 +157,10 @@ fn queue_of_message_at(store: &Store, offset: i64) -> Option<layout::QueueKey> {
         let mut window = ReadWindow::for_point_reads(&**file);
         let bytes = window.bytes_at(at, 1 << 20).ok()?;
         let mut cursor = Cursor::new(bytes, file.size().saturating_sub(at));
-        let frame = message::parse_frame(&mut cursor, &mut ()).ok()?;
+        let frame = message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
         let version = message::MessageVersion::from_magic(frame.magic)?;
-        let head = message::parse_head(&mut cursor, None, true, &mut ()).ok()?;
-        let tail = message::parse_tail(&mut cursor, version, None, &mut ()).ok()?;
+        let head = message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok()?;
+        let tail = message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).ok()?;
         Some(layout::QueueKey {
             topic: message::decode_text(tail.topic).into_owned(),
             id: head.queue_id,
@@ -169,4 +170,4 @@ fn queue_of_message_at(store: &Store, offset: i64) -> Option<layout::QueueKey> {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::place_loose_files as place;
+pub use self::sort_files_into_store_layout as place;

@@ -9,7 +9,7 @@ use crate::store::{Store, StorePath};
 
 /// Returns the standard files and folders that the user left out of the input. The result is empty for a store with a `lock` file: every
 /// broker creates that file and never deletes it, so its presence suggests that the entire store was copied.
-pub fn missing_parts(store: &Store) -> Vec<StorePath> {
+pub fn paths_omitted_from_input(store: &Store) -> Vec<StorePath> {
     let has_log = store
         .list(&layout::log_dir(store))
         .is_some_and(|files| !files.is_empty());
@@ -53,7 +53,7 @@ pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
 
 /// Returns true if a finding still holds when the consume queues were left out of the input. Most predictions of lost or repeated messages
 /// need the queues.
-pub fn is_valid_without_queues(finding: &Finding) -> bool {
+pub fn finding_applies_without_queues(finding: &Finding) -> bool {
     let log_only_ids = [
         "log-hole",
         "hazard-hang",
@@ -65,4 +65,6 @@ pub fn is_valid_without_queues(finding: &Finding) -> bool {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{is_valid_without_queues as holds_without_queues, missing_parts as missing};
+pub use self::{
+    finding_applies_without_queues as holds_without_queues, paths_omitted_from_input as missing,
+};

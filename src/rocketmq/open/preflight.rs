@@ -26,7 +26,7 @@ pub fn findings(store: &Store, request: &RecoveryOptions, release: &Release) -> 
 
 /// Repeats the checks that `BrokerStartup` makes before it creates the broker.
 fn check_settings(request: &RecoveryOptions, release: &Release) -> Option<Finding> {
-    let settings = file::resolve(request, &Options::default());
+    let settings = file::resolve_effective_settings(request, &Options::default());
     let is_on = |key| settings.get(key) == Some("true");
     let is_address = |address: &str| {
         let port = address
@@ -38,7 +38,7 @@ fn check_settings(request: &RecoveryOptions, release: &Release) -> Option<Findin
     let servers = settings.get(NAME_SERVERS).filter(is_checked);
     // A missing `brokerId` defaults to 0, the master's id, only if the role comes from `broker.conf`. Otherwise the id is unknown.
     let id = settings.get("brokerId").and_then(java::parse_long);
-    let has_master_id = id.map_or(request.is_from_file("brokerRole"), |id| id <= 0);
+    let has_master_id = id.map_or(request.is_set_by_config_file("brokerRole"), |id| id <= 0);
     if servers.is_some_and(|servers| !servers.trim_end_matches(';').split(';').all(is_address)) {
         Some(Finding::invalid_setting(
             NAME_SERVERS,
@@ -48,12 +48,15 @@ fn check_settings(request: &RecoveryOptions, release: &Release) -> Option<Findin
         && has_master_id
         && !is_on("enableControllerMode")
     {
-        Some(Finding::unmet_setting("brokerRole=SLAVE", "brokerId > 0"))
+        Some(Finding::unmet_setting_dependency(
+            "brokerRole=SLAVE",
+            "brokerId > 0",
+        ))
     } else if is_on("enableControllerMode")
         && is_on("enableDLegerCommitLog")
         && release.is_since("5.1.1")
     {
-        Some(Finding::unmet_setting(
+        Some(Finding::unmet_setting_dependency(
             "enableControllerMode=true",
             "enableDLegerCommitLog=false",
         ))
@@ -63,16 +66,19 @@ fn check_settings(request: &RecoveryOptions, release: &Release) -> Option<Findin
 }
 
 /// Reports a `broker.conf` that enables DLedger without naming its peers, on a store that has never used DLedger (`DLedgerCommitLog`).
-pub(crate) fn dledger_without_peers(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
-    let is_unmet = request.is_from_file("enableDLegerCommitLog")
+pub(crate) fn missing_dledger_peers_finding(
+    store: &Store,
+    request: &RecoveryOptions,
+) -> Option<Finding> {
+    let is_unmet = request.is_set_by_config_file("enableDLegerCommitLog")
         && !request.settings.contains_key("dLegerPeers")
         && layout::dledger_dir(store).is_none();
-    is_unmet.then(|| Finding::unmet_setting("enableDLegerCommitLog=true", "dLegerPeers"))
+    is_unmet.then(|| Finding::unmet_setting_dependency("enableDLegerCommitLog=true", "dLegerPeers"))
 }
 
 fn check_thread_pools(request: &RecoveryOptions) -> Option<Finding> {
     let mut lines = request.settings.iter();
-    let (key, _) = lines.find(|(key, value)| file::is_empty_pool(key, value))?;
+    let (key, _) = lines.find(|(key, value)| file::is_nonpositive_pool_size(key, value))?;
     Some(Finding::invalid_setting(key, "INT >= 1".to_owned()))
 }
 

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
-use crate::decode::properties::is_malformed;
+use crate::decode::properties::has_malformed_unicode_escape;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Severity};
 use crate::rocketmq::release::Release;
@@ -86,7 +86,7 @@ const POOL_QUEUES: &str = "sendThread putThread pullThread litePullThread ackThr
     clientManagerThread consumerManagerThread heartbeatThread endTransaction loadBalanceThread";
 
 /// Returns true if a line sets the size of a thread pool or of its queue to 0 or less. Java rejects that, so the broker does not start.
-pub(crate) fn is_empty_pool(key: &str, value: &str) -> bool {
+pub(crate) fn is_nonpositive_pool_size(key: &str, value: &str) -> bool {
     let sizes = |pools: &str, ending| {
         let pool = key.strip_suffix(ending);
         pool.is_some_and(|pool| pools.split(' ').any(|known| known == pool))
@@ -96,7 +96,7 @@ pub(crate) fn is_empty_pool(key: &str, value: &str) -> bool {
 }
 
 /// Returns the old, misspelled name of a setting if `release` still uses it.
-pub(crate) fn old_spelling(setting: &str, release: &Release) -> Option<&'static str> {
+pub(crate) fn legacy_setting_name(setting: &str, release: &Release) -> Option<&'static str> {
     let (old, _) = RENAMED_SETTINGS
         .into_iter()
         .find(|(_, new)| *new == setting)?;
@@ -136,7 +136,10 @@ impl EffectiveSettings {
 
 /// Works out which settings take effect. `inferred` holds the sizes inferred from the store's files.
 /// Settings that do not come from a file are passed on unchanged, to be validated by the caller.
-pub(crate) fn resolve(request: &RecoveryOptions, inferred: &Options) -> EffectiveSettings {
+pub(crate) fn resolve_effective_settings(
+    request: &RecoveryOptions,
+    inferred: &Options,
+) -> EffectiveSettings {
     let release = request
         .release
         .as_deref()
@@ -148,15 +151,16 @@ pub(crate) fn resolve(request: &RecoveryOptions, inferred: &Options) -> Effectiv
     };
     let (mut unknown, mut given) = (Vec::new(), BTreeMap::new());
     for (key, value) in &request.settings {
-        match intended_setting(key).filter(|_| request.is_from_file(key)) {
+        match intended_setting(key).filter(|_| request.is_set_by_config_file(key)) {
             Some(setting) if reader.key_in_this_version(setting) == Some(key) => {
                 reader.read_line(setting, value)
             }
             Some(setting) => unknown.push((key, setting, value)),
             // Skip a malformed line or an invalid thread pool size. Such a line sets nothing, and a separate check reports that it stops
             // the broker.
-            None if request.is_from_file(key)
-                && (is_malformed(value) || is_empty_pool(key, value)) => {}
+            None if request.is_set_by_config_file(key)
+                && (has_malformed_unicode_escape(value)
+                    || is_nonpositive_pool_size(key, value)) => {}
             None => {
                 // If both spellings of a setting are given, the old one sorts first and wins. The old one must win, because a repair plan
                 // for an old broker version uses it.
@@ -193,7 +197,7 @@ impl SettingsReader<'_> {
         if later.any(|(_, settings)| settings.contains(&setting)) {
             return None;
         }
-        Some(old_spelling(setting, &self.release).unwrap_or(setting))
+        Some(legacy_setting_name(setting, &self.release).unwrap_or(setting))
     }
 
     fn read_line(&mut self, setting: &'static str, value: &str) {

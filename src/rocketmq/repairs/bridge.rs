@@ -6,7 +6,7 @@
 //! next file. A file that is missing between others is created and filled in the same way, because 4.9 may wait forever in such a gap.
 
 use super::filler::{self, Filler};
-use super::neighbours::{CommittedTransactions, UnplacedMessages};
+use super::neighbours::{CommittedTransactions, LostMessagesWithoutLogOffset};
 use super::record;
 use crate::decode::num::{long_len, long_of, pos_of, usize_of};
 use crate::recovery::Location;
@@ -34,19 +34,19 @@ struct DamagedRange {
     is_readable: bool,
 }
 
-/// The id of a repair that overwrites damage with placeholder or blank records, so that the recovery scan can pass it. A repair that only
+/// The id of a repair that overwrites damage with filler or blank records, so that the recovery scan can pass it. A repair that only
 /// restores records has the id `commit-log-restored`.
 pub(crate) const BRIDGE: &str = "bridge";
 /// The maximum size of a filler record that overwrites damage. The broker may not have enough memory to read a larger record.
 const MAX_FILLER_SIZE: i64 = 4 << 20;
-/// The body size of a placeholder for a destroyed transaction op record. The body always fits, because the placeholder omits properties
+/// The body size of a filler for a destroyed transaction op record. The body always fits, because the filler omits properties
 /// that took at least this much space in the original.
 const OP_BODY_BYTES: i64 = 32;
 
-/// Builds the repair that lets the recovery scan pass all damage, by restoring records or overwriting them with placeholders. `lost` lists
+/// Builds the repair that lets the recovery scan pass all damage, by restoring records or overwriting them with fillers. `lost` lists
 /// the messages whose bytes are damaged. `with_property_crc` is true if the broker requires a property checksum in every record. An op
 /// record can list up to `offsets_per_op` half messages.
-pub(super) fn bridge_damage(
+pub(super) fn restore_or_fill_damaged_ranges(
     store: &Store,
     lost: &[Loss],
     with_property_crc: bool,
@@ -64,14 +64,14 @@ pub(super) fn bridge_damage(
     let store = &edit::apply(store, &missing)?;
     let mut repair = Repair::new(id, missing);
     let (mut unplaced, mut commits) = (
-        UnplacedMessages::new(lost),
+        LostMessagesWithoutLogOffset::new(lost),
         CommittedTransactions::default(),
     );
     let has_lost_ops = lost.iter().any(|loss| loss.topic == topics::OP);
     let mut placed = located.iter().peekable();
     let damaged_ranges = find_damaged_ranges(store, with_property_crc, &mut |record| {
         while let Some((offset, loss)) = placed.next_if(|(offset, _)| **offset < record.offset) {
-            unplaced.observe(
+            unplaced.narrow_by_known_message(
                 loss.topic.as_bytes(),
                 loss.slot.queue_number(),
                 loss.slot.offset(),
@@ -79,7 +79,7 @@ pub(super) fn bridge_damage(
             );
         }
         if let Some(topic) = record.topic.filter(|_| record.belongs_in_queue()) {
-            unplaced.observe(
+            unplaced.narrow_by_known_message(
                 topic,
                 record.stored.queue_id,
                 record.stored.queue_offset,
@@ -93,7 +93,7 @@ pub(super) fn bridge_damage(
     let mut unplaced = unplaced.into_ranges();
     for damage in damaged_ranges {
         if let Some(file) = store.get(&damage.file) {
-            let mut bridge = BridgeBuilder {
+            let mut bridge = DamagedRangePatcher {
                 damage: &damage,
                 file_end: damage.file_start.saturating_add(long_of(file.size())),
                 window: ReadWindow::for_point_reads(&**file),
@@ -135,7 +135,7 @@ fn correct_misplaced_records(
             .map_err(|error| error.in_file(file.as_str()))?;
         let queue = (one.queue.topic.as_str(), one.queue.id, one.queue_offset);
         if let Some(restored_bytes) =
-            record::restore_into_queue(&bytes, one.offset, queue, with_property_crc)
+            record::restore_with_queue_fields(&bytes, one.offset, queue, with_property_crc)
         {
             edits.extend(Edit::write_over(file, *offset, &bytes, &restored_bytes));
         }
@@ -192,7 +192,9 @@ fn find_damaged_ranges(
         let damaged = match item {
             // Treat a record of the schedule, timer or op topic as damaged if its routing properties are zeroed, because the broker's
             // reader of that topic would stop at it. In other topics an application can still use the body.
-            ScanItem::Record(record) if is_unroutable(&record) => record.offset..record.end(),
+            ScanItem::Record(record) if has_zeroed_routing_properties(&record) => {
+                record.offset..record.end()
+            }
             ScanItem::Record(record)
                 if record.has_valid_lengths
                     && record.has_intact_body
@@ -247,7 +249,7 @@ fn find_damaged_ranges(
     Ok(damaged_ranges)
 }
 
-fn is_unroutable(record: &Record<'_>) -> bool {
+fn has_zeroed_routing_properties(record: &Record<'_>) -> bool {
     let is_in = |topic| record.is_in_topic(topic);
     record.has_zeroed_key_properties()
         && [topics::SCHEDULE, topics::TIMER, topics::OP]
@@ -256,7 +258,7 @@ fn is_unroutable(record: &Record<'_>) -> bool {
 }
 
 /// Builds the edits that replace one damaged range of the log with restored or filler records.
-struct BridgeBuilder<'h, 'l> {
+struct DamagedRangePatcher<'h, 'l> {
     damage: &'h DamagedRange,
     file_end: i64,
     window: ReadWindow<'h>,
@@ -267,7 +269,7 @@ struct BridgeBuilder<'h, 'l> {
     repair: &'h mut Repair,
 }
 
-impl BridgeBuilder<'_, '_> {
+impl DamagedRangePatcher<'_, '_> {
     /// Returns the size of the shortest valid filler record.
     fn min_filler_size(&self) -> i64 {
         filler::min_filler_size("", self.with_property_crc)
@@ -279,7 +281,7 @@ impl BridgeBuilder<'_, '_> {
         let mut located = located.peekable();
         let first = located.peek().copied();
         let first = first.filter(|loss| loss.physical_offset == Some(at));
-        if self.restore(at, end.saturating_sub(at), first)? {
+        if self.try_restore_record(at, end.saturating_sub(at), first)? {
             return Ok(());
         }
         for loss in located {
@@ -300,7 +302,7 @@ impl BridgeBuilder<'_, '_> {
         }
         if end == self.file_end {
             // Leave eight bytes for the blank record that ends the file.
-            let at = self.write_unplaced_fillers(at, end.saturating_sub(8))?;
+            let at = self.write_fillers_for_unlocated_messages(at, end.saturating_sub(8))?;
             self.write_blank(at);
             return Ok(());
         }
@@ -313,8 +315,12 @@ impl BridgeBuilder<'_, '_> {
     }
 
     /// Writes a minimal filler record for each lost message whose log offset is unknown but may be in `from..to`. Returns the log
-    /// offset at which the placeholders end.
-    fn write_unplaced_fillers(&mut self, from: i64, to: i64) -> Result<i64, ReadError> {
+    /// offset at which the fillers end.
+    fn write_fillers_for_unlocated_messages(
+        &mut self,
+        from: i64,
+        to: i64,
+    ) -> Result<i64, ReadError> {
         let mut at = from;
         let mut later = Vec::new();
         for (range, loss) in std::mem::take(self.unplaced) {
@@ -345,7 +351,7 @@ impl BridgeBuilder<'_, '_> {
     /// Covers a damaged range with restored or filler records. No queue entry points into the range, so its message boundaries are
     /// unknown.
     fn fill_range(&mut self, from: i64, to: i64) -> Result<(), ReadError> {
-        let mut at = self.write_unplaced_fillers(from, to)?;
+        let mut at = self.write_fillers_for_unlocated_messages(from, to)?;
         while at < to {
             let left = to.saturating_sub(at);
             let size = if left <= MAX_FILLER_SIZE {
@@ -377,16 +383,21 @@ impl BridgeBuilder<'_, '_> {
         size: i64,
         loss: Option<&Loss>,
     ) -> Result<(), ReadError> {
-        if self.restore(at, size, loss)? {
+        if self.try_restore_record(at, size, loss)? {
             return Ok(());
         }
         self.write_filler(at, size, loss)
     }
 
-    fn restore(&mut self, at: i64, size: i64, loss: Option<&Loss>) -> Result<bool, ReadError> {
+    fn try_restore_record(
+        &mut self,
+        at: i64,
+        size: i64,
+        loss: Option<&Loss>,
+    ) -> Result<bool, ReadError> {
         let (file, start) = (&self.damage.file, self.damage.file_start);
         if records::read_record_at(&mut self.window, file, start, at)?
-            .is_some_and(|record| is_unroutable(&record))
+            .is_some_and(|record| has_zeroed_routing_properties(&record))
         {
             return Ok(false);
         }
@@ -403,7 +414,7 @@ impl BridgeBuilder<'_, '_> {
                     unit.slot.queue_number(),
                     unit.slot.offset(),
                 );
-                record::restore_into_queue(damaged, at, queue, crc)
+                record::restore_with_queue_fields(damaged, at, queue, crc)
             });
         let Some(restored) = queued.or_else(|| record::restore_record(damaged, at, crc)) else {
             return Ok(false);

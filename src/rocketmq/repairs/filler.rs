@@ -26,7 +26,7 @@ const ROLLED_BACK: i32 = 3 << 2;
 /// The number of bytes at the start of the old body that a filler record overwrites. With IPv6 hosts, the old header extends into
 /// these bytes. Overwriting them also keeps applications from parsing the old body.
 const OVERWRITTEN_BODY_BYTES: usize = 24;
-/// The message property by which an application can recognise a placeholder for a destroyed message. It is omitted if it does not fit.
+/// The message property by which an application can recognise a filler for a destroyed message. It is omitted if it does not fit.
 const FILLER_PROPERTY: &str = "STORESCOPE_FILLER\u{1}true\u{2}";
 
 /// Describes a filler record that a repair writes over a destroyed message. [`Filler::patch`] turns it into the bytes to write.
@@ -42,7 +42,7 @@ pub(super) struct Filler<'m> {
     pub with_property_crc: bool,
 }
 
-/// The bytes to write at both ends of a destroyed record to turn it into a valid placeholder. The rest of the body stays as it is on disk.
+/// The bytes to write at both ends of a destroyed record to turn it into a valid filler. The rest of the body stays as it is on disk.
 pub(super) struct FillerPatch {
     /// The bytes at the start of the record.
     pub front: Vec<u8>,
@@ -126,7 +126,7 @@ impl Filler<'_> {
             .collect();
         body.resize(body_len, 0);
         let new_bytes = match topic {
-            topics::OP => op_body(self.decided, body_len),
+            topics::OP => transaction_op_record_body(self.decided, body_len),
             _ => vec![0xff; OVERWRITTEN_BODY_BYTES.min(body_len)],
         };
         body.iter_mut()
@@ -136,7 +136,7 @@ impl Filler<'_> {
         let mut front = self.header(magic, message, &body);
         if self.with_property_crc {
             let covered = [front.as_slice(), &body, &back].concat();
-            back.extend(record::property_crc(rocketmq_crc32(&covered)));
+            back.extend(record::encode_crc_property(rocketmq_crc32(&covered)));
         }
         front.extend(new_bytes);
         FillerPatch { front, back }
@@ -187,7 +187,7 @@ fn encode_short(len: usize) -> [u8; 2] {
 
 /// Returns a transaction op record body of exactly `len` bytes. The body lists as many of the half message offsets in `decided` as fit,
 /// padded with leading zeros. If none fits, the body is -1, which the broker skips as already handled.
-fn op_body(decided: &[i64], len: usize) -> Vec<u8> {
+fn transaction_op_record_body(decided: &[i64], len: usize) -> Vec<u8> {
     let mut list = String::new();
     for offset in decided {
         let entry = if list.is_empty() {
@@ -215,9 +215,9 @@ mod tests {
     #[test]
     fn an_op_body_fills_its_space_and_parses_to_the_offsets_that_fit() {
         let parsed = |decided: &[i64], len| {
-            let body = op_body(decided, len);
+            let body = transaction_op_record_body(decided, len);
             assert_eq!(body.len(), len);
-            topics::decided_offsets(&body).collect::<Vec<_>>()
+            topics::parse_resolved_half_offsets(&body).collect::<Vec<_>>()
         };
         assert_eq!(parsed(&[12, 345], 40), [12, 345]);
         assert_eq!(parsed(&[12, 345], 5), [12]);

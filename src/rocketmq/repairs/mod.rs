@@ -22,14 +22,14 @@ use super::options::Options;
 use super::release::Release;
 use crate::broker::RecoveryOptions;
 use crate::recovery::edit::{Edit, HexBytes};
-use crate::recovery::result::effects::Replication;
+use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
 /// Returns the changes that may shorten startup. Recovery scans much less of the log after a clean shutdown than after a crash.
-pub fn startup_shortcuts(store: &Store, options: &Options) -> Vec<Repair> {
+pub fn repairs_for_faster_startup(store: &Store, options: &Options) -> Vec<Repair> {
     let mut shortcuts = Vec::new();
     let abort = layout::abort_file();
     if store.get(&abort).is_some() {
@@ -66,16 +66,21 @@ pub fn propose_repairs(
     } else {
         1
     };
-    let mut bridge =
-        bridge::bridge_damage(store, lost, options.force_verify_prop_crc, offsets_per_op)?;
+    let mut bridge = bridge::restore_or_fill_damaged_ranges(
+        store,
+        lost,
+        options.force_verify_prop_crc,
+        offsets_per_op,
+    )?;
     match replication::replication_role(store, request, options) {
-        Replication::Follower => bridge = refetch::truncate_at_first_damage(store, lost),
-        // Write no filler records on a master. Its slave still has the destroyed messages, and placeholders would hide them
+        ReplicationRole::Follower => bridge = refetch::truncate_at_first_damage(store, lost),
+        // Write no filler records on a master. Its slave still has the destroyed messages, and fillers would hide them
         // permanently.
-        Replication::Source if bridge.id == BRIDGE => bridge.edits.clear(),
+        ReplicationRole::Source if bridge.id == BRIDGE => bridge.edits.clear(),
         _ => {}
     }
-    let queues = queues::rebuild_queues(store, request, release, options, &bridge.edits, lost)?;
+    let queues =
+        queues::queue_rebuild_repair(store, request, release, options, &bridge.edits, lost)?;
     if !bridge.edits.is_empty() {
         repairs.push(bridge);
     }
@@ -128,6 +133,6 @@ pub fn files_to_restore(store: &Store, options: &Options, damaged: &[Loss]) -> B
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    files_to_restore as to_put_back, propose_repairs as remedies, required_repair as needed,
-    startup_shortcuts as shortcuts,
+    files_to_restore as to_put_back, propose_repairs as remedies,
+    repairs_for_faster_startup as shortcuts, required_repair as needed,
 };

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// Destroyed messages that are known only from a gap in their queue, with the part of the log in which each must have been.
-pub(super) struct UnplacedMessages<'l> {
+pub(super) struct LostMessagesWithoutLogOffset<'l> {
     /// The lost messages of each queue, by topic and queue id.
     queues: BTreeMap<&'l [u8], BTreeMap<i32, QueueGaps<'l>>>,
 }
@@ -23,7 +23,7 @@ struct QueueGaps<'l> {
     closed: Vec<(Range<i64>, &'l Loss)>,
 }
 
-impl<'l> UnplacedMessages<'l> {
+impl<'l> LostMessagesWithoutLogOffset<'l> {
     /// Collects the lost messages whose commit log offset is unknown.
     pub fn new(lost: &'l [Loss]) -> Self {
         let mut queues: BTreeMap<_, BTreeMap<_, QueueGaps<'l>>> = BTreeMap::new();
@@ -40,7 +40,13 @@ impl<'l> UnplacedMessages<'l> {
 
     /// Uses a message with a known log offset to narrow the log range in which the earlier lost messages of its queue were stored. Must be
     /// called in log order for every such message.
-    pub fn observe(&mut self, topic: &[u8], queue_id: i32, queue_offset: i64, offset: i64) {
+    pub fn narrow_by_known_message(
+        &mut self,
+        topic: &[u8],
+        queue_id: i32,
+        queue_offset: i64,
+        offset: i64,
+    ) {
         let Some(gaps) = self
             .queues
             .get_mut(topic)
@@ -83,7 +89,7 @@ impl CommittedTransactions {
     pub fn observe(&mut self, record: &Record<'_>) {
         let key = || property_value(record.properties, "UNIQ_KEY");
         if record.is_in_topic(topics::OP) {
-            for offset in topics::decided_offsets(record.body()) {
+            for offset in topics::parse_resolved_half_offsets(record.body()) {
                 self.committed.remove(&offset);
                 self.keys
                     .remove(&offset)

@@ -26,7 +26,7 @@ const MAX_EMBEDDED_BYTES: u64 = 1 << 20;
 
 /// Builds the repair that rebuilds all queues. `bridges` are the edits that make the log readable to its end, and `lost` lists the
 /// messages whose bytes are damaged.
-pub(super) fn rebuild_queues(
+pub(super) fn queue_rebuild_repair(
     store: &Store,
     request: &RecoveryOptions,
     release: Release,
@@ -84,7 +84,7 @@ pub(super) fn rebuild_queues(
 }
 
 /// Returns the edits that create all queue files of `store`, or `None` if the files are too large to embed in a repair plan. Leading blank
-/// entries are replaced by the entries of the input store `original`, which point to the placeholders for destroyed messages.
+/// entries are replaced by the entries of the input store `original`, which point to the fillers for destroyed messages.
 fn queue_file_edits(store: &Store, original: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
     let mut edits = Vec::new();
     let mut left = MAX_EMBEDDED_BYTES;
@@ -115,7 +115,7 @@ fn queue_file_edits(store: &Store, original: &Store) -> Result<Option<Vec<Edit>>
 
 fn replace_leading_blanks(units: &mut [u8], original_file: &dyn ReadAt) -> Result<(), ReadError> {
     let is_blank = |unit: &[u8]| {
-        consume_queue::parse_unit(&mut Cursor::whole(unit), &mut ())
+        consume_queue::parse_queue_entry(&mut Cursor::whole(unit), &mut ())
             .is_ok_and(|unit| unit == Unit::BLANK)
     };
     let mut at = 0;

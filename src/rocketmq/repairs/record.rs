@@ -8,7 +8,9 @@ use crate::rocketmq::analysis::losses::records::{
     Record, checksums_nearly_match, is_port, is_topic,
 };
 use crate::rocketmq::format::message::{self, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
-use crate::rocketmq::startup::record::check_message::{CheckOptions, CheckResult, check_message};
+use crate::rocketmq::startup::record::check_message::{
+    RecordCheckOptions, RecordCheckResult, check_message,
+};
 use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
 use crate::rocketmq::startup::record::reject::RejectReason;
 
@@ -16,7 +18,7 @@ use crate::rocketmq::startup::record::reject::RejectReason;
 /// invalid port.
 pub(super) fn is_rejected(record: &Record<'_>, with_property_crc: bool) -> bool {
     let of_properties = || match check_record(record.bytes, with_property_crc) {
-        Some(CheckResult::Bad(bad)) => matches!(
+        Some(RecordCheckResult::Bad(bad)) => matches!(
             bad.reject,
             RejectReason::PropertyCrc { .. }
                 | RejectReason::PropertyCrcMissing
@@ -29,8 +31,8 @@ pub(super) fn is_rejected(record: &Record<'_>, with_property_crc: bool) -> bool 
     record.stored.body_crc != record.body_crc || !record.has_valid_ports || of_properties()
 }
 
-fn check_record(record: &[u8], property_crc: bool) -> Option<CheckResult> {
-    let check = CheckOptions {
+fn check_record(record: &[u8], property_crc: bool) -> Option<RecordCheckResult> {
+    let check = RecordCheckOptions {
         property_crc,
         ..INTEGRITY_VALIDATOR.options()
     };
@@ -105,31 +107,31 @@ pub(super) fn restore_record(
             // Terminate the last property, which may be torn.
             *last = 2;
         }
-        record.extend(property_crc(rocketmq_crc32(&record)));
+        record.extend(encode_crc_property(rocketmq_crc32(&record)));
     }
     matches!(
         check_record(&record, with_property_crc),
-        Some(CheckResult::Message(_))
+        Some(RecordCheckResult::Message(_))
     )
     .then_some(record)
 }
 
 /// Restores a record and sets its topic, queue id and queue offset. The record's bytes cannot confirm these three values, so the caller
 /// takes them from a queue entry or from a gap in the queue offsets.
-pub(super) fn restore_into_queue(
+pub(super) fn restore_with_queue_fields(
     record: &[u8],
     offset: i64,
     (topic, queue_id, queue_offset): (&str, i32, i64),
     with_property_crc: bool,
 ) -> Option<Vec<u8>> {
     let mut record = record.to_vec();
-    if let Some(CheckResult::Message(request)) = check_record(&record, with_property_crc)
+    if let Some(RecordCheckResult::Message(request)) = check_record(&record, with_property_crc)
         && request.topic.len() == topic.len()
     {
         overwrite(&mut record, request.topic.start, topic.as_bytes());
     }
     let mut record = restore_record(&record, offset, with_property_crc)?;
-    let Some(CheckResult::Message(request)) = check_record(&record, with_property_crc) else {
+    let Some(RecordCheckResult::Message(request)) = check_record(&record, with_property_crc) else {
         return None;
     };
     if request.topic(&record) != topic {
@@ -271,7 +273,7 @@ fn repair_numeric_property(properties: &mut [u8], name: &[u8], number: i64, max:
 }
 
 /// Encodes the `__CRC32#` property, whose value is ten decimal digits with the least significant first.
-pub(super) fn property_crc(crc: u32) -> Vec<u8> {
+pub(super) fn encode_crc_property(crc: u32) -> Vec<u8> {
     let digits: String = format!("{crc:010}").chars().rev().collect();
     format!("__CRC32#\u{1}{digits}\u{2}").into_bytes()
 }

@@ -37,7 +37,7 @@ pub fn required_repair(
         let edits = vec![away, setting_edit("mappedFileSizeConsumeQueue", size)];
         return repair("queue-size", edits);
     }
-    let renamed = file_names::rename_misnamed_files(store)?;
+    let renamed = file_names::misnamed_file_rename_edits(store)?;
     if !renamed.is_empty() {
         return repair("log-name-right", renamed);
     }
@@ -77,7 +77,8 @@ pub fn required_repair(
         return repair("delay-levels", vec![levels]);
     }
     if rule == rules::CHECK_HUGE_SIZE.id {
-        let bridge = bridge::bridge_damage(store, &[], options.force_verify_prop_crc, 1)?;
+        let bridge =
+            bridge::restore_or_fill_damaged_ranges(store, &[], options.force_verify_prop_crc, 1)?;
         return Ok(Some(bridge).filter(|bridge| !bridge.edits.is_empty()));
     }
     let Some(path) = path else {

@@ -2,8 +2,8 @@
 
 use super::is_intact;
 use super::progress::ProgressMeter;
-use super::staged::{Decision, StagedMessages, key_hash};
-use super::truncation::Truncation;
+use super::staged::{StagedMessageStatus, StagedMessages, key_hash};
+use super::truncation::EarlierLogTruncation;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
@@ -11,9 +11,9 @@ use crate::contents::rows::{KeyQuery, Message, MessageRow, RecoveredLogState, Ro
 use crate::decode::Cursor;
 use crate::decode::num::u64_of;
 use crate::recovery::Progress;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::losses::Loss;
-use crate::rocketmq::advisor::{LowestOffsets, annotated_losses};
+use crate::rocketmq::advisor::{LowestCommittedOffsets, visit_annotated_losses};
 use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::consumer_offsets::tables::ConfigTables;
 use crate::rocketmq::contents::inspect::options_of;
@@ -72,7 +72,7 @@ struct LostRanges {
 
 impl LostRanges {
     fn add(&mut self, loss: &Loss) {
-        if !loss.is_user() || !loss.fate.is_loss() {
+        if !loss.is_user_message() || !loss.fate.is_loss() {
             return;
         }
         let Some((offset, size)) = loss
@@ -107,7 +107,7 @@ struct Exporter<'e> {
     /// The time up to which timer messages were delivered.
     timer_read_ms: i64,
     tables: &'e ConfigTables,
-    committed: LowestOffsets<'e>,
+    committed: LowestCommittedOffsets<'e>,
     recovered: RecoveredLogState,
     staged: StagedMessages,
     lost: LostRanges,
@@ -130,7 +130,7 @@ pub(super) fn export(
 ) -> Result<ExportSummary, ReadError> {
     let mut lost = LostRanges::default();
     if selection.only_lost && started.outcome.end.is_loaded() {
-        annotated_losses(
+        visit_annotated_losses(
             store,
             started,
             request,
@@ -141,17 +141,17 @@ pub(super) fn export(
     let release =
         Release::parse(&started.outcome.broker.release).unwrap_or_else(|_| Release::assumed());
     let tables = ConfigTables::of(&config::load(store, release.known)?, &release);
-    let truncation = Truncation::find(store)?;
+    let truncation = EarlierLogTruncation::find(store)?;
     let options = options_of(store, request);
     let mut exporter = Exporter {
         store,
         selection,
         delays: DelayLevels::parse(&options.message_delay_level).unwrap_or_default(),
-        delay_offsets: config::delay_offsets(store, release.known)?,
+        delay_offsets: config::read_delay_queue_offsets(store, release.known)?,
         timer_read_ms: timer::read_checkpoint(&Overlay::over(store))?.last_read_time_ms,
         options,
         tables: &tables,
-        committed: LowestOffsets::new(&tables),
+        committed: LowestCommittedOffsets::new(&tables),
         recovered: RecoveredLogState::of(&started.outcome),
         staged: StagedMessages::scan(store, truncation.as_ref(), progress)?,
         survivors_from: truncation.map_or(i64::MAX, |truncation| truncation.survivors_from),
@@ -169,7 +169,7 @@ pub(super) fn export(
             if is_intact(&record) && !message::is_repair_filler(record.stored.sys_flag) =>
         {
             meter.add(&record);
-            exporter.add(&record, line)
+            exporter.export_record_if_selected(&record, line)
         }
         _ => Ok(()),
     })?;
@@ -177,7 +177,7 @@ pub(super) fn export(
 }
 
 /// The destination and the delivery state of a record, which may be a delayed, timer or half message in one of the broker's own topics.
-struct StoredForm<'r> {
+struct RecordDeliveryState<'r> {
     stored_topic: Cow<'r, str>,
     /// The topic to which the broker delivers this record. It may be a retry topic.
     real_topic: Cow<'r, str>,
@@ -189,8 +189,12 @@ struct StoredForm<'r> {
 }
 
 impl Exporter<'_> {
-    fn add(&mut self, record: &Record<'_>, line: &mut dyn FnMut(&str)) -> Result<(), ReadError> {
-        let Some(form) = self.stored_form(record)? else {
+    fn export_record_if_selected(
+        &mut self,
+        record: &Record<'_>,
+        line: &mut dyn FnMut(&str),
+    ) -> Result<(), ReadError> {
+        let Some(form) = self.delivery_state_of(record)? else {
             return Ok(());
         };
         let is_refetched = self.lost.is_refetched(record.offset);
@@ -200,7 +204,7 @@ impl Exporter<'_> {
         let is_selected = is_lost || !self.selection.only_lost;
         if let Some(key) = key_hash(record).filter(|key| self.staged.repeated.contains(key)) {
             // Export a lost retry message even if the original survives, because the consumer group is still waiting for the retry.
-            let is_retry = topics::is_retry(&form.real_topic);
+            let is_retry = topics::is_retry_or_dead_letter(&form.real_topic);
             let is_duplicate = match is_selected {
                 true => !is_retry && self.served.contains(&key) || !self.exported.insert(key),
                 false => !is_retry && self.served.insert(key),
@@ -209,7 +213,10 @@ impl Exporter<'_> {
                 return Ok(());
             }
         }
-        let Some(message) = is_selected.then(|| self.message(record, &form)).flatten() else {
+        let Some(message) = is_selected
+            .then(|| self.encode_if_passes_filter(record, &form))
+            .flatten()
+        else {
             return Ok(());
         };
         let summary = &mut self.summary;
@@ -227,9 +234,12 @@ impl Exporter<'_> {
 
     /// Returns the destination and delivery state of a record, or `None` if it must not be exported. That applies to the broker's own
     /// records, and to a delayed, timer or half message that has a later copy or was rolled back.
-    fn stored_form<'r>(&self, record: &Record<'r>) -> Result<Option<StoredForm<'r>>, ReadError> {
+    fn delivery_state_of<'r>(
+        &self,
+        record: &Record<'r>,
+    ) -> Result<Option<RecordDeliveryState<'r>>, ReadError> {
         let stored_topic = message::decode_text(record.topic.unwrap_or_default());
-        let is_staged = topics::is_staging(&stored_topic);
+        let is_staged = topics::is_deferred_delivery_topic(&stored_topic);
         let real_topic = match is_staged {
             true => property(record, "REAL_TOPIC").unwrap_or_default(),
             false => stored_topic.clone(),
@@ -237,7 +247,7 @@ impl Exporter<'_> {
         if real_topic.is_empty() || topics::is_internal(&real_topic) {
             return Ok(None);
         }
-        let mut form = StoredForm {
+        let mut form = RecordDeliveryState {
             is_open: message::transaction(record.stored.sys_flag) == Transaction::Prepared,
             stored_topic,
             real_topic,
@@ -252,9 +262,9 @@ impl Exporter<'_> {
             return Ok(None);
         };
         if form.stored_topic == topics::HALF {
-            form.is_open = *decision == Decision::Pending;
+            form.is_open = *decision == StagedMessageStatus::Pending;
             form.has_destroyed_copy =
-                !form.is_open && self.is_indexed_in_damage(record, &form.real_topic)?;
+                !form.is_open && self.has_indexed_destroyed_copy(record, &form.real_topic)?;
             return Ok((form.is_open || form.has_destroyed_copy).then_some(form));
         }
         let due = match form.stored_topic == topics::SCHEDULE {
@@ -280,7 +290,7 @@ impl Exporter<'_> {
         // Recovery rebuilds the key index. After a restart, only the broker's delivery progress shows that a delivered copy once existed.
         form.has_destroyed_copy = is_before_damage
             && was_due
-            && (was_delivered || self.is_indexed_in_damage(record, &form.real_topic)?);
+            && (was_delivered || self.has_indexed_destroyed_copy(record, &form.real_topic)?);
         form.deliver_at = due.filter(|_| !form.has_destroyed_copy);
         Ok(Some(form))
     }
@@ -288,7 +298,7 @@ impl Exporter<'_> {
     /// Returns true if the key index lists a later copy of the message under its real topic, at an offset that is now destroyed.
     ///
     /// An op record does not distinguish commit from rollback, so this index entry is the only proof that a transaction was committed.
-    fn is_indexed_in_damage(
+    fn has_indexed_destroyed_copy(
         &self,
         record: &Record<'_>,
         real_topic: &str,
@@ -312,7 +322,7 @@ impl Exporter<'_> {
             &self.recovered,
             &self.options,
             &query,
-            Snapshot::Before,
+            StoreSnapshotPoint::Before,
         )?;
         Ok(result
             .found
@@ -323,7 +333,7 @@ impl Exporter<'_> {
     /// Returns the topic that the producer sent the message to. For a POP retry, that topic is found only as a suffix of the retry topic's
     /// name.
     fn original_topic<'r>(&'r self, record: &Record<'r>, real_topic: &'r str) -> Cow<'r, str> {
-        if !topics::is_retry(real_topic) {
+        if !topics::is_retry_or_dead_letter(real_topic) {
             return Cow::Borrowed(real_topic);
         }
         let is_suffix = |topic: &&String| {
@@ -338,15 +348,20 @@ impl Exporter<'_> {
                 .filter(is_suffix)
                 .max_by_key(|topic| topic.len())
         };
-        let named = property(record, "RETRY_TOPIC").filter(|topic| !topics::is_retry(topic));
+        let named =
+            property(record, "RETRY_TOPIC").filter(|topic| !topics::is_retry_or_dead_letter(topic));
         named.unwrap_or_else(|| Cow::Borrowed(longest().map_or(real_topic, String::as_str)))
     }
 
     /// Encodes a message, unless the filter rejects it.
-    fn message(&self, record: &Record<'_>, form: &StoredForm<'_>) -> Option<EncodedMessage> {
+    fn encode_if_passes_filter(
+        &self,
+        record: &Record<'_>,
+        form: &RecordDeliveryState<'_>,
+    ) -> Option<EncodedMessage> {
         let mut cursor = Cursor::whole(record.bytes);
-        message::parse_frame(&mut cursor, &mut ()).ok()?;
-        let header = message::parse_head(&mut cursor, None, true, &mut ()).ok()?;
+        message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
+        let header = message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok()?;
         let topic = self.original_topic(record, &form.real_topic);
         let real_queue = form
             .is_staged
@@ -382,7 +397,7 @@ impl Exporter<'_> {
         if !self.passes_filter(record, &message) {
             return None;
         }
-        let body = body::decompressed(header.body, header.sys_flag);
+        let body = body::decompress_body(header.body, header.sys_flag);
         message.compressed = body.is_none();
         message.body = BASE64_STANDARD.encode(body.as_deref().unwrap_or(header.body));
         Some(EncodedMessage {

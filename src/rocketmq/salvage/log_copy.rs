@@ -1,14 +1,16 @@
 //! Reads a commit log as one of several replicas. Every replica has the same bytes at the same physical offsets.
 
 use super::is_intact;
-use super::truncation::Truncation;
+use super::truncation::EarlierLogTruncation;
 use crate::broker::RecoveryOptions;
-use crate::broker::salvage::{LogCopy, LogEntry, LogGap, LogInfo, LogItem, LogItems};
+use crate::broker::salvage::{
+    LogCopy, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplicationInfo,
+};
 use crate::contents::epochs::Epochs;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, usize_of};
 use crate::recovery::edit::{Edit, HexBytes};
-use crate::recovery::result::effects::Replication;
+use crate::recovery::result::effects::ReplicationRole;
 use crate::rocketmq::analysis::losses::records::{self, Record};
 use crate::rocketmq::contents::inspect::options_of;
 use crate::rocketmq::format::{dledger, epoch_file, layout, message};
@@ -18,40 +20,42 @@ use crate::store::{ReadError, ReadWindow, Store, StorePath, read_range};
 use foldhash::quality::FixedState;
 use std::hash::BuildHasher;
 
-pub(super) struct CommitLogCopy {
+pub(super) struct ReplicaCommitLog {
     store: Store,
     files: Vec<(i64, StorePath)>,
-    info: LogInfo,
+    info: LogReplicationInfo,
     /// The epochs from this node's epoch file, which exists only in controller mode.
     epochs: Epochs,
     /// Records from this offset on were truncated earlier, and are no longer part of the log.
     survivors_from: i64,
 }
 
-impl CommitLogCopy {
+impl ReplicaCommitLog {
     pub fn new(store: &Store, request: &RecoveryOptions) -> Result<Self, ReadError> {
         let (files, options) = (records::commit_log_files(store), options_of(store, request));
         let is_elected = options.controller_mode || layout::dledger_dir(store).is_some();
         let is_follower =
-            replication::replication_role(store, request, &options) == Replication::Follower;
-        let has_role = ROLE
-            .iter()
-            .any(|key| file::resolve(request, &options).get(key).is_some());
+            replication::replication_role(store, request, &options) == ReplicationRole::Follower;
+        let has_role = ROLE.iter().any(|key| {
+            file::resolve_effective_settings(request, &options)
+                .get(key)
+                .is_some()
+        });
         let epochs = layout::EPOCHS.iter().find_map(|name| {
             let file = store.get(&StorePath::new(name))?;
             epoch_file::parse_epochs(&read_range(&**file, 0..file.size().min(1 << 20)).ok()?).ok()
         });
         Ok(Self {
-            info: LogInfo {
+            info: LogReplicationInfo {
                 start: files.first().map_or(0, |(start, _)| *start),
                 is_elected,
                 needs_overlap: true,
                 is_master: has_role && !is_elected && !is_follower,
                 is_follower,
-                ..LogInfo::default()
+                ..LogReplicationInfo::default()
             },
             epochs: epochs.unwrap_or_default(),
-            survivors_from: Truncation::find(store)?
+            survivors_from: EarlierLogTruncation::find(store)?
                 .map_or(i64::MAX, |truncation| truncation.survivors_from),
             store: store.clone(),
             files,
@@ -59,12 +63,12 @@ impl CommitLogCopy {
     }
 }
 
-impl LogCopy for CommitLogCopy {
-    fn info(&self) -> LogInfo {
+impl LogCopy for ReplicaCommitLog {
+    fn info(&self) -> LogReplicationInfo {
         self.info
     }
 
-    fn items(&self) -> Result<LogItems<'_>, ReadError> {
+    fn items(&self) -> Result<LogEntryIterator<'_>, ReadError> {
         let mut expected_start = None;
         let files = self.files.iter().filter_map(move |(start, path)| {
             let file = self.store.get(path)?;
@@ -87,7 +91,7 @@ impl LogCopy for CommitLogCopy {
             });
             Some(
                 follows_hole
-                    .then_some(Ok(LogItem::Damage))
+                    .then_some(Ok(LogEntryOrDamage::Damage))
                     .into_iter()
                     .chain(items),
             )
@@ -144,7 +148,7 @@ impl LogCopy for CommitLogCopy {
 
 /// Reads the entries of one commit log file.
 struct FileReader<'l> {
-    log: &'l CommitLogCopy,
+    log: &'l ReplicaCommitLog,
     path: &'l StorePath,
     start: i64,
     window: ReadWindow<'l>,
@@ -154,7 +158,7 @@ struct FileReader<'l> {
 }
 
 impl FileReader<'_> {
-    fn next_item(&mut self) -> Result<Option<LogItem>, ReadError> {
+    fn next_item(&mut self) -> Result<Option<LogEntryOrDamage>, ReadError> {
         let size = self.window.file_size();
         loop {
             let (position, left) = (self.position, size.saturating_sub(self.position));
@@ -177,16 +181,18 @@ impl FileReader<'_> {
                         .map(|(epoch, _)| epoch.into())
                 };
                 let entry = is_intact(&record)
-                    .then(|| entry(&record, self.term.or_else(epoch).unwrap_or(0)));
-                return Ok(Some(entry.map_or(LogItem::Damage, LogItem::Entry)));
+                    .then(|| comparable_log_entry(&record, self.term.or_else(epoch).unwrap_or(0)));
+                return Ok(Some(
+                    entry.map_or(LogEntryOrDamage::Damage, LogEntryOrDamage::Entry),
+                ));
             }
             let bytes = self.window.bytes_at(position, usize_of(dledger::BODY_AT))?;
-            if let Some(length) = dledger::framing_len(bytes, offset, left) {
-                self.term = dledger::valid_header(bytes).map(|header| header.term);
+            if let Some(length) = dledger::header_or_padding_len(bytes, offset, left) {
+                self.term = dledger::parse_valid_entry_header(bytes).map(|header| header.term);
                 self.position = position.saturating_add(length);
                 continue;
             }
-            let frame = message::parse_frame(&mut Cursor::whole(bytes), &mut ()).ok();
+            let frame = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()).ok();
             if frame.is_some_and(|frame| frame.magic == message::BLANK_MAGIC) {
                 return Ok(None);
             }
@@ -199,12 +205,12 @@ impl FileReader<'_> {
             )?;
             let is_end = is_zeros && self.position >= size
                 || self.start.saturating_add(long_of(self.position)) == self.log.survivors_from;
-            return Ok((!is_end).then_some(LogItem::Damage));
+            return Ok((!is_end).then_some(LogEntryOrDamage::Damage));
         }
     }
 }
 
-fn entry(record: &Record<'_>, epoch: i64) -> LogEntry {
+fn comparable_log_entry(record: &Record<'_>, epoch: i64) -> LogEntry {
     let time_ms = record.store_timestamp.unwrap_or(0);
     LogEntry {
         offset: record.offset,

@@ -8,7 +8,7 @@ mod stale_entries;
 mod truncation;
 
 use super::analysis::losses::records::Record;
-use super::contents::running::BrokerMemory;
+use super::contents::running::BrokerStateAfterStartup;
 use crate::broker::salvage::{ExportSelection, ExportSummary, LogCopies, Salvager};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::facts;
@@ -16,7 +16,7 @@ use crate::recovery::history::{LOGGED, MAX_LISTED};
 use crate::recovery::{Fact, Finding, Progress, Severity, server_log};
 use crate::store::{ReadError, Store};
 use std::collections::BTreeMap;
-use truncation::Truncation;
+use truncation::EarlierLogTruncation;
 
 const LOG_NAME: &str = "commitlog";
 
@@ -40,11 +40,14 @@ impl Salvager for RocketMqSalvager {
         store: &Store,
         _request: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError> {
-        let Some(truncation) = Truncation::find(store)? else {
+        let Some(truncation) = EarlierLogTruncation::find(store)? else {
             return stale_entries::infer_truncation(store);
         };
         let mut findings = truncation.findings();
-        findings.extend(stale_entries::after(store, &truncation)?);
+        findings.extend(stale_entries::stale_entries_after_truncation(
+            store,
+            &truncation,
+        )?);
         Ok(findings)
     }
 
@@ -57,7 +60,7 @@ impl Salvager for RocketMqSalvager {
             // Report only a real truncation: every healthy startup also logs this line, but with two equal offsets.
             (end > offset).then(|| Finding::new(LOGGED, Severity::Warning, None, facts))
         };
-        let lines = server_log::matching_lines(server_log, "truncate dirty", &[LINE]);
+        let lines = server_log::values_from_matching_lines(server_log, "truncate dirty", &[LINE]);
         lines.filter_map(finding).take(MAX_LISTED).collect()
     }
 
@@ -65,13 +68,13 @@ impl Salvager for RocketMqSalvager {
         let mut copies = LogCopies::new();
         copies.insert(
             LOG_NAME.to_owned(),
-            Box::new(log_copy::CommitLogCopy::new(store, request)?),
+            Box::new(log_copy::ReplicaCommitLog::new(store, request)?),
         );
         Ok(copies)
     }
 
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64> {
-        let memory = started.memory.downcast_ref::<BrokerMemory>();
+        let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
         memory
             .map(|memory| (LOG_NAME.to_owned(), memory.log.max_offset()))
             .into_iter()

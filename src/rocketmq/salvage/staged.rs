@@ -5,7 +5,7 @@
 
 use super::is_intact;
 use super::progress::ProgressMeter;
-use super::truncation::Truncation;
+use super::truncation::EarlierLogTruncation;
 use crate::decode::num::long_of;
 use crate::recovery::Progress;
 use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, ScanItem};
@@ -21,7 +21,7 @@ use std::ops::Range;
 #[derive(Default)]
 pub(super) struct StagedMessages {
     /// The delayed, timer and half messages that have no later copy in the log, by log offset.
-    pub last_forms: BTreeMap<i64, Decision>,
+    pub last_forms: BTreeMap<i64, StagedMessageStatus>,
     /// The `UNIQ_KEY` hashes of the messages that are stored under a real or retry topic more than once.
     pub repeated: HashSet<u64, FixedState>,
     /// The ranges of the log in which messages are destroyed.
@@ -32,7 +32,7 @@ pub(super) struct StagedMessages {
 
 /// Whether a transaction op record has ended a message that waits in one of the broker's own topics.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Decision {
+pub(super) enum StagedMessageStatus {
     /// The message is delayed, or its transaction is open.
     Pending,
     /// The transaction has ended. It was rolled back, unless its committed copy is destroyed.
@@ -50,7 +50,7 @@ fn hash(key: &[u8]) -> u64 {
 
 /// The state of the log scan that matches delayed, timer and half messages with their later copies.
 #[derive(Default)]
-struct Scan {
+struct StagedMessageScanner {
     result: StagedMessages,
     /// The log offset of the latest record of each undelivered delayed, timer or half message, by `UNIQ_KEY` hash.
     waiting: HashMap<u64, i64, FixedState>,
@@ -64,10 +64,10 @@ impl StagedMessages {
     /// Scans the entire log, without message bodies, to match delayed, timer and half messages with their later copies.
     pub fn scan(
         store: &Store,
-        truncation: Option<&Truncation>,
+        truncation: Option<&EarlierLogTruncation>,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Self, ReadError> {
-        let mut scan = Scan::default();
+        let mut scan = StagedMessageScanner::default();
         scan.result
             .destroyed
             .extend(truncation.map(|truncation| truncation.offset..truncation.survivors_from));
@@ -96,7 +96,7 @@ impl StagedMessages {
     }
 }
 
-impl Scan {
+impl StagedMessageScanner {
     fn add(&mut self, store: &Store, record: &Record<'_>) -> Result<(), ReadError> {
         let result = &mut self.result;
         result.last_write_ms = result
@@ -104,24 +104,24 @@ impl Scan {
             .max(record.store_timestamp.unwrap_or(0));
         let topic = message::decode_text(record.topic.unwrap_or_default());
         if topic == topics::OP {
-            return self.add_decisions(store, record);
+            return self.apply_transaction_op_record(store, record);
         }
-        let is_staged = topics::is_staging(&topic);
+        let is_staged = topics::is_deferred_delivery_topic(&topic);
         if let Some(recalled) = property_value(record.properties, "TIMER_DEL_UNIQKEY") {
             // Since 5.3.2 the key of a recalled timer message is prefixed with its topic and a plus sign.
             let key = recalled
                 .rsplit(|byte| *byte == b'+')
                 .next()
                 .unwrap_or(recalled);
-            self.supersede(hash(key));
+            self.forget_staged_record(hash(key));
             return Ok(());
         }
         let key = key_hash(record);
-        let was_staged = key.is_some_and(|key| self.supersede(key));
+        let was_staged = key.is_some_and(|key| self.forget_staged_record(key));
         if is_staged && key.is_none_or(|key| !self.delivered.contains(&key) || was_staged) {
             self.result
                 .last_forms
-                .insert(record.offset, Decision::Pending);
+                .insert(record.offset, StagedMessageStatus::Pending);
             self.waiting.extend(key.map(|key| (key, record.offset)));
             if topic == topics::HALF {
                 self.halves
@@ -131,7 +131,7 @@ impl Scan {
         if let Some(key) = key {
             let real_topic =
                 property_value(record.properties, "REAL_TOPIC").map(message::decode_text);
-            let is_retry = topics::is_retry(
+            let is_retry = topics::is_retry_or_dead_letter(
                 real_topic
                     .as_deref()
                     .filter(|_| is_staged)
@@ -147,12 +147,16 @@ impl Scan {
     }
 
     /// Drops the pending delayed, timer or half record with this `UNIQ_KEY` hash. Returns true if there was one.
-    fn supersede(&mut self, key: u64) -> bool {
+    fn forget_staged_record(&mut self, key: u64) -> bool {
         let offset = self.waiting.remove(&key);
         offset.is_some_and(|offset| self.result.last_forms.remove(&offset).is_some())
     }
 
-    fn add_decisions(&mut self, store: &Store, record: &Record<'_>) -> Result<(), ReadError> {
+    fn apply_transaction_op_record(
+        &mut self,
+        store: &Store,
+        record: &Record<'_>,
+    ) -> Result<(), ReadError> {
         let place = &record.place;
         let Some(file) = store.get(&place.file).filter(|_| !self.halves.is_empty()) else {
             return Ok(());
@@ -162,11 +166,14 @@ impl Scan {
         let start = record.offset.saturating_sub(long_of(place.offset));
         let op = records::read_record_at(&mut window, &place.file, start, record.offset)
             .map_err(|error| error.in_file(place.file.as_str()))?;
-        for queue_offset in op.iter().flat_map(|op| topics::decided_offsets(op.body())) {
+        for queue_offset in op
+            .iter()
+            .flat_map(|op| topics::parse_resolved_half_offsets(op.body()))
+        {
             let half = self.halves.remove(&queue_offset);
             if let Some(decision) = half.and_then(|offset| self.result.last_forms.get_mut(&offset))
             {
-                *decision = Decision::Ended;
+                *decision = StagedMessageStatus::Ended;
             }
         }
         Ok(())

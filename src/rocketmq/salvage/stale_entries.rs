@@ -2,7 +2,7 @@
 //!
 //! Such entries remain because the broker does not erase the entries that it truncates, or does not truncate every queue.
 
-use super::truncation::{Truncation, each_record};
+use super::truncation::{EarlierLogTruncation, for_each_intact_record};
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, usize_of};
 use crate::facts;
@@ -32,20 +32,27 @@ struct QueueEntry<'s> {
 type QueueFile = (StorePath, QueueKey, i64);
 
 /// Reports the queue entries that survived an earlier log truncation and now point into new messages.
-pub(super) fn after(store: &Store, truncation: &Truncation) -> Result<Option<Finding>, ReadError> {
+pub(super) fn stale_entries_after_truncation(
+    store: &Store,
+    truncation: &EarlierLogTruncation,
+) -> Result<Option<Finding>, ReadError> {
     let files = queue_files(store);
     let (mut first, mut count) = (None, 0u64);
     for file in &files {
         each_entry(store, file, &mut |entry| {
             if (truncation.offset..truncation.new_end).contains(&entry.log_offset)
-                && !truncation.is_new(&entry.queue.topic, entry.queue.id, entry.queue_offset)
+                && !truncation.is_written_after_restart(
+                    &entry.queue.topic,
+                    entry.queue.id,
+                    entry.queue_offset,
+                )
             {
                 count = count.saturating_add(1);
                 first.get_or_insert(entry);
             }
         })?;
     }
-    Ok(first.map(|first| finding(&first, count)))
+    Ok(first.map(|first| stale_entries_finding(&first, count)))
 }
 
 /// Infers an earlier log truncation from leftover queue entries, for a log in which new messages have overwritten all truncated records.
@@ -65,7 +72,7 @@ pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError>
     let mut stale = Vec::new();
     // The restart is taken to be the longest pause between two messages before the first stale entry.
     let (mut previous_ms, mut longest) = (None, None::<(i64, i64, i64, Location)>);
-    each_record(
+    for_each_intact_record(
         store,
         start.map_or(0, |(start, _)| start),
         &mut |record, time, _| {
@@ -96,7 +103,7 @@ pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError>
     let truncation = Finding::new(OVERWRITTEN, Severity::Warning, Some(place), facts);
     Ok(vec![
         truncation,
-        finding(first, crate::decode::num::u64_of(stale.len())),
+        stale_entries_finding(first, crate::decode::num::u64_of(stale.len())),
     ])
 }
 
@@ -116,7 +123,7 @@ fn find_suspect_entries<'s>(
         let out_of_order = entries
             .windows(3)
             .filter(|run| matches!(run, [_, last, next] if last.log_offset >= next.log_offset));
-        let tail = entries.get(wrong_tail_start(store, &log_files, &entries)?..);
+        let tail = entries.get(first_trailing_wrong_entry(store, &log_files, &entries)?..);
         let tail = tail.unwrap_or_default().iter().take(2);
         for entry in out_of_order
             .flatten()
@@ -124,7 +131,8 @@ fn find_suspect_entries<'s>(
             .chain(tail)
             .cloned()
         {
-            if suspects.len() < MAX_SUSPECTS && points_elsewhere(store, &log_files, &entry)? {
+            if suspects.len() < MAX_SUSPECTS && points_to_wrong_message(store, &log_files, &entry)?
+            {
                 suspects.push(entry);
             }
         }
@@ -133,7 +141,7 @@ fn find_suspect_entries<'s>(
 }
 
 /// Returns the index of the first of the trailing entries that point to a wrong message, or `entries.len()` if the last entry is right.
-fn wrong_tail_start(
+fn first_trailing_wrong_entry(
     store: &Store,
     log_files: &[(i64, StorePath)],
     entries: &[QueueEntry<'_>],
@@ -141,7 +149,7 @@ fn wrong_tail_start(
     let (mut low, mut high) = (0, entries.len());
     let mut probe = high.saturating_sub(1);
     while let Some(entry) = entries.get(probe).filter(|_| low < high) {
-        match points_elsewhere(store, log_files, entry)? {
+        match points_to_wrong_message(store, log_files, entry)? {
             true => high = probe,
             false => low = probe.saturating_add(1),
         }
@@ -151,7 +159,7 @@ fn wrong_tail_start(
 }
 
 /// Returns true if an entry points into a log file, but not to the message of its queue and offset.
-fn points_elsewhere(
+fn points_to_wrong_message(
     store: &Store,
     log_files: &[(i64, StorePath)],
     entry: &QueueEntry<'_>,
@@ -189,7 +197,7 @@ fn each_entry<'s>(
         let bytes = window
             .bytes_at(position, usize_of(UNIT_U64))
             .map_err(|error| error.in_file(path.as_str()))?;
-        match consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()) {
+        match consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()) {
             Ok(Unit::BLANK) => {}
             Ok(unit) if unit.is_valid() => {
                 let queue_offset = start
@@ -210,7 +218,7 @@ fn each_entry<'s>(
     Ok(())
 }
 
-fn finding(first: &QueueEntry<'_>, count: u64) -> Finding {
+fn stale_entries_finding(first: &QueueEntry<'_>, count: u64) -> Finding {
     let facts = facts! { entries = count, queue = Fact::queue(first.queue.label()), number = first.queue_offset };
     Finding::new(
         "stale-entries",

@@ -21,7 +21,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 /// A truncation whose traces are still in the last commit log file.
-pub(super) struct Truncation {
+pub(super) struct EarlierLogTruncation {
     /// The log offset at which the log was truncated.
     pub offset: i64,
     /// The log offset at which the new messages end.
@@ -32,12 +32,12 @@ pub(super) struct Truncation {
     /// The store times of the last record before the truncation and of the first one after it.
     old_end_ms: i64,
     restart_ms: i64,
-    queues: PerQueue<QueueHistory>,
+    queues: PerQueue<QueueOffsetsAroundTruncation>,
 }
 
 /// The queue offsets of one queue's records in three parts of a truncated log file: kept, written after the restart, and truncated.
 #[derive(Default)]
-struct QueueHistory {
+struct QueueOffsetsAroundTruncation {
     last_kept: Option<i64>,
     new: Option<RangeInclusive<i64>>,
     truncated: Option<RangeInclusive<i64>>,
@@ -64,7 +64,7 @@ impl<T: Default> PerQueue<T> {
 }
 
 /// The log position at which store times jump backwards, because old truncated records follow newer messages.
-struct Seam {
+struct StoreTimeRegression {
     offset: i64,
     /// The store time of the messages just before the backward jump.
     before_ms: i64,
@@ -73,22 +73,26 @@ struct Seam {
     is_confirmed: bool,
 }
 
-impl Truncation {
+impl EarlierLogTruncation {
     /// Returns the latest earlier truncation whose truncated records are not all overwritten yet, if there is one.
     pub fn find(store: &Store) -> Result<Option<Self>, ReadError> {
         // The broker allocates the next file in advance, so the last one may hold only zeros.
         for (start, _) in records::commit_log_files(store).into_iter().rev().take(2) {
-            let (has_records, seam) = find_seam(store, start)?;
+            let (has_records, seam) = find_store_time_regression(store, start)?;
             if has_records {
                 return seam
-                    .map(|seam| Self::scan_around_seam(store, start, &seam))
+                    .map(|seam| Self::from_store_time_regression(store, start, &seam))
                     .transpose();
             }
         }
         Ok(None)
     }
 
-    fn scan_around_seam(store: &Store, start: i64, seam: &Seam) -> Result<Self, ReadError> {
+    fn from_store_time_regression(
+        store: &Store,
+        start: i64,
+        seam: &StoreTimeRegression,
+    ) -> Result<Self, ReadError> {
         let mut truncation = Self {
             offset: seam.offset,
             new_end: seam.offset,
@@ -98,7 +102,7 @@ impl Truncation {
             restart_ms: seam.before_ms,
             queues: PerQueue::default(),
         };
-        each_record(store, start, &mut |record, time, _| {
+        for_each_intact_record(store, start, &mut |record, time, _| {
             truncation.add(record, time)
         })?;
         Ok(truncation)
@@ -132,7 +136,7 @@ impl Truncation {
     }
 
     /// Returns true if a message that was stored after the restart has this queue offset.
-    pub fn is_new(&self, topic: &str, queue_id: i32, queue_offset: i64) -> bool {
+    pub fn is_written_after_restart(&self, topic: &str, queue_id: i32, queue_offset: i64) -> bool {
         let queue = self
             .queues
             .0
@@ -149,10 +153,9 @@ impl Truncation {
         let mut reused = Vec::new();
         for (topic, queues) in &self.queues.0 {
             let topic = message::decode_text(topic);
-            for (id, queue) in queues
-                .iter()
-                .filter(|_| !topics::is_internal(&topic) && !topics::is_retry(&topic))
-            {
+            for (id, queue) in queues.iter().filter(|_| {
+                !topics::is_internal(&topic) && !topics::is_retry_or_dead_letter(&topic)
+            }) {
                 intact = intact.saturating_add(queue.survivors);
                 overwritten = overwritten.saturating_add(queue.overwritten_count().unwrap_or(0));
                 reused.extend(
@@ -178,7 +181,7 @@ impl Truncation {
     }
 }
 
-impl QueueHistory {
+impl QueueOffsetsAroundTruncation {
     /// Counts this queue's truncated messages that new data has overwritten: those between the last kept and the first still readable one.
     fn overwritten_count(&self) -> Option<i64> {
         let first_truncated = self.last_kept?.saturating_add(1);
@@ -199,12 +202,15 @@ impl QueueHistory {
 }
 
 /// Scans the log from the file at the offset `start`. Returns whether it found any record, and where truncated records follow newer ones.
-fn find_seam(store: &Store, start: i64) -> Result<(bool, Option<Seam>), ReadError> {
-    let mut seam: Option<Seam> = None;
+fn find_store_time_regression(
+    store: &Store,
+    start: i64,
+) -> Result<(bool, Option<StoreTimeRegression>), ReadError> {
+    let mut seam: Option<StoreTimeRegression> = None;
     let mut last_offsets = PerQueue::<Option<i64>>::default();
     // Compare each store time with the two previous ones, because no checksum covers a store time and a single one may be corrupt.
     let mut last_times = [None, None];
-    each_record(store, start, &mut |record, time, follows_damage| {
+    for_each_intact_record(store, start, &mut |record, time, follows_damage| {
         let offset = record.stored.queue_offset;
         let previous = last_offsets
             .entry(record)
@@ -214,7 +220,7 @@ fn find_seam(store: &Store, start: i64) -> Result<(bool, Option<Seam>), ReadErro
         if let (None, [Some(one), Some(other)]) = (&seam, last_times)
             && time < i64::min(one, other)
         {
-            seam = Some(Seam {
+            seam = Some(StoreTimeRegression {
                 offset: record.offset,
                 before_ms: i64::min(one, other),
                 newest_survivor_ms: time,
@@ -236,7 +242,7 @@ fn find_seam(store: &Store, start: i64) -> Result<(bool, Option<Seam>), ReadErro
 
 /// Visits each intact record that has a correct `physicalOffset`. `visit` also receives the store time, and whether invalid bytes precede
 /// the record.
-pub(super) fn each_record(
+pub(super) fn for_each_intact_record(
     store: &Store,
     start: i64,
     visit: &mut dyn FnMut(&Record<'_>, i64, bool),

@@ -33,7 +33,7 @@ impl StartupContext<'_> {
         for topic in self.folders_in(&StorePath::new(COMPACTION_LOG)) {
             for folder in self.folders_in(&topic) {
                 let Some(id) = java::parse_int(folder.name()) else {
-                    return Err(self.refuse_compacted_name(&folder));
+                    return Err(self.fail_on_invalid_compaction_name(&folder));
                 };
                 let topic = topic.name().to_owned();
                 self.load_compacted_queue(QueueKey { topic, id })?;
@@ -48,9 +48,9 @@ impl StartupContext<'_> {
         folders.map(|entry| dir.join(&entry.name)).collect()
     }
 
-    fn refuse_compacted_name(&mut self, path: &StorePath) -> StartupError {
+    fn fail_on_invalid_compaction_name(&mut self, path: &StorePath) -> StartupError {
         let place = Some(Location::whole(path, 0));
-        self.refuse(&rules::COMPACTION_NAME, place, facts! { path = path })
+        self.record_startup_failure(&rules::COMPACTION_NAME, place, facts! { path = path })
     }
 
     /// Loads and recovers one compacted queue (`CompactionLog.TopicPartitionLog#init`).
@@ -73,7 +73,7 @@ impl StartupContext<'_> {
             return Ok(());
         };
         if let Some(end) = self
-            .recover_compacted_units(&mut units)?
+            .recover_compacted_queue_entries(&mut units)?
             .filter(|end| *end > 0)
         {
             self.truncate_compacted_log(&key, &mut log, end)?;
@@ -82,10 +82,15 @@ impl StartupContext<'_> {
             let is_unpaired =
                 |file: &&MappedFile| other.files.iter().all(|twin| twin.name != file.name);
             let unpaired = one.files.iter().find(is_unpaired);
-            if let Some(file) = unpaired.filter(|_| self.has_rule(&rules::COMPACTION_ALONE)) {
+            if let Some(file) = unpaired.filter(|_| self.is_rule_enabled(&rules::COMPACTION_ALONE))
+            {
                 let place = self.file_location(file.file);
                 let facts = facts! { path = &place.file, missing = &dir.join(&file.name) };
-                return Err(self.refuse(&rules::COMPACTION_ALONE, Some(place), facts));
+                return Err(self.record_startup_failure(
+                    &rules::COMPACTION_ALONE,
+                    Some(place),
+                    facts,
+                ));
             }
         }
         let facts = facts! { queue = Fact::queue(key.label()), files = log.files.len(), end = log.max_offset() };
@@ -135,8 +140,8 @@ impl StartupContext<'_> {
                 return Ok(None);
             } else if let Some(from) = java::parse_long(&entry.name) {
                 row.add_loaded(file, usize::MAX, &entry.name, from);
-            } else if self.has_rule(&rules::COMPACTION_NAME) {
-                return Err(self.refuse_compacted_name(&path));
+            } else if self.is_rule_enabled(&rules::COMPACTION_NAME) {
+                return Err(self.fail_on_invalid_compaction_name(&path));
             }
         }
         Ok(Some(row))
@@ -144,16 +149,20 @@ impl StartupContext<'_> {
 
     /// Reproduces `SparseConsumeQueue#recover` for a compacted queue: each of the last three files ends at its first unwritten entry, and
     /// no file is deleted. Returns the log offset at which the queue's last message ends, or `None` if the last file is empty.
-    fn recover_compacted_units(&self, units: &mut MappedFileQueue) -> StartupResult<Option<i64>> {
+    fn recover_compacted_queue_entries(
+        &self,
+        units: &mut MappedFileQueue,
+    ) -> StartupResult<Option<i64>> {
         let third_last = units.files.len().saturating_sub(3);
         let mut end = None;
         for file in units.files.iter_mut().skip(third_last) {
             let mut window = ReadWindow::scan(self.disk.reader(file.file));
             let mut at = 0u64;
             end = None;
-            while let Ok(unit) =
-                batch_queue::parse_unit(&mut Cursor::whole(window.bytes_at(at, UNIT)?), &mut ())
-                && unit.is_written()
+            while let Ok(unit) = batch_queue::parse_batch_queue_entry(
+                &mut Cursor::whole(window.bytes_at(at, UNIT)?),
+                &mut (),
+            ) && unit.is_written()
             {
                 at = at.saturating_add(u64_of(UNIT));
                 end = Some(unit.offset.wrapping_add(unit.size.into()));
@@ -169,14 +178,14 @@ impl StartupContext<'_> {
         log: &mut MappedFileQueue,
         end: i64,
     ) -> StartupResult {
-        log.rewind_to(end);
+        log.rewind_write_position_to(end);
         let gone = log.take_files_after(end);
         let mut cut = gone.first().map(|file| self.file_location(file.file));
         if let Some(file) = log.find(end, false) {
             let at = pos_of(file.wrote.into());
             let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
             let next_frame =
-                message::parse_frame(&mut Cursor::whole(window.bytes_at(at, 8)?), &mut ());
+                message::parse_size_and_magic(&mut Cursor::whole(window.bytes_at(at, 8)?), &mut ());
             if next_frame.is_ok_and(|frame| MessageVersion::is_message(frame.magic)) {
                 cut = Some(Location::before(&self.disk.path(file.file), at, 8));
             }

@@ -4,7 +4,7 @@
 //! their own step: a new file, front padding, or an out-of-order entry.
 
 use super::common::mapped_file_queue::MappedFile;
-use super::common::store_log::lines::{self, LineTemplate};
+use super::common::store_log::lines::{self, BrokerLogStatement};
 use super::key_index::lazy_rebuild::DispatchRecord;
 use super::log_location;
 use super::record::check_message::SCHEDULE_TOPIC;
@@ -22,7 +22,7 @@ use std::ptr;
 
 /// The effects of dispatch that have accumulated since the last recorded step.
 #[derive(Default)]
-pub(crate) struct PendingDispatch {
+pub(crate) struct DispatchEffectsSinceLastStep {
     tally: Vec<(&'static Rule, u64)>,
     queued: u64,
     indexed: u64,
@@ -32,11 +32,11 @@ pub(crate) struct PendingDispatch {
     pub changes: Vec<Change>,
 }
 
-impl PendingDispatch {
+impl DispatchEffectsSinceLastStep {
     /// Counts one occurrence of a recovery decision (`rule`) that is too frequent for a trace step of its own. The count is attached to the
     /// next step.
     #[inline]
-    pub fn count_rule(&mut self, rule: &'static Rule) {
+    pub fn count_rule_application(&mut self, rule: &'static Rule) {
         match self
             .tally
             .iter_mut()
@@ -148,7 +148,7 @@ impl StartupContext<'_> {
 
     /// Records what the message at log offsets `from..to` changed, so that recovery can be played back message by message. Does nothing
     /// unless per-message playback was requested.
-    pub(crate) fn record_sub_step(&mut self, phase: Phase, from: i64, to: i64) {
+    pub(crate) fn record_message_playback_step(&mut self, phase: Phase, from: i64, to: i64) {
         let Some(recorder) = &mut self.moments else {
             return;
         };
@@ -206,12 +206,13 @@ impl StartupContext<'_> {
             .dispatched
             .count(request.commit_log_offset);
         if request.deliver_at.is_some() {
-            self.dispatched.count_rule(&rules::DISPATCH_DELIVER_TIME);
+            self.dispatched
+                .count_rule_application(&rules::DISPATCH_DELIVER_TIME);
         }
         let queued = match message::transaction(request.sys_flag) {
             Transaction::None | Transaction::Commit => true,
             Transaction::Prepared | Transaction::Rollback => {
-                !self.has_rule(&rules::DISPATCH_TRANSACTION)
+                !self.is_rule_enabled(&rules::DISPATCH_TRANSACTION)
             }
         };
         if queued {
@@ -227,7 +228,8 @@ impl StartupContext<'_> {
                 self.observations.due_at_once.add(offset, || place);
             }
         } else {
-            self.dispatched.count_rule(&rules::DISPATCH_TRANSACTION);
+            self.dispatched
+                .count_rule_application(&rules::DISPATCH_TRANSACTION);
         }
         self.build_index(record)
     }
@@ -245,8 +247,8 @@ impl StartupContext<'_> {
         if !self.special_queues.is_empty() && self.special_queues.contains(&record.topic()) {
             return Ok(());
         }
-        let queue = self.queue_of(record);
-        let can_write = self.queues_writable || !self.has_rule(&rules::DISPATCH_NO_FILE);
+        let queue = self.find_or_create_record_queue(record);
+        let can_write = self.queues_writable || !self.is_rule_enabled(&rules::DISPATCH_NO_FILE);
         if can_write && self.put_message_position_info(queue, record)? {
             // Only releases before 5.5 (fewer than six checkpoint fields) update `logicsMsgTimestamp` here. Later ones update it at the
             // next queue flush, a second after startup.
@@ -257,7 +259,7 @@ impl StartupContext<'_> {
         }
         if self.queues_writable {
             self.queues_writable = false;
-            self.print_broken_queue(queue, request.commit_log_offset);
+            self.log_queue_write_failures(queue, request.commit_log_offset);
             let label = self.queues.get(queue).map(|queue| queue.key.label());
             self.record_step(
                 &rules::DISPATCH_NO_FILE,
@@ -266,21 +268,22 @@ impl StartupContext<'_> {
                 Vec::new(),
             );
         } else {
-            self.dispatched.count_rule(&rules::DISPATCH_NO_FILE);
+            self.dispatched
+                .count_rule_application(&rules::DISPATCH_NO_FILE);
         }
         Ok(())
     }
 
     /// Returns the index of a record's queue, which is created if necessary. The topic is decoded only for a new queue.
     #[inline(always)]
-    pub(crate) fn queue_of(&mut self, record: &DispatchRecord<'_>) -> usize {
+    pub(crate) fn find_or_create_record_queue(&mut self, record: &DispatchRecord<'_>) -> usize {
         let id = record.request.queue_id;
         let known = self.queues.find(record.topic_bytes(), id);
         known.unwrap_or_else(|| self.find_or_create_queue(&record.topic(), id))
     }
 
     /// Prints the log lines for thirty failed attempts to write a queue entry.
-    fn print_broken_queue(&mut self, no: usize, offset: i64) {
+    fn log_queue_write_failures(&mut self, no: usize, offset: i64) {
         let Some(queue) = self.queues.get(no) else {
             return;
         };
@@ -305,7 +308,7 @@ impl StartupContext<'_> {
     ) -> StartupResult<bool> {
         let request = record.request;
         let address = match self.options.consume_queue_ext {
-            true => self.put_extension(no, record)?,
+            true => self.append_extension_entry(no, record)?,
             false => None,
         };
         let Some(queue) = self.queues.get(no) else {
@@ -318,7 +321,8 @@ impl StartupContext<'_> {
         };
         let reach = self.max_physic_offset_for(unit);
         if self.rule_applies(&rules::DISPATCH_REPEATED, reach <= queue.max_physic_offset) {
-            self.dispatched.count_rule(&rules::DISPATCH_REPEATED);
+            self.dispatched
+                .count_rule_application(&rules::DISPATCH_REPEATED);
             let max = queue.max_physic_offset;
             self.store_log.print(
                 &lines::REPEATED,
@@ -337,12 +341,13 @@ impl StartupContext<'_> {
                 .get(no)
                 .map_or(0, |queue| queue.files.max_offset());
             if self.rule_applies(&rules::DISPATCH_PLACE_TAKEN, expected < current) {
-                self.dispatched.count_rule(&rules::DISPATCH_PLACE_TAKEN);
+                self.dispatched
+                    .count_rule_application(&rules::DISPATCH_PLACE_TAKEN);
                 self.print_entry_offset_mismatch(&lines::PLACE_TAKEN, no, expected, current);
                 return Ok(true);
             }
             if expected != current {
-                if !self.has_rule(&rules::DISPATCH_OUT_OF_ORDER) {
+                if !self.is_rule_enabled(&rules::DISPATCH_OUT_OF_ORDER) {
                     return Ok(true);
                 }
                 self.print_entry_offset_mismatch(&lines::OUT_OF_ORDER, no, expected, current);
@@ -356,7 +361,8 @@ impl StartupContext<'_> {
             queue.max_physic_offset = reach;
         }
         unit.tags_code = address.unwrap_or_else(|| record.tags_code());
-        let written = !self.has_rule(&rules::DISPATCH_QUEUED) || self.append_unit(no, unit)?;
+        let written =
+            !self.is_rule_enabled(&rules::DISPATCH_QUEUED) || self.append_queue_entry(no, unit)?;
         if written {
             self.dispatched.count_queued();
             if let Some(queue) = self.queues.get_mut(no) {
@@ -380,7 +386,7 @@ impl StartupContext<'_> {
         let first_in_queue = queue.files.files.is_empty();
         let (label, lane, size) = (queue.key.label(), queue.lane, queue.files.file_size);
         // Java refuses to open a path that contains NUL.
-        if !self.has_rule(&rules::DISPATCH_NEW_FILE) || path.as_str().contains('\0') {
+        if !self.is_rule_enabled(&rules::DISPATCH_NEW_FILE) || path.as_str().contains('\0') {
             return Ok(false);
         }
         let folder = queue.key.folder();
@@ -394,11 +400,11 @@ impl StartupContext<'_> {
         let (file, on_map) = match there {
             Some(file) => {
                 self.disk.extend(file, size_bytes);
-                (file, self.map_number(&path))
+                (file, self.diagram_file_index(&path))
             }
             None => (
                 self.disk.create(path.clone(), size_bytes),
-                self.map.new_file(),
+                self.map.allocate_file_index(),
             ),
         };
         if let Some(queue) = self.queues.get_mut(no) {
@@ -464,7 +470,7 @@ impl StartupContext<'_> {
         let (label, lane, before) = (queue.key.label(), queue.lane, queue.end());
         let mut at = 0;
         while at < until {
-            self.append_unit(no, Unit::BLANK)?;
+            self.append_queue_entry(no, Unit::BLANK)?;
             at = at.saturating_add(UNIT);
         }
         let Some(queue) = self.queues.get_mut(no) else {
@@ -503,7 +509,7 @@ impl StartupContext<'_> {
     /// Prints a log line with the expected and actual byte offsets of a queue entry.
     fn print_entry_offset_mismatch(
         &mut self,
-        line: &'static LineTemplate,
+        line: &'static BrokerLogStatement,
         no: usize,
         expected: i64,
         current: i64,
@@ -529,7 +535,8 @@ impl StartupContext<'_> {
             return;
         };
         if std::mem::replace(&mut queue.reported_out_of_order, true) {
-            self.dispatched.count_rule(&rules::DISPATCH_OUT_OF_ORDER);
+            self.dispatched
+                .count_rule_application(&rules::DISPATCH_OUT_OF_ORDER);
             return;
         }
         let label = queue.key.label();
@@ -545,7 +552,7 @@ impl StartupContext<'_> {
 
     /// Appends an entry to a queue's last file (`MappedFile#appendMessage`). Returns false if the entry does not fit, which can happen only
     /// in a misnamed file.
-    fn append_unit(&mut self, no: usize, unit: Unit) -> StartupResult<bool> {
+    fn append_queue_entry(&mut self, no: usize, unit: Unit) -> StartupResult<bool> {
         let Some(queue) = self.queues.get_mut(no) else {
             return Ok(false);
         };

@@ -19,7 +19,7 @@ use crate::recovery::{Fact, Finding, Location, Rule, Severity};
 use crate::rocketmq::format::checkpoint::{self, Checkpoint};
 use crate::rocketmq::format::fastjson;
 use crate::rocketmq::format::layout::{self, QueueKey};
-use crate::rocketmq::release::{DelayLevelsLoadPhase, NormalStartFile};
+use crate::rocketmq::release::{CleanShutdownScanStart, DelayLevelsLoadPhase};
 use crate::rocketmq::rules;
 use crate::store::StorePath;
 
@@ -37,11 +37,11 @@ impl StartupContext<'_> {
         if delay_levels == DelayLevelsLoadPhase::BeforeLoad {
             self.read_delay_levels();
         }
-        self.store_log.transition_to("LOAD_BEGIN", true);
+        self.store_log.log_state_transition("LOAD_BEGIN", true);
         let last_exit_ok = self.last_exit_ok();
-        self.load_delays_before_log()?;
-        let loaded = self.load_files();
-        self.print_load_over_after_failure(&loaded);
+        self.load_delay_config_before_log()?;
+        let loaded = self.load_log_and_queue_files();
+        self.log_load_end_after_failure(&loaded);
         loaded?;
         self.load_checkpoint()?;
         self.load_index(last_exit_ok)?;
@@ -57,26 +57,26 @@ impl StartupContext<'_> {
                 self.read_timer_metrics()?;
                 self.load_delay_service().map(drop)
             }
-            DelayLevelsLoadPhase::AfterRecovery => self.load_delays_after_recovery(),
+            DelayLevelsLoadPhase::AfterRecovery => self.load_delay_config_after_recovery(),
             DelayLevelsLoadPhase::BeforeLog => Ok(()),
         }
     }
 
     /// Predicts the first commit log file that recovery will scan, from file names, sizes and first messages only. Returns `None` if the
     /// choice depends on the consume queues, because entire queue files would have to be read.
-    pub(crate) fn preview_start_file(&mut self) -> StartupResult<Option<usize>> {
+    pub(crate) fn predict_first_scanned_file(&mut self) -> StartupResult<Option<usize>> {
         self.ensure_log_is_supported()?;
         self.read_config()?;
         let mode = match self.last_exit_ok() {
             true => RecoveryMode::Normal,
             false => RecoveryMode::Abnormal,
         };
-        self.load_delays_before_log()?;
-        self.load_files()?;
+        self.load_delay_config_before_log()?;
+        self.load_log_and_queue_files()?;
         self.load_checkpoint()?;
         let normal_start = self.options.release.policy().normal_start;
         let depends_on_queues = mode == RecoveryMode::Normal
-            && normal_start != NormalStartFile::ThirdLastFile
+            && normal_start != CleanShutdownScanStart::ThirdLastFile
             || self.rocksdb.is_some();
         if self.log.files.is_empty() || depends_on_queues {
             return Ok(None);
@@ -85,18 +85,18 @@ impl StartupContext<'_> {
     }
 
     /// Loads the commit log files and then the queue files.
-    fn load_files(&mut self) -> StartupResult {
+    fn load_log_and_queue_files(&mut self) -> StartupResult {
         let log = self.load_commit_log();
         if is_file_name_exception(&log) {
             return log;
         }
-        self.store_log.print_plain(if log.is_ok() {
+        self.store_log.print_without_values(if log.is_ok() {
             &lines::LOG_LOADED
         } else {
             &lines::LOG_FAILED
         });
         self.store_log
-            .transition_to("LOAD_COMMITLOG_OK", log.is_ok());
+            .log_state_transition("LOAD_COMMITLOG_OK", log.is_ok());
         let has_log = log.is_ok();
         let queues = log.and_then(|()| match self.special_queues.are_in_rocksdb() {
             true => self.load_rocksdb_queues(),
@@ -108,25 +108,29 @@ impl StartupContext<'_> {
             return queues;
         }
         if queues.is_ok() {
-            self.store_log.print_plain(&lines::QUEUES_LOADED);
+            self.store_log.print_without_values(&lines::QUEUES_LOADED);
         }
         if has_log {
-            self.store_log.print_plain(&lines::BATCH_QUEUES_LOADED);
+            self.store_log
+                .print_without_values(&lines::BATCH_QUEUES_LOADED);
         }
         self.store_log
-            .transition_to("LOAD_CONSUME_QUEUE_OK", queues.is_ok());
-        self.store_log.print_plain(&lines::QUEUE_STORE_REGISTERED);
+            .log_state_transition("LOAD_CONSUME_QUEUE_OK", queues.is_ok());
+        self.store_log
+            .print_without_values(&lines::QUEUE_STORE_REGISTERED);
         let queues = queues.and_then(|()| self.load_compacted_topics());
         if queues.is_ok() {
-            self.store_log.print_plain(&lines::COMPACTION_LOADED);
-            self.store_log.print_plain(&lines::COMPACTION_LOOPS);
+            self.store_log
+                .print_without_values(&lines::COMPACTION_LOADED);
+            self.store_log
+                .print_without_values(&lines::COMPACTION_LOOPS);
         }
         self.store_log
-            .transition_to("LOAD_COMPACTION_OK", queues.is_ok());
+            .log_state_transition("LOAD_COMPACTION_OK", queues.is_ok());
         queues
     }
 
-    fn print_load_over_after_failure(&mut self, loaded: &StartupResult) {
+    fn log_load_end_after_failure(&mut self, loaded: &StartupResult) {
         if loaded.is_err() && !is_file_name_exception(loaded) {
             let offset = self.log.max_offset();
             self.store_log
@@ -136,11 +140,11 @@ impl StartupContext<'_> {
 
     /// Recovers the queues, the commit log and the table of queue offsets (`DefaultMessageStore#recover`).
     fn recover(&mut self, last_exit_ok: bool) -> StartupResult {
-        self.store_log.transition_to("RECOVER_BEGIN", true);
-        self.store_log.print_plain(&lines::RECOVER_MODE);
+        self.store_log.log_state_transition("RECOVER_BEGIN", true);
+        self.store_log.print_without_values(&lines::RECOVER_MODE);
         self.recover_consume_queues()?;
         self.store_log
-            .transition_to("RECOVER_CONSUME_QUEUE_OK", true);
+            .log_state_transition("RECOVER_CONSUME_QUEUE_OK", true);
         if let Some(folder) = self.supported_dledger_dir() {
             self.recover_dledger(folder, last_exit_ok)?;
         } else if last_exit_ok {
@@ -148,11 +152,12 @@ impl StartupContext<'_> {
         } else {
             self.recover_abnormally()?;
         }
-        self.store_log.transition_to("RECOVER_COMMITLOG_OK", true);
+        self.store_log
+            .log_state_transition("RECOVER_COMMITLOG_OK", true);
         self.recover_topic_queue_table()?;
         self.store_log
-            .transition_to("RECOVER_TOPIC_QUEUE_TABLE_OK", true);
-        self.store_log.print_plain(&lines::RECOVER_COST);
+            .log_state_transition("RECOVER_TOPIC_QUEUE_TABLE_OK", true);
+        self.store_log.print_without_values(&lines::RECOVER_COST);
         self.report_short_extensions()
     }
 
@@ -168,7 +173,8 @@ impl StartupContext<'_> {
         let present = self.store.get(&path).is_some() || self.store.is_dir(&path);
         self.observations.last_exit_ok = Some(!present);
         if self.rule_applies(&rules::ABORT_PRESENT, present) {
-            self.store_log.print_plain(&lines::EXITED_ABNORMALLY);
+            self.store_log
+                .print_without_values(&lines::EXITED_ABNORMALLY);
             let size = self.store.get(&path).map_or(0, |file| file.size());
             self.record_step(
                 &rules::ABORT_PRESENT,
@@ -178,10 +184,10 @@ impl StartupContext<'_> {
             );
             return false;
         }
-        if !self.has_rule(&rules::ABORT_ABSENT) {
+        if !self.is_rule_enabled(&rules::ABORT_ABSENT) {
             return false;
         }
-        self.store_log.print_plain(&lines::EXITED_NORMALLY);
+        self.store_log.print_without_values(&lines::EXITED_NORMALLY);
         self.record_step(
             &rules::ABORT_ABSENT,
             Some(Location::missing(&path)),
@@ -200,7 +206,7 @@ impl StartupContext<'_> {
         let dir = layout::commit_log_dir();
         let expected = self.options.mapped_file_size_commit_log;
         let entries = match self.store.list(&dir) {
-            Some(entries) if self.has_rule(&rules::LOG_FILES) => entries,
+            Some(entries) if self.is_rule_enabled(&rules::LOG_FILES) => entries,
             _ => Vec::new(),
         };
         for (no, entry) in entries.iter().enumerate() {
@@ -210,13 +216,13 @@ impl StartupContext<'_> {
             if self.skip_directory_or_empty_file(&path, size, is_last) {
                 continue;
             }
-            if self.skips_remaining_files(&rules::LOG_REST_PASSED, &path, size, expected) {
+            if self.stop_loading_if_wrong_size(&rules::LOG_REST_PASSED, &path, size, expected) {
                 break;
             }
             if self.has_wrong_size(&rules::LOG_LENGTH, size, expected) {
                 let found = size.unwrap_or(0);
                 self.print_wrong_length(&path, found);
-                return Err(self.refuse(
+                return Err(self.record_startup_failure(
                     &rules::LOG_LENGTH,
                     Some(Location::whole(&path, found)),
                     facts! { path = &path, found = found, expected = expected },
@@ -224,9 +230,9 @@ impl StartupContext<'_> {
             }
             let from = match java::parse_long(&entry.name) {
                 Some(from) => from,
-                None if self.has_rule(&rules::LOG_NAME) => {
+                None if self.is_rule_enabled(&rules::LOG_NAME) => {
                     self.print_number_format_exception(&entry.name);
-                    return Err(self.refuse(
+                    return Err(self.record_startup_failure(
                         &rules::LOG_NAME,
                         Some(Location::whole(&path, size.unwrap_or(0))),
                         facts! { path = &path, name = Fact::path(entry.name.as_str()) },
@@ -235,7 +241,7 @@ impl StartupContext<'_> {
                 None => continue,
             };
             if let Some(file) = self.disk.find(&path) {
-                let on_map = self.map_number(&path);
+                let on_map = self.diagram_file_index(&path);
                 self.log.add_loaded(file, on_map, &entry.name, from);
                 self.store_log
                     .print(&lines::FILE_LOADED, || facts! { path = &path });
@@ -269,7 +275,7 @@ impl StartupContext<'_> {
             return true;
         }
         if self.rule_applies(&rules::LOG_EMPTY_LAST, size == Some(0) && is_last) {
-            let on_map = Some(self.map_number(path)).filter(|file| *file != OFF_MAP);
+            let on_map = Some(self.diagram_file_index(path)).filter(|file| *file != OFF_MAP);
             let changes = Vec::from_iter(on_map.map(|file| Change::Deleted { file }));
             if let Some(file) = self.disk.find(path) {
                 self.disk.delete(file);
@@ -322,7 +328,7 @@ impl StartupContext<'_> {
     }
 
     /// Returns true if this file has the wrong size and the broker therefore ignores it and all later files, as 4.4 and 4.9.2 do.
-    fn skips_remaining_files(
+    fn stop_loading_if_wrong_size(
         &mut self,
         rule: &'static Rule,
         path: &StorePath,
@@ -359,7 +365,7 @@ impl StartupContext<'_> {
     }
 
     /// Returns a file's index among the files in the diagram of the store, or [`OFF_MAP`] if it is not shown.
-    pub(crate) fn map_number(&self, path: &StorePath) -> usize {
+    pub(crate) fn diagram_file_index(&self, path: &StorePath) -> usize {
         self.map
             .before
             .files
@@ -390,7 +396,7 @@ impl StartupContext<'_> {
             .collect();
         let mut files = 0usize;
         let topics = match self.store.list(&root) {
-            Some(topics) if self.has_rule(&rules::QUEUE_FILES) => topics,
+            Some(topics) if self.is_rule_enabled(&rules::QUEUE_FILES) => topics,
             _ => Vec::new(),
         };
         for topic in topics {
@@ -400,8 +406,12 @@ impl StartupContext<'_> {
                 let Some(id) = java::parse_int(&queue.name) else {
                     let (place, facts) =
                         (Location::whole(&queue_dir, 0), facts! { path = &queue_dir });
-                    if !self.has_rule(&rules::QUEUE_FOLDER) {
-                        return Err(self.refuse(&rules::QUEUE_FOLDER, Some(place), facts));
+                    if !self.is_rule_enabled(&rules::QUEUE_FOLDER) {
+                        return Err(self.record_startup_failure(
+                            &rules::QUEUE_FOLDER,
+                            Some(place),
+                            facts,
+                        ));
                     }
                     self.record_step(&rules::QUEUE_FOLDER, Some(place), facts, Vec::new());
                     continue;
@@ -465,13 +475,13 @@ impl StartupContext<'_> {
             if self.skip_directory_or_empty_file(&path, size, is_last) {
                 continue;
             }
-            if self.skips_remaining_files(&rules::QUEUE_REST_PASSED, &path, size, expected) {
+            if self.stop_loading_if_wrong_size(&rules::QUEUE_REST_PASSED, &path, size, expected) {
                 break;
             }
             if self.has_wrong_size(length, size, expected) {
                 let found = size.unwrap_or(0);
                 self.print_wrong_length(&path, found);
-                return Err(self.refuse(
+                return Err(self.record_startup_failure(
                     length,
                     Some(Location::whole(&path, found)),
                     facts! { path = &path, found = found, expected = expected },
@@ -479,9 +489,9 @@ impl StartupContext<'_> {
             }
             let from = match java::parse_long(&entry.name) {
                 Some(from) => from,
-                None if self.has_rule(&rules::QUEUE_NAME) => {
+                None if self.is_rule_enabled(&rules::QUEUE_NAME) => {
                     self.print_number_format_exception(&entry.name);
-                    return Err(self.refuse(
+                    return Err(self.record_startup_failure(
                         &rules::QUEUE_NAME,
                         Some(Location::whole(&path, size.unwrap_or(0))),
                         facts! { path = &path, name = Fact::path(entry.name.as_str()) },
@@ -492,7 +502,7 @@ impl StartupContext<'_> {
             let file = self.disk.find(&path);
             let files = match kind {
                 QueueFileKind::Units => self.queues.get_mut(queue).map(|queue| &mut queue.files),
-                QueueFileKind::Extension => self.extension_mut(queue),
+                QueueFileKind::Extension => self.queue_extension_files_mut(queue),
             };
             if let (Some(file), Some(files)) = (file, files) {
                 let on_map = on_map.get(&path).copied().unwrap_or(OFF_MAP);
@@ -513,7 +523,7 @@ impl StartupContext<'_> {
             );
             self.store_log
                 .print(&lines::LOAD_THREW, || facts! { thrown = thrown });
-            return Err(self.refuse(
+            return Err(self.record_startup_failure(
                 &rules::CHECKPOINT_UNREADABLE,
                 Some(Location::whole(&path, 0)),
                 facts! { path = &path },
@@ -522,13 +532,13 @@ impl StartupContext<'_> {
         let found = self
             .disk
             .find(&path)
-            .filter(|_| self.has_rule(&rules::CHECKPOINT_READ));
+            .filter(|_| self.is_rule_enabled(&rules::CHECKPOINT_READ));
         let Some(file) = found else {
             self.disk.create(path.clone(), checkpoint::FILE_SIZE);
             if self.options.release.policy().checkpoint_longs > 4 {
                 self.set_confirm_offset(0);
             }
-            if !self.has_rule(&rules::CHECKPOINT_MISSING) {
+            if !self.is_rule_enabled(&rules::CHECKPOINT_MISSING) {
                 self.checkpoint.physic_msg_timestamp = i64::MAX;
                 self.checkpoint.logics_msg_timestamp = i64::MAX;
                 self.checkpoint.index_msg_timestamp = i64::MAX;
@@ -615,27 +625,27 @@ impl StartupContext<'_> {
     fn record_checkpoint_values(&mut self) -> Vec<Change> {
         let checkpoint = self.checkpoint;
         vec![
-            self.move_mark(
+            self.record_tracked_value_change(
                 &PHYSIC_MSG_TIMESTAMP,
                 None,
                 Some(checkpoint.physic_msg_timestamp),
             ),
-            self.move_mark(
+            self.record_tracked_value_change(
                 &LOGICS_MSG_TIMESTAMP,
                 None,
                 Some(checkpoint.logics_msg_timestamp),
             ),
-            self.move_mark(
+            self.record_tracked_value_change(
                 &INDEX_MSG_TIMESTAMP,
                 None,
                 Some(checkpoint.index_msg_timestamp),
             ),
-            self.move_mark(&CONFIRM_OFFSET, None, Some(self.confirm_offset)),
+            self.record_tracked_value_change(&CONFIRM_OFFSET, None, Some(self.confirm_offset)),
         ]
     }
 
     /// Loads the delay offsets and delay levels before anything else, as releases up to 4.9.1 do.
-    fn load_delays_before_log(&mut self) -> StartupResult {
+    fn load_delay_config_before_log(&mut self) -> StartupResult {
         if self.options.release.policy().delay_levels == DelayLevelsLoadPhase::BeforeLog
             && let Some(levels) = self.load_delay_service()?
         {
@@ -655,12 +665,12 @@ impl StartupContext<'_> {
 
     /// Reproduces `ScheduleMessageService#load` for the releases that call it after recovery, and that therefore dispatch without knowing
     /// the delay levels. Also creates an in-memory queue for each level.
-    fn load_delays_after_recovery(&mut self) -> StartupResult {
+    fn load_delay_config_after_recovery(&mut self) -> StartupResult {
         if let Some(levels) = self.load_delay_service()? {
             self.delays = levels;
         }
         let levels = self.delays.max_level();
-        if self.has_rule(&rules::DELAY_QUEUES) {
+        if self.is_rule_enabled(&rules::DELAY_QUEUES) {
             for level in 0..levels {
                 self.find_or_create_queue(super::record::check_message::SCHEDULE_TOPIC, level);
             }
@@ -681,9 +691,9 @@ impl StartupContext<'_> {
         let rule = self.delay_rule_for_release(&rules::FIRST_DELAY_LEVELS, &rules::DELAY_LEVELS);
         let text = &self.options.message_delay_level;
         match DelayLevels::parse(text) {
-            None if self.has_rule(rule) => {
+            None if self.is_rule_enabled(rule) => {
                 let facts = facts! { text = text };
-                Err(self.refuse(rule, None, facts))
+                Err(self.record_startup_failure(rule, None, facts))
             }
             levels => Ok(levels),
         }
@@ -701,7 +711,7 @@ impl StartupContext<'_> {
             Some(text) if !text.is_empty() => fastjson::parse(&text).err(),
             _ => Some(0),
         };
-        let Some(position) = bad.filter(|_| self.has_rule(backed_up)) else {
+        let Some(position) = bad.filter(|_| self.is_rule_enabled(backed_up)) else {
             return Ok(());
         };
         let backup = StorePath::new(&format!("{path}.bak"));
@@ -716,8 +726,8 @@ impl StartupContext<'_> {
             );
         }
         let bad = text.and_then(|text| fastjson::parse(&text).err());
-        if let Some(position) = bad.filter(|_| self.has_rule(refused)) {
-            return Err(self.refuse(
+        if let Some(position) = bad.filter(|_| self.is_rule_enabled(refused)) {
+            return Err(self.record_startup_failure(
                 refused,
                 Some(Location::before(&backup, num::u64_of(position), 1)),
                 facts! { path = &backup, position = position },

@@ -63,16 +63,16 @@ use crate::recovery::{Facts, Location, Progress, Rule};
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadError, Store};
 use common::mapped_file_queue::MappedFileQueue;
-use common::observations::Observations;
-use common::store_log::StoreLog;
-use dispatch::PendingDispatch;
+use common::observations::StartupObservations;
+use common::store_log::SimulatedBrokerLog;
+use dispatch::DispatchEffectsSinceLastStep;
 use key_index::index_service::IndexService;
 use queues::consume_queues::ConsumeQueues;
-use queues::special_queues::SpecialQueues;
-use record::check_message::{CheckOptions, CopyBuffer};
+use queues::special_queues::RocksDbAndBatchQueues;
+use record::check_message::{BrokerCopyBufferSize, RecordCheckOptions};
 use record::delay_levels::DelayLevels;
 use record::log_scanner::RecordValidator;
-use rocksdb_store::double_write::RocksDbCopy;
+use rocksdb_store::double_write::RocksDbQueueCopy;
 use rocksdb_store::rocksdb_queues::RocksDbQueues;
 use std::collections::BTreeMap;
 
@@ -123,7 +123,7 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) rules: ActiveRules<'s>,
     pub(crate) disk: Overlay,
     pub(crate) recorder: TraceRecorder,
-    pub(crate) map: MapBuilder,
+    pub(crate) map: StoreDiagramBuilder,
     pub(crate) progress: &'s mut dyn FnMut(Progress),
     pub(crate) read: Progress,
 
@@ -142,39 +142,39 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) delays: DelayLevels,
     /// False once the broker has given up writing a consume queue entry. It then writes no more entries (`RunningFlags#isCQWriteable`).
     pub(crate) queues_writable: bool,
-    pub(crate) buffer: CopyBuffer,
+    pub(crate) buffer: BrokerCopyBufferSize,
     /// The effects of dispatch since the last recorded step.
-    pub(crate) dispatched: PendingDispatch,
+    pub(crate) dispatched: DispatchEffectsSinceLastStep,
     pub(crate) scan: recover::LogScanState,
     /// The consume queues in RocksDB, once their database is open. `None` for a store with file-based queues.
     pub(crate) rocksdb: Option<RocksDbQueues>,
     /// The RocksDB copy of the file-based consume queues (double write), once its database is open.
-    pub(crate) copy: Option<RocksDbCopy>,
+    pub(crate) copy: Option<RocksDbQueueCopy>,
     /// The queues that are not stored in ordinary queue files.
-    pub(crate) special_queues: SpecialQueues,
-    pub(crate) observations: Observations,
-    pub(crate) store_log: StoreLog,
+    pub(crate) special_queues: RocksDbAndBatchQueues,
+    pub(crate) observations: StartupObservations,
+    pub(crate) store_log: SimulatedBrokerLog,
     /// Records the effect of each single message, if message-by-message playback was requested.
     pub(crate) moments: Option<SubStepRecorder>,
 }
 
 /// Holds the diagram of the store as it is before startup, and numbers the files and rows that startup adds to the diagram.
-pub(crate) struct MapBuilder {
+pub(crate) struct StoreDiagramBuilder {
     pub(crate) before: StoreMap,
     pub(crate) lanes: usize,
     pub(crate) files: usize,
 }
 
-impl MapBuilder {
+impl StoreDiagramBuilder {
     /// Allocates the index of a newly created file in the diagram of the store.
-    pub(crate) fn new_file(&mut self) -> usize {
+    pub(crate) fn allocate_file_index(&mut self) -> usize {
         let no = self.files;
         self.files = self.files.saturating_add(1);
         no
     }
 
     /// Allocates the row of a new queue or index file in the diagram of the store, and returns the row's index.
-    pub(crate) fn new_lane(&mut self) -> usize {
+    pub(crate) fn allocate_row_index(&mut self) -> usize {
         let no = self.lanes;
         self.lanes = self.lanes.saturating_add(1);
         no
@@ -240,7 +240,7 @@ impl<'s> StartupContext<'s> {
             rules: options.rules(),
             disk: Overlay::over(store),
             recorder: TraceRecorder::default(),
-            map: MapBuilder {
+            map: StoreDiagramBuilder {
                 lanes: map.lanes.len(),
                 files: map.files.len(),
                 before: map,
@@ -262,34 +262,38 @@ impl<'s> StartupContext<'s> {
             delays: DelayLevels::default(),
             queues_writable: true,
             buffer: if options.release.policy().keeps_buffer {
-                CopyBuffer::REUSED
+                BrokerCopyBufferSize::REUSED
             } else {
-                CopyBuffer::PER_RECORD
+                BrokerCopyBufferSize::PER_RECORD
             },
-            dispatched: PendingDispatch::default(),
+            dispatched: DispatchEffectsSinceLastStep::default(),
             scan: recover::LogScanState::default(),
             rocksdb: None,
             copy: None,
-            special_queues: SpecialQueues::detect(layout, options),
-            observations: Observations::default(),
-            store_log: StoreLog::new(options.release, false),
+            special_queues: RocksDbAndBatchQueues::detect(layout, options),
+            observations: StartupObservations::default(),
+            store_log: SimulatedBrokerLog::new(options.release, false),
             moments: None,
         }
     }
 
     /// Returns true if `condition` holds and the simulated release has the recovery behaviour `rule`.
     pub(crate) fn rule_applies(&self, rule: &'static Rule, condition: bool) -> bool {
-        condition && self.has_rule(rule)
+        condition && self.is_rule_enabled(rule)
     }
 
     /// Returns true if the simulated release has the recovery behaviour `rule`. Tests can disable a behaviour to see its effect.
-    pub(crate) fn has_rule(&self, rule: &'static Rule) -> bool {
+    pub(crate) fn is_rule_enabled(&self, rule: &'static Rule) -> bool {
         self.rules.has(rule)
     }
 
     /// Returns the options for validating a record. `crc` and `body` are the broker's `checkCRC` and `readBody`.
-    pub(crate) fn check_options(&self, crc: bool, body: bool) -> CheckOptions<'_> {
-        CheckOptions {
+    pub(crate) fn record_validation_options(
+        &self,
+        crc: bool,
+        body: bool,
+    ) -> RecordCheckOptions<'_> {
+        RecordCheckOptions {
             crc,
             body,
             dup_info: false,
@@ -302,7 +306,7 @@ impl<'s> StartupContext<'s> {
     }
 
     /// Returns record validation options that borrow nothing, so that they can be sent to a worker thread or kept for later reads.
-    pub(crate) fn owned_check_options(&self, crc: bool) -> RecordValidator {
+    pub(crate) fn new_record_validator(&self, crc: bool) -> RecordValidator {
         RecordValidator {
             crc,
             dup_info: false,
@@ -328,7 +332,7 @@ impl<'s> StartupContext<'s> {
     }
 
     /// Records the step at which the broker refuses to start, and returns the corresponding error.
-    pub(crate) fn refuse(
+    pub(crate) fn record_startup_failure(
         &mut self,
         rule: &'static Rule,
         place: Option<Location>,
@@ -339,7 +343,7 @@ impl<'s> StartupContext<'s> {
     }
 
     /// Records the step at which the broker hangs, and returns the corresponding error.
-    pub(crate) fn hang(
+    pub(crate) fn record_startup_hang(
         &mut self,
         rule: &'static Rule,
         place: Option<Location>,
@@ -350,8 +354,13 @@ impl<'s> StartupContext<'s> {
     }
 
     /// Records a new value of a tracked offset or timestamp, such as `processOffset`, and returns the change for the trace.
-    pub(crate) fn move_mark(&mut self, mark: &Mark, from: Option<i64>, to: Option<i64>) -> Change {
-        self.observations.update_mark(mark, from, to);
+    pub(crate) fn record_tracked_value_change(
+        &mut self,
+        mark: &Mark,
+        from: Option<i64>,
+        to: Option<i64>,
+    ) -> Change {
+        self.observations.update_tracked_value(mark, from, to);
         Change::Mark {
             mark: mark.clone(),
             from,

@@ -12,7 +12,9 @@ use super::common::store_log::lines;
 use super::key_index::lazy_rebuild::DispatchRecord;
 use super::record::check_message::InvalidRecord;
 use super::record::dispatch_request::DispatchRequest;
-use super::record::log_scanner::{BlockEnd, LogScanner, RecordValidator, ScannedBlock, record_len};
+use super::record::log_scanner::{
+    LogScanner, RecordValidator, ScannedBlock, ValidRecordsEnd, record_len,
+};
 use super::record::reject::RejectReason;
 use super::{
     CONFIRM_OFFSET, MAX_OFFSET, MIN_OFFSET, PROCESS_OFFSET, StartupContext, StartupResult,
@@ -96,7 +98,7 @@ impl ScannedFile {
 
 /// The consecutive valid messages that the commit log scan has passed since the last recorded trace step.
 #[derive(Default)]
-pub(crate) struct MessageRun {
+pub(crate) struct ScannedMessagesSinceLastStep {
     pub from: u64,
     pub messages: u64,
     pub last_store_timestamp: i64,
@@ -130,14 +132,14 @@ impl StartupContext<'_> {
         }
         let start = self.choose_start_file(mode)?;
         if mode == RecoveryMode::Normal {
-            self.lower_dispatch_offset_to_copy();
+            self.rewind_dispatch_for_rocksdb_copy();
         }
         let process_offset = self.scan_log(start, mode)?;
         self.truncate_log_and_queues(process_offset, mode)
     }
 
     /// Returns the total size of the commit log files before file number `start`.
-    pub(crate) fn bytes_before(&self, start: usize) -> u64 {
+    pub(crate) fn log_bytes_before_file(&self, start: usize) -> u64 {
         let size = pos_of(i64::from(self.log.file_size));
         u64_of(start).saturating_mul(size)
     }
@@ -149,7 +151,7 @@ impl StartupContext<'_> {
             let place = Some(Location::missing(&layout::commit_log_dir()));
             let facts = facts! { queues = self.queues.len() };
             self.record_step(&rules::NO_LOG_QUEUES_KEPT, place, facts, Vec::new());
-        } else if self.has_rule(&rules::NO_LOG) {
+        } else if self.is_rule_enabled(&rules::NO_LOG) {
             self.destroy_logics();
         }
         self.scan.process_offset = Some(0);
@@ -160,7 +162,7 @@ impl StartupContext<'_> {
     /// Scans from the start file and returns the offset at which the valid messages end.
     fn scan_log(&mut self, start: usize, mode: RecoveryMode) -> StartupResult<i64> {
         self.scan.start = start;
-        self.report_progress(self.bytes_before(start));
+        self.report_progress(self.log_bytes_before_file(start));
         let mut at = start;
         let mut process_offset = 0;
         while let Some(file) = self.log.files.get(at).cloned() {
@@ -174,28 +176,29 @@ impl StartupContext<'_> {
                     }
                     self.record_scan_stop(&file, at, &bad, mode);
                     self.scan.end_buffer_position = Some(at.saturating_add(u64_of(bad.stopped_at)));
-                    self.scan.ended_by = self.has_rule(&rules::SCAN_END).then_some("end");
+                    self.scan.ended_by = self.is_rule_enabled(&rules::SCAN_END).then_some("end");
                     break;
                 }
                 FileScanEnd::Blank { at: blank_at } => {
                     let next = at.saturating_add(1);
-                    if next >= self.log.files.len() || !self.has_rule(&rules::SCAN_NEXT_FILE) {
-                        let over = self.has_rule(&rules::SCAN_OVER);
+                    if next >= self.log.files.len() || !self.is_rule_enabled(&rules::SCAN_NEXT_FILE)
+                    {
+                        let over = self.is_rule_enabled(&rules::SCAN_OVER);
                         self.scan.ended_by = Some(if over { "over" } else { "end" });
-                        self.print_file_line(
+                        self.log_line_with_file_path(
                             match mode {
                                 RecoveryMode::Normal => &lines::OVER_NORMALLY,
                                 RecoveryMode::Abnormal => &lines::OVER_ABNORMALLY,
                             },
                             &file,
                         );
-                        self.record_blank_step(&rules::SCAN_OVER, &file, blank_at);
+                        self.record_end_padding_step(&rules::SCAN_OVER, &file, blank_at);
                         break;
                     }
                     if let Some(next) = self.log.files.get(next).cloned() {
-                        self.print_file_line(&lines::NEXT_FILE, &next);
+                        self.log_line_with_file_path(&lines::NEXT_FILE, &next);
                     }
-                    self.record_blank_step(&rules::SCAN_NEXT_FILE, &file, blank_at);
+                    self.record_end_padding_step(&rules::SCAN_NEXT_FILE, &file, blank_at);
                     at = next;
                 }
             }
@@ -216,7 +219,7 @@ impl StartupContext<'_> {
         let size = bytes_of_file.size();
         let checking = RecordValidator {
             dup_info: self.options.duplication_enable,
-            ..self.owned_check_options(self.options.check_crc_on_recover)
+            ..self.new_record_validator(self.options.check_crc_on_recover)
         };
         let mut scanner = LogScanner::open(&*bytes_of_file, checking);
         let mut scanned = ScannedFile {
@@ -226,7 +229,7 @@ impl StartupContext<'_> {
             messages: 0,
             blank: false,
         };
-        let (mut run, mut reported) = (MessageRun::default(), 0u64);
+        let (mut run, mut reported) = (ScannedMessagesSinceLastStep::default(), 0u64);
         let end = loop {
             let block = scanner
                 .next(self.buffer)
@@ -241,7 +244,7 @@ impl StartupContext<'_> {
             }
         };
         let good = scanned.good;
-        self.record_message_run(file, &mut run, good);
+        self.record_scanned_messages_step(file, &mut run, good);
         scanned.blank = matches!(end, FileScanEnd::Blank { .. });
         self.scan.files.push(scanned);
         self.report_progress(size.saturating_sub(reported));
@@ -257,7 +260,7 @@ impl StartupContext<'_> {
         mode: RecoveryMode,
         block: ScannedBlock,
         scanned: &mut ScannedFile,
-        run: &mut MessageRun,
+        run: &mut ScannedMessagesSinceLastStep,
     ) -> StartupResult<Option<FileScanEnd>> {
         let splits_values = self.options.release.policy().splits_values;
         let mut at = block.good.start;
@@ -283,38 +286,45 @@ impl StartupContext<'_> {
                 splits_values,
                 parsed_properties: OnceCell::new(),
             };
-            self.accept_message(&record, mode)?;
+            self.dispatch_scanned_message_if_needed(&record, mode)?;
             self.record_valid_message(file, run, &record);
             at = at.saturating_add(record_len(request.msg_size));
             // Tests disable the rule `SCAN_ACCEPTED` to see its effect. No message then counts towards the valid length of the file.
-            if self.has_rule(&rules::SCAN_ACCEPTED) {
+            if self.is_rule_enabled(&rules::SCAN_ACCEPTED) {
                 scanned.good = at;
             }
         }
         Ok(block.end.map(|end| match end {
-            BlockEnd::Blank => FileScanEnd::Blank { at },
-            BlockEnd::Bad(bad) => FileScanEnd::Bad { at, bad },
+            ValidRecordsEnd::Blank => FileScanEnd::Blank { at },
+            ValidRecordsEnd::Bad(bad) => FileScanEnd::Bad { at, bad },
         }))
     }
 
     /// Accepts a valid message and dispatches it if the recovery mode requires that.
-    fn accept_message(&mut self, record: &DispatchRecord<'_>, mode: RecoveryMode) -> StartupResult {
+    fn dispatch_scanned_message_if_needed(
+        &mut self,
+        record: &DispatchRecord<'_>,
+        mode: RecoveryMode,
+    ) -> StartupResult {
         let request = record.request;
         self.buffer.grow_for(request.msg_size);
         if message::has_v6_host(request.sys_flag) {
-            self.dispatched.count_rule(&rules::CHECK_V6_HOSTS);
+            self.dispatched
+                .count_rule_application(&rules::CHECK_V6_HOSTS);
         }
         if request.version == message::MessageVersion::V2 {
-            self.dispatched.count_rule(&rules::CHECK_TOPIC_OF_TWO_BYTES);
+            self.dispatched
+                .count_rule_application(&rules::CHECK_TOPIC_OF_TWO_BYTES);
         }
         match mode {
             RecoveryMode::Normal if self.is_past_queue_end(request) => {
-                self.dispatched.count_rule(&rules::SCAN_BEHIND_QUEUES);
+                self.dispatched
+                    .count_rule_application(&rules::SCAN_BEHIND_QUEUES);
             }
             RecoveryMode::Normal => return Ok(()),
             RecoveryMode::Abnormal => {
                 if let Some(rule) = self.rule_blocking_dispatch(request) {
-                    self.dispatched.count_rule(rule);
+                    self.dispatched.count_rule_application(rule);
                     return Ok(());
                 }
                 let end = request
@@ -332,7 +342,7 @@ impl StartupContext<'_> {
     fn is_past_queue_end(&self, request: &DispatchRequest) -> bool {
         let dispatches_past_queues = self.options.release.policy().normal_dispatch
             == NormalDispatch::BehindQueues
-            && self.has_rule(&rules::SCAN_BEHIND_QUEUES);
+            && self.is_rule_enabled(&rules::SCAN_BEHIND_QUEUES);
         dispatches_past_queues && request.commit_log_offset > self.observations.dispatch_from
     }
 
@@ -381,13 +391,13 @@ impl StartupContext<'_> {
         process_offset: i64,
         mode: RecoveryMode,
     ) -> StartupResult {
-        let process_offset = if self.has_rule(&rules::PROCESS_OFFSET) {
+        let process_offset = if self.is_rule_enabled(&rules::PROCESS_OFFSET) {
             process_offset
         } else {
             0
         };
         self.scan.process_offset = Some(process_offset);
-        let change = self.move_mark(&PROCESS_OFFSET, None, Some(process_offset));
+        let change = self.record_tracked_value_change(&PROCESS_OFFSET, None, Some(process_offset));
         self.record_step_with_changes(
             &rules::PROCESS_OFFSET,
             None,
@@ -397,7 +407,7 @@ impl StartupContext<'_> {
         if self.options.waits_for_role() {
             self.clamp_confirm_offset(process_offset, mode);
         } else {
-            self.confirm_last_message(mode);
+            self.set_confirm_offset_after_scan(mode);
         }
         if mode == RecoveryMode::Abnormal {
             self.print_queue_flush_warnings();
@@ -428,8 +438,8 @@ impl StartupContext<'_> {
 
     /// Sets `confirmOffset` to the *start* of the last valid message (`setConfirmOffset`). If the scan found no valid message, the offset
     /// is the end of the log before truncation. Since 5.1.1, crash recovery uses the start of the first scanned file instead.
-    fn confirm_last_message(&mut self, mode: RecoveryMode) {
-        if !self.has_rule(&rules::CONFIRM_LAST) {
+    fn set_confirm_offset_after_scan(&mut self, mode: RecoveryMode) {
+        if !self.is_rule_enabled(&rules::CONFIRM_LAST) {
             return;
         }
         let none_found = match (mode, self.options.release.policy().confirm_offset) {
@@ -443,7 +453,7 @@ impl StartupContext<'_> {
         let from = self.confirm_offset;
         let to = self.scan.last_message.unwrap_or(none_found);
         self.set_confirm_offset(to);
-        let change = self.move_mark(&CONFIRM_OFFSET, Some(from), Some(to));
+        let change = self.record_tracked_value_change(&CONFIRM_OFFSET, Some(from), Some(to));
         self.record_step(
             &rules::CONFIRM_LAST,
             None,
@@ -469,7 +479,7 @@ impl StartupContext<'_> {
             return;
         }
         self.set_confirm_offset(to);
-        let change = self.move_mark(&CONFIRM_OFFSET, Some(from), Some(to));
+        let change = self.record_tracked_value_change(&CONFIRM_OFFSET, Some(from), Some(to));
         let facts = facts! { from = from, offset = to };
         self.record_step(&rules::CONFIRM_BOUNDED, None, facts, vec![change]);
     }
@@ -496,8 +506,8 @@ impl StartupContext<'_> {
     pub(super) fn truncate_log(&mut self, process_offset: i64) {
         let before = self.log.max_offset();
         self.log.flushed_where = process_offset;
-        if self.has_rule(&rules::LOG_CUT) {
-            for moved in self.log.rewind_to(process_offset) {
+        if self.is_rule_enabled(&rules::LOG_CUT) {
+            for moved in self.log.rewind_write_position_to(process_offset) {
                 let Some(file) = self.log.files.get(moved.at) else {
                     continue;
                 };
@@ -515,9 +525,9 @@ impl StartupContext<'_> {
                 );
             }
         }
-        if self.has_rule(&rules::LOG_FILE_BEHIND) {
+        if self.is_rule_enabled(&rules::LOG_FILE_BEHIND) {
             for file in self.log.take_files_after(process_offset) {
-                self.print_deleted_mapped(&file);
+                self.log_mapped_file_deletion(&file);
                 self.delete_mapped_file(
                     &file,
                     &rules::LOG_FILE_BEHIND,
@@ -527,8 +537,8 @@ impl StartupContext<'_> {
         }
         let (min, max) = (self.log.min_offset(), self.log.max_offset());
         let changes = [
-            self.move_mark(&MAX_OFFSET, Some(before), Some(max)),
-            self.move_mark(&MIN_OFFSET, Some(min), Some(min)),
+            self.record_tracked_value_change(&MAX_OFFSET, Some(before), Some(max)),
+            self.record_tracked_value_change(&MIN_OFFSET, Some(min), Some(min)),
         ];
         self.dispatched.changes.extend(changes);
     }
@@ -544,7 +554,7 @@ impl StartupContext<'_> {
             return None;
         };
         let path = self.disk.path(file.file);
-        Some(self.refuse(
+        Some(self.record_startup_failure(
             &rules::CHECK_HUGE_SIZE,
             Some(Location::before(&path, at, 4)),
             facts! {

@@ -9,7 +9,7 @@
 use super::common::mapped_file_queue::MappedFile;
 use super::common::store_log::lines;
 use super::key_index::lazy_rebuild::DispatchRecord;
-use super::record::check_message::{CheckResult, InvalidRecord, NeedMore, check_message};
+use super::record::check_message::{InvalidRecord, NeedMore, RecordCheckResult, check_message};
 use super::record::reject::RejectReason;
 use super::{CONFIRM_OFFSET, REPUT_FROM_OFFSET, StartupContext, StartupResult};
 use crate::decode::Cursor;
@@ -26,7 +26,7 @@ use std::cell::OnceCell;
 use std::collections::HashSet;
 
 /// The consecutive messages that `ReputMessageService` has dispatched since the last recorded trace step.
-pub(super) struct ReputRun {
+pub(super) struct DispatchedMessagesSinceLastStep {
     pub from: i64,
     pub messages: u64,
 }
@@ -36,22 +36,22 @@ const RUN_BYTES: i64 = 64 << 20;
 impl StartupContext<'_> {
     /// Starts the loaded store (`DefaultMessageStore#start`) and, in a replicated setup, makes this node the master.
     pub(crate) fn start(&mut self) -> StartupResult {
-        self.observations.enter_start_phase();
-        self.store_log.set_thread("start", "main");
+        self.observations.count_dispatches_under_start();
+        self.store_log.set_phase_and_thread("start", "main");
         match self.options.release.policy().reput_start {
-            _ if self.dledger.is_some() => self.start_without_leader()?,
+            _ if self.dledger.is_some() => self.start_dispatch_before_election()?,
             ReputStart::LogEnd => self.resume_from_log_end(),
             ReputStart::FurthestQueue => self.resume_from_furthest_queue()?,
             ReputStart::ConfirmOffset => self.resume_from_confirm_offset()?,
         }
-        self.store_log.print_plain(&lines::LOG_STARTED);
+        self.store_log.print_without_values(&lines::LOG_STARTED);
         self.align_rocksdb_copy_with_files()?;
-        self.store_log.print_plain(&lines::QUEUES_STARTED);
+        self.store_log.print_without_values(&lines::QUEUES_STARTED);
         self.create_abort_file()?;
         self.become_master()?;
         self.become_leader()?;
         self.report_rocksdb_copy_differences();
-        self.store_log.transition_to("RUNNING", true);
+        self.store_log.log_state_transition("RUNNING", true);
         self.write_checkpoint()?;
         self.write_index()
     }
@@ -62,19 +62,19 @@ impl StartupContext<'_> {
         let max = self.log.max_offset();
         let from = match self.options.duplication_enable {
             true => self.confirm_offset,
-            false if self.has_rule(&rules::REPUT_FROM_END) => max,
+            false if self.is_rule_enabled(&rules::REPUT_FROM_END) => max,
             false => 0,
         };
         self.observations.reput_from_at_start = Some(from);
         self.observations.reput_from = Some(from);
-        let change = self.move_mark(&REPUT_FROM_OFFSET, None, Some(from));
+        let change = self.record_tracked_value_change(&REPUT_FROM_OFFSET, None, Some(from));
         let facts = facts! { offset = from, max = max };
         self.record_step(&rules::REPUT_FROM_END, None, facts, vec![change]);
     }
 
     fn resume_from_confirm_offset(&mut self) -> StartupResult {
         let confirmed = self.confirm_offset();
-        let from = if self.has_rule(&rules::REPUT_FROM_CONFIRM) {
+        let from = if self.is_rule_enabled(&rules::REPUT_FROM_CONFIRM) {
             confirmed
         } else {
             0
@@ -90,17 +90,22 @@ impl StartupContext<'_> {
                 || facts! { offset = from, min = caught_up },
             );
         }
-        let change = self.move_mark(&REPUT_FROM_OFFSET, None, Some(from));
+        let change = self.record_tracked_value_change(&REPUT_FROM_OFFSET, None, Some(from));
         self.record_step(
             &rules::REPUT_FROM_CONFIRM,
             None,
             facts! { offset = from, max = self.log.max_offset() },
             vec![change],
         );
-        if !self.has_rule(&rules::REPUT_CAUGHT_UP) {
-            return Err(self.hang(&rules::REPUT_CAUGHT_UP, None, facts! { offset = from }));
+        if !self.is_rule_enabled(&rules::REPUT_CAUGHT_UP) {
+            return Err(self.record_startup_hang(
+                &rules::REPUT_CAUGHT_UP,
+                None,
+                facts! { offset = from },
+            ));
         }
-        let change = self.move_mark(&REPUT_FROM_OFFSET, Some(from), Some(caught_up));
+        let change =
+            self.record_tracked_value_change(&REPUT_FROM_OFFSET, Some(from), Some(caught_up));
         self.record_step_with_changes(
             &rules::REPUT_CAUGHT_UP,
             None,
@@ -112,7 +117,7 @@ impl StartupContext<'_> {
 
     /// Reproduces `AutoSwitchHAService#changeToMaster`: `confirmOffset` moves to the end of the log, and dispatch catches up with it.
     fn become_master(&mut self) -> StartupResult {
-        if !self.options.waits_for_role() || !self.has_rule(&rules::MADE_MASTER) {
+        if !self.options.waits_for_role() || !self.is_rule_enabled(&rules::MADE_MASTER) {
             return Ok(());
         }
         self.is_master = true;
@@ -123,7 +128,7 @@ impl StartupContext<'_> {
         if from >= end {
             return Ok(());
         }
-        let change = self.move_mark(&CONFIRM_OFFSET, Some(confirmed), Some(end));
+        let change = self.record_tracked_value_change(&CONFIRM_OFFSET, Some(confirmed), Some(end));
         let facts = facts! { offset = from, max = end, bytes = end.saturating_sub(from) };
         self.record_step(&rules::MADE_MASTER, None, facts, vec![change]);
         self.reput(from)?;
@@ -139,7 +144,7 @@ impl StartupContext<'_> {
     /// the dispatch thread may get there before the truncation and skip the rest of the file. Consumers miss the same messages either way.
     fn truncate_invalid_messages(&mut self, from: i64) -> StartupResult {
         self.observations.reput_from = Some(from);
-        if !self.has_rule(&rules::MASTER_CUTS) {
+        if !self.is_rule_enabled(&rules::MASTER_CUTS) {
             return Ok(());
         }
         let bytes = self.log.max_offset().saturating_sub(from);
@@ -158,11 +163,11 @@ impl StartupContext<'_> {
     }
 
     fn resume_from_furthest_queue(&mut self) -> StartupResult {
-        let from = self.reput_start();
+        let from = self.dispatch_resume_offset();
         self.observations.reput_from = Some(from);
         self.observations.reput_from_at_start = Some(from);
         let max = self.log.max_offset();
-        let change = self.move_mark(&REPUT_FROM_OFFSET, None, Some(from));
+        let change = self.record_tracked_value_change(&REPUT_FROM_OFFSET, None, Some(from));
         self.store_log.print(&lines::REPUT_FROM, || {
             facts! {
                 offset = from,
@@ -177,14 +182,20 @@ impl StartupContext<'_> {
             facts! { offset = from, max = max, behind = max.saturating_sub(from).max(0) },
             vec![change],
         );
-        self.store_log.set_thread("start", "ReputMessageService");
+        self.store_log
+            .set_phase_and_thread("start", "ReputMessageService");
         self.reput(from)?;
-        self.store_log.set_thread("start", "main");
-        if !self.has_rule(&rules::REPUT_CAUGHT_UP) {
-            return Err(self.hang(&rules::REPUT_CAUGHT_UP, None, facts! { offset = from }));
+        self.store_log.set_phase_and_thread("start", "main");
+        if !self.is_rule_enabled(&rules::REPUT_CAUGHT_UP) {
+            return Err(self.record_startup_hang(
+                &rules::REPUT_CAUGHT_UP,
+                None,
+                facts! { offset = from },
+            ));
         }
         let caught_up = self.observations.reput_from.unwrap_or(from);
-        let change = self.move_mark(&REPUT_FROM_OFFSET, Some(from), Some(caught_up));
+        let change =
+            self.record_tracked_value_change(&REPUT_FROM_OFFSET, Some(from), Some(caught_up));
         self.record_step_with_changes(
             &rules::REPUT_CAUGHT_UP,
             None,
@@ -199,8 +210,8 @@ impl StartupContext<'_> {
     ///
     /// The broker does not check whether this offset is past the log's end or in a missing file. Its second, redundant comparison with the
     /// log's start is omitted here.
-    pub(super) fn reput_start(&self) -> i64 {
-        if !self.has_rule(&rules::REPUT_FROM) {
+    pub(super) fn dispatch_resume_offset(&self) -> i64 {
+        if !self.is_rule_enabled(&rules::REPUT_FROM) {
             return 0;
         }
         self.log
@@ -212,24 +223,28 @@ impl StartupContext<'_> {
     /// Repeats `doReput` until dispatch reaches the end of the log.
     fn reput(&mut self, start: i64) -> StartupResult {
         let mut from = start;
-        let mut run = ReputRun { from, messages: 0 };
+        let mut run = DispatchedMessagesSinceLastStep { from, messages: 0 };
         // Detect an endless loop. Dispatch can jump backwards if file names are not multiples of the file size. Its next move depends only
         // on the offset, so visiting an offset twice means that it never ends.
         let mut visited_offsets = HashSet::new();
         while from < self.log.max_offset() {
             if !visited_offsets.insert(from) {
-                self.record_reput_run(&mut run, from);
-                if !self.has_rule(&rules::REPUT_ROUND) {
+                self.record_dispatched_messages_step(&mut run, from);
+                if !self.is_rule_enabled(&rules::REPUT_ROUND) {
                     return Ok(());
                 }
                 let data = self.locate_log_data(from);
                 let place =
                     data.map(|(file, at)| Location::before(&self.disk.path(file.file), at, 0));
-                return Err(self.hang(&rules::REPUT_ROUND, place, facts! { offset = from }));
+                return Err(self.record_startup_hang(
+                    &rules::REPUT_ROUND,
+                    place,
+                    facts! { offset = from },
+                ));
             }
             let held_back = self.options.duplication_enable && from >= self.confirm_offset;
             if self.rule_applies(&rules::REPUT_DUPLICATION, held_back) {
-                return Err(self.hang(
+                return Err(self.record_startup_hang(
                     &rules::REPUT_DUPLICATION,
                     None,
                     facts! { from = from, confirm = self.confirm_offset },
@@ -241,22 +256,26 @@ impl StartupContext<'_> {
                     if run.messages == 0 {
                         run.from = first;
                     }
-                    from = self.reput_file(&file, position, &mut run)?;
+                    from = self.dispatch_rest_of_file(&file, position, &mut run)?;
                     self.observations.reput_from = Some(from);
                 }
-                None if self.has_rule(&rules::REPUT_NO_DATA) => {
-                    self.record_reput_run(&mut run, from);
+                None if self.is_rule_enabled(&rules::REPUT_NO_DATA) => {
+                    self.record_dispatched_messages_step(&mut run, from);
                     let place = self.expected_log_location(from);
-                    return Err(self.hang(&rules::REPUT_NO_DATA, place, facts! { offset = from }));
+                    return Err(self.record_startup_hang(
+                        &rules::REPUT_NO_DATA,
+                        place,
+                        facts! { offset = from },
+                    ));
                 }
                 None if self.is_master => {
-                    self.record_reput_run(&mut run, from);
+                    self.record_dispatched_messages_step(&mut run, from);
                     return self.truncate_invalid_messages(from);
                 }
                 None => from = self.log.next_file_offset(from),
             }
         }
-        self.record_reput_run(&mut run, from);
+        self.record_dispatched_messages_step(&mut run, from);
         Ok(())
     }
 
@@ -287,11 +306,11 @@ impl StartupContext<'_> {
     ///
     /// The dispatch offset, the count of bytes read and the buffer position are tracked separately, as in the broker. They diverge after a
     /// record whose field lengths do not add up to its size.
-    fn reput_file(
+    fn dispatch_rest_of_file(
         &mut self,
         file: &MappedFile,
         position: u64,
-        run: &mut ReputRun,
+        run: &mut DispatchedMessagesSinceLastStep,
     ) -> StartupResult<i64> {
         let path = self.disk.path(file.file);
         let limit = pos_of(i64::from(file.wrote));
@@ -306,12 +325,12 @@ impl StartupContext<'_> {
         while read_size < size {
             let bytes = window.bytes_at(buffer, want)?;
             let mut cursor = Cursor::new(bytes, limit.saturating_sub(buffer));
-            match check_message(&mut cursor, self.check_options(false, false)) {
+            match check_message(&mut cursor, self.record_validation_options(false, false)) {
                 Err(NeedMore(bytes)) => want = bytes.max(4096),
-                Ok(CheckResult::Message(request)) => {
+                Ok(RecordCheckResult::Message(request)) => {
                     let msg_size = i64::from(request.msg_size);
                     let read = request.read;
-                    if self.has_rule(&rules::REPUT_DISPATCHED) {
+                    if self.is_rule_enabled(&rules::REPUT_DISPATCHED) {
                         self.dispatch(&DispatchRecord {
                             request: &request,
                             texts: bytes,
@@ -323,34 +342,38 @@ impl StartupContext<'_> {
                         run.messages = run.messages.saturating_add(1);
                     }
                     let end = from.wrapping_add(msg_size);
-                    self.record_sub_step(Phase::Reput, from, end);
+                    self.record_message_playback_step(Phase::Reput, from, end);
                     from = end;
                     read_size = read_size.saturating_add(msg_size);
                     buffer = buffer.saturating_add(u64_of(read));
                     want = 4096;
                     if from.saturating_sub(run.from) >= RUN_BYTES {
-                        self.record_reput_run(run, from);
+                        self.record_dispatched_messages_step(run, from);
                     }
                 }
-                Ok(CheckResult::Blank) => {
-                    if !self.has_rule(&rules::REPUT_BLANK) {
-                        return Err(self.hang(&rules::REPUT_BLANK, None, facts! { offset = from }));
+                Ok(RecordCheckResult::Blank) => {
+                    if !self.is_rule_enabled(&rules::REPUT_BLANK) {
+                        return Err(self.record_startup_hang(
+                            &rules::REPUT_BLANK,
+                            None,
+                            facts! { offset = from },
+                        ));
                     }
-                    self.dispatched.count_rule(&rules::REPUT_BLANK);
+                    self.dispatched.count_rule_application(&rules::REPUT_BLANK);
                     return Ok(self.log.next_file_offset(from));
                 }
-                Ok(CheckResult::Bad(_)) if self.is_master => {
-                    self.record_reput_run(run, from);
+                Ok(RecordCheckResult::Bad(_)) if self.is_master => {
+                    self.record_dispatched_messages_step(run, from);
                     self.truncate_invalid_messages(from)?;
                     return Ok(from);
                 }
-                Ok(CheckResult::Bad(bad)) => {
+                Ok(RecordCheckResult::Bad(bad)) => {
                     self.print_reject(&path, buffer, &bad.reject);
                     let place = Location::before(&path, buffer, u64_of(bad.stopped_at));
                     if let Some(size) = bad.size.filter(|size| *size > 0)
-                        && self.has_rule(&rules::REPUT_SKIPPED_ONE)
+                        && self.is_rule_enabled(&rules::REPUT_SKIPPED_ONE)
                     {
-                        self.record_reput_run(run, from);
+                        self.record_dispatched_messages_step(run, from);
                         self.store_log
                             .print(&lines::REPUT_LENGTHS, || facts! { offset = from });
                         self.record_step(
@@ -385,14 +408,14 @@ impl StartupContext<'_> {
         bad: &InvalidRecord,
         from: i64,
         rest: i64,
-        run: &mut ReputRun,
+        run: &mut DispatchedMessagesSinceLastStep,
     ) -> StartupResult<i64> {
-        self.record_reput_run(run, from);
+        self.record_dispatched_messages_step(run, from);
         if let RejectReason::HugeSize { stored } = bad.reject
-            && self.has_rule(&rules::REPUT_DIES)
+            && self.is_rule_enabled(&rules::REPUT_DIES)
         {
             self.observations.reput_from = Some(from);
-            return Err(self.hang(
+            return Err(self.record_startup_hang(
                 &rules::REPUT_DIES,
                 Some(place),
                 facts! { offset = from, stored = stored },
@@ -406,8 +429,12 @@ impl StartupContext<'_> {
             facts! { offset = from, bytes = rest, reason = bad.reject.rule().id },
             Vec::new(),
         );
-        if !self.has_rule(&rules::REPUT_SKIPPED_REST) {
-            return Err(self.hang(&rules::REPUT_NO_DATA, None, facts! { offset = from }));
+        if !self.is_rule_enabled(&rules::REPUT_SKIPPED_REST) {
+            return Err(self.record_startup_hang(
+                &rules::REPUT_NO_DATA,
+                None,
+                facts! { offset = from },
+            ));
         }
         let next = from.wrapping_add(rest);
         run.from = next;
@@ -415,7 +442,11 @@ impl StartupContext<'_> {
     }
 
     /// Records the consecutive dispatched messages in `run` as one trace step, and restarts `run` at log offset `to`.
-    pub(super) fn record_reput_run(&mut self, run: &mut ReputRun, to: i64) {
+    pub(super) fn record_dispatched_messages_step(
+        &mut self,
+        run: &mut DispatchedMessagesSinceLastStep,
+        to: i64,
+    ) {
         if run.messages > 0 {
             let bytes = to.saturating_sub(run.from);
             let place = self.log.find(run.from, false).map(|file| {
@@ -441,7 +472,7 @@ impl StartupContext<'_> {
     /// Creates `abort`, by which the next startup detects a crash (`createTempFile`).
     /// Since 5.0 the broker backs up the old content and writes its process id, which cannot be predicted.
     fn create_abort_file(&mut self) -> StartupResult {
-        if !self.has_rule(&rules::ABORT_MADE) {
+        if !self.is_rule_enabled(&rules::ABORT_MADE) {
             return Ok(());
         }
         let path = layout::abort_file();
@@ -467,7 +498,7 @@ impl StartupContext<'_> {
             facts! { path = &path },
             Vec::<Change>::new(),
         );
-        if self.has_rule(&rules::ABORT_BACKED_UP) {
+        if self.is_rule_enabled(&rules::ABORT_BACKED_UP) {
             self.back_up_abort(there)?;
         }
         Ok(())

@@ -1,11 +1,11 @@
 //! Chooses the commit log file at which the recovery scan starts (`CommitLog#recoverNormally`, `#recoverAbnormally`,
 //! `#isMappedFileMatchedRecover`).
 //!
-//! Earlier files are neither validated nor dispatched again. The criterion for the file depends on the release ([`NormalStartFile`],
-//! [`CrashStartFile`]), but the search always goes backwards from the last file.
+//! Earlier files are neither validated nor dispatched again. The criterion for the file depends on the release ([`CleanShutdownScanStart`],
+//! [`CrashRecoveryScanStart`]), but the search always goes backwards from the last file.
 
 use super::common::store_log::{format_timestamp, lines};
-use super::record::check_message::{CheckResult, NeedMore, check_message};
+use super::record::check_message::{NeedMore, RecordCheckResult, check_message};
 use super::recover::RecoveryMode;
 use super::{StartupContext, StartupResult};
 use crate::decode::Cursor;
@@ -13,7 +13,7 @@ use crate::decode::num::{u32_bits, usize_of};
 use crate::facts;
 use crate::recovery::{Fact, Location};
 use crate::rocketmq::format::message;
-use crate::rocketmq::release::{CrashStartFile, NormalStartFile};
+use crate::rocketmq::release::{CleanShutdownScanStart, CrashRecoveryScanStart};
 use crate::rocketmq::rules;
 use crate::store::{ReadWindow, StorePath};
 
@@ -22,13 +22,13 @@ impl StartupContext<'_> {
     pub(crate) fn choose_start_file(&mut self, mode: RecoveryMode) -> StartupResult<usize> {
         let policy = self.options.release.policy();
         let start = match (mode, policy.normal_start, policy.match_test) {
-            (RecoveryMode::Normal, NormalStartFile::ThirdLastFile, _) => {
+            (RecoveryMode::Normal, CleanShutdownScanStart::ThirdLastFile, _) => {
                 return Ok(self.third_last_file());
             }
-            (RecoveryMode::Normal, NormalStartFile::FileAtQueues, _) => {
-                return Ok(self.file_at_queue_end());
+            (RecoveryMode::Normal, CleanShutdownScanStart::FileAtQueues, _) => {
+                return Ok(self.log_file_containing_queue_end());
             }
-            (RecoveryMode::Abnormal, _, CrashStartFile::StoreTime) => {
+            (RecoveryMode::Abnormal, _, CrashRecoveryScanStart::StoreTime) => {
                 self.last_file_before_checkpoint()?
             }
             _ => self.last_file_with_dispatched_first_message(mode)?,
@@ -36,7 +36,7 @@ impl StartupContext<'_> {
         self.scan.start_matched = start.is_some();
         Ok(match start {
             Some(start) => start,
-            None if self.has_rule(&rules::START_FIRST) => {
+            None if self.is_rule_enabled(&rules::START_FIRST) => {
                 self.record_fallback_to_first_file();
                 0
             }
@@ -59,19 +59,19 @@ impl StartupContext<'_> {
     /// Prints the name of the start file, which the broker logs only after a crash.
     fn print_start_file(&mut self, at: usize, mode: RecoveryMode) {
         if let (RecoveryMode::Abnormal, Some(file)) = (mode, self.log.files.get(at).cloned()) {
-            self.print_file_line(&lines::START_FILE, &file);
+            self.log_line_with_file_path(&lines::START_FILE, &file);
         }
     }
 
     fn third_last_file(&mut self) -> usize {
         let files = self.log.files.len();
         let third_last = files.saturating_sub(3);
-        let start = if self.has_rule(&rules::START_THIRD_LAST) {
+        let start = if self.is_rule_enabled(&rules::START_THIRD_LAST) {
             third_last
         } else {
             0
         };
-        let unread = self.bytes_before(start);
+        let unread = self.log_bytes_before_file(start);
         if let Some(file) = self.log.files.get(start) {
             let (place, from) = (self.file_location(file.file), file.from);
             self.record_step(
@@ -85,18 +85,18 @@ impl StartupContext<'_> {
     }
 
     /// Chooses the log file that contains the highest offset that any consume queue reaches. Earlier files are trusted without being read.
-    fn file_at_queue_end(&mut self) -> usize {
+    fn log_file_containing_queue_end(&mut self) -> usize {
         let end = self.observations.queues_max;
         let mut files = self.log.files.iter().enumerate().rev();
         let start = files
             .find(|(_, file)| file.from <= end)
             .map_or(0, |(at, _)| at);
-        let start = if self.has_rule(&rules::START_FILE_AT_QUEUES) {
+        let start = if self.is_rule_enabled(&rules::START_FILE_AT_QUEUES) {
             start
         } else {
             0
         };
-        let unread = self.bytes_before(start);
+        let unread = self.log_bytes_before_file(start);
         if let Some(file) = self.log.files.get(start) {
             let (place, from) = (self.file_location(file.file), file.from);
             self.record_step(
@@ -136,7 +136,7 @@ impl StartupContext<'_> {
                 return Ok(Some(at));
             }
             if self.rule_applies(&rules::START_LIMIT, left <= 0) {
-                let unread = self.bytes_before(at);
+                let unread = self.log_bytes_before_file(at);
                 let place = self
                     .log
                     .files
@@ -173,9 +173,9 @@ impl StartupContext<'_> {
         };
         let (log_path, from) = (self.disk.path(file.file), file.from);
         let size = self.disk.size(file.file);
-        let check = super::record::check_message::CheckOptions {
+        let check = super::record::check_message::RecordCheckOptions {
             dup_info: self.options.duplication_enable,
-            ..self.check_options(self.options.check_crc_on_recover, true)
+            ..self.record_validation_options(self.options.check_crc_on_recover, true)
         };
         let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
         let mut want = 4096;
@@ -187,28 +187,28 @@ impl StartupContext<'_> {
             }
         };
         match &checked {
-            CheckResult::Message(request) => self.buffer.grow_for(request.msg_size),
-            CheckResult::Bad(bad) if bad.stopped_at > 8 => self.buffer.grow_for(bad.claimed),
+            RecordCheckResult::Message(request) => self.buffer.grow_for(request.msg_size),
+            RecordCheckResult::Bad(bad) if bad.stopped_at > 8 => self.buffer.grow_for(bad.claimed),
             _ => {}
         }
         let front = Location::before(&log_path, 0, 8);
         let request = match checked {
-            CheckResult::Message(request) => request,
-            CheckResult::Bad(bad) => {
+            RecordCheckResult::Message(request) => request,
+            RecordCheckResult::Bad(bad) => {
                 self.print_reject(&log_path, 0, &bad.reject);
                 let facts = facts! { path = &log_path, reason = bad.reject.rule().id };
                 self.record_step(&rules::START_FIRST_BAD, Some(front), facts, Vec::new());
-                return Ok(!self.has_rule(&rules::START_FIRST_BAD));
+                return Ok(!self.is_rule_enabled(&rules::START_FIRST_BAD));
             }
             // The file begins with end-of-file padding, so it has no store time and the scan cannot start there.
-            CheckResult::Blank => {
+            RecordCheckResult::Blank => {
                 self.record_step(
                     &rules::START_NO_TIME,
                     Some(front),
                     facts! { path = &log_path },
                     Vec::new(),
                 );
-                return Ok(!self.has_rule(&rules::START_NO_TIME));
+                return Ok(!self.is_rule_enabled(&rules::START_NO_TIME));
             }
         };
         if self.rule_applies(&rules::START_NO_TIME, request.store_timestamp == 0) {
@@ -225,8 +225,8 @@ impl StartupContext<'_> {
         let time = Location::before(&log_path, time_at, 8);
         let (offset, stored_at) = (request.commit_log_offset, request.store_timestamp);
         let logics_offset = self.checkpoint.logics_physical_offset;
-        let by_time =
-            self.options.release.policy().match_test == CrashStartFile::StoreTimeOfGoodMessage;
+        let by_time = self.options.release.policy().match_test
+            == CrashRecoveryScanStart::StoreTimeOfGoodMessage;
         if self.rocksdb.is_some() {
             if self.starts_after_rocksdb_queues(&log_path, offset) {
                 return Ok(false);
@@ -284,7 +284,7 @@ impl StartupContext<'_> {
         if by_time && self.rocksdb_copy_needs_earlier_file(&log_path, offset)? {
             return Ok(false);
         }
-        if !self.has_rule(&rules::START_OFFSET_MATCHED) {
+        if !self.is_rule_enabled(&rules::START_OFFSET_MATCHED) {
             return Ok(false);
         }
         self.print_start_file(at, mode);
@@ -328,7 +328,9 @@ impl StartupContext<'_> {
         };
         let magic = int_at(message::MAGIC_AT);
         let is_message = match message::MessageVersion::from_magic(magic) {
-            Some(message::MessageVersion::V2) => self.has_rule(&rules::CHECK_TOPIC_OF_TWO_BYTES),
+            Some(message::MessageVersion::V2) => {
+                self.is_rule_enabled(&rules::CHECK_TOPIC_OF_TWO_BYTES)
+            }
             known => known.is_some(),
         };
         if self.rule_applies(&rules::START_NO_MAGIC, !is_message) {
@@ -354,9 +356,9 @@ impl StartupContext<'_> {
             let place = Location::before(&path, offset_at, 8);
             let facts = facts! { path = &path, offset = offset };
             self.record_step(&rules::ROCKSDB_MATCHED, Some(place), facts, Vec::new());
-            return Ok(self.has_rule(&rules::ROCKSDB_MATCHED));
+            return Ok(self.is_rule_enabled(&rules::ROCKSDB_MATCHED));
         }
-        let v6_hosts = self.has_rule(&rules::CHECK_V6_HOSTS);
+        let v6_hosts = self.is_rule_enabled(&rules::CHECK_V6_HOSTS);
         let hosts = message::host_flags(int_at(message::SYS_FLAG_AT), v6_hosts);
         let time_at = message::store_timestamp_at(hosts);
         let mut time = [0; 8];
@@ -375,13 +377,13 @@ impl StartupContext<'_> {
             return Ok(false);
         }
         self.map.before.clock.push((from, store_timestamp));
-        let limit = self.max_start_timestamp();
+        let limit = self.start_file_timestamp_limit();
         let facts = facts! { path = &path, storeTimestamp = store_timestamp, limit = limit };
         if self.rule_applies(&rules::START_NEWER, store_timestamp > limit) {
             self.record_step(&rules::START_NEWER, Some(place), facts, Vec::new());
             return Ok(false);
         }
-        if !self.has_rule(&rules::START_MATCHED) {
+        if !self.is_rule_enabled(&rules::START_MATCHED) {
             return Ok(false);
         }
         self.store_log.print(
@@ -394,7 +396,7 @@ impl StartupContext<'_> {
     }
 
     /// Returns the latest store time that a log file's first message may have for the scan to start at that file.
-    fn max_start_timestamp(&mut self) -> i64 {
+    fn start_file_timestamp_limit(&mut self) -> i64 {
         let index_counts = self.options.message_index_enable && self.options.message_index_safe;
         if !self.rule_applies(&rules::START_INDEX_SAFE, index_counts) {
             return self.checkpoint.min_timestamp();

@@ -44,7 +44,7 @@ impl TimerEntry {
     }
 
     /// Returns true if the message cancels another one and is never delivered itself (`needDelete`).
-    pub fn is_recall(&self) -> bool {
+    pub fn is_cancellation(&self) -> bool {
         self.magic & MAGIC_DELETE != 0
     }
 
@@ -65,7 +65,7 @@ pub struct ReenqueuedMessages {
 }
 
 /// Reads the timer topic from the timer's resume offset and puts each message into the wheel.
-pub fn reenqueue(
+pub fn enqueue_unread_timer_messages(
     timer: &mut TimerStore,
     running: &RunningBroker<'_>,
     settings: &TimerOptions,

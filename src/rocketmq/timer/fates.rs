@@ -31,25 +31,25 @@ pub struct AffectedMessage {
 
 /// The predicted delivery of all scheduled messages.
 #[derive(Debug, Default)]
-pub struct TimerFates {
+pub struct TimerDeliveryPrediction {
     /// Messages that will never be delivered.
     pub lost: Vec<AffectedMessage>,
     /// Messages that will be delivered again, or more than once.
     pub twice: Vec<AffectedMessage>,
     /// Messages that were due before startup and will be delivered right after it.
-    pub late: DueCount,
+    pub late: CountAndEarliestDueTime,
     /// Messages that are not due yet.
-    pub waiting: DueCount,
+    pub waiting: CountAndEarliestDueTime,
 }
 
 /// A number of messages and the earliest of their due times.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct DueCount {
+pub struct CountAndEarliestDueTime {
     pub messages: u64,
     pub first: Option<i64>,
 }
 
-impl DueCount {
+impl CountAndEarliestDueTime {
     fn add(&mut self, due: i64) {
         self.messages = self.messages.saturating_add(1);
         self.first = Some(self.first.map_or(due, |first| first.min(due)));
@@ -81,7 +81,7 @@ pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents
             let range = range.get_or_insert(timed.unit.offset..message_end);
             range.start = range.start.min(timed.unit.offset);
             range.end = range.end.max(message_end);
-            if timed.is_recall() {
+            if timed.is_cancellation() {
                 timer_log.recalls.push(timed);
             } else if timed.at >= since {
                 timer_log.waiting.push(timed);
@@ -95,7 +95,7 @@ pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents
 
 /// A scheduled message that may have been delivered before the restart. Delivery writes a copy to the commit log, so the log is searched
 /// for that copy.
-struct DeliveryCheck {
+struct PossiblyDeliveredMessage {
     doubtful: AffectedMessage,
     /// The number of times that the timer dequeues the message after startup.
     dequeues: u64,
@@ -103,41 +103,49 @@ struct DeliveryCheck {
 
 /// Predicts the delivery of every scheduled message. Messages due before `since` are assumed to be delivered.
 /// `written` is the store time of the last message, and `now` is the startup time.
-pub fn classify_messages(
+pub fn predict_message_deliveries(
     original: &Store,
     timer: &TimerStore,
     running: &RunningBroker<'_>,
     timer_log: &TimerLogContents,
     (reenqueued, dequeued): (&ReenqueuedMessages, &DequeuedMessages),
     (since, written, now): (i64, i64, i64),
-) -> Result<TimerFates, ReadError> {
+) -> Result<TimerDeliveryPrediction, ReadError> {
     let mut messages = MessageReader::new(running);
-    let unrecorded = find_unrecorded(timer, running, timer_log, since)?;
-    let recalls = collect_recalls(
+    let unrecorded = find_messages_without_timer_record(timer, running, timer_log, since)?;
+    let recalls = collect_cancelled_keys(
         &mut messages,
         timer_log,
         (reenqueued, dequeued),
         &unrecorded,
     )?;
-    let mut fates = TimerFates::default();
+    let mut fates = TimerDeliveryPrediction::default();
     let mut dequeues: BTreeMap<i64, (TimerEntry, u64)> = BTreeMap::new();
-    for timed in dequeued.messages.iter().filter(|timed| !timed.is_recall()) {
+    for timed in dequeued
+        .messages
+        .iter()
+        .filter(|timed| !timed.is_cancellation())
+    {
         let (_, times) = dequeues.entry(timed.unit.offset).or_insert((*timed, 0));
         *times = times.saturating_add(1);
     }
-    let mut checks: Vec<DeliveryCheck> = Vec::new();
+    let mut checks: Vec<PossiblyDeliveredMessage> = Vec::new();
     // First, classify the messages that the timer dequeues from the wheel after startup.
     for (timed, times) in dequeues.values() {
         let is_doubtful = *times > 1 || timed.at <= written || !recalls.is_empty();
         let is_there = match is_doubtful {
             false => messages.location(timed.unit).is_some(),
             true => match messages.read(timed.unit)? {
-                Some(message) if message.facts.is_recalled_by(&recalls.applicable_to(timed)) => {
+                Some(message)
+                    if message
+                        .facts
+                        .is_recalled_by(&recalls.keys_cancelled_in_slot(timed)) =>
+                {
                     false
                 }
                 Some(message) => {
                     if *times > 1 || timed.at <= written {
-                        checks.extend(build_delivery_check(
+                        checks.extend(possibly_delivered_message(
                             &messages,
                             timed,
                             message.facts,
@@ -158,8 +166,9 @@ pub fn classify_messages(
         }
     }
     // Then check the messages that the timer never dequeues. Each was delivered earlier, was recalled, or is lost.
-    let without =
-        |timed: &&TimerEntry| !timed.is_recall() && !dequeues.contains_key(&timed.unit.offset);
+    let without = |timed: &&TimerEntry| {
+        !timed.is_cancellation() && !dequeues.contains_key(&timed.unit.offset)
+    };
     let missing = timer_log
         .waiting
         .iter()
@@ -179,12 +188,17 @@ pub fn classify_messages(
         let is_recalled =
             message.facts.recalls.is_some() || message.facts.is_recalled_by(&recalls.all);
         if !is_recalled {
-            checks.extend(build_delivery_check(&messages, timed, message.facts, 0));
+            checks.extend(possibly_delivered_message(
+                &messages,
+                timed,
+                message.facts,
+                0,
+            ));
         }
     }
     let delivered = find_delivered_copies(original, &checks, written)?;
     let log_end = running.memory.log.max_offset();
-    for DeliveryCheck { doubtful, dequeues } in checks {
+    for PossiblyDeliveredMessage { doubtful, dequeues } in checks {
         let key = doubtful.facts.uniq_key.as_ref();
         let copies = key.and_then(|key| delivered.get(key)).into_iter().flatten();
         let copies: Vec<i64> = copies
@@ -205,13 +219,13 @@ pub fn classify_messages(
     Ok(fates)
 }
 
-fn build_delivery_check(
+fn possibly_delivered_message(
     messages: &MessageReader<'_>,
     timed: &TimerEntry,
     facts: TimerProperties,
     dequeues: u64,
-) -> Option<DeliveryCheck> {
-    Some(DeliveryCheck {
+) -> Option<PossiblyDeliveredMessage> {
+    Some(PossiblyDeliveredMessage {
         doubtful: AffectedMessage {
             due: timed.at,
             offset: timed.unit.offset,
@@ -224,39 +238,42 @@ fn build_delivery_check(
 
 /// The keys of the messages that were cancelled.
 #[derive(Default)]
-struct RecalledKeys {
+struct CancelledMessageKeys {
     all: BTreeSet<String>,
     /// The keys of cancelled messages, grouped by the time of the cancelling message's wheel slot. A cancellation affects only messages in
     /// its own slot.
     by_slot: BTreeMap<i64, BTreeSet<String>>,
 }
 
-impl RecalledKeys {
+impl CancelledMessageKeys {
     fn is_empty(&self) -> bool {
         self.by_slot.is_empty()
     }
 
-    fn applicable_to(&self, timed: &TimerEntry) -> Cow<'_, BTreeSet<String>> {
+    fn keys_cancelled_in_slot(&self, timed: &TimerEntry) -> Cow<'_, BTreeSet<String>> {
         let of_slot = self.by_slot.get(&timed.at).filter(|_| !timed.needs_roll());
         of_slot.map_or_else(Cow::default, Cow::Borrowed)
     }
 }
 
-fn collect_recalls(
+fn collect_cancelled_keys(
     messages: &mut MessageReader<'_>,
     timer_log: &TimerLogContents,
     (reenqueued, dequeued): (&ReenqueuedMessages, &DequeuedMessages),
     unrecorded: &[TimerEntry],
-) -> Result<RecalledKeys, ReadError> {
-    let mut recalls = RecalledKeys::default();
+) -> Result<CancelledMessageKeys, ReadError> {
+    let mut recalls = CancelledMessageKeys::default();
     let recorded = timer_log.recalls.iter().chain(&reenqueued.messages);
-    for timed in recorded.chain(unrecorded).filter(|timed| timed.is_recall()) {
+    for timed in recorded
+        .chain(unrecorded)
+        .filter(|timed| timed.is_cancellation())
+    {
         let message = messages.read(timed.unit)?;
         let key = message.and_then(|message| message.facts.recalls);
         recalls.all.extend(key);
     }
     let dequeued = dequeued.messages.iter();
-    for timed in dequeued.filter(|timed| timed.is_recall() && !timed.needs_roll()) {
+    for timed in dequeued.filter(|timed| timed.is_cancellation() && !timed.needs_roll()) {
         let message = messages.read(timed.unit)?;
         let key = message.and_then(|message| message.facts.recalls);
         recalls.by_slot.entry(timed.at).or_default().extend(key);
@@ -266,7 +283,7 @@ fn collect_recalls(
 
 /// Finds scheduled messages that the timer has already read from its queue but that have no timer log record. Only messages due at or after
 /// `since` count. There are none unless the timer log is damaged or missing.
-fn find_unrecorded(
+fn find_messages_without_timer_record(
     timer: &TimerStore,
     running: &RunningBroker<'_>,
     timer_log: &TimerLogContents,
@@ -315,7 +332,7 @@ fn find_unrecorded(
 /// Searches the commit log for the copies that the timer wrote when it delivered these messages. Returns their offsets by unique key.
 fn find_delivered_copies(
     original: &Store,
-    checks: &[DeliveryCheck],
+    checks: &[PossiblyDeliveredMessage],
     written: i64,
 ) -> Result<BTreeMap<String, Vec<i64>>, ReadError> {
     let mut copies: BTreeMap<String, Vec<i64>> = BTreeMap::new();

@@ -1,7 +1,7 @@
 //! Turns the results of the timer simulation into findings.
 
 use super::deliver::{MAX_MESSAGES_READ, ReenqueuedMessages};
-use super::fates::{AffectedMessage, DueCount, TimerFates};
+use super::fates::{AffectedMessage, CountAndEarliestDueTime, TimerDeliveryPrediction};
 use super::recover::{TimerStore, wheel_file};
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -23,7 +23,7 @@ fn releases_with_timer_wheel(is_affected: impl Fn(SupportedRelease) -> bool) -> 
     known.map(|known| known.name().to_owned()).collect()
 }
 
-fn hazard_finding(
+fn timer_delivery_risk_finding(
     id: &str,
     severity: Severity,
     facts: Facts,
@@ -62,7 +62,13 @@ fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<F
     let places = messages.iter().take(MAX_LISTED_LOCATIONS);
     let places = places.map(|message| message.place.clone()).collect();
     let count = u64::try_from(messages.len()).unwrap_or(u64::MAX);
-    Some(hazard_finding(id, Severity::Warning, facts, places, count))
+    Some(timer_delivery_risk_finding(
+        id,
+        Severity::Warning,
+        facts,
+        places,
+        count,
+    ))
 }
 
 /// Builds the finding for a timer log file of the wrong size, which fails startup after the store has loaded.
@@ -76,7 +82,7 @@ pub fn wrong_log_size_finding(disk: &Overlay, path: &StorePath, size: i32) -> Fi
 /// Builds all findings about the timer. `now` is the startup time, if the user gave one.
 pub fn findings(
     timer: &TimerStore,
-    fates: &TimerFates,
+    fates: &TimerDeliveryPrediction,
     reenqueued: &ReenqueuedMessages,
     cycle_at: Option<i64>,
     now: Option<i64>,
@@ -89,7 +95,7 @@ pub fn findings(
     ));
     if let Some(time) = cycle_at {
         let facts = facts! { time = time };
-        findings.push(hazard_finding(
+        findings.push(timer_delivery_risk_finding(
             "hazard-timer-circle",
             Severity::Warning,
             facts,
@@ -100,7 +106,7 @@ pub fn findings(
     if reenqueued.skipped > 0 {
         let facts = facts! { messages = reenqueued.skipped, offset = timer.curr_queue_offset };
         let messages = pos_of(reenqueued.skipped);
-        findings.push(hazard_finding(
+        findings.push(timer_delivery_risk_finding(
             "hazard-timer-passed-by",
             Severity::Warning,
             facts,
@@ -118,7 +124,7 @@ pub fn findings(
             facts! { messages = reenqueued.more, looked = MAX_MESSAGES_READ },
         ));
     }
-    if let DueCount {
+    if let CountAndEarliestDueTime {
         messages,
         first: Some(first),
     } = fates.late
@@ -129,7 +135,7 @@ pub fn findings(
             facts! { messages = messages, first = first },
         ));
     }
-    if let DueCount {
+    if let CountAndEarliestDueTime {
         messages,
         first: Some(first),
     } = fates.waiting

@@ -4,7 +4,7 @@ use crate::decode::num::{java_int, java_rem, pos_of, u64_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::rocketmq::format::timer::{self, BLANK_MAGIC, LOG_RECORD, TimerLogRecord};
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
-use crate::store::overlay::{LastFileWindow, Overlay};
+use crate::store::overlay::{LastUsedFileReadBuffer, Overlay};
 use crate::store::{ReadError, ReadWindow, StorePath};
 use std::collections::BTreeMap;
 
@@ -28,7 +28,7 @@ pub struct TimerLog {
 /// Reads timer log records by offset and keeps the current file's buffer between reads.
 pub struct TimerLogReader<'l> {
     log: &'l TimerLog,
-    window: LastFileWindow<'l>,
+    window: LastUsedFileReadBuffer<'l>,
 }
 
 impl TimerLog {
@@ -63,7 +63,7 @@ impl TimerLog {
     pub fn reader(&self) -> TimerLogReader<'_> {
         TimerLogReader {
             log: self,
-            window: LastFileWindow::default(),
+            window: LastUsedFileReadBuffer::default(),
         }
     }
 
@@ -76,7 +76,7 @@ impl TimerLog {
 
     /// Truncates the log at `offset` (`truncateDirtyFiles`).
     pub fn truncate(&mut self, offset: i64) {
-        self.files.rewind_to(offset);
+        self.files.rewind_write_position_to(offset);
         self.files.take_files_after(offset);
     }
 

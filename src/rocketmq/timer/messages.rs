@@ -7,7 +7,7 @@ use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::message::{self, MessageVersion};
 use crate::store::ReadError;
-use crate::store::overlay::LastFileWindow;
+use crate::store::overlay::LastUsedFileReadBuffer;
 
 /// The fields of a message that the timer reads.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -71,7 +71,7 @@ fn parse_due_time(properties: &[u8]) -> Option<i64> {
 /// Reads scheduled messages through a buffer, which is efficient if they are requested roughly in log order.
 pub struct MessageReader<'r> {
     running: RunningBroker<'r>,
-    window: LastFileWindow<'r>,
+    window: LastUsedFileReadBuffer<'r>,
 }
 
 impl<'r> MessageReader<'r> {
@@ -79,7 +79,7 @@ impl<'r> MessageReader<'r> {
     pub fn new(running: &RunningBroker<'r>) -> Self {
         Self {
             running: *running,
-            window: LastFileWindow::default(),
+            window: LastUsedFileReadBuffer::default(),
         }
     }
 
@@ -108,10 +108,10 @@ impl<'r> MessageReader<'r> {
 
 fn decode_message(bytes: &[u8]) -> Option<ScheduledMessage> {
     let mut cursor = Cursor::whole(bytes);
-    let frame = message::parse_frame(&mut cursor, &mut ()).ok()?;
+    let frame = message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
     let version = MessageVersion::from_magic(frame.magic)?;
-    let head = message::parse_head(&mut cursor, None, true, &mut ()).ok()?;
-    let tail = message::parse_tail(&mut cursor, version, None, &mut ()).ok()?;
+    let head = message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok()?;
+    let tail = message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).ok()?;
     Some(ScheduledMessage {
         queue_id: head.queue_id,
         queue_offset: head.queue_offset,

@@ -17,7 +17,7 @@ mod wheel;
 pub(crate) use recover::read_checkpoint;
 
 use super::contents::inspect::options_of;
-use super::contents::running::{BrokerMemory, RunningBroker};
+use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use super::format::auxiliary::AuxiliaryStore;
 use super::format::timer::WHEEL_LENGTH;
 use super::open::auxiliary;
@@ -74,14 +74,15 @@ pub fn simulate_recovery(
     }
     let newest = started.outcome.map.clock.last();
     let written = newest.map_or(0, |(_, time)| *time);
-    let simulated = start_timer(original, &running, &options, written, request.at)?;
+    let simulated =
+        recover_and_predict_deliveries(original, &running, &options, written, request.at)?;
     let memory = Rc::get_mut(&mut started.memory).and_then(|memory| memory.downcast_mut());
-    if let Some(BrokerMemory { undelivered, .. }) = memory {
+    if let Some(BrokerStateAfterStartup { undelivered, .. }) = memory {
         *undelivered = simulated.undelivered;
     }
     let outcome = &mut started.outcome;
     outcome.findings.extend(simulated.findings);
-    update_file_fates(outcome.files_mut(), &simulated.ends);
+    record_timer_file_changes(outcome.files_mut(), &simulated.ends);
     let after_load = outcome.state.as_mut();
     if let Some(Value::Object(members)) = after_load.and_then(|state| state.get_mut("afterLoad")) {
         members.insert("timer".to_owned(), simulated.state);
@@ -90,7 +91,7 @@ pub fn simulate_recovery(
 }
 
 /// Recovers the timer and predicts its deliveries. `written` is the last store time, and `at` the startup time, if given.
-fn start_timer(
+fn recover_and_predict_deliveries(
     original: &Store,
     running: &RunningBroker<'_>,
     options: &Options,
@@ -125,10 +126,11 @@ fn start_timer(
         .curr_read_time_ms
         .min(written.saturating_sub(DELIVERY_MARGIN_MS));
     let timer_log = fates::scan_timer_log(&timer, since)?;
-    let reenqueued = deliver::reenqueue(&mut timer, running, &options.timer, now)?;
+    let reenqueued =
+        deliver::enqueue_unread_timer_messages(&mut timer, running, &options.timer, now)?;
     let dequeued = deliver::dequeue_all(&timer)?;
     let both = (&reenqueued, &dequeued);
-    let fates = fates::classify_messages(
+    let fates = fates::predict_message_deliveries(
         original,
         &timer,
         running,
@@ -145,7 +147,7 @@ fn start_timer(
 }
 
 /// Records what recovery does to the timer's files. `ends` holds the write position of each timer log file.
-fn update_file_fates(files: &mut [FileFate], ends: &BTreeMap<StorePath, u64>) {
+fn record_timer_file_changes(files: &mut [FileFate], ends: &BTreeMap<StorePath, u64>) {
     for file in files {
         if file.role == AuxiliaryStore::TimerLog.id() {
             file.written = ends.get(&file.path).copied();

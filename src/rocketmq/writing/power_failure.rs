@@ -17,7 +17,7 @@ use crate::recovery::Location;
 use crate::recovery::lab_action::UnflushedRange;
 use crate::rocketmq::contents::inspect;
 use crate::rocketmq::format::checkpoint::{Checkpoint, parse_checkpoint};
-use crate::rocketmq::format::consume_queue::{UNIT_U64, parse_unit};
+use crate::rocketmq::format::consume_queue::{UNIT_U64, parse_queue_entry};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::options::Options;
 use crate::store::find::end_of_data;
@@ -58,7 +58,7 @@ pub fn unflushed_ranges(
                 (pos_of(from.saturating_sub(*start)).min(file.size()), true)
             }
             FileRole::Queue { .. } if *stored > flushed.logics_msg_timestamp => {
-                (first_unit_from_offset(&**file, from)?, false)
+                (first_entry_position_from_offset(&**file, from)?, false)
             }
             _ => continue,
         };
@@ -89,7 +89,7 @@ fn read_checkpoint(store: &Store) -> Result<Checkpoint, ReadError> {
 }
 
 /// Returns the file position of the first queue entry that points at or after log offset `from`. Entries are in log order.
-fn first_unit_from_offset(file: &dyn ReadAt, from: i64) -> Result<u64, ReadError> {
+fn first_entry_position_from_offset(file: &dyn ReadAt, from: i64) -> Result<u64, ReadError> {
     let (mut low, mut high) = (0, end_of_data(file, 0)?.div_ceil(UNIT_U64));
     while low < high {
         let middle = low.midpoint(high);
@@ -98,7 +98,7 @@ fn first_unit_from_offset(file: &dyn ReadAt, from: i64) -> Result<u64, ReadError
         if at.saturating_add(UNIT_U64) <= file.size() {
             file.read_exact_at(at, &mut bytes)?;
         }
-        match parse_unit(&mut Cursor::whole(&bytes), &mut ()) {
+        match parse_queue_entry(&mut Cursor::whole(&bytes), &mut ()) {
             Ok(unit) if unit.offset < from => low = middle.saturating_add(1),
             _ => high = middle,
         }

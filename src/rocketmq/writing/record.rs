@@ -2,11 +2,17 @@
 
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::long_len;
-use crate::rocketmq::format::message::{BLANK_MAGIC, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, RecordHead};
+use crate::rocketmq::format::message::{
+    BLANK_MAGIC, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, RecordHeaderAndBody,
+};
 
 /// Encodes a message (`MessageExtEncoder#encode`). The lengths and the body CRC are computed, so those fields of `head` are ignored.
 /// Returns `None` if a part is too long for the format.
-pub fn encode_message(head: &RecordHead<'_>, topic: &[u8], properties: &[u8]) -> Option<Vec<u8>> {
+pub fn encode_message(
+    head: &RecordHeaderAndBody<'_>,
+    topic: &[u8],
+    properties: &[u8],
+) -> Option<Vec<u8>> {
     let long_topic = topic.len() > 127;
     let magic = if long_topic {
         MESSAGE_MAGIC_V2
@@ -48,7 +54,7 @@ pub fn encode_message(head: &RecordHead<'_>, topic: &[u8], properties: &[u8]) ->
 pub const MIN_BLANK_LEN: i64 = 8;
 
 /// Encodes the end-of-file filler: the remaining length, followed by the blank magic code.
-pub fn encode_blank(left: i64) -> Vec<u8> {
+pub fn encode_end_of_file_padding(left: i64) -> Vec<u8> {
     let left = i32::try_from(left).unwrap_or(i32::MAX);
     [left.to_be_bytes(), BLANK_MAGIC.to_be_bytes()].concat()
 }
@@ -61,6 +67,6 @@ pub fn fits_in_file(record: &[u8], left: i64) -> bool {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    MIN_BLANK_LEN as LEAST_BLANK, encode_blank as blank, encode_message as message,
+    MIN_BLANK_LEN as LEAST_BLANK, encode_end_of_file_padding as blank, encode_message as message,
     fits_in_file as fits,
 };

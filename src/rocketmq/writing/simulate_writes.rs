@@ -12,13 +12,13 @@ use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::decode::Cursor;
 use crate::decode::num::{long_len, long_of, pos_of};
 use crate::recovery::edit::{self, Edit, HexBytes};
-use crate::recovery::lab_action::{LabMessage, WriteStage};
+use crate::recovery::lab_action::{SimulatedMessageSpec, WriteStage};
 use crate::recovery::replay::trace::Mark;
 use crate::rocketmq::analysis::simulate_startup;
 use crate::rocketmq::format::checkpoint::{self, Checkpoint, parse_checkpoint};
 use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
-use crate::rocketmq::format::message::{Host, RecordHead};
+use crate::rocketmq::format::message::{Host, RecordHeaderAndBody};
 use crate::rocketmq::open::detect_version::detect_version;
 use crate::rocketmq::release::Release;
 use crate::store::find::end_of_data;
@@ -62,7 +62,7 @@ pub fn empty_store_edits(store: &Store) -> Vec<Edit> {
 pub fn simulate_writes(
     started: &RecoveryResult,
     request: &RecoveryOptions,
-    message: &LabMessage,
+    message: &SimulatedMessageSpec,
     until: WriteStage,
 ) -> Result<Option<Store>, BadRequest> {
     let Some(ready) = started.stages.last().map(|stage| stage.after.to_store()) else {
@@ -100,7 +100,7 @@ pub fn simulate_writes(
 fn append_messages(
     ready: &Store,
     started: &RecoveryResult,
-    message: &LabMessage,
+    message: &SimulatedMessageSpec,
 ) -> Result<Option<(Store, i64)>, ReadError> {
     let outcome = &started.outcome;
     let layout = Layout::of(ready);
@@ -114,7 +114,7 @@ fn append_messages(
     ) else {
         return Ok(None);
     };
-    let (topic, queue) = target_queue(message);
+    let (topic, queue) = storage_topic_and_queue(message);
     let queue_key = QueueKey {
         topic: topic.clone(),
         id: queue,
@@ -128,7 +128,7 @@ fn append_messages(
         let properties = encode_properties(message, queue_offset);
         let body = message.body_of(number);
         let record = |physical_offset| {
-            let head = RecordHead {
+            let head = RecordHeaderAndBody {
                 body_crc: 0,
                 queue_id: queue,
                 flag: 0,
@@ -152,14 +152,18 @@ fn append_messages(
         let into = at.checked_rem(size).unwrap_or(0);
         let left = size.saturating_sub(into);
         if !record::fits_in_file(&bytes, left) {
-            edits.push(log_write_edit(at, size, record::encode_blank(left)));
+            edits.push(log_write_edit(
+                at,
+                size,
+                record::encode_end_of_file_padding(left),
+            ));
             at = at.saturating_add(left);
             bytes = record(at).unwrap_or_default();
             if !record::fits_in_file(&bytes, size) {
                 return Ok(None);
             }
         }
-        let file = log_file(at, size);
+        let file = log_file_path_for_offset(at, size);
         if at.checked_rem(size) == Some(0) && ready.get(&file).is_none() {
             edits.push(Edit::Create {
                 path: file.clone(),
@@ -188,14 +192,14 @@ const BORN_HOST: [u8; 8] = [10, 0, 0, 2, 0, 0, 0xc6, 0xdf];
 /// The broker's address (`storeHost`) in simulated messages: 10.0.0.1:10911.
 const STORE_HOST: [u8; 8] = [10, 0, 0, 1, 0, 0, 0x2a, 0x9f];
 
-fn log_file(at: i64, size: i64) -> StorePath {
+fn log_file_path_for_offset(at: i64, size: i64) -> StorePath {
     let start = at.saturating_sub(at.checked_rem(size).unwrap_or(0));
     layout::commit_log_dir().join(&layout::file_name(start))
 }
 
 fn log_write_edit(at: i64, size: i64, bytes: Vec<u8>) -> Edit {
     Edit::Write {
-        path: log_file(at, size),
+        path: log_file_path_for_offset(at, size),
         offset: pos_of(at.checked_rem(size).unwrap_or(0)),
         bytes: HexBytes(bytes),
     }
@@ -203,7 +207,7 @@ fn log_write_edit(at: i64, size: i64, bytes: Vec<u8>) -> Edit {
 
 /// Returns the topic and queue under which the broker stores a message. A delayed message goes to the queue of its level
 /// (`ScheduleMessageService`), and a half message to the shared transaction queue (`TransactionalMessageBridge`).
-fn target_queue(message: &LabMessage) -> (String, i32) {
+fn storage_topic_and_queue(message: &SimulatedMessageSpec) -> (String, i32) {
     if message.half {
         ("RMQ_SYS_TRANS_HALF_TOPIC".to_owned(), 0)
     } else if message.delay > 0 {
@@ -215,7 +219,7 @@ fn target_queue(message: &LabMessage) -> (String, i32) {
 }
 
 /// Serializes the properties of a message (`MessageDecoder.messageProperties2String`).
-fn encode_properties(message: &LabMessage, number: i64) -> String {
+fn encode_properties(message: &SimulatedMessageSpec, number: i64) -> String {
     let id = format!("0A0000020000000000000000{number:08X}");
     let delay = message.delay.to_string();
     let queue = message.queue.to_string();

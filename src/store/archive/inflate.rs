@@ -42,9 +42,9 @@ pub(super) struct SeekIndex {
     compressed: BufferedReader,
     file_count: Cell<u64>,
     /// The decoder states from which decompression can resume. One is saved every `save_interval` spans (2 MiB chunks of output).
-    saved_decoders: RefCell<BTreeMap<SpanKey, Rc<Decoder>>>,
+    saved_decoders: RefCell<BTreeMap<SpanKey, Rc<ResumableInflater>>>,
     save_interval: Cell<usize>,
-    parked_decoders: RefCell<Vec<(SpanKey, Decoder)>>,
+    parked_decoders: RefCell<Vec<(SpanKey, ResumableInflater)>>,
     cached_spans: RefCell<Vec<(SpanKey, DecodedSpan)>>,
 }
 
@@ -63,11 +63,11 @@ impl SeekIndex {
 
     /// Returns the closest decoder state from which decompression can reach a span (2 MiB of output), with the index of the span at which
     /// that decoder resumes.
-    fn nearest_decoder(&self, (file, number): SpanKey) -> Option<(usize, Decoder)> {
+    fn nearest_decoder(&self, (file, number): SpanKey) -> Option<(usize, ResumableInflater)> {
         let saved_decoders = self.saved_decoders.borrow();
         let start = saved_decoders.range((file, 0)..=(file, number)).next_back();
         let mut parked_decoders = self.parked_decoders.borrow_mut();
-        let is_nearer = |((of, at), _): &(SpanKey, Decoder)| {
+        let is_nearer = |((of, at), _): &(SpanKey, ResumableInflater)| {
             *of == file && *at <= number && start.is_none_or(|((_, start), _)| start <= at)
         };
         match parked_decoders.iter().position(is_nearer) {
@@ -75,12 +75,12 @@ impl SeekIndex {
                 let ((_, at), decoder) = parked_decoders.remove(at);
                 Some((at, decoder))
             }
-            None => start.map(|((_, at), decoder)| (*at, Decoder::clone(decoder))),
+            None => start.map(|((_, at), decoder)| (*at, ResumableInflater::clone(decoder))),
         }
     }
 
     /// Saves the decoder state at the start of a span (2 MiB of output). When too many states are saved, every second one is discarded.
-    fn save_decoder(&self, key: SpanKey, decoder: &Decoder) {
+    fn save_decoder(&self, key: SpanKey, decoder: &ResumableInflater) {
         let mut saved_decoders = self.saved_decoders.borrow_mut();
         let is_saved_span = |save_interval: usize, number: usize| {
             number > 0 && number.is_multiple_of(save_interval)
@@ -97,7 +97,7 @@ impl SeekIndex {
     }
 
     /// Keeps a decoder at the end of a read, so that the next read can resume from it.
-    fn park_decoder(&self, key: SpanKey, decoder: Decoder) {
+    fn keep_decoder_for_next_read(&self, key: SpanKey, decoder: ResumableInflater) {
         push_bounded(
             &mut self.parked_decoders.borrow_mut(),
             MAX_PARKED_DECODERS,
@@ -197,7 +197,7 @@ impl DeflatedFile {
     ) -> Result<(u64, Option<ArchiveDamage>), ReadError> {
         let mut size = 0u64;
         for number in 0.. {
-            let span = self.span(number)?;
+            let span = self.get_or_decode_span(number)?;
             size = size.saturating_add(u64_of(span.len));
             progress(
                 self.seek_index.compressed.buffer_offset(),
@@ -211,7 +211,7 @@ impl DeflatedFile {
     }
 
     /// Returns the decompressed 2 MiB chunk with index `number`, from the cache if possible. The chunk is empty past the end of the data.
-    fn span(&self, number: usize) -> Result<DecodedSpan, ReadError> {
+    fn get_or_decode_span(&self, number: usize) -> Result<DecodedSpan, ReadError> {
         if self.zeros.borrow().get(number) == Some(&true) {
             return Ok(ZEROS);
         }
@@ -223,7 +223,7 @@ impl DeflatedFile {
         let (mut at, mut decoder) = nearest.unwrap_or_else(|| {
             (
                 0,
-                Decoder::starting_at(self.compressed.start, self.container),
+                ResumableInflater::starting_at(self.compressed.start, self.container),
             )
         });
         loop {
@@ -250,7 +250,7 @@ impl DeflatedFile {
             at = at.saturating_add(1);
             if at > number {
                 if !is_last {
-                    self.seek_index.park_decoder(key(at), decoder);
+                    self.seek_index.keep_decoder_for_next_read(key(at), decoder);
                 }
                 return Ok(span);
             }
@@ -258,7 +258,11 @@ impl DeflatedFile {
     }
 
     /// Decompresses the 2 MiB chunk with index `number`. `decoder` must be positioned at the start of that chunk.
-    fn decode_span(&self, number: usize, decoder: &mut Decoder) -> Result<DecodedSpan, ReadError> {
+    fn decode_span(
+        &self,
+        number: usize,
+        decoder: &mut ResumableInflater,
+    ) -> Result<DecodedSpan, ReadError> {
         let start = u64_of(number).saturating_mul(u64_of(SPAN_BYTES));
         let left = usize_of(self.size.saturating_sub(start));
         // The buffer has one spare byte, which makes the decoder continue to the end of the data and verify the checksum there.
@@ -312,7 +316,7 @@ impl ReadAt for DeflatedFile {
             return Err(past_end_error(offset, len, self.size));
         }
         read_by_blocks(offset, buf, u64_of(SPAN_BYTES), |number, skip, into| {
-            let span = self.span(number)?;
+            let span = self.get_or_decode_span(number)?;
             let end = skip.saturating_add(into.len());
             // Damage in a .gz file was reported when it was opened, so the bytes before the damage can be read.
             let is_reported = matches!(self.container, DeflateContainer::Gzip);
@@ -343,7 +347,7 @@ enum DecodeFailure {
 
 /// The complete state of decoding. A clone can resume from the same position.
 #[derive(Clone)]
-struct Decoder {
+struct ResumableInflater {
     inflate: InflateState,
     /// The offset of the next compressed byte.
     at: u64,
@@ -363,7 +367,7 @@ enum DecoderStage {
     End,
 }
 
-impl Decoder {
+impl ResumableInflater {
     fn starting_at(at: u64, container: DeflateContainer) -> Self {
         Self {
             inflate: InflateState::new(DataFormat::Raw),
@@ -378,7 +382,7 @@ impl Decoder {
         }
     }
 
-    fn damaged(&self, why: &str) -> DecodeFailure {
+    fn damage_at_current_offset(&self, why: &str) -> DecodeFailure {
         DecodeFailure::Damaged(ArchiveDamage {
             offset: self.at,
             why: why.to_owned(),
@@ -409,7 +413,7 @@ impl Decoder {
     }
 
     /// Returns the compressed bytes at the current position: at least `want` of them, unless the data ends first.
-    fn input<'s>(
+    fn peek_compressed_bytes<'s>(
         &self,
         source: &'s BufferedReader,
         end: u64,
@@ -428,7 +432,7 @@ impl Decoder {
         end: u64,
         into: &mut [u8],
     ) -> Result<usize, DecodeFailure> {
-        let input = self.input(source, end, 1)?;
+        let input = self.peek_compressed_bytes(source, end, 1)?;
         let mut used = 0usize;
         let mut filled = 0usize;
         while self.stage == DecoderStage::Data {
@@ -446,7 +450,7 @@ impl Decoder {
                 _ if left.is_empty() => break,
                 _ => {
                     self.at = self.at.saturating_add(u64_of(used));
-                    return Err(self.damaged("the compressed data is corrupt"));
+                    return Err(self.damage_at_current_offset("the compressed data is corrupt"));
                 }
             }
         }
@@ -457,7 +461,7 @@ impl Decoder {
         self.member_bytes = self.member_bytes.wrapping_add(low);
         self.at = self.at.saturating_add(u64_of(used));
         if filled == 0 && self.stage == DecoderStage::Data && self.at >= end {
-            return Err(self.damaged("the compressed data ends too soon"));
+            return Err(self.damage_at_current_offset("the compressed data ends too soon"));
         }
         Ok(filled)
     }
@@ -472,9 +476,9 @@ impl Decoder {
         let (stored, len) = match container {
             DeflateContainer::Raw { crc } => (crc, self.member_bytes),
             DeflateContainer::Gzip => {
-                let bytes = self.input(source, end, 8)?;
+                let bytes = self.peek_compressed_bytes(source, end, 8)?;
                 let Some([a, b, c, d, len @ ..]) = bytes.first_chunk::<8>() else {
-                    return Err(self.damaged("the checksum is missing"));
+                    return Err(self.damage_at_current_offset("the checksum is missing"));
                 };
                 self.at = self.at.saturating_add(8);
                 (
@@ -485,10 +489,14 @@ impl Decoder {
         };
         self.stage = DecoderStage::End;
         if stored != computed || len != self.member_bytes {
-            return Err(self.damaged("the unpacked data does not match its checksum"));
+            return Err(
+                self.damage_at_current_offset("the unpacked data does not match its checksum")
+            );
         }
         if matches!(container, DeflateContainer::Gzip)
-            && self.input(source, end, 2)?.starts_with(&[0x1f, 0x8b])
+            && self
+                .peek_compressed_bytes(source, end, 2)?
+                .starts_with(&[0x1f, 0x8b])
         {
             self.crc = crc32fast::Hasher::new();
             self.member_bytes = 0;
@@ -501,8 +509,8 @@ impl Decoder {
     /// Skips a gzip header (RFC 1952): ten bytes, then the optional fields that its flags announce.
     fn skip_header(&mut self, source: &BufferedReader, end: u64) -> Result<(), DecodeFailure> {
         const MAX_HEADER_BYTES: usize = 128 << 10;
-        let bytes = self.input(source, end, MAX_HEADER_BYTES)?;
-        let invalid_header = || self.damaged("the gzip header is invalid");
+        let bytes = self.peek_compressed_bytes(source, end, MAX_HEADER_BYTES)?;
+        let invalid_header = || self.damage_at_current_offset("the gzip header is invalid");
         let flags = match bytes.get(..10) {
             Some([0x1f, 0x8b, 8, flags, ..]) => *flags,
             _ => return Err(invalid_header()),
@@ -547,7 +555,7 @@ mod tests {
     #[test]
     fn saved_decoder_states_are_thinned_out_at_the_limit() {
         let seek_index = SeekIndex::new(Rc::new(Vec::new()));
-        let decoder = Decoder::starting_at(0, DeflateContainer::Gzip);
+        let decoder = ResumableInflater::starting_at(0, DeflateContainer::Gzip);
         (0..3 * MAX_SAVED_DECODERS)
             .for_each(|number| seek_index.save_decoder((7, number), &decoder));
         assert_eq!(seek_index.save_interval.get(), 4);

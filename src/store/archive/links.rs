@@ -46,7 +46,7 @@ impl ArchiveListing {
                         || first.is_none_or(|path| path.below(target).is_none())
                 };
                 match link.target.as_ref().filter(is_ready) {
-                    Some(target) if self.copy_entry(target, &link.path)? => {}
+                    Some(target) if self.copy_link_target(target, &link.path)? => {}
                     _ => later.push(link),
                 }
             }
@@ -59,7 +59,7 @@ impl ArchiveListing {
     }
 
     /// Makes the file or folder `from` also available under the path `to`. Returns false if `from` is not in the archive.
-    fn copy_entry(&mut self, from: &StorePath, to: &StorePath) -> Result<bool, ArchiveError> {
+    fn copy_link_target(&mut self, from: &StorePath, to: &StorePath) -> Result<bool, ArchiveError> {
         if let Some(file) = self.store.get(from).cloned() {
             self.insert(to.clone(), file);
             return Ok(true);

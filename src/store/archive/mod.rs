@@ -21,12 +21,12 @@ mod streams;
 mod tar;
 mod zip;
 
-pub(crate) use split::join_parts;
+pub(crate) use split::join_split_archives;
 
 use super::{ReadAt, ReadError, Store, StorePath};
 use crate::decode::num::{u64_of, usize_of};
 use links::Symlink;
-use spool::{PageStorage, TempFile};
+use spool::{PageStorage, TempFileFactory};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
@@ -228,9 +228,9 @@ impl From<ReadError> for ArchiveError {
 }
 
 #[cfg(not(target_arch = "wasm32"))]
-const TEMP_FILE: Option<TempFile> = Some(super::disk::temp_file);
+const TEMP_FILE: Option<TempFileFactory> = Some(super::disk::temp_file);
 #[cfg(target_arch = "wasm32")]
-const TEMP_FILE: Option<TempFile> = None;
+const TEMP_FILE: Option<TempFileFactory> = None;
 
 /// Opens the archive `file`, whose file name is `name`. `progress` reports progress for formats that must be read in full.
 pub fn open(
@@ -239,16 +239,16 @@ pub fn open(
     limits: Limits,
     progress: &mut dyn FnMut(u64, u64),
 ) -> Result<OpenedArchive, ArchiveError> {
-    open_with(name, file, limits, None, progress)
+    detect_format_and_open(name, file, limits, None, progress)
 }
 
 /// Like [`open`] with the default limits. Decompressed data beyond the memory limit goes to a temporary file, if the platform has one.
-pub(crate) fn open_any_size(
+pub(crate) fn open_with_disk_spill(
     name: &str,
     file: Rc<dyn ReadAt>,
     progress: &mut dyn FnMut(u64, u64),
 ) -> Result<OpenedArchive, ArchiveError> {
-    open_with(name, file, Limits::default(), TEMP_FILE, progress)
+    detect_format_and_open(name, file, Limits::default(), TEMP_FILE, progress)
 }
 
 /// Reads a stream, such as an archive on standard input, as a store of one file. A large stream is buffered in a temporary file.
@@ -258,7 +258,7 @@ pub fn open_stream(name: &str, mut stream: impl std::io::Read) -> std::io::Resul
         unpacked: u64::MAX,
         ..Limits::default()
     };
-    let mut spool = spool::Spool::new(PageStorage::new(limits, TEMP_FILE));
+    let mut spool = spool::RandomAccessStreamBuffer::new(PageStorage::new(limits, TEMP_FILE));
     let appended = spool.append(&mut stream, &mut |_, _| {});
     appended.map_err(|refused| std::io::Error::other(refused.to_string()))??;
     let mut store = Store::new(name);
@@ -266,11 +266,11 @@ pub fn open_stream(name: &str, mut stream: impl std::io::Read) -> std::io::Resul
     Ok(store)
 }
 
-fn open_with(
+fn detect_format_and_open(
     name: &str,
     file: Rc<dyn ReadAt>,
     limits: Limits,
-    temp_file: Option<TempFile>,
+    temp_file: Option<TempFileFactory>,
     progress: &mut dyn FnMut(u64, u64),
 ) -> Result<OpenedArchive, ArchiveError> {
     let Some(kind) = ArchiveFormat::by_content(&*file)? else {
@@ -370,7 +370,10 @@ impl ArchiveListing {
     }
 
     /// Returns the path of an entry, or `None` if its name is unsafe or it is macOS metadata.
-    fn entry_path(&mut self, name: &str) -> Result<Option<StorePath>, ArchiveError> {
+    fn validate_and_charge_entry_path(
+        &mut self,
+        name: &str,
+    ) -> Result<Option<StorePath>, ArchiveError> {
         let Some(path) = sanitize_name(name) else {
             self.record_skipped(SkipReason::Name, name);
             return Ok(None);
@@ -522,7 +525,7 @@ fn read_up_to(file: &dyn ReadAt, offset: u64, len: usize) -> Result<Vec<u8>, Rea
 }
 
 /// Returns true if the `len` bytes at `start` are within the file.
-fn is_inside(file: &dyn ReadAt, start: u64, len: u64) -> bool {
+fn is_range_within_file(file: &dyn ReadAt, start: u64, len: u64) -> bool {
     start.checked_add(len).is_some_and(|end| end <= file.size())
 }
 

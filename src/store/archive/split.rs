@@ -9,10 +9,10 @@ use std::rc::Rc;
 const FIRST_SUFFIXES: [&str; 7] = ["aaa", "aa", "0000", "000", "001", "00", "01"];
 
 /// Replaces the parts of each split archive with one file. A missing part is reported as damage when the archive is read.
-pub(crate) fn join_parts(store: &mut Store) {
+pub(crate) fn join_split_archives(store: &mut Store) {
     let firsts: Vec<_> = store
         .files()
-        .filter_map(|(path, _)| first_part(path))
+        .filter_map(|(path, _)| parse_first_part_name(path))
         .collect();
     for (archive, prefix, suffix_len) in firsts {
         let is_part = |path: &StorePath| {
@@ -34,7 +34,7 @@ pub(crate) fn join_parts(store: &mut Store) {
 }
 
 /// If `path` is the first part of a split archive, returns the archive's path, the common prefix of its parts and their suffix length.
-fn first_part(path: &StorePath) -> Option<(StorePath, String, usize)> {
+fn parse_first_part_name(path: &StorePath) -> Option<(StorePath, String, usize)> {
     FIRST_SUFFIXES.iter().find_map(|suffix| {
         let prefix = path.as_str().strip_suffix(suffix)?;
         let separators = ['.', '-', '_'];

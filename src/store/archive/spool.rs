@@ -17,12 +17,12 @@ const PAGE: usize = 64 << 10;
 const MEMORY_BEFORE_SPILL: u64 = 128 << 20;
 
 /// Creates a temporary file that has no name and disappears when it is closed.
-pub(crate) type TempFile = fn() -> io::Result<Box<dyn ScratchFile>>;
+pub(crate) type TempFileFactory = fn() -> io::Result<Box<dyn ScratchFile>>;
 
 /// Holds the decompressed data of all streams of one archive, in 64 KiB pages in memory or in a temporary file.
 pub(super) struct PageStorage {
     limits: Limits,
-    temp_file: Option<TempFile>,
+    temp_file: Option<TempFileFactory>,
     spill: RefCell<Option<Box<dyn ScratchFile>>>,
     in_memory: Cell<u64>,
     unpacked: Cell<u64>,
@@ -36,7 +36,7 @@ enum Page {
 
 impl PageStorage {
     /// Creates empty storage. `limits.unpacked` limits the decompressed size of all streams together.
-    pub fn new(limits: Limits, temp_file: Option<TempFile>) -> Rc<Self> {
+    pub fn new(limits: Limits, temp_file: Option<TempFileFactory>) -> Rc<Self> {
         Rc::new(Self {
             limits,
             temp_file,
@@ -52,7 +52,7 @@ impl PageStorage {
     }
 
     /// Fails if `bytes` more decompressed bytes would exceed the limit. Data with a declared size can thus be refused before decompression.
-    pub fn check_limit(&self, bytes: u64) -> Result<(), ArchiveError> {
+    pub fn check_decompressed_size_limit(&self, bytes: u64) -> Result<(), ArchiveError> {
         let limit = self.limits.unpacked;
         match self.unpacked.get().saturating_add(bytes) > limit {
             true => Err(ArchiveError::TooLarge { limit }),
@@ -62,7 +62,7 @@ impl PageStorage {
 
     fn store_page(&self, page: &[u8]) -> Result<Page, ArchiveError> {
         let len = u64_of(page.len());
-        self.check_limit(len)?;
+        self.check_decompressed_size_limit(len)?;
         self.unpacked.update(|sum| sum.saturating_add(len));
         if is_zeros(page) {
             return Ok(Page::Zeros);
@@ -83,7 +83,7 @@ impl PageStorage {
         }
     }
 
-    fn spill(&self, create: TempFile, packed: &[u8]) -> io::Result<Page> {
+    fn spill(&self, create: TempFileFactory, packed: &[u8]) -> io::Result<Page> {
         let mut spill = self.spill.borrow_mut();
         let file = match &mut *spill {
             Some(file) => file,
@@ -123,7 +123,7 @@ fn temp_file_error(error: &io::Error) -> ReadError {
 }
 
 /// The buffered content of a forward-only stream, which can then be read at any offset.
-pub(super) struct Spool {
+pub(super) struct RandomAccessStreamBuffer {
     storage: Rc<PageStorage>,
     pages: Vec<Page>,
     /// The bytes after the last full page.
@@ -132,7 +132,7 @@ pub(super) struct Spool {
     last_page: RefCell<Option<(usize, Vec<u8>)>>,
 }
 
-impl Spool {
+impl RandomAccessStreamBuffer {
     /// Creates an empty stream buffer that keeps its pages in `storage`.
     pub fn new(storage: Rc<PageStorage>) -> Self {
         Self {
@@ -167,7 +167,7 @@ impl Spool {
     }
 }
 
-impl ReadAt for Spool {
+impl ReadAt for RandomAccessStreamBuffer {
     fn size(&self) -> u64 {
         let full = u64_of(self.pages.len()).saturating_mul(u64_of(PAGE));
         full.saturating_add(u64_of(self.rest.len()))
@@ -230,7 +230,7 @@ mod tests {
             ..Limits::default()
         };
         let spool = |temp_file| {
-            let mut spool = Spool::new(PageStorage::new(limits, temp_file));
+            let mut spool = RandomAccessStreamBuffer::new(PageStorage::new(limits, temp_file));
             let appended = spool.append(&mut bytes.as_slice(), &mut |_, _| {});
             appended.map(|read| read.map(|()| spool).unwrap())
         };

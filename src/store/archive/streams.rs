@@ -1,7 +1,7 @@
-//! Decodes Zstandard, xz and Deflate64. Their decoders cannot be cloned to resume later, so each stream is decoded once into a [`Spool`].
+//! Decodes Zstandard, xz and Deflate64. Their decoders cannot be cloned to resume later, so each stream is decoded once into a [`RandomAccessStreamBuffer`].
 
 use super::sequential::BufferedReader;
-use super::spool::{PageStorage, Spool};
+use super::spool::{PageStorage, RandomAccessStreamBuffer};
 use super::stored::FileSlice;
 use super::{ArchiveDamage, ArchiveError};
 use crate::store::{ReadAt, ReadError};
@@ -28,13 +28,16 @@ pub(super) fn decompress_zstd(
     source: Rc<dyn ReadAt>,
     storage: Rc<PageStorage>,
     progress: &mut dyn FnMut(u64, u64),
-) -> Result<(Spool, Option<ArchiveDamage>), ArchiveError> {
+) -> Result<(RandomAccessStreamBuffer, Option<ArchiveDamage>), ArchiveError> {
     let size = source.size();
-    let (mut input, mut spool) = (BufferedReader::new(source), Spool::new(storage.clone()));
+    let (mut input, mut spool) = (
+        BufferedReader::new(source),
+        RandomAccessStreamBuffer::new(storage.clone()),
+    );
     let fault = loop {
         match StreamingDecoder::new_with_max_window_size(&mut input, max_window_bytes(&storage)) {
             Ok(mut frame) => {
-                storage.check_limit(frame.decoder.content_size())?;
+                storage.check_decompressed_size_limit(frame.decoder.content_size())?;
                 let read = spool.append(&mut frame, &mut |frame, _| {
                     progress(frame.get_ref().buffer_offset(), size);
                 })?;
@@ -64,7 +67,7 @@ pub(super) fn decompress_zstd(
             break None;
         }
     };
-    Ok((spool, locate_damage(&mut input, size, fault)?))
+    Ok((spool, damage_from_decoder_error(&mut input, size, fault)?))
 }
 
 /// Decompresses an xz file. `progress` receives the compressed bytes read and their total.
@@ -72,10 +75,13 @@ pub(super) fn decompress_xz(
     source: Rc<dyn ReadAt>,
     storage: Rc<PageStorage>,
     progress: &mut dyn FnMut(u64, u64),
-) -> Result<(Spool, Option<ArchiveDamage>), ArchiveError> {
+) -> Result<(RandomAccessStreamBuffer, Option<ArchiveDamage>), ArchiveError> {
     let size = source.size();
     let window_kib = u32::try_from(max_window_bytes(&storage) >> 10).unwrap_or(u32::MAX);
-    let (mut input, mut spool) = (BufferedReader::new(source), Spool::new(storage));
+    let (mut input, mut spool) = (
+        BufferedReader::new(source),
+        RandomAccessStreamBuffer::new(storage),
+    );
     let mut stream = lzma_rust2::XzReader::new_mem_limit(&mut input, true, window_kib);
     let read = spool.append(&mut stream, &mut |stream, _| {
         progress(stream.inner().buffer_offset(), size);
@@ -90,13 +96,13 @@ pub(super) fn decompress_xz(
     }
     Ok((
         spool,
-        locate_damage(&mut input, size, read.err().map(|_| CORRUPT))?,
+        damage_from_decoder_error(&mut input, size, read.err().map(|_| CORRUPT))?,
     ))
 }
 
 /// Converts a decoder error into archive damage at the current input offset. If the cause was a failed read of the input, returns the read
 /// error instead.
-fn locate_damage(
+fn damage_from_decoder_error(
     input: &mut BufferedReader,
     size: u64,
     fault: Option<&str>,
@@ -120,7 +126,7 @@ pub(super) struct Deflate64File {
     size: u64,
     crc: u32,
     storage: Rc<PageStorage>,
-    unpacked: OnceCell<Result<Spool, ArchiveError>>,
+    unpacked: OnceCell<Result<RandomAccessStreamBuffer, ArchiveError>>,
 }
 
 impl Deflate64File {
@@ -136,22 +142,25 @@ impl Deflate64File {
     }
 
     /// Returns the decompressed content, and decompresses it on the first call.
-    pub fn content(&self) -> Result<&Spool, &ArchiveError> {
+    pub fn content(&self) -> Result<&RandomAccessStreamBuffer, &ArchiveError> {
         self.unpacked.get_or_init(|| self.decompress()).as_ref()
     }
 
-    fn decompress(&self) -> Result<Spool, ArchiveError> {
-        self.storage.check_limit(self.size)?;
+    fn decompress(&self) -> Result<RandomAccessStreamBuffer, ArchiveError> {
+        self.storage.check_decompressed_size_limit(self.size)?;
         let mut input = BufferedReader::new(self.packed.clone());
         let decoder = deflate64::Deflate64Decoder::with_buffer(BufReader::new(&mut input));
         // Allow one byte more than the declared size, to detect an entry that is longer than it claims.
         let mut stream = decoder.take(self.size.saturating_add(1));
-        let (mut spool, mut crc) = (Spool::new(self.storage.clone()), crc32fast::Hasher::new());
+        let (mut spool, mut crc) = (
+            RandomAccessStreamBuffer::new(self.storage.clone()),
+            crc32fast::Hasher::new(),
+        );
         let read = spool.append(&mut stream, &mut |_, bytes| crc.update(bytes))?;
         drop(stream);
         let is_intact = spool.size() == self.size && crc.finalize() == self.crc;
         let fault = read.map_or(Some(CORRUPT), |()| (!is_intact).then_some(BAD_CHECKSUM));
-        match locate_damage(&mut input, self.packed.size, fault)? {
+        match damage_from_decoder_error(&mut input, self.packed.size, fault)? {
             Some(ArchiveDamage { offset, why }) => {
                 let offset = self.packed.start.saturating_add(offset);
                 Err(ArchiveError::Damaged(ArchiveDamage { offset, why }))

@@ -77,9 +77,11 @@ pub(super) fn list_entries(
                     .as_ref()
                     .map_or(0, |sparse| sparse.map.len());
                 listing.charge_memory(map.saturating_mul(size_of::<SparseExtent>()))?;
-                at = entry.end();
+                at = entry.next_header_offset();
             }
-            kind if kind == EntryType::XGlobalHeader || is_label(kind) => at = entry.end(),
+            kind if kind == EntryType::XGlobalHeader || is_volume_label(kind) => {
+                at = entry.next_header_offset()
+            }
             _ => match add_entry(&file, entry, std::mem::take(&mut extended), listing) {
                 Ok(end) => at = end,
                 Err(EntryError::Refused(refused)) => return Err(refused),
@@ -93,7 +95,7 @@ pub(super) fn list_entries(
 }
 
 /// Returns true for the volume label that `tar -V` writes. The size field of such a header is empty.
-fn is_label(kind: EntryType) -> bool {
+fn is_volume_label(kind: EntryType) -> bool {
     kind.as_byte() == b'V'
 }
 
@@ -125,7 +127,7 @@ impl TarEntry {
         let text = text::decode_path;
         let len = match extended.len {
             Some(len) => len,
-            None if is_label(header.entry_type()) => 0,
+            None if is_volume_label(header.entry_type()) => 0,
             None => header.entry_size().map_err(|error| error.to_string())?,
         };
         let name = extended.name.clone();
@@ -144,7 +146,7 @@ impl TarEntry {
     }
 
     /// Returns the offset of the next header.
-    fn end(&self) -> u64 {
+    fn next_header_offset(&self) -> u64 {
         let blocks = self.len.div_ceil(BLOCK);
         self.start.saturating_add(blocks.saturating_mul(BLOCK))
     }
@@ -251,7 +253,7 @@ fn add_entry(
     extended: ExtendedHeader,
     listing: &mut ArchiveListing,
 ) -> Result<u64, EntryError> {
-    let mut end = entry.end();
+    let mut end = entry.next_header_offset();
     let mut body: Option<Rc<dyn ReadAt>> = None;
     let is_file = matches!(entry.kind, EntryType::Regular | EntryType::Continuous);
     if entry.kind == EntryType::GNUSparse {
@@ -284,7 +286,7 @@ fn add_entry(
             size: entry.len,
         }));
     }
-    let Some(path) = listing.entry_path(&entry.name)? else {
+    let Some(path) = listing.validate_and_charge_entry_path(&entry.name)? else {
         return Ok(end);
     };
     let id = |id: std::io::Result<u64>| u32::try_from(id.ok()?).ok();

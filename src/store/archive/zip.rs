@@ -6,7 +6,8 @@ use super::spool::PageStorage;
 use super::stored::{FileSlice, with_modified_time};
 use super::streams::Deflate64File;
 use super::{
-    ArchiveDamage, ArchiveError, ArchiveListing, MAX_NAME_BYTES, SkipReason, is_inside, read_up_to,
+    ArchiveDamage, ArchiveError, ArchiveListing, MAX_NAME_BYTES, SkipReason, is_range_within_file,
+    read_up_to,
 };
 use crate::decode::text;
 use crate::store::{ReadAt, ReadError};
@@ -118,7 +119,7 @@ pub(super) fn list_entries(
             let why = "its entries claim more bytes than the archive has".to_owned();
             return Err(damaged(record.header_at, why));
         }
-        let Some(path) = listing.entry_path(&record.name)? else {
+        let Some(path) = listing.validate_and_charge_entry_path(&record.name)? else {
             continue;
         };
         if record.is_dir || path.as_str().is_empty() {
@@ -181,7 +182,7 @@ fn open_entry(
         .map_err(|error| EntryError::CorruptHeader(error.to_string()))?;
     let (start, end) = entry.compressed_data_range();
     let size = record.size();
-    if !is_inside(&**file, start, end.saturating_sub(start)) {
+    if !is_range_within_file(&**file, start, end.saturating_sub(start)) {
         return Err(EntryError::LeftOut(SkipReason::Cut));
     }
     match record.method {

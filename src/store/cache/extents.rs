@@ -26,7 +26,7 @@ impl Extent {
 
 /// The cached byte ranges of one file, keyed by start offset. They never overlap.
 #[derive(Default)]
-pub(super) struct Extents(BTreeMap<u64, Extent>);
+pub(super) struct CachedExtents(BTreeMap<u64, Extent>);
 
 /// Returns the part of `buf` that corresponds to the file range `range`. `buf` starts at file offset `offset`.
 pub(super) fn slice_for_range<'b>(
@@ -38,7 +38,7 @@ pub(super) fn slice_for_range<'b>(
     buf.get_mut(from..to).unwrap_or_default()
 }
 
-impl Extents {
+impl CachedExtents {
     /// Copies the cached bytes at file offset `offset` into `buf`, and returns the file ranges that are not cached.
     pub fn fill(&self, offset: u64, buf: &mut [u8]) -> Vec<Range<u64>> {
         let end = offset.saturating_add(u64_of(buf.len()));
@@ -88,7 +88,7 @@ impl Extents {
             let len = u64_of(run.len());
             if zeros {
                 self.insert_zeros(offset, len, budget);
-            } else if keep_data && budget.take(len.saturating_add(ENTRY_BYTES)) {
+            } else if keep_data && budget.try_reserve_bytes(len.saturating_add(ENTRY_BYTES)) {
                 self.0.insert(offset, Extent::Data(run.into()));
             }
             (offset, bytes) = (offset.saturating_add(len), rest);
@@ -102,7 +102,7 @@ impl Extents {
             && start.saturating_add(*before) == offset
         {
             *before = before.saturating_add(len);
-        } else if len >= LONG_RUN_BYTES || budget.take(ENTRY_BYTES) {
+        } else if len >= LONG_RUN_BYTES || budget.try_reserve_bytes(ENTRY_BYTES) {
             self.0.insert(offset, Extent::Zeros(len));
         }
     }

@@ -1,9 +1,9 @@
 //! The caching wrapper around one file.
 
 use super::SharedCacheState;
-use super::extents::{Extents, slice_for_range};
+use super::extents::{CachedExtents, slice_for_range};
 use super::scans::ScanRecordings;
-use super::tail::{self, ZeroTail};
+use super::tail::{self, TrailingZerosTracker};
 use crate::decode::num::u64_of;
 use crate::store::find::end_of_data;
 use crate::store::stripes::{ScanTask, StripeResults};
@@ -22,9 +22,9 @@ const MIN_FREE_BYTES: u64 = 8 << 20;
 /// A file whose reads, scans and searches for the end of data go through the cache.
 pub(super) struct CachedFile {
     pub inner: Rc<dyn ReadAt>,
-    pub tail: ZeroTail,
+    pub tail: TrailingZerosTracker,
     shared: Rc<SharedCacheState>,
-    extents: RefCell<Extents>,
+    extents: RefCell<CachedExtents>,
     scans: ScanRecordings,
     /// Whether the file's data fits in the cache's memory budget. It is `None` until the first scan of the file.
     fits: Cell<Option<bool>>,
@@ -37,7 +37,7 @@ impl CachedFile {
     pub fn new(inner: Rc<dyn ReadAt>, shared: Rc<SharedCacheState>) -> Self {
         Self {
             inner,
-            tail: ZeroTail::default(),
+            tail: TrailingZerosTracker::default(),
             shared,
             extents: RefCell::default(),
             scans: ScanRecordings::default(),
@@ -61,7 +61,7 @@ impl CachedFile {
         fits
     }
 
-    fn tail_start(&self) -> u64 {
+    fn find_trailing_zeros_start(&self) -> u64 {
         if let Some(start) = self.tail.start() {
             return start;
         }
@@ -71,7 +71,7 @@ impl CachedFile {
         if self.shared.may_assume.get() && !ends_in_hole() && !is_table() {
             let start = self.estimated_end();
             if size.saturating_sub(start) >= MIN_TAIL_BYTES {
-                self.tail.assume(start, size);
+                self.tail.assume_zeros_from(start, size);
                 return start;
             }
         }
@@ -105,7 +105,7 @@ impl ReadAt for CachedFile {
     fn data_from(&self, offset: u64) -> Option<u64> {
         let offset = self.extents.borrow().skip_zeros(offset);
         let data = self.inner.data_from(offset)?;
-        (self.size() < MIN_TAIL_BYTES || data < self.tail_start()).then_some(data)
+        (self.size() < MIN_TAIL_BYTES || data < self.find_trailing_zeros_start()).then_some(data)
     }
 
     fn at_hand(&self, offset: u64) -> u64 {

@@ -31,7 +31,7 @@ struct MemoryBudget(Cell<u64>);
 
 impl MemoryBudget {
     /// Takes `bytes` from the budget. Returns false, and takes nothing, if less is left.
-    fn take(&self, bytes: u64) -> bool {
+    fn try_reserve_bytes(&self, bytes: u64) -> bool {
         let left = self.0.get().checked_sub(bytes);
         left.inspect(|left| self.0.set(*left)).is_some()
     }
@@ -40,7 +40,7 @@ impl MemoryBudget {
 struct SharedCacheState {
     data: MemoryBudget,
     scans: MemoryBudget,
-    /// Whether a preallocated file's unused end may be assumed to be zeros without reading it; see [`Cache::assume_unused_space`].
+    /// Whether a preallocated file's unused end may be assumed to be zeros without reading it; see [`Cache::set_assume_trailing_zeros`].
     may_assume: Cell<bool>,
 }
 
@@ -66,7 +66,7 @@ impl Default for Cache {
 
 impl Cache {
     /// Puts a new cache in front of the files of `store`.
-    pub fn install(store: &mut Store) -> Self {
+    pub fn wrap_store_files(store: &mut Store) -> Self {
         let mut cache = Self::default();
         for (path, file) in &mut store.files {
             if file.size() > MIN_FILE_BYTES {
@@ -80,12 +80,12 @@ impl Cache {
 
     /// While this is on, the unused space at the end of a file is located with a few sample reads and assumed to be zeros. Every recovery
     /// result is then provisional until [`Self::verify_zero_tails`] has read that space.
-    pub fn assume_unused_space(&self, on: bool) {
+    pub fn set_assume_trailing_zeros(&self, on: bool) {
         self.shared.may_assume.set(on);
     }
 
     /// Returns the number of bytes that are assumed to be zeros and have not been read.
-    pub fn unverified_bytes(&self) -> u64 {
+    pub fn assumed_zero_byte_count(&self) -> u64 {
         let files = self.files.iter();
         files.map(|(_, file)| file.tail.unverified_bytes()).sum()
     }
@@ -97,7 +97,7 @@ impl Cache {
         for (_, file) in &self.files {
             let bytes = file.tail.unverified_bytes().min(limit);
             if bytes > 0 {
-                holds &= file.tail.verify(&*file.inner, bytes);
+                holds &= file.tail.verify_assumed_zeros(&*file.inner, bytes);
                 limit = limit.saturating_sub(bytes);
             }
         }
@@ -105,7 +105,7 @@ impl Cache {
     }
 
     /// Returns each file's verified offset at which the trailing zeros start. With `with_assumed`, unverified estimates are included too.
-    pub fn zero_tails(&self, with_assumed: bool) -> Vec<(StorePath, u64)> {
+    pub fn trailing_zero_offsets(&self, with_assumed: bool) -> Vec<(StorePath, u64)> {
         let start = |file: &CachedFile| match with_assumed {
             true => file.tail.start(),
             false => file.tail.verified_start(),
@@ -116,9 +116,9 @@ impl Cache {
             .collect()
     }
 
-    /// Imports the start offsets of trailing zeros that another cache found for the same files ([`Self::zero_tails`]). The offsets are
+    /// Imports the start offsets of trailing zeros that another cache found for the same files ([`Self::trailing_zero_offsets`]). The offsets are
     /// trusted without reading the files.
-    pub fn adopt_zero_tails(&self, tails: &[(StorePath, u64)]) {
+    pub fn import_trailing_zero_offsets(&self, tails: &[(StorePath, u64)]) {
         for (path, start) in tails {
             let found = self.files.binary_search_by(|(other, _)| other.cmp(path));
             if let Some((_, file)) = found.ok().and_then(|at| self.files.get(at)) {
@@ -132,7 +132,7 @@ impl Cache {
 mod tests {
     use super::*;
     use crate::store::find::{DataEndScanner, end_of_data};
-    use crate::store::stripes::{ParallelScan, ScanOffer};
+    use crate::store::stripes::{ParallelScan, ParallelScanLookup};
     use crate::store::{ReadAt, ReadError};
 
     struct CountingFile(Vec<u8>, Cell<usize>);
@@ -155,7 +155,7 @@ mod tests {
         );
         let mut store = Store::new("store");
         store.insert(path.clone(), file.clone());
-        let cache = Cache::install(&mut store);
+        let cache = Cache::wrap_store_files(&mut store);
         (cache, store.get(&path).unwrap().clone(), file)
     }
 
@@ -178,11 +178,11 @@ mod tests {
     fn unused_space_is_assumed_after_a_few_probes_and_verified_once() {
         for data in [1, 16_384, 300_000, 5_000_001] {
             let (cache, file, host) = cached(preallocated(data));
-            cache.assume_unused_space(true);
+            cache.set_assume_trailing_zeros(true);
             assert_eq!(end_of_data(&*file, 0), Ok(data as u64));
             assert!(host.1.get() < 2 << 20, "{} bytes were read", host.1.get());
-            assert_eq!(cache.zero_tails(false), []);
-            while cache.unverified_bytes() > 0 {
+            assert_eq!(cache.trailing_zero_offsets(false), []);
+            while cache.assumed_zero_byte_count() > 0 {
                 assert!(cache.verify_zero_tails(5 << 20));
             }
             assert_eq!(end_of_data(&*file, 0), Ok(data as u64));
@@ -195,11 +195,11 @@ mod tests {
         let mut bytes = preallocated(5001);
         bytes[20_000_000] = 1;
         let (cache, file, _) = cached(bytes);
-        cache.assume_unused_space(true);
+        cache.set_assume_trailing_zeros(true);
         assert_eq!(end_of_data(&*file, 0), Ok(5001));
         assert!(cache.verify_zero_tails(1 << 20));
         assert!(!cache.verify_zero_tails(u64::MAX));
-        assert_eq!(cache.unverified_bytes(), 0);
+        assert_eq!(cache.assumed_zero_byte_count(), 0);
         assert_eq!(end_of_data(&*file, 0), Ok(20_000_001));
     }
 
@@ -228,7 +228,7 @@ mod tests {
         let scan_to = |end| {
             let (mut stripes, mut at) = (ParallelScan::start(&*file, DataEndScanner).unwrap(), 0);
             while at < end {
-                let ScanOffer::Stretch(stretch) = stripes.offer_at(at) else {
+                let ParallelScanLookup::Stretch(stretch) = stripes.offer_at(at) else {
                     panic!("nothing is offered at {at}");
                 };
                 at = stretch.stop;

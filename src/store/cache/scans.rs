@@ -3,7 +3,7 @@
 use super::SharedCacheState;
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::ReadAt;
-use crate::store::stripes::{ScanTask, StripeResults, StripeScanState, VerifiedRun};
+use crate::store::stripes::{ScanTask, StripeResults, StripeScanState, VerifiedRecordRange};
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::ops::Range;
@@ -13,7 +13,7 @@ use std::rc::Rc;
 const RUN_OVERHEAD_BYTES: u64 = 64;
 
 /// The cached results of a parallel scan, in file order. They end where the caller stopped reading or the memory budget ran out.
-type ScanRecording = Rc<RefCell<Vec<VerifiedRun>>>;
+type ScanRecording = Rc<RefCell<Vec<VerifiedRecordRange>>>;
 
 /// The cached results of earlier scans of one file, keyed by scanner and byte range.
 #[derive(Default)]
@@ -57,18 +57,18 @@ struct ScanReplay {
 }
 
 impl Iterator for ScanReplay {
-    type Item = VerifiedRun;
+    type Item = VerifiedRecordRange;
 
-    fn next(&mut self) -> Option<VerifiedRun> {
+    fn next(&mut self) -> Option<VerifiedRecordRange> {
         let recorded = match self.live {
             Some(_) => None,
             None => self
                 .recording
                 .borrow()
                 .get(self.next)
-                .and_then(decompress_run),
+                .and_then(decompress_recorded_scan_result),
         };
-        let run = recorded.or_else(|| self.read_next())?;
+        let run = recorded.or_else(|| self.scan_and_record_next())?;
         self.next = self.next.saturating_add(1);
         self.reached = self.reached.max(run.stop);
         Some(run)
@@ -76,7 +76,7 @@ impl Iterator for ScanReplay {
 }
 
 impl ScanReplay {
-    fn read_next(&mut self) -> Option<VerifiedRun> {
+    fn scan_and_record_next(&mut self) -> Option<VerifiedRecordRange> {
         let resume = || start_scan(&self.file, &self.task, self.reached);
         let run = self.live.get_or_insert_with(resume).next()?;
         let mut recording = self.recording.borrow_mut();
@@ -86,9 +86,9 @@ impl ScanReplay {
             if self
                 .shared
                 .scans
-                .take(u64_of(notes.len()).saturating_add(RUN_OVERHEAD_BYTES))
+                .try_reserve_bytes(u64_of(notes.len()).saturating_add(RUN_OVERHEAD_BYTES))
             {
-                recording.push(VerifiedRun { notes, ..run });
+                recording.push(VerifiedRecordRange { notes, ..run });
             }
         }
         Some(run)
@@ -96,9 +96,9 @@ impl ScanReplay {
 }
 
 /// Decompresses a cached scan result. Results are cached compressed, because topics and properties repeat from record to record.
-fn decompress_run(recorded: &VerifiedRun) -> Option<VerifiedRun> {
+fn decompress_recorded_scan_result(recorded: &VerifiedRecordRange) -> Option<VerifiedRecordRange> {
     let notes = lz4_flex::decompress_size_prepended(&recorded.notes).ok()?;
-    Some(VerifiedRun { notes, ..*recorded })
+    Some(VerifiedRecordRange { notes, ..*recorded })
 }
 
 /// Starts scanning the task's range, `skip` bytes after its start. Without worker threads, the calling thread scans, so that there are
@@ -113,7 +113,7 @@ fn start_scan(file: &Rc<dyn ReadAt>, task: &ScanTask, skip: u64) -> StripeResult
     }
     let results = file.crew(rest.clone());
     let results = results.unwrap_or_else(|| scan_on_this_thread(file.clone(), rest));
-    Box::new(results.map(move |run| VerifiedRun {
+    Box::new(results.map(move |run| VerifiedRecordRange {
         start: run.start.saturating_add(skip),
         stop: run.stop.saturating_add(skip),
         ..run
@@ -134,7 +134,7 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
             // A read error only ends this scan. The recovery's own sequential scan then reads the same range, and reports the error.
             let offset = task.part.start.saturating_add(from);
             file.read_exact_at(offset, walk.input_buffer(len)).ok()?;
-            if let Some(run) = walk.advance() {
+            if let Some(run) = walk.scan_buffered_bytes() {
                 return Some(run.clone());
             }
         }

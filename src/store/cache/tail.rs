@@ -6,7 +6,7 @@
 
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
-use crate::store::find::{end_of_data_in, is_zeros};
+use crate::store::find::{end_of_data_expecting_zeros, is_zeros};
 use std::cell::Cell;
 
 const PROBE_BYTES: u64 = 16 << 10;
@@ -25,9 +25,9 @@ enum TailState {
 
 /// What is known about the zeros at the end of a file.
 #[derive(Default)]
-pub(super) struct ZeroTail(Cell<TailState>);
+pub(super) struct TrailingZerosTracker(Cell<TailState>);
 
-impl ZeroTail {
+impl TrailingZerosTracker {
     /// Returns an offset from which all bytes are zeros, or are assumed to be.
     pub fn start(&self) -> Option<u64> {
         match self.0.get() {
@@ -58,7 +58,7 @@ impl ZeroTail {
     }
 
     /// Records the unverified assumption that all bytes from `start` are zeros.
-    pub fn assume(&self, start: u64, file_size: u64) {
+    pub fn assume_zeros_from(&self, start: u64, file_size: u64) {
         self.0.set(TailState::Assumed {
             start,
             verified_from: file_size,
@@ -66,7 +66,7 @@ impl ZeroTail {
     }
 
     /// Reads the last `bytes` bytes of the range that is only assumed to be zeros. Returns false if they are not all zeros.
-    pub fn verify(&self, file: &dyn ReadAt, bytes: u64) -> bool {
+    pub fn verify_assumed_zeros(&self, file: &dyn ReadAt, bytes: u64) -> bool {
         let TailState::Assumed {
             start,
             verified_from,
@@ -76,7 +76,7 @@ impl ZeroTail {
         };
         let from = verified_from.saturating_sub(bytes).max(start);
         // An unreadable range counts as data, so the next recovery reads it and reports the error.
-        let end = end_of_data_in(file, from..verified_from).unwrap_or(verified_from);
+        let end = end_of_data_expecting_zeros(file, from..verified_from).unwrap_or(verified_from);
         self.0.set(match end == from && from > start {
             true => TailState::Assumed {
                 start,

@@ -2,7 +2,7 @@
 //! file order.
 //!
 //! A stripe can start anywhere, so a worker must guess where its first record is, and a message body may look like a record. The main scan
-//! (the caller's own sequential scan) therefore accepts a [`VerifiedRun`] only if it starts exactly at its current position. The main scan
+//! (the caller's own sequential scan) therefore accepts a [`VerifiedRecordRange`] only if it starts exactly at its current position. The main scan
 //! reads everything else itself, including every invalid record. The result is the same with any number of workers, or with none.
 //!
 //! | module | responsibility |
@@ -63,13 +63,13 @@ pub struct ScanProgress {
 
 /// The byte range of consecutive valid records, with the scanner's output for them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct VerifiedRun {
+pub struct VerifiedRecordRange {
     pub start: u64,
     pub stop: u64,
     pub notes: Vec<u8>,
 }
 
-impl VerifiedRun {
+impl VerifiedRecordRange {
     /// Returns a result without records at offset `at`. Such a result marks the end of a worker's part of the file.
     pub fn empty_at(at: u64) -> Self {
         Self {
@@ -102,12 +102,12 @@ impl ScanTask {
 
 /// The results of a parallel scan, in file order. Each worker's part of the file yields its ranges of valid records, then an empty range as
 /// an end marker. Dropping the iterator stops the workers.
-pub type StripeResults = Box<dyn Iterator<Item = VerifiedRun>>;
+pub type StripeResults = Box<dyn Iterator<Item = VerifiedRecordRange>>;
 
 /// The result of looking up an offset in a parallel scan: the verified records that start there, or the offset of the next result.
 #[derive(Debug, PartialEq, Eq)]
-pub enum ScanOffer {
-    Stretch(VerifiedRun),
+pub enum ParallelScanLookup {
+    Stretch(VerifiedRecordRange),
     NothingBefore(u64),
 }
 
@@ -130,7 +130,7 @@ impl ParallelScan {
             return None;
         }
         let (from, scanner) = (part.start, Arc::new(scanner));
-        let in_file = move |stretch: VerifiedRun| VerifiedRun {
+        let in_file = move |stretch: VerifiedRecordRange| VerifiedRecordRange {
             start: from.saturating_add(stretch.start),
             stop: from.saturating_add(stretch.stop),
             ..stretch
@@ -147,12 +147,14 @@ impl ParallelScan {
 
     /// Returns the verified records that start exactly at `at`, or else the offset of the next result. `at` must not decrease between
     /// calls.
-    pub fn offer_at(&mut self, at: u64) -> ScanOffer {
-        let is_passed = |stretch: &VerifiedRun| stretch.start < at || stretch.stop == at;
+    pub fn offer_at(&mut self, at: u64) -> ParallelScanLookup {
+        let is_passed = |stretch: &VerifiedRecordRange| stretch.start < at || stretch.stop == at;
         while self.0.next_if(is_passed).is_some() {}
         match self.0.next_if(|stretch| stretch.start == at) {
-            Some(stretch) => ScanOffer::Stretch(stretch),
-            None => ScanOffer::NothingBefore(self.0.peek().map_or(u64::MAX, |next| next.start)),
+            Some(stretch) => ParallelScanLookup::Stretch(stretch),
+            None => {
+                ParallelScanLookup::NothingBefore(self.0.peek().map_or(u64::MAX, |next| next.start))
+            }
         }
     }
 }
@@ -161,9 +163,9 @@ impl ParallelScan {
 #[doc(hidden)]
 pub use self::{
     HEADER_BYTES as HEAD, MAX_RECORD_BYTES as LONGEST, ParallelScan as Stripes,
-    ScanBuffer as Sight, ScanOffer as Offer, ScanProgress as Noted, ScanTask as Task,
+    ParallelScanLookup as Offer, ScanBuffer as Sight, ScanProgress as Noted, ScanTask as Task,
     ScanThreadPool as Threads, StripeResults as Crew, StripeScanState as Walk,
-    StripeScanner as Look, VerifiedRun as Stretch,
+    StripeScanner as Look, VerifiedRecordRange as Stretch,
 };
 #[doc(hidden)]
 impl ParallelScan {
@@ -211,9 +213,9 @@ pub(crate) mod tests {
 
     #[test]
     fn a_run_from_a_wrongly_guessed_start_is_skipped() {
-        let stretch = |start, stop| VerifiedRun {
+        let stretch = |start, stop| VerifiedRecordRange {
             stop,
-            ..VerifiedRun::empty_at(start)
+            ..VerifiedRecordRange::empty_at(start)
         };
         // Each worker scans 100 bytes. The second worker wrongly guessed a record start at 105, inside the record that ends at 130.
         let noted = [(0, 130), (100, 100), (105, 120), (200, 200), (210, 250)];
@@ -223,11 +225,11 @@ pub(crate) mod tests {
         assert_eq!(
             [0, 130, 200, 210, 250].map(|at| stripes.offer_at(at)),
             [
-                ScanOffer::Stretch(stretch(0, 130)),
-                ScanOffer::NothingBefore(200),
-                ScanOffer::NothingBefore(210),
-                ScanOffer::Stretch(stretch(210, 250)),
-                ScanOffer::NothingBefore(u64::MAX),
+                ParallelScanLookup::Stretch(stretch(0, 130)),
+                ParallelScanLookup::NothingBefore(200),
+                ParallelScanLookup::NothingBefore(210),
+                ParallelScanLookup::Stretch(stretch(210, 250)),
+                ParallelScanLookup::NothingBefore(u64::MAX),
             ]
         );
     }

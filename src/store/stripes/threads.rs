@@ -1,7 +1,7 @@
 //! Scans stripes on native threads. Each stripe goes to the next free thread, which both reads and validates it, so that its bytes stay in
 //! one core's cache.
 
-use super::{ScanTask, StripeResults, StripeScanState, VerifiedRun};
+use super::{ScanTask, StripeResults, StripeScanState, VerifiedRecordRange};
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::ReadAt;
 use std::collections::VecDeque;
@@ -16,11 +16,11 @@ pub struct ScanThreadPool {
     jobs: Arc<Mutex<Receiver<StripeJob>>>,
     job_sender: Sender<StripeJob>,
     /// One result channel for each queued part of the file, in file order. The last queued part ends at `queued_to`.
-    pending_results: VecDeque<Receiver<Vec<VerifiedRun>>>,
+    pending_results: VecDeque<Receiver<Vec<VerifiedRecordRange>>>,
     queued_to: u64,
 }
 
-type StripeJob = (Range<u64>, SyncSender<Vec<VerifiedRun>>);
+type StripeJob = (Range<u64>, SyncSender<Vec<VerifiedRecordRange>>);
 
 /// The size of a thread's part of the file, in read blocks. With this many, searching for the part's first record is a small overhead.
 const READS_PER_STRIPE: u64 = 16;
@@ -78,7 +78,7 @@ impl ScanThreadPool {
 
     /// Returns the scan results for the next part of the file. The calling thread scans queued parts instead of waiting, so one thread per
     /// core is enough.
-    fn next_stripe(&mut self) -> Option<Vec<VerifiedRun>> {
+    fn next_stripe(&mut self) -> Option<Vec<VerifiedRecordRange>> {
         self.queue_stripe();
         let receiver = self.pending_results.pop_front()?;
         loop {
@@ -128,7 +128,7 @@ impl ScanWorker {
             }
             // Clone the finished output from a reused buffer. Many small writes to newly allocated memory would stall on cache lines that
             // another core read last.
-            runs.extend(self.walk.advance().cloned());
+            runs.extend(self.walk.scan_buffered_bytes().cloned());
         }
         runs.push(self.walk.end());
         // Ignore a send error, which only means that the caller no longer needs the results.

@@ -1,7 +1,7 @@
 //! Scans one stripe without doing any I/O. The caller supplies the bytes: fixed-size blocks on a thread, or stream chunks of any size in a
 //! web worker.
 
-use super::{HEADER_BYTES, MAX_RECORD_BYTES, ScanBuffer, ScanTask, VerifiedRun};
+use super::{HEADER_BYTES, MAX_RECORD_BYTES, ScanBuffer, ScanTask, VerifiedRecordRange};
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::PAGE;
 use std::ops::Range;
@@ -16,7 +16,7 @@ pub struct StripeScanState {
     pending: Range<usize>,
     /// The file offset of the first unconsumed byte.
     at: u64,
-    output: VerifiedRun,
+    output: VerifiedRecordRange,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -36,7 +36,7 @@ impl StripeScanState {
             buffer: Vec::new(),
             pending: 0..0,
             at: 0,
-            output: VerifiedRun::default(),
+            output: VerifiedRecordRange::default(),
         }
     }
 
@@ -62,7 +62,7 @@ impl StripeScanState {
         (self.at < end.min(self.stripe.end) && from < self.task.size()).then_some(from)
     }
 
-    /// Returns the buffer for the next `len` bytes, which the caller fills before [`Self::advance`]. The buffer is page-aligned, because
+    /// Returns the buffer for the next `len` bytes, which the caller fills before [`Self::scan_buffered_bytes`]. The buffer is page-aligned, because
     /// some CPUs copy several times more slowly to an address just after a page boundary.
     pub fn input_buffer(&mut self, len: usize) -> &mut [u8] {
         let kept = self.pending.len();
@@ -83,7 +83,7 @@ impl StripeScanState {
     }
 
     /// Scans the bytes received so far, and returns the newly completed records, if any.
-    pub fn advance(&mut self) -> Option<&VerifiedRun> {
+    pub fn scan_buffered_bytes(&mut self) -> Option<&VerifiedRecordRange> {
         if self.next == NextAction::Guess {
             self.guess_first_record();
         }
@@ -108,8 +108,8 @@ impl StripeScanState {
     }
 
     /// Returns a result without records, which marks the end of this part of the file.
-    pub fn end(&self) -> VerifiedRun {
-        VerifiedRun::empty_at(self.stripe.end)
+    pub fn end(&self) -> VerifiedRecordRange {
+        VerifiedRecordRange::empty_at(self.stripe.end)
     }
 
     fn guess_first_record(&mut self) {
@@ -137,7 +137,7 @@ impl StripeScanState {
     pub fn room_for(&mut self, len: usize) -> &mut [u8] {
         self.input_buffer(len)
     }
-    pub fn go_on(&mut self) -> Option<&VerifiedRun> {
-        self.advance()
+    pub fn go_on(&mut self) -> Option<&VerifiedRecordRange> {
+        self.scan_buffered_bytes()
     }
 }

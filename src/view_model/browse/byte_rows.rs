@@ -45,7 +45,10 @@ pub fn rows_of_width(row: u64, start: u64, bytes: &[u8], tree: Option<&FieldTree
         rows.push(ByteRow {
             offset,
             runs: group_by_field(offset, chunk, fields),
-            text: chunk.iter().map(|byte| printable(*byte)).collect(),
+            text: chunk
+                .iter()
+                .map(|byte| printable_char_or_dot(*byte))
+                .collect(),
         });
     }
     rows
@@ -116,7 +119,7 @@ fn group_by_field(offset: u64, bytes: &[u8], fields: &[FieldRow]) -> Vec<ByteRun
     runs
 }
 
-fn printable(byte: u8) -> char {
+fn printable_char_or_dot(byte: u8) -> char {
     if byte.is_ascii_graphic() || byte == b' ' {
         char::from(byte)
     } else {

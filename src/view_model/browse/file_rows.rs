@@ -11,7 +11,7 @@ use crate::recovery::retention::{DeletionReason, ScheduledDeletion};
 use crate::recovery::{Change, Outcome, Step};
 use crate::store::StorePath;
 use crate::view_model::Tone;
-use crate::view_model::common::broker_terms::broker_key;
+use crate::view_model::common::broker_terms::broker_specific_text_key;
 
 /// The details of the file that the user has selected.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,7 +56,7 @@ pub fn input_paths(outcome: &Outcome) -> Vec<&StorePath> {
 
 /// Returns up to 400 files around the selected one, for the file menu. The list is limited, because a browser needs a second to lay out
 /// 30,000 entries.
-pub fn menu_window<'f, 'p>(
+pub fn files_listed_in_menu<'f, 'p>(
     files: &'f [&'p StorePath],
     chosen: Option<&StorePath>,
 ) -> &'f [&'p StorePath] {
@@ -72,7 +72,7 @@ pub fn menu_window<'f, 'p>(
 /// Returns the first steps that mention or change a file, the most serious first.
 pub fn steps_affecting(outcome: &Outcome, path: &StorePath) -> Vec<Step> {
     const MAX_ITEMS: usize = 40;
-    let number = file_number(outcome, path);
+    let number = file_index_in_store_map(outcome, path);
     let names = |step: &Step| {
         let in_place = step.place.as_ref().is_some_and(|place| place.file == *path);
         let in_facts = step
@@ -106,7 +106,7 @@ pub fn steps_affecting(outcome: &Outcome, path: &StorePath) -> Vec<Step> {
 
 /// Returns the index by which recovery steps refer to a file. Input files come first, followed by created files in the order of their
 /// steps.
-fn file_number(outcome: &Outcome, path: &StorePath) -> Option<usize> {
+fn file_index_in_store_map(outcome: &Outcome, path: &StorePath) -> Option<usize> {
     let there = outcome.map.files.iter().position(|file| file.path == *path);
     there.or_else(|| {
         let changes = outcome.trace.steps.iter().flat_map(|step| &step.changes);
@@ -126,7 +126,7 @@ pub fn detail<'o>(outcome: &'o Outcome, path: &StorePath) -> Option<FileDetail<'
         fate,
         tone: tone(fate.fate),
         delete: deletion_text_key(outcome, fate),
-        without: deletable_sets(outcome, fate),
+        without: file_sets_for_simulated_deletion(outcome, fate),
     })
 }
 
@@ -140,7 +140,7 @@ fn deletion_text_key(outcome: &Outcome, fate: &FileFate) -> Option<String> {
     };
     let keys = [
         format!("file.delete.{}", fate.path.name()),
-        broker_key(outcome, &format!("file.delete.{case}"), Language::English),
+        broker_specific_text_key(outcome, &format!("file.delete.{case}"), Language::English),
     ];
     let is_there = |key: &String| Language::English.find(key).is_some();
     keys.into_iter().find(is_there)
@@ -148,7 +148,7 @@ fn deletion_text_key(outcome: &Outcome, fate: &FileFate) -> Option<String> {
 
 /// Returns the sets of files whose deletion can be simulated. There are none for a file that recovery does not read, because the effect of
 /// deleting that file is unknown.
-fn deletable_sets(outcome: &Outcome, fate: &FileFate) -> Vec<Vec<StorePath>> {
+fn file_sets_for_simulated_deletion(outcome: &Outcome, fate: &FileFate) -> Vec<Vec<StorePath>> {
     if fate.before.is_none() || matches!(fate.fate, Fate::Ignored | Fate::NotFollowed) {
         return Vec::new();
     }
@@ -203,7 +203,7 @@ pub fn length_change(fate: &FileFate) -> Option<i64> {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    input_paths as dropped, length_change as change, menu_window as in_menu,
+    files_listed_in_menu as in_menu, input_paths as dropped, length_change as change,
     retention_reason as goes, steps_affecting as touching,
 };
 
@@ -219,9 +219,12 @@ mod tests {
             .collect();
         let files: Vec<&StorePath> = paths.iter().collect();
         for (chosen, offered) in [(7, 0..400), (1000, 800..1200), (2999, 2600..3000)] {
-            assert_eq!(menu_window(&files, Some(files[chosen])), &files[offered]);
+            assert_eq!(
+                files_listed_in_menu(&files, Some(files[chosen])),
+                &files[offered]
+            );
         }
-        assert_eq!(menu_window(&files[..3], None), &files[..3]);
+        assert_eq!(files_listed_in_menu(&files[..3], None), &files[..3]);
     }
 
     #[test]

@@ -2,11 +2,11 @@
 
 use super::file_rows;
 use crate::recovery::Outcome;
-use crate::recovery::replay::map::{LaneKind, MapState};
+use crate::recovery::replay::map::{LaneKind, StoreStateAtStep};
 
 /// A queue or an index file, with its numbers of entries if they are known.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct BrowsableList<'o> {
+pub struct QueueOrIndexSummary<'o> {
     pub name: &'o str,
     pub entries: Option<i64>,
     pub cut: i64,
@@ -15,14 +15,14 @@ pub struct BrowsableList<'o> {
 
 /// Returns the queues or the index files, depending on `kind`. They come from `last`, the state after recovery. If `last` has none of that
 /// kind, as with Kafka's indexes, they come from the outcome's list of files.
-pub fn browsable_lists<'o>(
+pub fn queue_or_index_summaries<'o>(
     outcome: &'o Outcome,
-    last: &'o MapState,
+    last: &'o StoreStateAtStep,
     kind: LaneKind,
-) -> Vec<BrowsableList<'o>> {
+) -> Vec<QueueOrIndexSummary<'o>> {
     let lanes = last.lanes.iter().filter(|lane| lane.lane.kind == kind);
     let of_lanes: Vec<_> = lanes
-        .map(|lane| BrowsableList {
+        .map(|lane| QueueOrIndexSummary {
             name: &lane.lane.name,
             entries: Some(lane.end.entries),
             cut: lane.cut,
@@ -37,7 +37,7 @@ pub fn browsable_lists<'o>(
         .iter()
         .filter(|file| file_rows::lane_of_role(&file.role) == Some(kind));
     files
-        .map(|file| BrowsableList {
+        .map(|file| QueueOrIndexSummary {
             name: file.path.as_str(),
             entries: None,
             cut: 0,
@@ -48,7 +48,7 @@ pub fn browsable_lists<'o>(
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{BrowsableList as ListName, browsable_lists as names};
+pub use self::{QueueOrIndexSummary as ListName, queue_or_index_summaries as names};
 
 #[cfg(test)]
 mod tests {
@@ -61,7 +61,7 @@ mod tests {
     fn lists_are_lanes_or_else_files() {
         let mut outcome = fixture::crashed_outcome();
         let last = outcome.map.at(&outcome.trace, u32::MAX);
-        let queues = browsable_lists(&outcome, &last, LaneKind::Queue);
+        let queues = queue_or_index_summaries(&outcome, &last, LaneKind::Queue);
         assert!(!queues.is_empty() && queues.iter().all(|list| list.entries.is_some()));
         outcome.files_mut().push(FileFate {
             path: StorePath::new("t-0/0.timeindex"),
@@ -72,8 +72,8 @@ mod tests {
             fate: Fate::Kept,
             goes: None,
         });
-        let no_lanes = MapState::default();
-        let of_files = browsable_lists(&outcome, &no_lanes, LaneKind::Index);
+        let no_lanes = StoreStateAtStep::default();
+        let of_files = queue_or_index_summaries(&outcome, &no_lanes, LaneKind::Index);
         assert_eq!(of_files[0].name, "t-0/0.timeindex");
     }
 }

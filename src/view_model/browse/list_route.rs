@@ -1,14 +1,14 @@
 //! The state of the queue and index views as it is written in a URL: `list:TopicA/0 image:reput offset:17 tags:"A || B"`.
 
 use super::message_filter::{format_term, split_terms};
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 
 /// The selected queue or index file, and the pull or key query to run on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ListRoute {
     /// The name of a queue or an index file.
     pub list: Option<String>,
-    pub image: Option<Snapshot>,
+    pub image: Option<StoreSnapshotPoint>,
     /// The queue offset from which a consumer's pull is simulated.
     pub offset: Option<i64>,
     pub tags: String,
@@ -22,10 +22,10 @@ pub struct ListRoute {
 
 /// The ID in URLs of each snapshot, which is the store's contents at one stage of recovery. A snapshot's label is the text with the key
 /// `image.<id>`.
-pub const SNAPSHOT_IDS: [(&str, Snapshot); 3] = [
-    ("before", Snapshot::Before),
-    ("load", Snapshot::AfterLoad),
-    ("reput", Snapshot::AfterReput),
+pub const SNAPSHOT_IDS: [(&str, StoreSnapshotPoint); 3] = [
+    ("before", StoreSnapshotPoint::Before),
+    ("load", StoreSnapshotPoint::AfterLoad),
+    ("reput", StoreSnapshotPoint::AfterReput),
 ];
 
 impl ListRoute {
@@ -57,8 +57,8 @@ impl ListRoute {
     }
 
     /// Returns the selected snapshot. The default is the store before recovery.
-    pub fn image(&self) -> Snapshot {
-        self.image.unwrap_or(Snapshot::Before)
+    pub fn image(&self) -> StoreSnapshotPoint {
+        self.image.unwrap_or(StoreSnapshotPoint::Before)
     }
 
     /// Formats the state for a URL.
@@ -98,7 +98,7 @@ mod tests {
     fn a_list_route_round_trips_through_its_text() {
         let route = ListRoute {
             list: Some("%RETRY%group 1/0".to_owned()),
-            image: Some(Snapshot::AfterReput),
+            image: Some(StoreSnapshotPoint::AfterReput),
             offset: Some(17),
             tags: "A || B".to_owned(),
             topic: "Order".to_owned(),

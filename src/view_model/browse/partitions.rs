@@ -101,7 +101,10 @@ pub fn deciding_step(outcome: &Outcome, partition: &PartitionFate) -> Option<u32
 }
 
 /// Returns the byte range of a partition's segments in the store diagram, whose axis lays all partitions end to end.
-pub fn map_range(outcome: &Outcome, partition: &PartitionFate) -> Option<(i64, i64)> {
+pub fn partition_range_on_byte_axis(
+    outcome: &Outcome,
+    partition: &PartitionFate,
+) -> Option<(i64, i64)> {
     let own = |file: &&MapFile| file.path.parent().as_str() == partition.name;
     let files = outcome.map.files.iter().filter(own);
     files
@@ -277,8 +280,8 @@ impl fmt::Display for PartitionFilter {
 #[doc(hidden)]
 pub use self::{
     OffsetMarker as Tick, PartitionDrawing as Drawing, PartitionFilter as Choice,
-    counts_by_verdict as counts, deciding_step as deciding, map_range as stretch,
-    verdict_label as word,
+    counts_by_verdict as counts, deciding_step as deciding,
+    partition_range_on_byte_axis as stretch, verdict_label as word,
 };
 #[doc(hidden)]
 impl PartitionFilter {

@@ -1,6 +1,6 @@
 //! Parses the dates and times in a filter. A partial time stands for a range: `2026-03-02` means that entire day.
 
-use crate::decode::calendar::{DAY_MS, days_to_month};
+use crate::decode::calendar::{DAY_MS, epoch_days_at_month_start};
 use jiff::civil::Time;
 use std::ops::RangeInclusive;
 
@@ -43,7 +43,7 @@ fn parse_time(text: &str) -> Option<RangeInclusive<i64>> {
         return None;
     }
     // A day past the end of a short month counts into the next month.
-    let days = days_to_month(year, month)?.checked_add(day.checked_sub(1)?)?;
+    let days = epoch_days_at_month_start(year, month)?.checked_add(day.checked_sub(1)?)?;
     let midnight = days.checked_mul(DAY_MS)?;
     let (into_day, precision) = match clock {
         None => (0, DAY_MS),

@@ -5,7 +5,7 @@ use crate::recovery::Outcome;
 use crate::recovery::result::outcome::BrokerUsed;
 
 /// Returns the variant of a text key for the outcome's broker, or the key itself if there is no variant.
-pub fn broker_key(outcome: &Outcome, key: &str, language: Language) -> String {
+pub fn broker_specific_text_key(outcome: &Outcome, key: &str, language: Language) -> String {
     key_for_broker(&outcome.broker, key, language)
 }
 
@@ -22,10 +22,12 @@ pub fn key_for_broker(broker: &BrokerUsed, key: &str, language: Language) -> Str
 /// Returns the text for a key in the terms of the outcome's broker. The text must have no placeholders.
 pub fn broker_text(outcome: &Outcome, key: &str, language: Language) -> &'static str {
     language
-        .find(&broker_key(outcome, key, language))
+        .find(&broker_specific_text_key(outcome, key, language))
         .unwrap_or("")
 }
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{broker_key as own, broker_text as own_text, key_for_broker as of_broker};
+pub use self::{
+    broker_specific_text_key as own, broker_text as own_text, key_for_broker as of_broker,
+};

@@ -17,7 +17,7 @@ pub struct Scale {
 
 /// A part of a scale in which offsets are proportional to pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Segment {
+pub(crate) struct ScaleSegment {
     pub from: i64,
     pub to: i64,
     pub x: f64,
@@ -25,7 +25,7 @@ pub(crate) struct Segment {
     pub is_break: bool,
 }
 
-impl Segment {
+impl ScaleSegment {
     fn length(&self) -> f64 {
         to_float(self.to.saturating_sub(self.from))
     }
@@ -51,7 +51,7 @@ impl Scale {
     }
 
     /// Returns the linear parts and the breaks from left to right.
-    pub(crate) fn segments(&self) -> impl Iterator<Item = Segment> {
+    pub(crate) fn segments(&self) -> impl Iterator<Item = ScaleSegment> {
         let breaks = self.breaks.into_iter().flatten();
         let (count, hidden) = breaks
             .clone()
@@ -68,7 +68,7 @@ impl Scale {
                 true => break_width,
                 false => to_float(to.saturating_sub(*from)) / linear_length.max(1.0) * linear_width,
             };
-            let segment = Segment {
+            let segment = ScaleSegment {
                 from: *from,
                 to,
                 x: *x,
@@ -210,7 +210,7 @@ pub fn ticks(scale: &Scale, starts: &[i64]) -> Vec<AxisTick> {
     )
 }
 
-fn tick_offsets(segment: &Segment, starts: &[i64]) -> Vec<i64> {
+fn tick_offsets(segment: &ScaleSegment, starts: &[i64]) -> Vec<i64> {
     let range = segment.from..=segment.to;
     let seen = starts.iter().copied().filter(|start| range.contains(start));
     if seen.clone().count() >= MIN_FILE_TICKS {

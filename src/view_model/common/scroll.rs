@@ -158,7 +158,7 @@ impl<R> Default for RowCache<R> {
 impl<R> RowCache<R> {
     /// Returns the first row and the count to request so that `slice` can be rendered. Only one request is pending at a time. A request
     /// that returned too few rows is not repeated, because it would get the same reply forever.
-    pub fn next_request(&mut self, slice: VisibleRows) -> Option<(u64, u64)> {
+    pub fn next_range_to_request(&mut self, slice: VisibleRows) -> Option<(u64, u64)> {
         let previous_first = std::mem::replace(&mut self.previous_first, slice.first);
         if slice.first.abs_diff(previous_first) > slice.count / 2 {
             self.rows_jumped = self
@@ -211,7 +211,7 @@ pub use self::{
 #[doc(hidden)]
 impl<R> RowCache<R> {
     pub fn ask_for(&mut self, slice: VisibleRows) -> Option<(u64, u64)> {
-        self.next_request(slice)
+        self.next_range_to_request(slice)
     }
 }
 
@@ -254,19 +254,26 @@ mod tests {
             below: 0.0,
         };
         let mut cache = RowCache::default();
-        assert_eq!(cache.next_request(slice(0)), Some((0, 10)));
+        assert_eq!(cache.next_range_to_request(slice(0)), Some((0, 10)));
         assert_eq!(
-            cache.next_request(slice(50)),
+            cache.next_range_to_request(slice(50)),
             None,
             "the first answer comes first"
         );
         cache.put(0, vec!['a', 'b', 'c']);
         assert_eq!(cache.row(2), Some(&'c'));
-        assert_eq!(cache.next_request(slice(0)), None, "there are no more");
-        assert_eq!(cache.next_request(slice(50)), Some((50, 10)));
+        assert_eq!(
+            cache.next_range_to_request(slice(0)),
+            None,
+            "there are no more"
+        );
+        assert_eq!(cache.next_range_to_request(slice(50)), Some((50, 10)));
         for (scrolled_to, with_next) in [(55, (55, 40)), (80, (80, 20)), (70, (10, 70))] {
             cache.put(0, Vec::new());
-            assert_eq!(cache.next_request(slice(scrolled_to)), Some(with_next));
+            assert_eq!(
+                cache.next_range_to_request(slice(scrolled_to)),
+                Some(with_next)
+            );
         }
     }
 

@@ -74,7 +74,7 @@ pub fn window_around(window: &Range<usize>, at: usize, rows: usize) -> Range<usi
 }
 
 /// Extends a window by `by` rows, backwards if that is negative. Rows beyond the limit are removed at the other end.
-pub fn extend_window(window: &Range<usize>, by: isize, rows: usize) -> Range<usize> {
+pub fn extend_rendered_rows(window: &Range<usize>, by: isize, rows: usize) -> Range<usize> {
     if by < 0 {
         let start = window.start.saturating_add_signed(by);
         start..window.end.min(start.saturating_add(MAX_RENDERED_ROWS))
@@ -101,11 +101,11 @@ pub struct StepGroup {
 
 /// Finds the sequences of repetitive recovery steps that the list collapses into one row each, in order and without overlap. The step
 /// `deciding`, which decides the verdict, is never part of a group.
-pub fn find_groups(trace: &Trace, deciding: u32) -> Vec<StepGroup> {
+pub fn find_repetitive_step_groups(trace: &Trace, deciding: u32) -> Vec<StepGroup> {
     let mut output = Vec::new();
     let mut rest = trace.steps.as_slice();
     while let Some(first) = rest.first() {
-        let len = group_length(rest, deciding);
+        let len = leading_step_group_length(rest, deciding);
         if len >= MIN_GROUP_STEPS {
             let last = rest
                 .get(len.saturating_sub(1))
@@ -123,7 +123,7 @@ pub fn find_groups(trace: &Trace, deciding: u32) -> Vec<StepGroup> {
 
 /// Returns how many steps at the start of `steps` can be collapsed into one row. They must all apply the same recovery rule, or alternate
 /// between a few rules that only observe, accept or choose.
-fn group_length(steps: &[Step], deciding: u32) -> usize {
+fn leading_step_group_length(steps: &[Step], deciding: u32) -> usize {
     let Some(first) = steps.first() else { return 0 };
     let mut rules: Vec<&str> = Vec::new();
     let mut all_quiet = true;
@@ -320,9 +320,9 @@ pub fn phase_key(group: &str, phase: Phase) -> &'static str {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    StepGroup as Run, StepRow as Row, describe_known_bug as fault, extend_window as shifted,
-    find_groups as runs, group_containing as run_of, group_sentence as run_sentence,
-    row_index_of as row_of,
+    StepGroup as Run, StepRow as Row, describe_known_bug as fault, extend_rendered_rows as shifted,
+    find_repetitive_step_groups as runs, group_containing as run_of,
+    group_sentence as run_sentence, row_index_of as row_of,
 };
 #[doc(hidden)]
 impl StepRow {
@@ -344,9 +344,9 @@ mod tests {
         let rows = 1_000_000;
         let near = window_around(&(0..0), 5000, rows);
         assert_eq!(near, 4992..5008);
-        let more = extend_window(&near, 80, rows);
+        let more = extend_rendered_rows(&near, 80, rows);
         assert_eq!(window_around(&more, 5050, rows), 4992..5088, "they stay");
-        assert_eq!(extend_window(&more, -80, rows), 4912..5072);
+        assert_eq!(extend_rendered_rows(&more, -80, rows), 4912..5072);
         assert_eq!(window_around(&more, rows - 1, rows), rows - 16..rows);
         assert_eq!(
             window_around(&more, 3, 100),
@@ -358,7 +358,7 @@ mod tests {
     #[test]
     fn repeated_steps_are_folded_and_can_be_opened() {
         let trace = fixture::trace_of_rules(&["load.log-files"; 6]);
-        let groups = find_groups(&trace, 0);
+        let groups = find_repetitive_step_groups(&trace, 0);
         assert_eq!(
             groups,
             [StepGroup {
@@ -384,7 +384,7 @@ mod tests {
     fn the_deciding_step_is_never_folded() {
         let trace = fixture::trace_of_rules(&["load.log-files"; 9]);
         assert_eq!(
-            find_groups(&trace, 5),
+            find_repetitive_step_groups(&trace, 5),
             [
                 StepGroup {
                     first: 1,
@@ -404,7 +404,7 @@ mod tests {
     fn alternating_rules_form_one_group_without_the_next_rule() {
         let trace = fixture::trace_of_rules(&["a", "b", "a", "b", "a", "b", "c"]);
         assert_eq!(
-            find_groups(&trace, 7),
+            find_repetitive_step_groups(&trace, 7),
             [StepGroup {
                 first: 1,
                 last: 6,
@@ -413,7 +413,7 @@ mod tests {
         );
         let few = fixture::trace_of_rules(&["a", "b", "a"]);
         assert_eq!(
-            find_groups(&few, 0),
+            find_repetitive_step_groups(&few, 0),
             [],
             "three steps of two rules read better one by one"
         );

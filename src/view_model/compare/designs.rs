@@ -3,7 +3,7 @@
 //!
 //! Each [`DesignQuestion`] is one row of the comparison. A recovery rule answers a question if a text with the key
 //! `designs.<question>.<rule>` exists. An answer therefore appears only if recovery applied that rule. It takes its numbers from the rule's
-//! step and from the [`DesignRecovery`], and links to the step.
+//! step and from the [`DesignComparisonColumn`], and links to the step.
 //!
 //! The `Designs` program in each broker's test harness wrote the stores, and `build/site/lessons.rs` packs them for the page.
 
@@ -108,7 +108,7 @@ pub struct DesignAnswer {
 /// One broker's column in the comparison. Each message is a purchase order, and an order's number, counting from 0, is its offset in the
 /// store's only queue or partition.
 #[derive(Clone, Debug, PartialEq)]
-pub struct DesignRecovery {
+pub struct DesignComparisonColumn {
     pub outcome: Outcome,
     /// The offset of the first message that recovery read. Each message in the sample store is one purchase order.
     read_from: i64,
@@ -119,7 +119,7 @@ pub struct DesignRecovery {
     lost_but_intact: usize,
 }
 
-impl DesignRecovery {
+impl DesignComparisonColumn {
     /// Creates a column of the comparison from an outcome and its lost messages.
     pub fn new(outcome: Outcome, lost: &[Loss]) -> Self {
         let last = outcome.map.at(&outcome.trace, u32::MAX);
@@ -150,11 +150,11 @@ impl DesignRecovery {
     }
 
     /// Returns how many messages the page shows as surviving at the question `by`. The page reveals the losses one question at a time.
-    pub fn surviving(&self, by: DesignQuestion) -> i64 {
+    pub fn surviving_order_count(&self, by: DesignQuestion) -> i64 {
         let lost = self
             .lost
             .values()
-            .filter(|fate| revealing_question(**fate) <= by);
+            .filter(|fate| question_that_reveals_loss(**fate) <= by);
         let lost = i64::try_from(lost.count()).unwrap_or(i64::MAX);
         self.sent().saturating_sub(lost)
     }
@@ -164,7 +164,7 @@ impl DesignRecovery {
     pub fn row(&self, by: DesignQuestion) -> Vec<(Tone, u32)> {
         let mut row: Vec<(Tone, u32)> = Vec::new();
         for order in 0..self.sent() {
-            let tone = self.order_tone(order, by);
+            let tone = self.purchase_order_colour(order, by);
             match row.last_mut() {
                 Some((last, count)) if *last == tone => *count = count.saturating_add(1),
                 _ => row.push((tone, 1)),
@@ -173,8 +173,8 @@ impl DesignRecovery {
         row
     }
 
-    fn order_tone(&self, order: i64, by: DesignQuestion) -> Tone {
-        let is_lost = |fate: &LossFate| revealing_question(*fate) <= by;
+    fn purchase_order_colour(&self, order: i64, by: DesignQuestion) -> Tone {
+        let is_lost = |fate: &LossFate| question_that_reveals_loss(*fate) <= by;
         if self.lost.get(&order).is_some_and(is_lost) {
             Tone::Lost
         } else if order < self.read_from && by >= DesignQuestion::Start {
@@ -198,7 +198,7 @@ impl DesignRecovery {
             }
         }
         let says = |sentence: Sentence, step: &&Step| {
-            sentence.then(language.sentence(&key(step), &self.facts_up_to(step)))
+            sentence.then(language.sentence(&key(step), &self.template_values_up_to_step(step)))
         };
         Some(DesignAnswer {
             step: steps.last()?.number,
@@ -208,7 +208,7 @@ impl DesignRecovery {
 
     /// Returns the values for the placeholders in an answer's text: the values recorded by all steps up to `step`, and the totals of the
     /// recovery.
-    fn facts_up_to(&self, step: &Step) -> Facts {
+    fn template_values_up_to_step(&self, step: &Step) -> Facts {
         let with = |fates: fn(LossFate) -> bool| {
             let fates = self.lost.values().filter(|fate| fates(**fate));
             fates.count()
@@ -242,7 +242,7 @@ impl DesignRecovery {
 
 /// Returns the question of the RocketMQ and Kafka comparison whose answer first shows this kind of loss. A loss other than truncation only
 /// becomes visible when consumers read.
-fn revealing_question(fate: LossFate) -> DesignQuestion {
+fn question_that_reveals_loss(fate: LossFate) -> DesignQuestion {
     match fate {
         LossFate::Cut => DesignQuestion::Cut,
         _ => DesignQuestion::After,
@@ -252,7 +252,7 @@ fn revealing_question(fate: LossFate) -> DesignQuestion {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    DesignAnswer as Answer, DesignQuestion as Question, DesignRecovery as Side,
+    DesignAnswer as Answer, DesignComparisonColumn as Side, DesignQuestion as Question,
     FaultScenario as Scene,
 };
 #[doc(hidden)]
@@ -274,8 +274,8 @@ impl DesignQuestion {
     }
 }
 #[doc(hidden)]
-impl DesignRecovery {
+impl DesignComparisonColumn {
     pub fn left(&self, by: DesignQuestion) -> i64 {
-        self.surviving(by)
+        self.surviving_order_count(by)
     }
 }

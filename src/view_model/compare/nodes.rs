@@ -1,6 +1,6 @@
 //! Describes the comparison of two replicas: what is lost if either one takes over, and which one should.
 
-use crate::contents::node_pair::{FailoverResult, FollowerAction, NodePairComparison};
+use crate::contents::node_pair::{FailoverResult, NodePairComparison, SlaveTruncationAction};
 use crate::contents::rows::Explanation;
 use crate::facts;
 use crate::language::{Language, Sentence};
@@ -17,7 +17,7 @@ pub fn sentences(pair: &NodePairComparison, names: [&str; 2], language: Language
     let followers = [(&pair.left, (left, right)), (&pair.right, (right, left))];
     let followers = followers
         .into_iter()
-        .filter_map(|(one, names)| describe_follower(one.follower?, names, language));
+        .filter_map(|(one, names)| describe_cost_of_following(one.follower?, names, language));
     if pair.is_same() {
         let same = language.sentence("nodes.same", &facts! {});
         return [same].into_iter().chain(followers).collect();
@@ -35,7 +35,7 @@ pub fn sentences(pair: &NodePairComparison, names: [&str; 2], language: Language
 }
 
 /// Explains why two nodes cannot be compared.
-pub fn describe_refusal(why: &Explanation, language: Language) -> String {
+pub fn explain_why_not_comparable(why: &Explanation, language: Language) -> String {
     language.plain(&format!("nodes.{}", why.id), &why.facts)
 }
 
@@ -92,19 +92,19 @@ fn describe_takeover_cost(
 }
 
 /// Describes what the second node in `names` loses from its log by following the first node, or why it cannot follow.
-fn describe_follower(
-    follower: FollowerAction,
+fn describe_cost_of_following(
+    follower: SlaveTruncationAction,
     names: (&str, &str),
     language: Language,
 ) -> Option<Sentence> {
     let mut facts = node_name_facts(names);
     let key = match follower {
-        FollowerAction::KeepsAll => return None,
-        FollowerAction::Cuts { offset, bytes } => {
+        SlaveTruncationAction::KeepsAll => return None,
+        SlaveTruncationAction::Cuts { offset, bytes } => {
             facts.extend(facts! { offset = offset, bytes = bytes });
             "nodes.follower-cuts"
         }
-        FollowerAction::CutsAtOnce {
+        SlaveTruncationAction::CutsAtOnce {
             offset,
             bytes,
             kept_to,
@@ -112,8 +112,8 @@ fn describe_follower(
             facts.extend(facts! { offset = offset, bytes = bytes, to = kept_to });
             "nodes.follower-cuts-at-once"
         }
-        FollowerAction::Never => "nodes.follower-never",
-        FollowerAction::Unasked => "nodes.follower-unasked",
+        SlaveTruncationAction::Never => "nodes.follower-never",
+        SlaveTruncationAction::Unasked => "nodes.follower-unasked",
     };
     Some(language.sentence(key, &facts))
 }
@@ -153,4 +153,4 @@ fn advise_takeover(
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{SERVED_STORE_SUFFIX as ON_HOST, describe_refusal as refusal};
+pub use self::{SERVED_STORE_SUFFIX as ON_HOST, explain_why_not_comparable as refusal};

@@ -4,7 +4,7 @@ use super::side_by_side::describe_main_difference;
 use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::Outcome;
-use crate::recovery::result::difference::VerdictPart;
+use crate::recovery::result::difference::ComparedVerdictField;
 use crate::view_model::Tone;
 
 /// A group of releases that recover identically, with the differences between their verdict and the one that is shown.
@@ -12,7 +12,7 @@ use crate::view_model::Tone;
 pub struct ReleaseDifferences<'o> {
     /// The versions, such as `4.9.3`.
     pub releases: &'o [String],
-    pub differs: &'o [VerdictPart],
+    pub differs: &'o [ComparedVerdictField],
 }
 
 /// A label that names a set of releases and says how their verdict differs.
@@ -47,7 +47,7 @@ pub fn release_options(
     let is_guessed = outcome.broker.found != "asked";
     let own = release_groups
         .iter()
-        .position(|release_group| uses_rules_of(outcome, release_group));
+        .position(|release_group| is_simulated_with_any_release(outcome, release_group));
     let allowed = own
         .filter(|_| is_guessed)
         .and_then(|own| release_groups.get(..=own));
@@ -58,8 +58,9 @@ pub fn release_options(
             .iter()
             .find(|other| other.releases == release_group.as_slice());
         let what = other.and_then(|other| describe_main_difference(other.differs, language));
-        differs |= other.is_some_and(|other| other.differs.iter().any(justifies_prompt));
-        let same = if uses_rules_of(outcome, release_group) {
+        differs |=
+            other.is_some_and(|other| other.differs.iter().any(justifies_asking_for_release));
+        let same = if is_simulated_with_any_release(outcome, release_group) {
             "ask.own"
         } else {
             "ask.same"
@@ -75,13 +76,13 @@ pub fn release_options(
 
 /// Returns true if a difference justifies asking the user for the release. A difference only in how much of a healthy log is read is too
 /// minor to ask about.
-fn justifies_prompt(differs: &VerdictPart) -> bool {
+fn justifies_asking_for_release(differs: &ComparedVerdictField) -> bool {
     const READ_TOTALS: [&str; 4] = ["blank", "kept", "unread", "unwritten"];
-    !matches!(differs, VerdictPart::Ledger { part, .. } if READ_TOTALS.contains(&part.as_str()))
+    !matches!(differs, ComparedVerdictField::Ledger { part, .. } if READ_TOTALS.contains(&part.as_str()))
 }
 
 /// Returns true if the outcome was simulated with the recovery logic of one of `releases`.
-pub fn uses_rules_of(outcome: &Outcome, releases: &[String]) -> bool {
+pub fn is_simulated_with_any_release(outcome: &Outcome, releases: &[String]) -> bool {
     let broker = &outcome.broker;
     releases.contains(broker.rules_of.as_ref().unwrap_or(&broker.release))
 }
@@ -94,27 +95,27 @@ pub fn chips<'o>(
     language: Language,
 ) -> Vec<ReleaseChip> {
     let all: Vec<&String> = release_groups.iter().flatten().collect();
-    let mut groups: Vec<(&[VerdictPart], Vec<&'o [String]>)> = Vec::new();
+    let mut groups: Vec<(&[ComparedVerdictField], Vec<&'o [String]>)> = Vec::new();
     for other in others {
         match groups.iter_mut().find(|group| group.0 == other.differs) {
             Some((_, releases)) => releases.push(other.releases),
             None => groups.push((other.differs, vec![other.releases])),
         }
     }
-    let chip = |differs: &[VerdictPart], mut releases: Vec<&'o [String]>| {
+    let chip = |differs: &[ComparedVerdictField], mut releases: Vec<&'o [String]>| {
         let release = releases.first()?.first()?.clone();
         if differs.is_empty() {
             releases.extend(
                 release_groups
                     .iter()
-                    .find(|release_group| uses_rules_of(outcome, release_group))
+                    .find(|release_group| is_simulated_with_any_release(outcome, release_group))
                     .map(Vec::as_slice),
             );
         }
         let names =
             format_version_ranges(&all, |name| releases.iter().any(|some| some.contains(name)));
         Some(ReleaseChip {
-            text: chip_text(differs, names, language),
+            text: release_difference_label(differs, names, language),
             is_same: differs.is_empty(),
             tone: if differs.is_empty() {
                 Tone::Plain
@@ -132,7 +133,11 @@ pub fn chips<'o>(
         .collect()
 }
 
-fn chip_text(differs: &[VerdictPart], releases: String, language: Language) -> Sentence {
+fn release_difference_label(
+    differs: &[ComparedVerdictField],
+    releases: String,
+    language: Language,
+) -> Sentence {
     match describe_main_difference(differs, language) {
         None => language.sentence("chip.releases-same", &facts! { releases = releases }),
         Some(what) => {
@@ -182,8 +187,8 @@ fn minor_version(release: &str) -> &str {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    ReleaseDifferences as Other, ReleaseOption as Choice, release_options as to_choose,
-    uses_rules_of as is_own,
+    ReleaseDifferences as Other, ReleaseOption as Choice, is_simulated_with_any_release as is_own,
+    release_options as to_choose,
 };
 
 #[cfg(test)]
@@ -201,8 +206,8 @@ mod tests {
         ]
     }
 
-    fn rebuilt_difference(right: u64) -> Vec<VerdictPart> {
-        vec![VerdictPart::Count {
+    fn rebuilt_difference(right: u64) -> Vec<ComparedVerdictField> {
+        vec![ComparedVerdictField::Count {
             count: "queueEntriesRebuilt".to_owned(),
             left: 12,
             right,
@@ -210,7 +215,7 @@ mod tests {
     }
 
     /// Returns the release labels (chips) for a recovery with 4.9.3, given the differences of the three other groups of releases.
-    fn chip_texts(differs: [&[VerdictPart]; 3]) -> Vec<(String, String)> {
+    fn chip_texts(differs: [&[ComparedVerdictField]; 3]) -> Vec<(String, String)> {
         let mut outcome = fixture::crashed_outcome();
         "4.9.3".clone_into(&mut outcome.broker.release);
         outcome.broker.rules_of = None;
@@ -284,7 +289,7 @@ mod tests {
         "5.1.4".clone_into(&mut outcome.broker.release);
         outcome.broker.rules_of = None;
         let (version_groups, none) = (release_groups(), rebuilt_difference(0));
-        let choices = |outcome: &Outcome, differs: &[VerdictPart]| {
+        let choices = |outcome: &Outcome, differs: &[ComparedVerdictField]| {
             let other = ReleaseDifferences {
                 releases: &version_groups[0],
                 differs,

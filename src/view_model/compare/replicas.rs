@@ -1,6 +1,6 @@
 //! Describes a comparison of replicas: which node should lead, and what to do with the others.
 
-use crate::contents::replicas::{ComparedCopy, ComparedLog, ReplicaComparison, ReplicaFix};
+use crate::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix, ReplicaLogStatus};
 use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::result::advice::AdvisedAction;
@@ -30,7 +30,7 @@ struct AdviceWriter<'c> {
 }
 
 /// Returns the advice for a comparison.
-pub fn advice(comparison: &ReplicaComparison, language: Language) -> ReplicaAdvice {
+pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> ReplicaAdvice {
     let writer = AdviceWriter {
         comparison,
         language,
@@ -42,8 +42,9 @@ pub fn advice(comparison: &ReplicaComparison, language: Language) -> ReplicaAdvi
     let must_appoint = logs
         .clone()
         .any(|log| !log.elected && log.nodes.get(log.leader).is_some_and(|copy| !copy.master));
-    let is_hidden_loss =
-        |copy: &ComparedCopy| copy.fix != ReplicaFix::None && (copy.damaged > 0 || copy.forked > 0);
+    let is_hidden_loss = |copy: &ReplicaLogStatus| {
+        copy.fix != ReplicaFix::None && (copy.damaged > 0 || copy.forked > 0)
+    };
     let action = match copies.clone().map(|copy| copy.fix).max() {
         Some(ReplicaFix::Repair) => AdvisedAction::Repair,
         Some(ReplicaFix::Replace) => AdvisedAction::Restore,
@@ -85,7 +86,7 @@ pub fn json(comparison: &ReplicaComparison) -> serde_json::Value {
         steps,
         leader,
         ..
-    } = advice(comparison, Language::English);
+    } = replica_advice(comparison, Language::English);
     let sentence = steps.into_iter().fold(headline, Sentence::then).to_string();
     serde_json::json!({
         "nodes": comparison.nodes,
@@ -105,7 +106,7 @@ pub fn table(
             .find(&format!("replicas.column.{column}"))
             .unwrap_or(column)
     });
-    let row = |log: &ComparedLog, index: usize, copy: &ComparedCopy| {
+    let row = |log: &ComparedLog, index: usize, copy: &ReplicaLogStatus| {
         let state = match copy.fix {
             ReplicaFix::None if index == log.leader => "replicas.state.leader",
             ReplicaFix::None => "replicas.state.complete",
@@ -160,15 +161,19 @@ impl AdviceWriter<'_> {
         let comparison = self.comparison;
         let mut steps: Vec<Sentence> = comparison
             .differing_logs()
-            .flat_map(|log| self.export_steps(log))
+            .flat_map(|log| self.export_advice_for_diverged_nodes(log))
             .take(MAX_NAMED_LOGS)
             .collect();
         steps.extend(
-            self.grouped_sentences("replicas.repair", |_, copy| copy.fix == ReplicaFix::Repair),
+            self.sentences_by_node_and_leader("replicas.repair", |_, copy| {
+                copy.fix == ReplicaFix::Repair
+            }),
         );
-        steps.extend(self.grouped_sentences("replicas.replace", |_, copy| {
-            copy.fix == ReplicaFix::Replace
-        }));
+        steps.extend(
+            self.sentences_by_node_and_leader("replicas.replace", |_, copy| {
+                copy.fix == ReplicaFix::Replace
+            }),
+        );
         let failing = comparison
             .nodes
             .iter()
@@ -177,7 +182,7 @@ impl AdviceWriter<'_> {
         steps.extend(failing.map(|(node, _)| {
             self.broker_sentence("replicas.fails", &facts! { node = self.node_name(node) })
         }));
-        let is_appointed = |log: &ComparedLog, copy: &ComparedCopy| {
+        let is_appointed = |log: &ComparedLog, copy: &ReplicaLogStatus| {
             !log.elected
                 && copy.fix != ReplicaFix::None
                 && log
@@ -186,24 +191,26 @@ impl AdviceWriter<'_> {
                     .is_some_and(|leader| !leader.master)
         };
         steps.extend(
-            self.grouped_sentences("replicas.appoint", is_appointed)
+            self.sentences_by_node_and_leader("replicas.appoint", is_appointed)
                 .into_iter()
                 .take(1),
         );
         steps.extend(
-            self.grouped_sentences("replicas.fetch", |_, copy| copy.fix == ReplicaFix::Fetch),
+            self.sentences_by_node_and_leader("replicas.fetch", |_, copy| {
+                copy.fix == ReplicaFix::Fetch
+            }),
         );
         steps
     }
 
     /// Returns one instruction for each node that would lose messages by following the leader: export those messages first.
-    fn export_steps(&self, log: &ComparedLog) -> Vec<Sentence> {
+    fn export_advice_for_diverged_nodes(&self, log: &ComparedLog) -> Vec<Sentence> {
         let forks = log
             .nodes
             .iter()
             .enumerate()
             .filter(|(_, copy)| copy.forked > 0 && !log.name.starts_with("__"));
-        let export = |(node, copy): (usize, &ComparedCopy)| {
+        let export = |(node, copy): (usize, &ReplicaLogStatus)| {
             let offset = copy.forks_at?;
             let filter = match log
                 .name
@@ -225,10 +232,10 @@ impl AdviceWriter<'_> {
     }
 
     /// Finds the copies of logs that meet `condition`, groups them by node and leader, and returns one sentence for each group.
-    fn grouped_sentences(
+    fn sentences_by_node_and_leader(
         &self,
         key: &str,
-        condition: impl Fn(&ComparedLog, &ComparedCopy) -> bool,
+        condition: impl Fn(&ComparedLog, &ReplicaLogStatus) -> bool,
     ) -> Vec<Sentence> {
         let mut groups: BTreeMap<(usize, usize), Vec<&str>> = BTreeMap::new();
         for log in self.comparison.differing_logs() {

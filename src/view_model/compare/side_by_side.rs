@@ -6,7 +6,7 @@ use crate::language::{Language, Sentence, numbers};
 use crate::recovery::replay::map::StoreMap;
 use crate::recovery::replay::rule::RuleCitation;
 use crate::recovery::result::difference::{
-    self, HazardCost, OutcomeDifference, StepAlignment, UNUSED_MARK, VerdictPart,
+    self, AffectedMessageCount, ComparedVerdictField, OutcomeDifference, StepAlignment, UNUSED_MARK,
 };
 use crate::recovery::result::outcome::{Amount, EndKind, Outcome};
 use crate::recovery::{Fact, Step};
@@ -23,14 +23,14 @@ pub struct ComparedValue {
 }
 
 /// Formats one compared value.
-pub fn compared_value(differs: &VerdictPart, language: Language) -> ComparedValue {
+pub fn compared_value(differs: &ComparedVerdictField, language: Language) -> ComparedValue {
     match differs {
-        VerdictPart::End { left, right, .. } => ComparedValue {
+        ComparedVerdictField::End { left, right, .. } => ComparedValue {
             label: language.text("differs.end").to_owned(),
-            left: end_label(*left, language).to_owned(),
-            right: end_label(*right, language).to_owned(),
+            left: startup_result_label(*left, language).to_owned(),
+            right: startup_result_label(*right, language).to_owned(),
         },
-        VerdictPart::Mark { mark, left, right } => {
+        ComparedVerdictField::Mark { mark, left, right } => {
             let shown = |offset: &Option<i64>| match *offset {
                 Some(UNUSED_MARK) => "–".to_owned(),
                 Some(time) if mark.is_time() => language.time(time),
@@ -43,20 +43,20 @@ pub fn compared_value(differs: &VerdictPart, language: Language) -> ComparedValu
                 right: shown(right),
             }
         }
-        VerdictPart::Ledger { part, left, right } => ComparedValue {
-            label: language.text(ledger_key(part)).to_owned(),
+        ComparedVerdictField::Ledger { part, left, right } => ComparedValue {
+            label: language.text(byte_total_text_key(part)).to_owned(),
             left: amount_text(*left, language),
             right: amount_text(*right, language),
         },
-        VerdictPart::Count { count, left, right } => {
+        ComparedVerdictField::Count { count, left, right } => {
             let shown = |count: u64| numbers::grouped(crate::decode::num::long_of(count));
             ComparedValue {
-                label: language.text(count_key(count)).to_owned(),
+                label: language.text(entry_count_text_key(count)).to_owned(),
                 left: shown(*left),
                 right: shown(*right),
             }
         }
-        VerdictPart::Hazard {
+        ComparedVerdictField::Hazard {
             hazard,
             left,
             right,
@@ -68,7 +68,7 @@ pub fn compared_value(differs: &VerdictPart, language: Language) -> ComparedValu
     }
 }
 
-fn hazard_cost_text(cost: Option<HazardCost>, language: Language) -> String {
+fn hazard_cost_text(cost: Option<AffectedMessageCount>, language: Language) -> String {
     match cost.map(|cost| cost.messages) {
         None => language.text("differs.not").to_owned(),
         Some(None) => language.text("differs.so").to_owned(),
@@ -92,13 +92,13 @@ pub struct ComparisonRow {
 
 /// Returns every value of the two verdicts, including those that are equal.
 pub fn comparison_rows(left: &Outcome, right: &Outcome, language: Language) -> Vec<ComparisonRow> {
-    let line = |one: &VerdictPart| {
+    let line = |one: &ComparedVerdictField| {
         let (group, id) = match one {
-            VerdictPart::End { .. } => ("beside.start", "end"),
-            VerdictPart::Mark { mark, .. } => ("beside.marks", &*mark.0),
-            VerdictPart::Ledger { part, .. } => ("beside.ledger", part.as_str()),
-            VerdictPart::Count { count, .. } => ("beside.counts", count.as_str()),
-            VerdictPart::Hazard { hazard, .. } => ("beside.hazards", hazard.as_str()),
+            ComparedVerdictField::End { .. } => ("beside.start", "end"),
+            ComparedVerdictField::Mark { mark, .. } => ("beside.marks", &*mark.0),
+            ComparedVerdictField::Ledger { part, .. } => ("beside.ledger", part.as_str()),
+            ComparedVerdictField::Count { count, .. } => ("beside.counts", count.as_str()),
+            ComparedVerdictField::Hazard { hazard, .. } => ("beside.hazards", hazard.as_str()),
         };
         ComparisonRow {
             group,
@@ -107,11 +107,11 @@ pub fn comparison_rows(left: &Outcome, right: &Outcome, language: Language) -> V
             is_otherwise: one.is_different(),
         }
     };
-    let all = difference::verdict_parts(left, right);
+    let all = difference::compare_verdict_fields(left, right);
     all.iter().map(line).collect()
 }
 
-fn end_label(kind: EndKind, language: Language) -> &'static str {
+fn startup_result_label(kind: EndKind, language: Language) -> &'static str {
     language.text(match kind {
         EndKind::Started => "differs.starts",
         EndKind::Refused => "differs.refuses",
@@ -120,7 +120,7 @@ fn end_label(kind: EndKind, language: Language) -> &'static str {
     })
 }
 
-fn ledger_key(part: &str) -> &'static str {
+fn byte_total_text_key(part: &str) -> &'static str {
     match part {
         "kept" => "report.ledger.kept",
         "cutReadable" => "report.ledger.cut-readable",
@@ -132,7 +132,7 @@ fn ledger_key(part: &str) -> &'static str {
     }
 }
 
-fn count_key(count: &str) -> &'static str {
+fn entry_count_text_key(count: &str) -> &'static str {
     match count {
         "queueEntriesRebuilt" => "tile.queue-rebuilt",
         "queueEntriesCut" => "tile.queue-cut",
@@ -179,7 +179,7 @@ pub fn describe_other_releases(outcome: &Outcome, language: Language) -> Vec<Sen
 }
 
 /// Lists all differences in one line.
-pub fn describe_differences(differs: &[VerdictPart], language: Language) -> String {
+pub fn describe_differences(differs: &[ComparedVerdictField], language: Language) -> String {
     let rows: Vec<String> = differs
         .iter()
         .map(|differs| describe_difference(differs, language))
@@ -188,7 +188,10 @@ pub fn describe_differences(differs: &[VerdictPart], language: Language) -> Stri
 }
 
 /// Describes the most important difference, and says how many others there are.
-pub fn describe_main_difference(differs: &[VerdictPart], language: Language) -> Option<String> {
+pub fn describe_main_difference(
+    differs: &[ComparedVerdictField],
+    language: Language,
+) -> Option<String> {
     let first = differs
         .iter()
         .min_by_key(|differs| importance_rank(differs))?;
@@ -201,27 +204,27 @@ pub fn describe_main_difference(differs: &[VerdictPart], language: Language) -> 
 }
 
 /// Ranks a difference by importance, with 0 as the highest: first whether the broker starts, then what is lost, then what is rebuilt.
-pub(crate) fn importance_rank(differs: &VerdictPart) -> u8 {
+pub(crate) fn importance_rank(differs: &ComparedVerdictField) -> u8 {
     match differs {
-        VerdictPart::End { .. } => 0,
-        VerdictPart::Ledger { part, .. } if part.starts_with("cut") => 1,
-        VerdictPart::Hazard { .. } => 2,
-        VerdictPart::Count { .. } => 3,
-        VerdictPart::Mark { mark, .. } if !mark.is_time() => 4,
-        VerdictPart::Ledger { part, .. } if part == "unread" => 5,
-        VerdictPart::Ledger { .. } => 6,
-        VerdictPart::Mark { .. } => 7,
+        ComparedVerdictField::End { .. } => 0,
+        ComparedVerdictField::Ledger { part, .. } if part.starts_with("cut") => 1,
+        ComparedVerdictField::Hazard { .. } => 2,
+        ComparedVerdictField::Count { .. } => 3,
+        ComparedVerdictField::Mark { mark, .. } if !mark.is_time() => 4,
+        ComparedVerdictField::Ledger { part, .. } if part == "unread" => 5,
+        ComparedVerdictField::Ledger { .. } => 6,
+        ComparedVerdictField::Mark { .. } => 7,
     }
 }
 
 /// Describes one difference, in the form "the right side's value instead of the left side's value".
-fn describe_difference(differs: &VerdictPart, language: Language) -> String {
+fn describe_difference(differs: &ComparedVerdictField, language: Language) -> String {
     let row = compared_value(differs, language);
     let key = match differs {
-        VerdictPart::End { .. } => "candidates.end",
-        VerdictPart::Hazard { right: None, .. } => "candidates.hazard-less",
-        VerdictPart::Hazard { left: None, .. } => "candidates.hazard-more",
-        VerdictPart::Hazard { .. } => "candidates.hazard",
+        ComparedVerdictField::End { .. } => "candidates.end",
+        ComparedVerdictField::Hazard { right: None, .. } => "candidates.hazard-less",
+        ComparedVerdictField::Hazard { left: None, .. } => "candidates.hazard-more",
+        ComparedVerdictField::Hazard { .. } => "candidates.hazard",
         _ => "candidates.row",
     };
     let facts = facts! { label = row.label, left = row.left, right = row.right };
@@ -271,12 +274,12 @@ pub fn divergent_steps<'o>(
 /// The parts of a second recovery that are needed to compare it with the first.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Comparison {
+pub struct RecoveryComparison {
     /// The second outcome without its steps, files and partitions, and with only the findings that its headline uses.
     pub outcome: Outcome,
     pub amounts: Amounts,
     /// The differences between the verdicts. The first recovery is the left side.
-    pub differs: Vec<VerdictPart>,
+    pub differs: Vec<ComparedVerdictField>,
     /// The first steps at which the recoveries diverge. Their `changes` are cleared, because the comparison does not show them.
     pub parted: Vec<DivergentStep>,
     /// The total number of divergent steps, including those that `parted` leaves out.
@@ -286,7 +289,7 @@ pub struct Comparison {
 /// The maximum number of divergent steps that are listed.
 const MAX_DIVERGENT_STEPS: usize = 400;
 
-impl Comparison {
+impl RecoveryComparison {
     /// Compares `other` with `first`, and discards the parts of `other` that the comparison does not show.
     pub fn new(first: &Outcome, mut other: Outcome) -> Self {
         let difference = difference::difference(first, &other);
@@ -418,14 +421,14 @@ fn describe_log_range(range: EntryTotals, language: Language) -> String {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    ComparedValue as Row, Comparison as Beside, ComparisonRow as Line, DivergentStep as Parted,
-    compared_value as row, comparison_rows as lines, describe_differences as differing,
-    describe_main_difference as foremost, describe_other_releases as candidates,
-    describe_rule_releases as releases_of, divergent_steps as parted,
-    log_comparison_lines as log_lines, terminal_lines as in_words,
+    ComparedValue as Row, ComparisonRow as Line, DivergentStep as Parted,
+    RecoveryComparison as Beside, compared_value as row, comparison_rows as lines,
+    describe_differences as differing, describe_main_difference as foremost,
+    describe_other_releases as candidates, describe_rule_releases as releases_of,
+    divergent_steps as parted, log_comparison_lines as log_lines, terminal_lines as in_words,
 };
 #[doc(hidden)]
-impl Comparison {
+impl RecoveryComparison {
     pub fn of(first: &Outcome, other: Outcome) -> Self {
         Self::new(first, other)
     }

@@ -3,7 +3,7 @@
 
 use crate::contents::loss_map::LossMap;
 use crate::recovery::Outcome;
-use crate::recovery::replay::map::MapState;
+use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::trace::LaneMove;
 use crate::view_model::common::scale::MAX_BREAKS;
 use crate::view_model::layout::timeline::{self, TimelineLayout};
@@ -27,7 +27,7 @@ impl CollapsedAxis {
     pub fn new(
         outcome: &Outcome,
         layout: &TimelineLayout,
-        last: &MapState,
+        last: &StoreStateAtStep,
         losses: &LossMap,
     ) -> Self {
         let verified = last.log.iter().filter(|range| !range.filler);

@@ -2,12 +2,13 @@
 
 use super::frame::{self, LOG_BAND};
 use super::log_row::{
-    CloseUp, MIN_READABLE_WIDTH, PaintedRange, Track, bytes_label, painted_log_ranges, row_name,
+    CloseUp, MIN_READABLE_WIDTH, PaintedRange, RowGeometry, painted_log_ranges, row_name,
+    size_and_state_label,
 };
 use super::paint::Paint;
 use super::rows::{BAR_HEIGHT, DiagramRow, ROW_PITCH, names_width};
-use super::svg::{Band, Element, group, text, text_ending_at};
-use super::{Diagram, DiagramInput, DiagramTable, OpenFolds};
+use super::svg::{Element, VerticalExtent, group, text, text_ending_at};
+use super::{Diagram, DiagramInput, DiagramTable, ExpandedRowGroups};
 use crate::contents::loss_map::LossClass;
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
@@ -23,7 +24,11 @@ const COUNTS_WIDTH: f64 = 64.0;
 const TICK_SPACING: f64 = 190.0;
 
 /// Draws the commit log, the topics and the index after recovery.
-pub(super) fn draw(input: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Diagram {
+pub(super) fn draw_commit_log_result(
+    input: &DiagramInput<'_>,
+    folds: ExpandedRowGroups,
+    width: f64,
+) -> Diagram {
     let DiagramInput {
         outcome,
         ground: layout,
@@ -51,8 +56,8 @@ pub(super) fn draw(input: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Di
         queue_rows: 0,
         language,
     };
-    let timeline = timeline::timeline_on_scale(&options, scale, data.losses.last_time);
-    let log = Track {
+    let timeline = timeline::lay_out_store_map(&options, scale, data.losses.last_time);
+    let log = RowGeometry {
         left,
         scale,
         band: LOG_BAND,
@@ -68,11 +73,11 @@ pub(super) fn draw(input: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Di
     let name = row_name(timeline.words.log, left, LOG_BAND);
     elements.push(
         group("log", [name])
-            .with_children(log.labelled_bars(&spans, &|span| bytes_label(input, span))),
+            .with_children(log.labelled_bars(&spans, &|span| size_and_state_label(input, span))),
     );
     elements.extend(frame::draw_breaks(input, &log));
 
-    let heading = Band {
+    let heading = VerticalExtent {
         y: LOG_BAND.bottom() + 8.0,
         height: 14.0,
     };
@@ -95,18 +100,18 @@ pub(super) fn draw(input: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Di
     }
     let mut y = heading.bottom() + 4.0;
     for row in &rows {
-        let track = log.at_row(y, BAR_HEIGHT);
+        let track = log.with_vertical_position(y, BAR_HEIGHT);
         let element = group(
             "queue",
             [row.draw_label(input, folds, false, left, track.band)],
         )
-        .with("data-row", row.name(input))
+        .with_attribute("data-row", row.name(input))
         .with_children(row.topic_bars(input, last, &track, true))
         .with_children(row.lost_count_label(width, track.band));
         elements.push(element);
         y += ROW_PITCH;
     }
-    if let Some(index) = index_row(&timeline, &log.at_row(y + 4.0, BAR_HEIGHT)) {
+    if let Some(index) = index_row(&timeline, &log.with_vertical_position(y + 4.0, BAR_HEIGHT)) {
         elements.push(index);
         y += ROW_PITCH + 4.0;
     }
@@ -115,9 +120,9 @@ pub(super) fn draw(input: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Di
         elements.push(checkpoint);
         y += 16.0;
     }
-    if let Some(close_up) = choose_close_up(input, &log, &spans) {
+    if let Some(close_up) = choose_loss_to_magnify(input, &log, &spans) {
         let spans = painted_log_ranges(input, &close_up.scale(scale.width));
-        elements.push(close_up.draw(&log, y, &spans, &|span| bytes_label(input, span)));
+        elements.push(close_up.draw(&log, y, &spans, &|span| size_and_state_label(input, span)));
         y += CloseUp::HEIGHT;
     }
     let facts = facts! { files = layout.log.files.len(), queues = layout.queues.len() };
@@ -130,7 +135,7 @@ pub(super) fn draw(input: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Di
 }
 
 /// Returns the store times of the first and last known message. Times between them could only be estimated.
-fn first_and_last_time(input: &DiagramInput<'_>, log: &Track) -> Vec<ClockTick> {
+fn first_and_last_time(input: &DiagramInput<'_>, log: &RowGeometry) -> Vec<ClockTick> {
     let clock = &input.outcome.map.clock;
     let last = clock.last().max(input.data.losses.last_time.as_ref());
     let ends = clock.first().into_iter().chain(last);
@@ -144,12 +149,12 @@ fn first_and_last_time(input: &DiagramInput<'_>, log: &Track) -> Vec<ClockTick> 
 }
 
 /// Draws the row of the key index, if the broker has one.
-pub(super) fn index_row(timeline: &Timeline, track: &Track) -> Option<Element> {
+pub(super) fn index_row(timeline: &Timeline, track: &RowGeometry) -> Option<Element> {
     let name = row_name(timeline.words.index?, track.left, track.band);
     let bars = timeline.index.iter().map(|bar| {
         let extent = (track.left + bar.x, bar.width);
         Paint::from_entry_tone(bar.tone)
-            .bar(extent, track.band)
+            .draw_bar(extent, track.band)
             .with_tooltip(&bar.title)
     });
     Some(group("index", [name]).with_children(bars))
@@ -157,9 +162,9 @@ pub(super) fn index_row(timeline: &Timeline, track: &Track) -> Option<Element> {
 
 /// Chooses a lost range to magnify because it is too narrow to read. The first candidate is the first sequence of adjacent losses, and the
 /// second is the first range of destroyed data. Returns `None` if neither is too narrow.
-fn choose_close_up(
+fn choose_loss_to_magnify(
     input: &DiagramInput<'_>,
-    log: &Track,
+    log: &RowGeometry,
     spans: &[PaintedRange],
 ) -> Option<CloseUp> {
     let is_narrow = |(from, to): &(i64, i64)| log.x(*to) - log.x(*from) < MIN_READABLE_WIDTH;
@@ -182,7 +187,7 @@ fn choose_close_up(
 }
 
 /// Returns a table with the rebuilt, truncated and lost counts of each topic.
-pub(super) fn table(input: &DiagramInput<'_>) -> DiagramTable {
+pub(super) fn topic_counts_table(input: &DiagramInput<'_>) -> DiagramTable {
     let headings = [
         "diagram.column.topic",
         "diagram.column.queues",

@@ -3,8 +3,8 @@
 use super::axis::CollapsedAxis;
 use crate::contents::loss_map::LossMap;
 use crate::recovery::Outcome;
-use crate::recovery::replay::lane::is_internal;
-use crate::recovery::replay::map::MapState;
+use crate::recovery::replay::lane::is_internal_topic;
+use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::result::partition::PartitionVerdict;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::timeline::TimelineLayout;
@@ -25,7 +25,7 @@ pub struct DiagramData {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct TopicOrPartition {
     pub name: String,
-    /// The indices of a topic's queues in `MapState::lanes`, which lists the log, the queues and the index files.
+    /// The indices of a topic's queues in `StoreStateAtStep::lanes`, which lists the log, the queues and the index files.
     pub lanes: Vec<usize>,
     /// The index of a partition in the outcome. It is `None` if only the lost records show that the partition existed.
     pub partition: Option<usize>,
@@ -39,7 +39,7 @@ impl DiagramData {
     pub fn new(
         outcome: &Outcome,
         layout: &TimelineLayout,
-        last: &MapState,
+        last: &StoreStateAtStep,
         losses: LossMap,
     ) -> Self {
         let has_partitions = outcome.broker.has_records();
@@ -87,7 +87,7 @@ impl DiagramData {
         });
         // Damage in one of Kafka's internal partitions is as serious as any other, so a damaged one is listed with the user partitions.
         let is_folded = |member: &TopicOrPartition| {
-            is_internal(&member.name) && !(has_partitions && is_affected(member))
+            is_internal_topic(&member.name) && !(has_partitions && is_affected(member))
         };
         let (internal, user) = members.into_iter().partition(is_folded);
         Self {
@@ -111,7 +111,7 @@ impl DiagramData {
 
     /// Returns the range of log offsets that recovery verifies, truncates or loses. Zooming in starts from this range. Returns `None` if no
     /// part of the axis is compressed.
-    pub fn active_range(&self) -> Option<(i64, i64)> {
+    pub fn range_affected_by_recovery(&self) -> Option<(i64, i64)> {
         self.axis.active.filter(|_| !self.axis.breaks.is_empty())
     }
 }

@@ -1,25 +1,25 @@
 //! Draws what surrounds the commit log in a diagram: the axes, the axis breaks, and the lines for processOffset and the checkpoint.
 
 use super::DiagramInput;
-use super::log_row::Track;
+use super::log_row::RowGeometry;
 use super::paint::Paint;
-use super::svg::{Band, Element, centred_text, group, path, rect, text};
+use super::svg::{Element, VerticalExtent, centred_text, group, path, rect, text};
 use crate::facts;
 use crate::language::{Language, numbers};
 use crate::view_model::Tone;
-use crate::view_model::common::scale::Segment;
+use crate::view_model::common::scale::ScaleSegment;
 use crate::view_model::layout::timeline::{ClockTick, Timeline};
 
 const OFFSETS_BASELINE: f64 = 11.0;
 const CLOCK_BASELINE: f64 = 25.0;
 /// The vertical position and height of the commit log's row. The label of processOffset is directly above the row.
-pub(super) const LOG_BAND: Band = Band {
+pub(super) const LOG_BAND: VerticalExtent = VerticalExtent {
     y: 50.0,
     height: 32.0,
 };
 
 /// Draws the offset axis. Ticks that are closer than `spacing` pixels to the previous one are left out.
-pub(super) fn offset_axis(timeline: &Timeline, track: &Track, spacing: f64) -> Element {
+pub(super) fn offset_axis(timeline: &Timeline, track: &RowGeometry, spacing: f64) -> Element {
     let mut previous = f64::NEG_INFINITY;
     let ticks = timeline.ticks.iter().filter(|tick| {
         let is_free = tick.x - previous >= spacing;
@@ -45,7 +45,7 @@ pub(super) fn offset_axis(timeline: &Timeline, track: &Track, spacing: f64) -> E
 pub(super) fn time_axis(
     timeline: &Timeline,
     ticks: &[ClockTick],
-    track: &Track,
+    track: &RowGeometry,
 ) -> Option<Element> {
     let name = timeline.words.clock.filter(|_| !ticks.is_empty())?;
     let ticks = ticks.iter().map(|tick| {
@@ -59,15 +59,15 @@ pub(super) fn time_axis(
 }
 
 /// Draws each axis break (a compressed range) as a labelled box on the log, with slanted edges where it meets the rest of the axis.
-pub(super) fn draw_breaks(input: &DiagramInput<'_>, track: &Track) -> Vec<Element> {
+pub(super) fn draw_breaks(input: &DiagramInput<'_>, track: &RowGeometry) -> Vec<Element> {
     let segments = track.scale.segments().filter(|segment| segment.is_break);
     segments
         .map(|segment| draw_break(input, track, &segment))
         .collect()
 }
 
-fn draw_break(input: &DiagramInput<'_>, track: &Track, segment: &Segment) -> Element {
-    let Segment { from, to, .. } = *segment;
+fn draw_break(input: &DiagramInput<'_>, track: &RowGeometry, segment: &ScaleSegment) -> Element {
+    let ScaleSegment { from, to, .. } = *segment;
     let language = input.language;
     let middle = from.midpoint(to);
     let pieces = input
@@ -79,10 +79,11 @@ fn draw_break(input: &DiagramInput<'_>, track: &Track, segment: &Segment) -> Ele
         Tone::Blank => Paint::Unused,
         _ => Paint::Skipped,
     });
-    let state = paint.map_or("loss.gone", Paint::legend);
+    let state = paint.map_or("loss.gone", Paint::legend_text_key);
     let (x, width) = (track.left + segment.x, segment.width);
     let label = |line: f64, content: String| {
-        text("", x + width / 2.0, LOG_BAND.y + line, content).with("text-anchor", "middle")
+        text("", x + width / 2.0, LOG_BAND.y + line, content)
+            .with_attribute("text-anchor", "middle")
     };
     let inner_edges = [
         (from > track.scale.from).then_some(x + 5.0),
@@ -101,7 +102,7 @@ fn draw_break(input: &DiagramInput<'_>, track: &Track, segment: &Segment) -> Ele
     });
     let files = input.ground.log.between(from, to).len();
     group("break", [rect("break-box", (x, width), LOG_BAND)])
-        .with("data-names", paint.map_or("", Paint::id))
+        .with_attribute("data-names", paint.map_or("", Paint::id))
         .with_tooltip(language.plain(
             "diagram.break",
             &facts! { from = from, to = to, files = files },
@@ -118,7 +119,7 @@ fn draw_break(input: &DiagramInput<'_>, track: &Track, segment: &Segment) -> Ele
 pub(super) fn process_offset_line(
     input: &DiagramInput<'_>,
     timeline: &Timeline,
-    track: &Track,
+    track: &RowGeometry,
     bottom: f64,
 ) -> Option<Element> {
     let (line, step) = match (&timeline.process_offset, &timeline.coming) {
@@ -144,13 +145,13 @@ pub(super) fn process_offset_line(
         path("", format_args!("M{x:.1} {}V{bottom:.1}", LOG_BAND.y - 6.0)),
         centred_text("", x, LOG_BAND.y - 10.0, (0.0, track.right()), label),
     ];
-    Some(group(&class, parts).with("data-value", line.value))
+    Some(group(&class, parts).with_attribute("data-value", line.value))
 }
 
 /// Draws the checkpoint's times as dashed lines down to `bottom`, with one label below them.
 pub(super) fn checkpoint_lines(
     timeline: &Timeline,
-    track: &Track,
+    track: &RowGeometry,
     bottom: f64,
     language: Language,
 ) -> Option<Element> {

@@ -3,9 +3,10 @@
 use super::DiagramInput;
 use super::paint::Paint;
 use super::svg::{
-    Band, Element, centred_text, group, path, rect, shortened, text, text_ending_at, text_width,
+    Element, VerticalExtent, centred_text, group, path, rect, shorten_to_width, text,
+    text_ending_at, text_width,
 };
-use crate::contents::loss_map::{LossClass, LossRange, RowLosses};
+use crate::contents::loss_map::{DiagramRowLosses, LossClass, LossRange};
 use crate::language::numbers;
 use crate::view_model::common::scale::Scale;
 
@@ -49,7 +50,7 @@ pub(super) fn paint_over(spans: &mut Vec<PaintedRange>, top: PaintedRange) {
 /// kind.
 pub(super) fn loss_ranges(
     input: &DiagramInput<'_>,
-    losses: &RowLosses,
+    losses: &DiagramRowLosses,
 ) -> Vec<(LossClass, LossRange)> {
     let mut ranges = Vec::new();
     for (class, lost) in &losses.classes {
@@ -99,7 +100,9 @@ fn estimated_loss_range(input: &DiagramInput<'_>, class: LossClass) -> (i64, i64
 
 /// Returns the losses that are painted on the commit log itself. Messages that consumers will not receive are left out, because they are
 /// scattered among healthy ones. They appear only in their topics' rows.
-pub(super) fn log_losses(input: &DiagramInput<'_>) -> impl Iterator<Item = PaintedRange> + use<> {
+pub(super) fn commit_log_loss_ranges(
+    input: &DiagramInput<'_>,
+) -> impl Iterator<Item = PaintedRange> + use<> {
     let ranges = loss_ranges(input, &input.data.losses.log).into_iter();
     let ranges = ranges.filter(|(class, _)| *class != LossClass::Undelivered);
     ranges.map(|(class, range)| PaintedRange {
@@ -132,7 +135,7 @@ pub(super) fn painted_log_ranges(input: &DiagramInput<'_>, scale: &Scale) -> Vec
             }),
         }
     }
-    log_losses(input).for_each(|loss| paint_over(&mut spans, loss));
+    commit_log_loss_ranges(input).for_each(|loss| paint_over(&mut spans, loss));
     spans.dedup_by(|next, last| {
         let is_continued = (last.to, last.paint) == (next.from, next.paint);
         if is_continued {
@@ -144,31 +147,31 @@ pub(super) fn painted_log_ranges(input: &DiagramInput<'_>, scale: &Scale) -> Vec
 }
 
 /// Returns a label with a span's size and state, such as `12 MiB truncated`.
-pub(super) fn bytes_label(input: &DiagramInput<'_>, span: &PaintedRange) -> String {
-    let state = input.language.text(span.paint.legend());
+pub(super) fn size_and_state_label(input: &DiagramInput<'_>, span: &PaintedRange) -> String {
+    let state = input.language.text(span.paint.legend_text_key());
     format!("{} {state}", numbers::bytes(span.length()))
 }
 
 /// Draws the bold name of a row in a column that is `column_width` pixels wide.
-pub(super) fn row_name(name: &str, column_width: f64, band: Band) -> Element {
+pub(super) fn row_name(name: &str, column_width: f64, band: VerticalExtent) -> Element {
     text(
         "name",
         0.0,
         band.baseline(),
-        shortened(name, column_width - 8.0),
+        shorten_to_width(name, column_width - 8.0),
     )
 }
 
 /// The position and the scale of one row of a diagram.
 #[derive(Clone, Copy)]
-pub(super) struct Track {
+pub(super) struct RowGeometry {
     /// The x coordinate of the scale's origin.
     pub left: f64,
     pub scale: Scale,
-    pub band: Band,
+    pub band: VerticalExtent,
 }
 
-impl Track {
+impl RowGeometry {
     /// Returns the x coordinate of an offset.
     pub fn x(&self, offset: i64) -> f64 {
         self.left + self.scale.x(offset)
@@ -180,15 +183,15 @@ impl Track {
     }
 
     /// Returns a row with the same horizontal scale at another vertical position.
-    pub fn at_row(self, y: f64, height: f64) -> Self {
+    pub fn with_vertical_position(self, y: f64, height: f64) -> Self {
         Self {
-            band: Band { y, height },
+            band: VerticalExtent { y, height },
             ..self
         }
     }
 
     /// Returns the x coordinate and width of a span. A loss outside the scale is drawn at the nearest end, so that every loss is visible.
-    pub fn extent(&self, span: &PaintedRange) -> (f64, f64) {
+    pub fn x_and_width(&self, span: &PaintedRange) -> (f64, f64) {
         let least = match span.paint {
             Paint::Loss(_) | Paint::Rebuilt => MIN_LOSS_WIDTH,
             _ => 0.0,
@@ -198,8 +201,8 @@ impl Track {
     }
 
     /// Draws one range of offsets as a filled rectangle in this row.
-    pub fn bar(&self, span: &PaintedRange) -> Element {
-        span.paint.bar(self.extent(span), self.band)
+    pub fn draw_bar(&self, span: &PaintedRange) -> Element {
+        span.paint.draw_bar(self.x_and_width(span), self.band)
     }
 
     /// Draws ranges as bars, with the losses on top. Each bar gets `label` as its tooltip, and also as visible text if that fits.
@@ -215,21 +218,22 @@ impl Track {
         });
         let bars = spans
             .iter()
-            .map(|span| self.bar(span).with_tooltip(label(span)));
+            .map(|span| self.draw_bar(span).with_tooltip(label(span)));
         let texts = spans.iter().filter_map(|span| {
-            let ((x, width), label) = (self.extent(span), label(span));
+            let ((x, width), label) = (self.x_and_width(span), label(span));
             let is_inside = self.scale.contains(span.from) && self.scale.contains(span.to);
             let label_width = text_width(&label) + 8.0;
             (is_inside && label_width + 8.0 <= width).then(|| {
-                let band = Band {
+                let band = VerticalExtent {
                     y: self.band.baseline() - 12.0,
                     height: 16.0,
                 };
                 let centre = x + width / 2.0;
-                let plate = rect("", (centre - label_width / 2.0, label_width), band).with("rx", 3);
-                let label =
-                    text("", centre, self.band.baseline(), label).with("text-anchor", "middle");
-                group("bar-label", [plate, label]).with("data-names", span.paint.id())
+                let plate = rect("", (centre - label_width / 2.0, label_width), band)
+                    .with_attribute("rx", 3);
+                let label = text("", centre, self.band.baseline(), label)
+                    .with_attribute("text-anchor", "middle");
+                group("bar-label", [plate, label]).with_attribute("data-names", span.paint.id())
             })
         });
         bars.chain(texts).collect()
@@ -261,15 +265,15 @@ impl CloseUp {
     /// Draws the close-up of `spans`, with its upper edge at the y coordinate `top` and the same width as `row`.
     pub fn draw(
         &self,
-        row: &Track,
+        row: &RowGeometry,
         top: f64,
         spans: &[PaintedRange],
         label: &dyn Fn(&PaintedRange) -> String,
     ) -> Element {
         let scale = self.scale(row.scale.width);
-        let track = Track {
+        let track = RowGeometry {
             scale,
-            ..row.at_row(top + 10.0, 26.0)
+            ..row.with_vertical_position(top + 10.0, 26.0)
         };
         let (from, to) = self.range;
         let seen = spans

@@ -27,7 +27,7 @@ pub mod svg;
 use super::layout::timeline::TimelineLayout;
 use crate::language::Language;
 use crate::recovery::Outcome;
-use crate::recovery::replay::map::MapState;
+use crate::recovery::replay::map::StoreStateAtStep;
 use data::DiagramData;
 use paint::Paint;
 use svg::Element;
@@ -44,7 +44,7 @@ pub struct Diagram {
 
 impl Diagram {
     /// Returns the fill patterns that need a legend entry, because the diagram uses them without a label.
-    pub fn paints(&self) -> Vec<Paint> {
+    pub fn fills_needing_legend(&self) -> Vec<Paint> {
         let has = |attribute: &str, paint: &Paint| {
             let mut all = self.elements.iter().flat_map(Element::descendants);
             all.any(|element| element.attribute(attribute) == Some(paint.id()))
@@ -60,14 +60,14 @@ pub struct DiagramInput<'s> {
     pub outcome: &'s Outcome,
     pub ground: &'s TimelineLayout,
     /// The state of the store's files and queues after the last recovery step.
-    pub last: &'s MapState,
+    pub last: &'s StoreStateAtStep,
     pub data: &'s DiagramData,
     pub language: Language,
 }
 
 /// A group of rows that a diagram collapses into one expandable row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fold {
+pub enum CollapsibleRowGroup {
     /// The user topics or partitions that exceed the diagram's row limit.
     More,
     Internal,
@@ -75,33 +75,33 @@ pub enum Fold {
 
 /// The collapsed groups of rows that the user has expanded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct OpenFolds {
+pub struct ExpandedRowGroups {
     more: bool,
     internal: bool,
 }
 
-impl OpenFolds {
+impl ExpandedRowGroups {
     /// Returns true if a collapsible group is expanded.
-    pub fn is_open(self, fold: Fold) -> bool {
+    pub fn is_open(self, fold: CollapsibleRowGroup) -> bool {
         match fold {
-            Fold::More => self.more,
-            Fold::Internal => self.internal,
+            CollapsibleRowGroup::More => self.more,
+            CollapsibleRowGroup::Internal => self.internal,
         }
     }
 
     /// Returns this state with one group toggled between expanded and collapsed.
-    pub fn toggled(self, fold: Fold) -> Self {
+    pub fn toggled(self, fold: CollapsibleRowGroup) -> Self {
         Self {
-            more: self.more ^ (fold == Fold::More),
-            internal: self.internal ^ (fold == Fold::Internal),
+            more: self.more ^ (fold == CollapsibleRowGroup::More),
+            internal: self.internal ^ (fold == CollapsibleRowGroup::Internal),
         }
     }
 }
 
 /// What a part of a diagram does when the user activates it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Command {
-    Toggle(Fold),
+pub enum DiagramClickAction {
+    Toggle(CollapsibleRowGroup),
     /// Pins the queue with this name to the top of the diagram, or unpins it.
     Pin(String),
     /// Shows the queues of a topic, or the steps of a partition.
@@ -109,10 +109,10 @@ pub enum Command {
 }
 
 /// Draws the store after recovery, with every loss where it happens.
-pub fn draw_result(input: &DiagramInput<'_>, folds: OpenFolds, width: f64) -> Diagram {
+pub fn draw_result(input: &DiagramInput<'_>, folds: ExpandedRowGroups, width: f64) -> Diagram {
     match input.outcome.broker.has_records() {
         true => partitions::draw(input, folds, None, width),
-        false => commit_log::draw(input, folds, width),
+        false => commit_log::draw_commit_log_result(input, folds, width),
     }
 }
 
@@ -126,7 +126,7 @@ pub struct DiagramTable {
 /// Returns the numbers of the diagram from [`draw_result`] as a table.
 pub fn result_table(input: &DiagramInput<'_>) -> DiagramTable {
     match input.outcome.broker.has_records() {
-        true => partitions::table(input),
-        false => commit_log::table(input),
+        true => partitions::partition_offsets_table(input),
+        false => commit_log::topic_counts_table(input),
     }
 }

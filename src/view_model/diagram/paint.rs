@@ -1,6 +1,6 @@
 //! The fills of the diagrams. Each has a pattern and a label, so that colour is never the only cue.
 
-use super::svg::{Band, Element, path, rect};
+use super::svg::{Element, VerticalExtent, path, rect};
 use crate::contents::loss_map::LossClass;
 use crate::view_model::Tone;
 
@@ -71,7 +71,7 @@ impl Paint {
     }
 
     /// Returns the key of the text in the legend.
-    pub fn legend(self) -> &'static str {
+    pub fn legend_text_key(self) -> &'static str {
         match self {
             Self::Verified => "legend.verified",
             Self::Skipped => "legend.trusted",
@@ -86,7 +86,7 @@ impl Paint {
         }
     }
 
-    /// Returns the value of the `fill` attribute. The document must contain [`patterns`].
+    /// Returns the value of the `fill` attribute. The document must contain [`fill_pattern_definitions`].
     pub fn fill(self) -> String {
         format!("url(#fill-{})", self.id())
     }
@@ -97,10 +97,10 @@ impl Paint {
     }
 
     /// Draws a rectangle with this fill. `extent` is its x coordinate and width.
-    pub(super) fn bar(self, extent: (f64, f64), band: Band) -> Element {
+    pub(super) fn draw_bar(self, extent: (f64, f64), band: VerticalExtent) -> Element {
         let class = if self.is_loss() { "bar loss" } else { "bar" };
-        let bar = rect(class, extent, band).with("fill", self.fill());
-        bar.with("data-paint", self.id())
+        let bar = rect(class, extent, band).with_attribute("fill", self.fill());
+        bar.with_attribute("data-paint", self.id())
     }
 
     fn pattern(self) -> Element {
@@ -115,22 +115,22 @@ impl Paint {
             Self::Loss(LossClass::Undelivered) => ("M0 3H6", 0),
         };
         let word = self.id();
-        let tile = Band {
+        let tile = VerticalExtent {
             y: 0.0,
             height: 6.0,
         };
         Element::new("pattern", "")
-            .with("id", format_args!("fill-{word}"))
-            .with("width", 6)
-            .with("height", 6)
-            .with("patternUnits", "userSpaceOnUse")
-            .with("patternTransform", format_args!("rotate({angle})"))
+            .with_attribute("id", format_args!("fill-{word}"))
+            .with_attribute("width", 6)
+            .with_attribute("height", 6)
+            .with_attribute("patternUnits", "userSpaceOnUse")
+            .with_attribute("patternTransform", format_args!("rotate({angle})"))
             .with_children([rect(&format!("ground-{word}"), (0.0, 6.0), tile)])
             .with_children((!lines.is_empty()).then(|| path(&format!("hatch-{word}"), lines)))
     }
 }
 
 /// Returns the `defs` element with all patterns.
-pub fn patterns() -> Element {
+pub fn fill_pattern_definitions() -> Element {
     Element::new("defs", "").with_children(Paint::ALL.map(Paint::pattern))
 }

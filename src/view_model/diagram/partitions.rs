@@ -1,12 +1,14 @@
 //! The diagram of a broker with one log per partition. Each partition has a row with its own offset axis.
 
 use super::data::TopicOrPartition;
-use super::log_row::{CloseUp, MIN_READABLE_WIDTH, PaintedRange, Track, paint_over, row_name};
+use super::log_row::{
+    CloseUp, MIN_READABLE_WIDTH, PaintedRange, RowGeometry, paint_over, row_name,
+};
 use super::paint::Paint;
 use super::rows::{BAR_HEIGHT, DiagramRow, names_width};
-use super::svg::{Band, Element, group, path, text, text_ending_at, text_width};
-use super::{Diagram, DiagramInput, DiagramTable, OpenFolds};
-use crate::contents::loss_map::{LossClass, RowLosses};
+use super::svg::{Element, VerticalExtent, group, path, text, text_ending_at, text_width};
+use super::{Diagram, DiagramInput, DiagramTable, ExpandedRowGroups};
+use crate::contents::loss_map::{DiagramRowLosses, LossClass};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::numbers;
@@ -20,16 +22,16 @@ const MAX_ROWS_AT_STEP: usize = 5;
 /// The vertical distance between partition rows. It is greater than for topic rows, to leave space for the markers above and below.
 const PARTITION_ROW_PITCH: f64 = 23.0;
 const COUNTS_WIDTH: f64 = 60.0;
-const HEADING: Band = Band {
+const HEADING: VerticalExtent = VerticalExtent {
     y: 0.0,
     height: 16.0,
 };
 
 /// A partition with its losses.
-struct Partition<'p> {
+struct PartitionWithLosses<'p> {
     name: &'p str,
     fate: Option<&'p PartitionFate>,
-    losses: Option<&'p RowLosses>,
+    losses: Option<&'p DiagramRowLosses>,
 }
 
 /// Returns the offset that is stored on disk before recovery. If none is stored, returns the offset that recovery computes.
@@ -42,7 +44,7 @@ fn recovered_or_stored(offset: BeforeAfter) -> Option<i64> {
     offset.after.or(offset.before)
 }
 
-impl<'p> Partition<'p> {
+impl<'p> PartitionWithLosses<'p> {
     fn new(input: &DiagramInput<'p>, member: &'p TopicOrPartition) -> Self {
         Self {
             name: &member.name,
@@ -53,11 +55,11 @@ impl<'p> Partition<'p> {
         }
     }
 
-    fn start(&self) -> Option<i64> {
+    fn log_start_offset(&self) -> Option<i64> {
         recovered_or_stored(self.fate?.log_start)
     }
 
-    fn end(&self) -> Option<i64> {
+    fn log_end_offset(&self) -> Option<i64> {
         recovered_or_stored(self.fate?.log_end)
     }
 
@@ -75,7 +77,7 @@ impl<'p> Partition<'p> {
     /// Returns a range for the torn bytes at the end of the log, if those bytes hold no known record. The axis counts record offsets, so
     /// the range is one offset long.
     fn torn_tail(&self) -> Option<PaintedRange> {
-        let (fate, end) = (self.fate?, self.end()?);
+        let (fate, end) = (self.fate?, self.log_end_offset()?);
         let is_torn = fate.cut_unreadable.bytes > 0
             && self.losses.is_none()
             && stored_or_recovered(fate.log_end) <= Some(end);
@@ -94,8 +96,8 @@ impl<'p> Partition<'p> {
                 paint_over(&mut spans, PaintedRange { from, to, paint });
             }
         };
-        if let (Some(fate), Some(end)) = (self.fate, self.end()) {
-            let start = self.start().unwrap_or(0);
+        if let (Some(fate), Some(end)) = (self.fate, self.log_end_offset()) {
+            let start = self.log_start_offset().unwrap_or(0);
             let verified_from = match fate.walked_bytes {
                 0 => end,
                 bytes if bytes >= fate.bytes => start,
@@ -141,7 +143,7 @@ impl<'p> Partition<'p> {
         let from = spans
             .first()
             .map(|span| span.from)
-            .or(self.start())
+            .or(self.log_start_offset())
             .unwrap_or(0);
         let to = spans
             .last()
@@ -152,7 +154,7 @@ impl<'p> Partition<'p> {
     }
 
     fn range_label(&self, input: &DiagramInput<'_>, span: &PaintedRange) -> String {
-        let state = input.language.text(span.paint.legend());
+        let state = input.language.text(span.paint.legend_text_key());
         match self.fate {
             Some(fate) if self.torn_tail() == Some(*span) => {
                 let facts = facts! { bytes = fate.cut_unreadable.bytes };
@@ -207,7 +209,7 @@ impl CheckpointOffset {
     }
 
     /// Draws a triangle that points at the partition's row: from below for the recovery point, and from above for the high watermark.
-    fn draw_marker(self, x: f64, band: Band) -> Element {
+    fn draw_marker(self, x: f64, band: VerticalExtent) -> Element {
         match self {
             Self::RecoveryPoint => path(
                 "recovery-point",
@@ -222,7 +224,12 @@ impl CheckpointOffset {
 }
 
 /// Draws the partitions after recovery. With `step`, it marks the partition that is loaded at that step and greys out the later ones.
-pub fn draw(input: &DiagramInput<'_>, folds: OpenFolds, step: Option<u32>, width: f64) -> Diagram {
+pub fn draw(
+    input: &DiagramInput<'_>,
+    folds: ExpandedRowGroups,
+    step: Option<u32>,
+    width: f64,
+) -> Diagram {
     let DiagramInput {
         outcome,
         data,
@@ -239,7 +246,7 @@ pub fn draw(input: &DiagramInput<'_>, folds: OpenFolds, step: Option<u32>, width
         },
     );
     let is_loading = |member: &TopicOrPartition| {
-        step.is_some_and(|step| Partition::new(input, member).is_loading_at(step))
+        step.is_some_and(|step| PartitionWithLosses::new(input, member).is_loading_at(step))
     };
     let loading = data
         .user
@@ -261,21 +268,21 @@ pub fn draw(input: &DiagramInput<'_>, folds: OpenFolds, step: Option<u32>, width
     let partitions = || {
         rows.iter()
             .filter_map(DiagramRow::single_member)
-            .map(|member| Partition::new(input, member))
+            .map(|member| PartitionWithLosses::new(input, member))
     };
-    let widest = |offset: &dyn Fn(&Partition<'_>) -> Option<i64>| {
+    let widest = |offset: &dyn Fn(&PartitionWithLosses<'_>) -> Option<i64>| {
         let offsets = partitions().filter_map(|partition| offset(&partition));
         offsets
             .map(|offset| text_width(&offset.to_string()))
             .fold(0.0, f64::max)
     };
     let names = names_width(input, &rows, width);
-    let left = names + widest(&|partition| partition.start()) + 8.0;
+    let left = names + widest(&|partition| partition.log_start_offset()) + 8.0;
     let has_counts = data.user.iter().any(|member| member.lost > 0);
-    let end_width = widest(&|partition| partition.end())
+    let end_width = widest(&|partition| partition.log_end_offset())
         .max(text_width(language.text("diagram.column.log-end")));
     let right = width - end_width - 10.0 - if has_counts { COUNTS_WIDTH } else { 0.0 };
-    let area = Track {
+    let area = RowGeometry {
         left,
         scale: Scale::new(0, 1, right - left),
         band: HEADING,
@@ -284,21 +291,26 @@ pub fn draw(input: &DiagramInput<'_>, folds: OpenFolds, step: Option<u32>, width
     let mut elements = vec![column_headings(input, &area, has_counts.then_some(width))];
     let mut y = HEADING.bottom() + 10.0;
     for row in &rows {
-        let track = area.at_row(y, BAR_HEIGHT);
+        let track = area.with_vertical_position(y, BAR_HEIGHT);
         let class = if row.single_member().is_some_and(is_loading) {
             "queue chosen"
         } else {
             "queue"
         };
         let bars = match row.single_member() {
-            Some(member) => partition_row(input, &Partition::new(input, member), step, &track),
-            None => folded_row(input, row, step, &track),
+            Some(member) => partition_row(
+                input,
+                &PartitionWithLosses::new(input, member),
+                step,
+                &track,
+            ),
+            None => draw_collapsed_partitions(input, row, step, &track),
         };
         let element = group(
             class,
             [row.draw_label(input, folds, step.is_some(), names, track.band)],
         )
-        .with("data-row", row.name(input))
+        .with_attribute("data-row", row.name(input))
         .with_children(bars)
         .with_children(row.lost_count_label(width, track.band));
         elements.push(element);
@@ -321,7 +333,11 @@ pub fn draw(input: &DiagramInput<'_>, folds: OpenFolds, step: Option<u32>, width
 }
 
 /// Draws the column headings, and between them the legend for the markers of the recovery point and the high watermark.
-fn column_headings(input: &DiagramInput<'_>, area: &Track, counts_end: Option<f64>) -> Element {
+fn column_headings(
+    input: &DiagramInput<'_>,
+    area: &RowGeometry,
+    counts_end: Option<f64>,
+) -> Element {
     let (language, y) = (input.language, HEADING.baseline());
     let name = row_name(
         broker_text(input.outcome, "map.queues", language),
@@ -347,7 +363,7 @@ fn column_headings(input: &DiagramInput<'_>, area: &Track, counts_end: Option<f6
         if x + text_width(name) < area.right() {
             elements.push(checkpoint.draw_marker(
                 x,
-                Band {
+                VerticalExtent {
                     y: top,
                     height: 0.0,
                 },
@@ -361,12 +377,12 @@ fn column_headings(input: &DiagramInput<'_>, area: &Track, counts_end: Option<f6
 
 fn partition_row(
     input: &DiagramInput<'_>,
-    partition: &Partition<'_>,
+    partition: &PartitionWithLosses<'_>,
     step: Option<u32>,
-    area: &Track,
+    area: &RowGeometry,
 ) -> Vec<Element> {
     let mut spans = partition.painted_ranges();
-    let track = Track {
+    let track = RowGeometry {
         scale: partition.scale(&spans, area.scale.width),
         ..*area
     };
@@ -394,7 +410,7 @@ fn partition_row(
             span.from,
             span.to.saturating_sub(1)
         );
-        track.bar(span).with_tooltip(title)
+        track.draw_bar(span).with_tooltip(title)
     }));
     for checkpoint in CheckpointOffset::ALL {
         if let Some(offset) = partition.fate.and_then(|fate| checkpoint.offset(fate)) {
@@ -408,26 +424,26 @@ fn partition_row(
     }
     elements.extend(
         partition
-            .start()
+            .log_start_offset()
             .map(|start| text_ending_at("mono", track.left - 6.0, y, start.to_string())),
     );
     elements.extend(
         partition
-            .end()
+            .log_end_offset()
             .map(|end| text("mono", track.right() + 8.0, y, end.to_string())),
     );
     elements
 }
 
 /// Draws a collapsed group of partitions as one stacked bar. Each colour's width is proportional to its number of partitions.
-fn folded_row(
+fn draw_collapsed_partitions(
     input: &DiagramInput<'_>,
     row: &DiagramRow<'_>,
     step: Option<u32>,
-    area: &Track,
+    area: &RowGeometry,
 ) -> Vec<Element> {
     let paints = row.members.iter().map(|member| {
-        let partition = Partition::new(input, member);
+        let partition = PartitionWithLosses::new(input, member);
         let worst = partition
             .losses
             .and_then(|losses| losses.classes.keys().next_back());
@@ -455,14 +471,15 @@ fn folded_row(
             paint,
         }));
     }
-    let track = Track {
+    let track = RowGeometry {
         scale: Scale::new(0, spans.last().map_or(1, |span| span.to), area.scale.width),
-        ..area.at_row(area.band.y + 2.0, BAR_HEIGHT - 4.0)
+        ..area.with_vertical_position(area.band.y + 2.0, BAR_HEIGHT - 4.0)
     };
     let bar = |span: &PaintedRange| {
-        let facts = facts! { n = span.length(), state = input.language.text(span.paint.legend()) };
+        let facts =
+            facts! { n = span.length(), state = input.language.text(span.paint.legend_text_key()) };
         track
-            .bar(span)
+            .draw_bar(span)
             .with_tooltip(input.language.plain("diagram.partitions", &facts))
     };
     spans.iter().map(bar).collect()
@@ -471,8 +488,8 @@ fn folded_row(
 /// Draws a magnified view of a partition's first lost offsets, with the name of the segment file that holds them.
 fn draw_close_up(
     input: &DiagramInput<'_>,
-    partition: &Partition<'_>,
-    area: &Track,
+    partition: &PartitionWithLosses<'_>,
+    area: &RowGeometry,
     top: f64,
 ) -> Option<Element> {
     let spans = partition.painted_ranges();
@@ -498,7 +515,7 @@ fn draw_close_up(
 }
 
 /// Returns a table with the offsets and the losses of each partition.
-pub(super) fn table(input: &DiagramInput<'_>) -> DiagramTable {
+pub(super) fn partition_offsets_table(input: &DiagramInput<'_>) -> DiagramTable {
     let headings = [
         "diagram.column.partition",
         "diagram.column.log-start",
@@ -510,14 +527,14 @@ pub(super) fn table(input: &DiagramInput<'_>) -> DiagramTable {
     ];
     let members = input.data.user.iter().chain(&input.data.internal);
     let rows = members.map(|member| {
-        let partition = Partition::new(input, member);
+        let partition = PartitionWithLosses::new(input, member);
         let [recovery_point, watermark] =
             CheckpointOffset::ALL.map(|checkpoint| checkpoint.offset(partition.fate?));
         let offsets = [
-            partition.start(),
+            partition.log_start_offset(),
             recovery_point,
             watermark,
-            partition.end(),
+            partition.log_end_offset(),
         ];
         let offsets =
             offsets.map(|offset| offset.map(|offset| offset.to_string()).unwrap_or_default());

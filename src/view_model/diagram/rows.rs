@@ -1,17 +1,19 @@
 //! The diagram rows of topics and partitions: which are shown, which are collapsed into groups, and how a topic's row is drawn.
 
 use super::data::{DiagramData, TopicOrPartition};
-use super::log_row::{PaintedRange, Track, loss_ranges};
+use super::log_row::{PaintedRange, RowGeometry, loss_ranges};
 use super::paint::Paint;
-use super::svg::{Band, Element, group, path, shortened, text, text_ending_at, text_width};
-use super::{Command, DiagramInput, Fold, OpenFolds};
+use super::svg::{
+    Element, VerticalExtent, group, path, shorten_to_width, text, text_ending_at, text_width,
+};
+use super::{CollapsibleRowGroup, DiagramClickAction, DiagramInput, ExpandedRowGroups};
 use crate::contents::loss_map::LossClass;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::numbers;
-use crate::recovery::replay::map::MapState;
+use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::trace::LaneMove;
-use crate::view_model::common::broker_terms::broker_key;
+use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::layout::timeline;
 
 pub(super) const ROW_PITCH: f64 = 18.0;
@@ -24,12 +26,16 @@ const MAX_EXPANDED_ROWS: usize = 400;
 /// One row of a diagram. It shows one topic or partition, or the sum of a collapsed group of them (a fold).
 pub(super) struct DiagramRow<'d> {
     pub members: &'d [TopicOrPartition],
-    pub fold: Option<Fold>,
+    pub fold: Option<CollapsibleRowGroup>,
 }
 
 impl<'d> DiagramRow<'d> {
     /// Returns the rows of a diagram that has space for `capacity` user topics or partitions. The others are collapsed into groups.
-    pub fn visible_rows(data: &'d DiagramData, folds: OpenFolds, capacity: usize) -> Vec<Self> {
+    pub fn visible_rows(
+        data: &'d DiagramData,
+        folds: ExpandedRowGroups,
+        capacity: usize,
+    ) -> Vec<Self> {
         let single = |member| Self {
             members: std::slice::from_ref(member),
             fold: None,
@@ -42,7 +48,10 @@ impl<'d> DiagramRow<'d> {
         };
         let (first, more) = data.user.split_at(shown);
         let mut rows: Vec<Self> = first.iter().map(single).collect();
-        for (fold, members) in [(Fold::More, more), (Fold::Internal, &data.internal)] {
+        for (fold, members) in [
+            (CollapsibleRowGroup::More, more),
+            (CollapsibleRowGroup::Internal, &data.internal),
+        ] {
             if !members.is_empty() {
                 rows.push(Self {
                     members,
@@ -65,10 +74,10 @@ impl<'d> DiagramRow<'d> {
     pub fn name(&self, input: &DiagramInput<'_>) -> String {
         let key = match (self.single_member(), self.fold) {
             (Some(member), _) => return member.name.clone(),
-            (None, Some(Fold::Internal)) => "diagram.internal",
+            (None, Some(CollapsibleRowGroup::Internal)) => "diagram.internal",
             (None, _) => "diagram.more",
         };
-        let key = broker_key(input.outcome, key, input.language);
+        let key = broker_specific_text_key(input.outcome, key, input.language);
         input
             .language
             .plain(&key, &facts! { n = self.members.len() })
@@ -79,10 +88,10 @@ impl<'d> DiagramRow<'d> {
     pub fn draw_label(
         &self,
         input: &DiagramInput<'_>,
-        folds: OpenFolds,
+        folds: ExpandedRowGroups,
         can_open: bool,
         capacity: f64,
-        band: Band,
+        band: VerticalExtent,
     ) -> Element {
         let name = self.name(input);
         let label = |class: &str, content: &str| {
@@ -90,7 +99,7 @@ impl<'d> DiagramRow<'d> {
                 class,
                 INDENT,
                 band.baseline(),
-                shortened(content, capacity - 2.0 * INDENT),
+                shorten_to_width(content, capacity - 2.0 * INDENT),
             )
         };
         match self.fold {
@@ -101,19 +110,19 @@ impl<'d> DiagramRow<'d> {
                     true => path("", format_args!("M{x} {:.1}h7l-3.5 5z", y + 2.0)),
                     false => path("", format_args!("M{x} {y:.1}l5 4l-5 4z")),
                 };
-                let toggle =
-                    group("link fold", [arrow, label("", &name)]).with("aria-expanded", is_open);
-                toggle.on_activate(Command::Toggle(fold))
+                let toggle = group("link fold", [arrow, label("", &name)])
+                    .with_attribute("aria-expanded", is_open);
+                toggle.on_activate(DiagramClickAction::Toggle(fold))
             }
             None if can_open => group("pin", [label("lane", &name)])
                 .with_tooltip(&name)
-                .on_activate(Command::Open(name)),
+                .on_activate(DiagramClickAction::Open(name)),
             None => label("lane", &name).with_tooltip(name),
         }
     }
 
     /// Draws the number of lost user messages, ending at `x`.
-    pub fn lost_count_label(&self, x: f64, band: Band) -> Option<Element> {
+    pub fn lost_count_label(&self, x: f64, band: VerticalExtent) -> Option<Element> {
         let lost = self
             .members
             .iter()
@@ -121,7 +130,8 @@ impl<'d> DiagramRow<'d> {
             .fold(0, u64::saturating_add);
         let count = || numbers::grouped(long_of(lost).saturating_neg());
         (lost > 0).then(|| {
-            text_ending_at("lost-count", x, band.baseline(), count()).with("data-lost", lost)
+            text_ending_at("lost-count", x, band.baseline(), count())
+                .with_attribute("data-lost", lost)
         })
     }
 
@@ -129,8 +139,8 @@ impl<'d> DiagramRow<'d> {
     pub fn topic_bars(
         &self,
         input: &DiagramInput<'_>,
-        now: &MapState,
-        track: &Track,
+        now: &StoreStateAtStep,
+        track: &RowGeometry,
         with_losses: bool,
     ) -> Vec<Element> {
         let language = input.language;
@@ -153,7 +163,7 @@ impl<'d> DiagramRow<'d> {
             };
             if track.scale.overlaps(span.from, span.to) {
                 let title = language.plain(key, &facts! { name = &name, entries = entries });
-                elements.push(track.bar(&span).with_tooltip(title));
+                elements.push(track.draw_bar(&span).with_tooltip(title));
             }
         }
         let rows = self.members.iter().filter(|_| with_losses);
@@ -171,8 +181,7 @@ impl<'d> DiagramRow<'d> {
         });
         for (class, range) in ranges {
             let paint = Paint::Loss(class);
-            let facts =
-                facts! { name = &name, n = range.messages, state = language.text(paint.legend()) };
+            let facts = facts! { name = &name, n = range.messages, state = language.text(paint.legend_text_key()) };
             let span = PaintedRange {
                 from: range.from,
                 to: range.to,
@@ -180,7 +189,7 @@ impl<'d> DiagramRow<'d> {
             };
             elements.push(
                 track
-                    .bar(&span)
+                    .draw_bar(&span)
                     .with_tooltip(language.plain("diagram.topic-loss", &facts)),
             );
         }
@@ -188,7 +197,7 @@ impl<'d> DiagramRow<'d> {
     }
 
     /// Returns the log range and the number of the entries that recovery has read, truncated and rebuilt.
-    fn entry_ranges_by_change(&self, now: &MapState) -> Vec<(LaneMove, PaintedRange, i64)> {
+    fn entry_ranges_by_change(&self, now: &StoreStateAtStep) -> Vec<(LaneMove, PaintedRange, i64)> {
         let end = timeline::process_offset(now).unwrap_or(0);
         let lanes = self.members.iter().flat_map(|member| &member.lanes);
         let lane_ranges = lanes

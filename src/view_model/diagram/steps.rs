@@ -1,16 +1,18 @@
 //! The log and its queues at any step of recovery, with marks for what the step reads and changes.
 
 use super::frame::{self, LOG_BAND};
-use super::log_row::{Track, bytes_label, log_losses, row_name};
+use super::log_row::{RowGeometry, commit_log_loss_ranges, row_name, size_and_state_label};
 use super::paint::Paint;
 use super::rows::{BAR_HEIGHT, DiagramRow, INDENT, ROW_PITCH};
-use super::svg::{Band, Element, group, path, rect, shortened, text};
-use super::{Command, Diagram, DiagramInput, Fold, OpenFolds, commit_log};
+use super::svg::{Element, VerticalExtent, group, path, rect, shorten_to_width, text};
+use super::{
+    CollapsibleRowGroup, Diagram, DiagramClickAction, DiagramInput, ExpandedRowGroups, commit_log,
+};
 use crate::facts;
 use crate::language::Language;
-use crate::recovery::replay::map::MapState;
+use crate::recovery::replay::map::StoreStateAtStep;
 use crate::view_model::common::scale::{self, AxisTick, Scale};
-use crate::view_model::layout::lane_filter::LaneFilter;
+use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::lanes::LaneRow;
 use crate::view_model::layout::step_changes;
 use crate::view_model::layout::timeline::{self, MapSelection, Timeline, TimelineOptions};
@@ -32,10 +34,10 @@ const QUEUE_PITCH: f64 = 15.0;
 const DELETED_LABEL_WIDTH: f64 = 150.0;
 
 /// The step to draw, and what the user has chosen to see.
-pub struct StepView<'v> {
+pub struct StepDiagramOptions<'v> {
     /// The state of the store before the step. The diagram highlights the differences between this and `now`.
-    pub before: &'v MapState,
-    pub now: &'v MapState,
+    pub before: &'v StoreStateAtStep,
+    pub now: &'v StoreStateAtStep,
     pub step: u32,
     pub chosen: MapSelection,
     /// The visible range of log offsets. `None` shows the entire log, with axis breaks.
@@ -43,8 +45,8 @@ pub struct StepView<'v> {
     /// The queues that may get a row, in order.
     pub queues: &'v [(usize, String)],
     /// The user's queue filter, sort order and pinned queues. `None` draws a compact diagram without controls.
-    pub choice: Option<&'v LaneFilter>,
-    pub folds: OpenFolds,
+    pub choice: Option<&'v QueueRowFilter>,
+    pub folds: ExpandedRowGroups,
     /// The offsets at which consumer groups resume.
     pub readers: Option<&'v ResumePoints>,
     /// True if the line for processOffset is already drawn at steps before recovery sets that offset. This is false in a lesson that asks
@@ -53,25 +55,29 @@ pub struct StepView<'v> {
 }
 
 /// Returns the scale that [`draw`] uses. Add [`NAMES_WIDTH`] to its x coordinates to get positions in the diagram.
-pub fn scale(input: &DiagramInput<'_>, window: Option<(i64, i64)>, width: f64) -> Scale {
+pub fn step_diagram_scale(
+    input: &DiagramInput<'_>,
+    window: Option<(i64, i64)>,
+    width: f64,
+) -> Scale {
     input.data.scale(input.ground, window, width - NAMES_WIDTH)
 }
 
 /// Draws the log, the queues and the index at one step.
-pub fn draw(input: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diagram {
+pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64) -> Diagram {
     let DiagramInput {
         outcome,
         ground: layout,
         language,
         ..
     } = *input;
-    let scale = scale(input, view.window, width);
+    let scale = step_diagram_scale(input, view.window, width);
     let is_grouped = !outcome.broker.has_records()
         && view.queues.len() > MAX_UNGROUPED_QUEUES
         && view.readers.is_none()
         && view
             .choice
-            .is_none_or(|choice| *choice == LaneFilter::default());
+            .is_none_or(|choice| *choice == QueueRowFilter::default());
     let options = TimelineOptions {
         outcome,
         ground: layout,
@@ -83,17 +89,17 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diagra
         queues: if is_grouped { &[] } else { view.queues },
         queue_rows: match view.choice {
             None => COMPACT_ROWS,
-            Some(_) if view.folds.is_open(Fold::More) => UNFOLDED_ROWS,
+            Some(_) if view.folds.is_open(CollapsibleRowGroup::More) => UNFOLDED_ROWS,
             Some(_) => QUEUE_ROWS,
         },
         language,
     };
-    let mut timeline = timeline::timeline_on_scale(&options, scale, input.data.losses.last_time);
+    let mut timeline = timeline::lay_out_store_map(&options, scale, input.data.losses.last_time);
     timeline.coming.take_if(|_| !view.previews_process_offset);
     if outcome.broker.has_records() {
-        timeline.ticks = ticks_in_segments(input, &scale);
+        timeline.ticks = kafka_byte_axis_ticks(input, &scale);
     }
-    let log = Track {
+    let log = RowGeometry {
         left: NAMES_WIDTH,
         scale,
         band: LOG_BAND,
@@ -103,7 +109,7 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diagra
     elements.extend(frame::time_axis(&timeline, &timeline.clock, &log));
     elements.push(draw_log_files(input, view, &timeline, &log));
     elements.extend(frame::draw_breaks(input, &log));
-    let heading = Band {
+    let heading = VerticalExtent {
         y: LOG_BAND.bottom() + 8.0,
         height: 14.0,
     };
@@ -116,13 +122,15 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diagra
             timeline.words.no_queues,
         ));
     }
-    let first_row = log.at_row(heading.bottom() + 3.0, BAR_HEIGHT);
+    let first_row = log.with_vertical_position(heading.bottom() + 3.0, BAR_HEIGHT);
     let (rows, mut y) = match is_grouped {
         true => topic_rows(input, view, &timeline, &first_row),
         false => queue_rows(view, &timeline, &first_row, language),
     };
     elements.push(group("queues", rows));
-    if let Some(index) = commit_log::index_row(&timeline, &log.at_row(y + 4.0, BAR_HEIGHT)) {
+    if let Some(index) =
+        commit_log::index_row(&timeline, &log.with_vertical_position(y + 4.0, BAR_HEIGHT))
+    {
         elements.push(index);
         y += ROW_PITCH + 4.0;
     }
@@ -147,7 +155,7 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepView<'_>, width: f64) -> Diagra
 
 /// Returns axis ticks for Kafka, in bytes from the first visible segment. The diagram's internal offsets run through all partitions laid
 /// end to end, so they would mean nothing to the user.
-fn ticks_in_segments(input: &DiagramInput<'_>, shown: &Scale) -> Vec<AxisTick> {
+fn kafka_byte_axis_ticks(input: &DiagramInput<'_>, shown: &Scale) -> Vec<AxisTick> {
     let segments = input.ground.log.between(shown.from, shown.to);
     let origin = segments.first().map_or(0, |segment| segment.from);
     let [from, to] = [shown.from, shown.to].map(|offset| offset.saturating_sub(origin));
@@ -156,19 +164,22 @@ fn ticks_in_segments(input: &DiagramInput<'_>, shown: &Scale) -> Vec<AxisTick> {
 
 fn draw_log_files(
     input: &DiagramInput<'_>,
-    view: &StepView<'_>,
+    view: &StepDiagramOptions<'_>,
     timeline: &Timeline,
-    log: &Track,
+    log: &RowGeometry,
 ) -> Element {
     let bars = timeline.files.iter().flat_map(|file| &file.bars);
     let bars = bars.map(|bar| {
         Paint::from_tone(bar.tone)
-            .bar((log.left + bar.x, bar.width), LOG_BAND)
+            .draw_bar((log.left + bar.x, bar.width), LOG_BAND)
             .with_tooltip(&bar.title)
     });
-    let losses =
-        log_losses(input).filter(|span| view.now.is_over && log.scale.overlaps(span.from, span.to));
-    let losses = losses.map(|span| log.bar(&span).with_tooltip(bytes_label(input, &span)));
+    let losses = commit_log_loss_ranges(input)
+        .filter(|span| view.now.is_over && log.scale.overlaps(span.from, span.to));
+    let losses = losses.map(|span| {
+        log.draw_bar(&span)
+            .with_tooltip(size_and_state_label(input, &span))
+    });
     let boxes = timeline.files.iter().flat_map(|file| {
         let class = if file.deleted { "file deleted" } else { "file" };
         let label = file.label.as_ref().map(|label| {
@@ -207,7 +218,7 @@ fn draw_step_highlights(timeline: &Timeline) -> Vec<Element> {
             ),
         )
     });
-    let around = Band {
+    let around = VerticalExtent {
         y: LOG_BAND.y - 4.0,
         height: LOG_BAND.height + 8.0,
     };
@@ -217,7 +228,7 @@ fn draw_step_highlights(timeline: &Timeline) -> Vec<Element> {
             (NAMES_WIDTH + spot.x - 1.5, spot.width + 3.0),
             around,
         )
-        .with("rx", 3)
+        .with_attribute("rx", 3)
     });
     read.chain(selected).collect()
 }
@@ -234,9 +245,9 @@ fn row_class(is_chosen: bool, is_changed: bool) -> &'static str {
 /// Draws one row per topic. Returns the rows and the y coordinate below them.
 fn topic_rows(
     input: &DiagramInput<'_>,
-    view: &StepView<'_>,
+    view: &StepDiagramOptions<'_>,
     timeline: &Timeline,
-    first: &Track,
+    first: &RowGeometry,
 ) -> (Vec<Element>, f64) {
     let has_controls = view.choice.is_some();
     let mut y = first.band.y;
@@ -250,7 +261,7 @@ fn topic_rows(
             COMPACT_ROWS
         },
     ) {
-        let track = first.at_row(y, BAR_HEIGHT);
+        let track = first.with_vertical_position(y, BAR_HEIGHT);
         let lanes = || row.members.iter().flat_map(|member| &member.lanes).copied();
         let is_chosen = lanes().any(|lane| Some(lane) == timeline.lane);
         let is_changed =
@@ -260,7 +271,7 @@ fn topic_rows(
             row_class(is_chosen, is_changed),
             [row.draw_label(input, view.folds, has_controls, NAMES_WIDTH, track.band)],
         )
-        .with("data-row", row.name(input))
+        .with_attribute("data-row", row.name(input))
         .with_children(row.topic_bars(input, view.now, &track, with_losses));
         elements.push(element);
         y += ROW_PITCH;
@@ -270,15 +281,15 @@ fn topic_rows(
 
 /// Draws one row per queue. Returns the rows and the y coordinate below them.
 fn queue_rows(
-    view: &StepView<'_>,
+    view: &StepDiagramOptions<'_>,
     timeline: &Timeline,
-    first: &Track,
+    first: &RowGeometry,
     language: Language,
 ) -> (Vec<Element>, f64) {
     let mut y = first.band.y;
     let mut elements = Vec::new();
     for row in &timeline.queues {
-        let track = first.at_row(y, BAR_HEIGHT - 1.0);
+        let track = first.with_vertical_position(y, BAR_HEIGHT - 1.0);
         let band = track.band;
         let line = path(
             "lane-line",
@@ -290,10 +301,10 @@ fn queue_rows(
         );
         let bars = row.bars.iter().map(|bar| {
             Paint::from_entry_tone(bar.tone)
-                .bar((NAMES_WIDTH + bar.x, bar.width), band)
+                .draw_bar((NAMES_WIDTH + bar.x, bar.width), band)
                 .with_tooltip(&bar.title)
         });
-        let around = Band {
+        let around = VerticalExtent {
             y: y - 1.5,
             height: band.height + 3.0,
         };
@@ -324,25 +335,26 @@ fn queue_rows(
             row_class(timeline.lane == Some(row.lane), row.changed),
             [name, line],
         )
-        .with("data-lane", &row.name)
+        .with_attribute("data-lane", &row.name)
         .with_children(bars)
         .with_children(readers)
         .with_children(change);
         elements.push(element);
         y += QUEUE_PITCH;
     }
-    let is_open = view.folds.is_open(Fold::More);
+    let is_open = view.folds.is_open(CollapsibleRowGroup::More);
     if view.choice.is_some() && (timeline.more > 0 || is_open && timeline.queues.len() > QUEUE_ROWS)
     {
         let label = match is_open {
             true => language.text("map.less-queues").to_owned(),
             false => language.plain("map.more-queues", &facts! { n = timeline.more }),
         };
-        let toggle = group("link", [text("", INDENT, y + 9.0, label)]).with("id", "more-queues");
+        let toggle =
+            group("link", [text("", INDENT, y + 9.0, label)]).with_attribute("id", "more-queues");
         elements.push(
             toggle
-                .with("aria-expanded", is_open)
-                .on_activate(Command::Toggle(Fold::More)),
+                .with_attribute("aria-expanded", is_open)
+                .on_activate(DiagramClickAction::Toggle(CollapsibleRowGroup::More)),
         );
         y += QUEUE_PITCH;
     }
@@ -352,8 +364,8 @@ fn queue_rows(
 /// Draws the name of a queue. In an interactive diagram, the name is a button that pins the queue to the top.
 fn queue_name(
     row: &LaneRow,
-    choice: Option<&LaneFilter>,
-    band: Band,
+    choice: Option<&QueueRowFilter>,
+    band: VerticalExtent,
     language: Language,
 ) -> Element {
     let is_pinned = choice.is_some_and(|choice| choice.is_pinned(&row.name));
@@ -362,7 +374,7 @@ fn queue_name(
         "lane",
         INDENT,
         band.baseline(),
-        shortened(&name, NAMES_WIDTH - 2.0 * INDENT),
+        shorten_to_width(&name, NAMES_WIDTH - 2.0 * INDENT),
     );
     if choice.is_none() {
         return name.with_tooltip(&row.name);
@@ -375,6 +387,6 @@ fn queue_name(
     let button =
         group("pin", [name]).with_tooltip(language.plain(key, &facts! { name = &row.name }));
     button
-        .with("aria-pressed", is_pinned)
-        .on_activate(Command::Pin(row.name.clone()))
+        .with_attribute("aria-pressed", is_pinned)
+        .on_activate(DiagramClickAction::Pin(row.name.clone()))
 }

@@ -1,6 +1,6 @@
 //! A small SVG element tree that does not depend on a browser.
 
-use super::Command;
+use super::DiagramClickAction;
 
 /// An SVG element with its attributes and children.
 #[derive(Clone, Debug, PartialEq)]
@@ -11,7 +11,7 @@ pub struct Element {
     pub text: String,
     pub children: Vec<Element>,
     /// The command to run when the user activates the element. The page renders an element that has a command as a button.
-    pub command: Option<Command>,
+    pub command: Option<DiagramClickAction>,
 }
 
 impl Element {
@@ -26,19 +26,19 @@ impl Element {
         };
         match class {
             "" => element,
-            class => element.with("class", class),
+            class => element.with_attribute("class", class),
         }
     }
 
     /// Adds an attribute.
-    pub(super) fn with(mut self, name: &'static str, value: impl ToString) -> Self {
+    pub(super) fn with_attribute(mut self, name: &'static str, value: impl ToString) -> Self {
         self.attributes.push((name, value.to_string()));
         self
     }
 
     /// Adds a length attribute, rounded to a tenth of a pixel.
     pub(super) fn with_pixels(self, name: &'static str, value: f64) -> Self {
-        self.with(name, format_args!("{value:.1}"))
+        self.with_attribute(name, format_args!("{value:.1}"))
     }
 
     /// Appends children.
@@ -57,7 +57,7 @@ impl Element {
     }
 
     /// Sets the command that a click or a key press on the element runs.
-    pub(super) fn on_activate(mut self, command: Command) -> Self {
+    pub(super) fn on_activate(mut self, command: DiagramClickAction) -> Self {
         self.command = Some(command);
         self
     }
@@ -81,12 +81,12 @@ impl Element {
 
 /// The vertical position and height of a row in a diagram.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Band {
+pub(super) struct VerticalExtent {
     pub y: f64,
     pub height: f64,
 }
 
-impl Band {
+impl VerticalExtent {
     /// Returns the y coordinate of the lower edge.
     pub fn bottom(self) -> f64 {
         self.y + self.height
@@ -104,7 +104,7 @@ pub(super) fn group(class: &str, children: impl IntoIterator<Item = Element>) ->
 }
 
 /// Creates a rectangle with the height of `band`.
-pub(super) fn rect(class: &str, (x, width): (f64, f64), band: Band) -> Element {
+pub(super) fn rect(class: &str, (x, width): (f64, f64), band: VerticalExtent) -> Element {
     let rect = Element::new("rect", class)
         .with_pixels("x", x)
         .with_pixels("y", band.y);
@@ -114,7 +114,7 @@ pub(super) fn rect(class: &str, (x, width): (f64, f64), band: Band) -> Element {
 
 /// Creates a `path` element from its path data.
 pub(super) fn path(class: &str, data: impl ToString) -> Element {
-    Element::new("path", class).with("d", data)
+    Element::new("path", class).with_attribute("d", data)
 }
 
 /// Creates a text that starts at `x`, with its baseline at `y`.
@@ -128,7 +128,7 @@ pub(super) fn text(class: &str, x: f64, y: f64, text: impl Into<String>) -> Elem
 
 /// Creates a right-aligned text that ends at `x`.
 pub(super) fn text_ending_at(class: &str, x: f64, y: f64, content: impl Into<String>) -> Element {
-    text(class, x, y, content).with("text-anchor", "end")
+    text(class, x, y, content).with_attribute("text-anchor", "end")
 }
 
 /// Centres a text on `x`, but keeps it between the two `limits`.
@@ -141,7 +141,7 @@ pub(super) fn centred_text(
 ) -> Element {
     let half = text_width(&content) / 2.0;
     let x = x.min(limits.1 - half).max(limits.0 + half);
-    text(class, x, y, content).with("text-anchor", "middle")
+    text(class, x, y, content).with_attribute("text-anchor", "middle")
 }
 
 /// Estimates the width of a label in pixels. The estimate tends to be too wide rather than too narrow.
@@ -157,7 +157,7 @@ fn letter_width(letter: char) -> f64 {
 }
 
 /// Shortens a name to `width` pixels by leaving out its middle, so that both the topic and the queue number remain.
-pub(super) fn shortened(name: &str, width: f64) -> String {
+pub(super) fn shorten_to_width(name: &str, width: f64) -> String {
     const TAIL_LETTERS: usize = 4;
     if text_width(name) <= width {
         return name.to_owned();
@@ -178,9 +178,9 @@ mod tests {
 
     #[test]
     fn a_long_name_keeps_its_beginning_and_its_number() {
-        assert_eq!(shortened("Orders/3", 140.0), "Orders/3");
+        assert_eq!(shorten_to_width("Orders/3", 140.0), "Orders/3");
         assert_eq!(
-            shortened("RMQ_SYS_TRANS_OP_HALF_TOPIC/12", 140.0),
+            shorten_to_width("RMQ_SYS_TRANS_OP_HALF_TOPIC/12", 140.0),
             "RMQ_SYS_TRANS_O…C/12"
         );
     }

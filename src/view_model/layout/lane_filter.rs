@@ -1,14 +1,14 @@
 //! The filter, sort order and pins for the queue rows of the store diagram. They are written as one line, so that they fit in a URL:
 //! `Order sort:name pin:TopicA/0`. Plain words filter by name. A pinned queue is always shown, at the top.
 
-use crate::recovery::replay::map::MapState;
+use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::trace::LaneMove;
 use std::cmp::Reverse;
 use std::fmt;
 
 /// The sort order of the queue rows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum LaneSort {
+pub enum QueueSortOrder {
     /// Truncated queues first, then rebuilt ones, then lagging ones.
     #[default]
     Most,
@@ -19,7 +19,7 @@ pub enum LaneSort {
     Rebuilt,
 }
 
-impl LaneSort {
+impl QueueSortOrder {
     pub const ALL: [Self; 5] = [
         Self::Most,
         Self::Cut,
@@ -47,19 +47,19 @@ impl LaneSort {
 
 /// The user's name filter, sort order and pinned (always shown) queues for the queue rows of the diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct LaneFilter {
+pub struct QueueRowFilter {
     pub words: Vec<String>,
-    pub sort: LaneSort,
+    pub sort: QueueSortOrder,
     /// The names of the pinned queues.
     pub pins: Vec<String>,
 }
 
-impl LaneFilter {
+impl QueueRowFilter {
     /// Parses the one-line form, which `Display` writes.
     pub fn parse(line: &str) -> Self {
         let mut choice = Self::default();
         for word in line.split_whitespace() {
-            if let Some(sort) = word.strip_prefix("sort:").and_then(LaneSort::from_id) {
+            if let Some(sort) = word.strip_prefix("sort:").and_then(QueueSortOrder::from_id) {
                 choice.sort = sort;
             } else if let Some(name) = word.strip_prefix("pin:") {
                 choice.pins.push(name.to_owned());
@@ -91,9 +91,13 @@ impl LaneFilter {
             .all(|word| name.contains(&word.to_lowercase()))
     }
 
-    /// Filters and sorts `queues`, which must be in the order [`LaneSort::Most`]. The sort uses `last`, the state after the last recovery
+    /// Filters and sorts `queues`, which must be in the order [`QueueSortOrder::Most`]. The sort uses `last`, the state after the last recovery
     /// step, so that rows do not move while the user steps through recovery.
-    pub fn apply(&self, queues: &[(usize, String)], last: &MapState) -> Vec<(usize, String)> {
+    pub fn apply(
+        &self,
+        queues: &[(usize, String)],
+        last: &StoreStateAtStep,
+    ) -> Vec<(usize, String)> {
         let mut chosen: Vec<(usize, String)> = queues
             .iter()
             .filter(|(_, name)| self.is_pinned(name) || self.matches_name(name))
@@ -101,19 +105,19 @@ impl LaneFilter {
             .collect();
         let lane = |at: usize| last.lanes.get(at);
         match self.sort {
-            LaneSort::Most => {}
-            LaneSort::Name => {
+            QueueSortOrder::Most => {}
+            QueueSortOrder::Name => {
                 chosen.sort_by(|(_, a), (_, b)| {
                     super::lanes::name_sort_key(a).cmp(&super::lanes::name_sort_key(b))
                 });
             }
-            LaneSort::Cut => {
+            QueueSortOrder::Cut => {
                 chosen.sort_by_key(|(at, _)| Reverse(lane(*at).map_or(0, |lane| lane.cut)))
             }
-            LaneSort::Rebuilt => {
+            QueueSortOrder::Rebuilt => {
                 chosen.sort_by_key(|(at, _)| Reverse(lane(*at).map_or(0, |lane| lane.rebuilt)));
             }
-            LaneSort::Lagging => chosen.sort_by_key(|(at, _)| {
+            QueueSortOrder::Lagging => chosen.sort_by_key(|(at, _)| {
                 let mut ranges = lane(*at).into_iter().flat_map(|lane| &lane.stretches);
                 let read = ranges.find(|range| range.how == LaneMove::Read);
                 read.map_or(-1, |read| read.to)
@@ -124,9 +128,10 @@ impl LaneFilter {
     }
 }
 
-impl fmt::Display for LaneFilter {
+impl fmt::Display for QueueRowFilter {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let sort = (self.sort != LaneSort::default()).then(|| format!("sort:{}", self.sort.id()));
+        let sort =
+            (self.sort != QueueSortOrder::default()).then(|| format!("sort:{}", self.sort.id()));
         let pins = self.pins.iter().map(|pin| format!("pin:{pin}"));
         let words: Vec<String> = self.words.iter().cloned().chain(sort).chain(pins).collect();
         f.write_str(&words.join(" "))
@@ -135,9 +140,9 @@ impl fmt::Display for LaneFilter {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{LaneFilter as LaneChoice, LaneSort as Sort};
+pub use self::{QueueRowFilter as LaneChoice, QueueSortOrder as Sort};
 #[doc(hidden)]
-impl LaneSort {
+impl QueueSortOrder {
     pub fn word(self) -> &'static str {
         self.id()
     }
@@ -146,8 +151,8 @@ impl LaneSort {
     }
 }
 #[doc(hidden)]
-impl LaneFilter {
-    pub fn of(&self, queues: &[(usize, String)], last: &MapState) -> Vec<(usize, String)> {
+impl QueueRowFilter {
+    pub fn of(&self, queues: &[(usize, String)], last: &StoreStateAtStep) -> Vec<(usize, String)> {
         self.apply(queues, last)
     }
 }
@@ -162,7 +167,7 @@ mod tests {
         let outcome = fixture::crashed_outcome();
         let last = outcome.map.at(&outcome.trace, u32::MAX);
         let queues = TimelineLayout::new(&outcome, &last).queues;
-        let chosen = LaneFilter::parse(line).apply(&queues, &last);
+        let chosen = QueueRowFilter::parse(line).apply(&queues, &last);
         chosen.into_iter().map(|(_, name)| name).collect()
     }
 
@@ -185,12 +190,12 @@ mod tests {
     #[test]
     fn a_filter_round_trips_through_its_text() {
         for line in ["", "Order", "a b sort:cut pin:T/0 pin:%RETRY%g/1"] {
-            assert_eq!(LaneFilter::parse(line).to_string(), line);
+            assert_eq!(QueueRowFilter::parse(line).to_string(), line);
         }
-        let mut choice = LaneFilter::parse("pin:T/0");
+        let mut choice = QueueRowFilter::parse("pin:T/0");
         choice.toggle_pin("T/0");
         choice.toggle_pin("T/1");
         assert_eq!(choice.to_string(), "pin:T/1");
-        assert_eq!(LaneFilter::parse("sort:odd").to_string(), "sort:odd");
+        assert_eq!(QueueRowFilter::parse("sort:odd").to_string(), "sort:odd");
     }
 }

@@ -1,7 +1,7 @@
 //! Lays out the rows of queues and index files at one step. They are drawn below the log, on the log's offset axis.
 
 use super::log_bars;
-use crate::recovery::replay::map::{LaneKind, LaneState, MapState};
+use crate::recovery::replay::map::{LaneKind, LaneState, StoreStateAtStep};
 use crate::recovery::replay::trace::LaneMove;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::{Bar, Tone};
@@ -16,7 +16,7 @@ pub struct Highlight {
 /// The row of one queue.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LaneRow {
-    /// The queue's index in `MapState::lanes`, which lists the log, the queues and the index files.
+    /// The queue's index in `StoreStateAtStep::lanes`, which lists the log, the queues and the index files.
     pub lane: usize,
     pub name: String,
     pub bars: Vec<Bar>,
@@ -33,7 +33,7 @@ pub struct LaneRow {
 
 /// Returns the queues' indices in `last.lanes`: truncated queues first, then rebuilt, then lagging, and empty ones last. Ties are sorted by
 /// name. The order is based on the final state, so that rows do not move while the user steps through recovery.
-pub fn queues_by_impact(last: &MapState) -> Vec<usize> {
+pub fn queues_by_impact(last: &StoreStateAtStep) -> Vec<usize> {
     let mut queues: Vec<(usize, &LaneState)> = last
         .lanes
         .iter()
@@ -56,7 +56,7 @@ pub fn name_sort_key(name: &str) -> (&str, u64, &str) {
 
 /// Lays out one queue at a step. A queue that recovery creates later gets an empty row, so that the other rows do not move.
 pub fn queue_row(
-    now: &MapState,
+    now: &StoreStateAtStep,
     lane: usize,
     name: &str,
     scale: &Scale,
@@ -66,7 +66,9 @@ pub fn queue_row(
     LaneRow {
         lane,
         name: name.to_owned(),
-        bars: at.map_or_else(Vec::new, |at| lane_bars(at, log_end(now), scale, title)),
+        bars: at.map_or_else(Vec::new, |at| {
+            queue_or_index_bars(at, log_end(now), scale, title)
+        }),
         unread: !at.is_some_and(|at| at.known),
         entries: at.map_or(0, |at| at.end.entries),
         rebuilt: at.map_or(0, |at| at.rebuilt),
@@ -78,13 +80,13 @@ pub fn queue_row(
 
 /// Returns processOffset, or 0 if it is not set yet. The bar for a queue's truncated entries starts at processOffset, because recovery
 /// keeps all entries that point to earlier offsets.
-fn log_end(now: &MapState) -> i64 {
+fn log_end(now: &StoreStateAtStep) -> i64 {
     log_bars::process_offset(now).unwrap_or(0)
 }
 
 /// Lays out all index files in one row. Deleted entries are visible wherever no rebuilt entries cover them.
 pub fn index_bars(
-    now: &MapState,
+    now: &StoreStateAtStep,
     lanes: &[usize],
     scale: &Scale,
     title: &impl Fn(&LaneState, Tone, i64) -> String,
@@ -92,7 +94,7 @@ pub fn index_bars(
     let index = lanes.iter().filter_map(|lane| now.lanes.get(*lane));
     let end = log_end(now);
     let mut all: Vec<Bar> = index
-        .flat_map(|lane| lane_bars(lane, end, scale, title))
+        .flat_map(|lane| queue_or_index_bars(lane, end, scale, title))
         .collect();
     all.sort_by_key(|bar| match bar.tone {
         Tone::Trusted => 0,
@@ -105,7 +107,7 @@ pub fn index_bars(
 /// The minimum width in pixels of a truncated or rebuilt range, so that a few entries are visible on a long axis.
 const MIN_BAR_WIDTH: f64 = 3.0;
 
-fn lane_bars(
+fn queue_or_index_bars(
     lane: &LaneState,
     log_end: i64,
     scale: &Scale,

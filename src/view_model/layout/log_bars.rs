@@ -2,7 +2,7 @@
 //! and truncated.
 
 use crate::decode::num::long_of;
-use crate::recovery::replay::map::{FileState, LaneKind, MapState};
+use crate::recovery::replay::map::{FileState, LaneKind, StoreStateAtStep};
 use crate::recovery::replay::scanned_ranges::ScannedRanges;
 use crate::recovery::replay::trace::Mark;
 use crate::view_model::common::scale::Scale;
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 pub(super) const PROCESS_OFFSET: &str = "processOffset";
 
 /// Returns processOffset, the end of the valid log, if recovery has set it by this step.
-pub fn process_offset(now: &MapState) -> Option<i64> {
+pub fn process_offset(now: &StoreStateAtStep) -> Option<i64> {
     now.marks.get(&Mark::new(PROCESS_OFFSET)).copied().flatten()
 }
 
@@ -34,7 +34,7 @@ pub struct ScanCoverage<'m> {
 
 impl<'m> ScanCoverage<'m> {
     /// Computes the coverage at the step `now`. Until the scan ends, data after the highest offset read counts as not reached yet.
-    pub fn new(now: &'m MapState) -> Self {
+    pub fn new(now: &'m StoreStateAtStep) -> Self {
         let scanned = now.log.furthest().map(|range| range.to);
         let scan_position = match now.is_over {
             true => i64::MAX,
@@ -131,7 +131,7 @@ fn write_position(now: &FileState) -> i64 {
 /// The box of one log file in the store diagram, or of several narrow files together.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FileBox {
-    /// The index of the box's first file in `MapState::files`.
+    /// The index of the box's first file in `StoreStateAtStep::files`.
     pub file: usize,
     pub count: usize,
     pub x: f64,
@@ -157,7 +157,7 @@ const MIN_BAR_WIDTH: f64 = 3.0;
 pub struct FileExtent {
     pub from: i64,
     pub to: i64,
-    /// The file's index in `MapState::files`.
+    /// The file's index in `StoreStateAtStep::files`.
     file: usize,
 }
 
@@ -170,7 +170,7 @@ pub struct LogLayout {
 
 impl LogLayout {
     /// Collects the log files from the final state of the store. `truncated` holds the ranges of log offsets with truncated data.
-    pub fn new(last: &MapState, truncated: &[(i64, i64)]) -> Self {
+    pub fn new(last: &StoreStateAtStep, truncated: &[(i64, i64)]) -> Self {
         let files = last.files.iter().enumerate();
         let files = files.filter(|(_, now)| last.kind_of(now) == Some(LaneKind::Log));
         let span = |(file, now): (usize, &FileState)| FileExtent {
@@ -197,7 +197,12 @@ impl LogLayout {
     }
 
     /// Returns the coloured ranges of all files that overlap `from..to`, in order.
-    pub(crate) fn regions_between(&self, now: &MapState, from: i64, to: i64) -> Vec<LogRegion> {
+    pub(crate) fn regions_between(
+        &self,
+        now: &StoreStateAtStep,
+        from: i64,
+        to: i64,
+    ) -> Vec<LogRegion> {
         let read = ScanCoverage::new(now);
         let files = self.between(from, to).iter();
         let files = files.filter_map(|span| now.files.get(span.file));
@@ -207,9 +212,9 @@ impl LogLayout {
     }
 
     /// Returns one colour for files that are too narrow to draw separately. Lost data takes precedence, and then verified data.
-    fn combined_region(
+    fn single_region_for_narrow_files(
         &self,
-        now: &MapState,
+        now: &StoreStateAtStep,
         read: &ScanCoverage<'_>,
         from: i64,
         to: i64,
@@ -247,7 +252,7 @@ fn group_narrow_files<'f>(
 /// Lays out the boxes of all visible files. The run time and the number of boxes depend on the width in pixels, not on the file count.
 pub fn file_boxes(
     log: &LogLayout,
-    map: &MapState,
+    map: &StoreStateAtStep,
     scale: &Scale,
     title: &impl Fn(&FileState, LogRegion) -> String,
 ) -> Vec<FileBox> {
@@ -263,7 +268,7 @@ pub fn file_boxes(
         let (x, width) = scale.pixel_extent(first.from, end, 1.0);
         let pieces = match group {
             [_] => file_regions(now, &read, &log.dropped),
-            _ => Vec::from_iter(log.combined_region(map, &read, first.from, end)),
+            _ => Vec::from_iter(log.single_region_for_narrow_files(map, &read, first.from, end)),
         };
         let title = |region| match group {
             [_] => title(now, region),
@@ -370,13 +375,13 @@ pub use self::{
 };
 #[doc(hidden)]
 impl<'m> ScanCoverage<'m> {
-    pub fn of(now: &'m MapState) -> Self {
+    pub fn of(now: &'m StoreStateAtStep) -> Self {
         Self::new(now)
     }
 }
 #[doc(hidden)]
 impl LogLayout {
-    pub fn of(last: &MapState, truncated: &[(i64, i64)]) -> Self {
+    pub fn of(last: &StoreStateAtStep, truncated: &[(i64, i64)]) -> Self {
         Self::new(last, truncated)
     }
 }
@@ -412,10 +417,10 @@ mod tests {
         }
     }
 
-    fn read(ranges: &[LogRange], process_offset: Option<i64>) -> MapState {
-        let mut now = MapState {
+    fn read(ranges: &[LogRange], process_offset: Option<i64>) -> StoreStateAtStep {
+        let mut now = StoreStateAtStep {
             log: ranges.iter().copied().collect(),
-            ..MapState::default()
+            ..StoreStateAtStep::default()
         };
         now.complete(&StoreMap::with_log("commitlog", 0));
         now.marks.insert(Mark::new("processOffset"), process_offset);
@@ -424,7 +429,7 @@ mod tests {
 
     #[test]
     fn data_before_the_scan_is_skipped_and_data_after_it_is_not_reached() {
-        let tones = |now: &MapState| {
+        let tones = |now: &StoreStateAtStep| {
             let pieces = file_regions(&file(0, 100, 100), &ScanCoverage::new(now), &[]);
             let tones = pieces
                 .iter()

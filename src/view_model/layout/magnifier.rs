@@ -57,7 +57,7 @@ const PADDING: f64 = 12.0;
 
 /// Lays out the records around `focus_offset` so that they fill `width`. A box grows with the square root of its record's size,
 /// so that a large record does not squeeze out its neighbours.
-pub fn magnified_boxes(
+pub fn lay_out_magnified_records(
     records: &[LogRecordSpan],
     focus_offset: i64,
     scan_state: &ScanState<'_>,
@@ -206,7 +206,7 @@ pub(crate) fn fitting_label(text: &str, width: f64) -> Option<String> {
 #[doc(hidden)]
 pub use self::{
     KIND_LABEL_WIDTH as WORDS_FIT, ScanState as Known, ScanState as ReadLog, kind_label as kind,
-    magnified_boxes as boxes, record_tooltip as title,
+    lay_out_magnified_records as boxes, record_tooltip as title,
 };
 
 #[cfg(test)]
@@ -240,7 +240,8 @@ mod tests {
             filler: false,
         }]);
         let tones = |end| {
-            let boxes = magnified_boxes(&records, 250, &ScanState { read: &read, end }, 600.0);
+            let boxes =
+                lay_out_magnified_records(&records, 250, &ScanState { read: &read, end }, 600.0);
             let last = boxes.last().unwrap();
             assert!((last.x + last.width - 600.0).abs() < 0.01);
             assert_eq!(
@@ -271,10 +272,10 @@ mod tests {
             record(0, 40_000, RecordKind::Message),
             record(40_000, 1, RecordKind::Message),
         ];
-        let boxes = magnified_boxes(&records, 0, &scan_state, 400.0);
+        let boxes = lay_out_magnified_records(&records, 0, &scan_state, 400.0);
         assert!(boxes[1].width >= MIN_BOX_WIDTH);
         assert_eq!(boxes[1].label, None);
-        assert!(super::magnified_boxes(&[], 0, &scan_state, 400.0).is_empty());
+        assert!(super::lay_out_magnified_records(&[], 0, &scan_state, 400.0).is_empty());
     }
 
     #[test]
@@ -286,7 +287,7 @@ mod tests {
         let records: Vec<LogRecordSpan> = (0..50)
             .map(|at| record(at * 100, 100, RecordKind::Message))
             .collect();
-        let boxes = magnified_boxes(&records, 2050, &scan_state, 900.0);
+        let boxes = lay_out_magnified_records(&records, 2050, &scan_state, 900.0);
         assert_eq!((boxes.len(), boxes[0].record), (9, 16));
     }
 }

@@ -4,7 +4,7 @@ pub use super::timeline::MAX_TABLE_ROWS;
 
 use super::step_changes;
 use super::timeline::TimelineLayout;
-use crate::recovery::replay::map::{LaneKind, MapState};
+use crate::recovery::replay::map::{LaneKind, StoreStateAtStep};
 use crate::recovery::result::outcome::Fate;
 
 /// The table row of a file.
@@ -58,8 +58,8 @@ pub struct MapTable {
 /// Builds the table for the state `now`, and flags the rows that differ from `before`.
 pub fn table(
     layout: &TimelineLayout,
-    before: &MapState,
-    now: &MapState,
+    before: &StoreStateAtStep,
+    now: &StoreStateAtStep,
     max_rows: usize,
 ) -> MapTable {
     let lane_name = |lane: usize| {

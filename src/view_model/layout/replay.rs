@@ -1,7 +1,7 @@
 //! Computes the state of the store at any recovery step by replaying the trace from the nearest cached state. This takes less than one
 //! animation frame, even for a million steps.
 
-use crate::recovery::replay::map::{FileState, MapState};
+use crate::recovery::replay::map::{FileState, StoreStateAtStep};
 use crate::recovery::{Outcome, Trace};
 use crate::store::StorePath;
 use foldhash::HashMap;
@@ -14,9 +14,9 @@ const CACHE_INTERVAL: usize = 512;
 #[derive(Default)]
 pub struct ReplayCache {
     /// The cached states, keyed by the number of the last step that each one includes.
-    cached_states: BTreeMap<u32, MapState>,
+    cached_states: BTreeMap<u32, StoreStateAtStep>,
     /// The state of the store's files and queues after the last recovery step.
-    pub last: MapState,
+    pub last: StoreStateAtStep,
     /// The number of the last step that has been replayed.
     replayed_to: u32,
     /// The index of each file in `last.files`.
@@ -27,13 +27,13 @@ impl ReplayCache {
     /// Replays all steps of an outcome.
     pub fn new(outcome: &Outcome) -> Self {
         let mut replay = Self::default();
-        replay.catch_up(outcome);
+        replay.replay_new_steps(outcome);
         replay
     }
 
     /// Replays the steps that were added since the last call. The web worker sends an outcome in chunks: first the initial state of the
     /// files and queues, then the steps.
-    pub fn catch_up(&mut self, outcome: &Outcome) {
+    pub fn replay_new_steps(&mut self, outcome: &Outcome) {
         let known = self.last.files.len();
         if self.replayed_to == 0 {
             self.last.complete(&outcome.map);
@@ -61,9 +61,9 @@ impl ReplayCache {
     }
 
     /// Returns the state after step `number`. The result equals that of [`crate::recovery::replay::map::StoreMap::at`].
-    pub fn at(&self, trace: &Trace, number: u32) -> MapState {
+    pub fn at(&self, trace: &Trace, number: u32) -> StoreStateAtStep {
         let Some((done, cached)) = self.cached_states.range(..=number).next_back() else {
-            return MapState::default();
+            return StoreStateAtStep::default();
         };
         let mut now = cached.clone();
         now.replay(trace, *done, number);
@@ -85,7 +85,7 @@ impl ReplayCache {
         Self::new(outcome)
     }
     pub fn follow(&mut self, outcome: &Outcome) {
-        self.catch_up(outcome)
+        self.replay_new_steps(outcome)
     }
 }
 
@@ -105,7 +105,7 @@ mod tests {
         let mut replay = ReplayCache::new(&outcome);
         for part in steps.chunks(500) {
             outcome.steps_mut().extend_from_slice(part);
-            replay.catch_up(&outcome);
+            replay.replay_new_steps(&outcome);
         }
         assert!(replay.cached_states.len() > 4);
         let Outcome { map, trace, .. } = &outcome;

@@ -3,7 +3,7 @@
 use super::replay::ReplayCache;
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::rule::{Phase, StepKind};
-use crate::recovery::replay::trace::{Mark, Snapshot};
+use crate::recovery::replay::trace::{Mark, StoreSnapshotPoint};
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::result::partition::PartitionVerdict;
 use crate::recovery::{Change, Fact, Location, Outcome, Step, Trace};
@@ -108,7 +108,7 @@ pub fn step_location(outcome: &Outcome, number: u32) -> Option<&Location> {
 
 /// Returns the log offset on which the magnified view of records is centred for a step. If the step has no offset, the offset of the step
 /// `deciding`, which decides the verdict, is used.
-pub fn focus_offset(
+pub fn log_offset_to_magnify(
     outcome: &Outcome,
     replay: &ReplayCache,
     number: u32,
@@ -125,7 +125,7 @@ pub fn focus_offset(
 
 /// Converts a location in a log file to a log offset. Returns `None` for any other file.
 pub fn log_offset_of(replay: &ReplayCache, place: Option<&Location>) -> Option<i64> {
-    let place = place.filter(|place| place.image != Snapshot::Missing)?;
+    let place = place.filter(|place| place.image != StoreSnapshotPoint::Missing)?;
     let now = replay.file(&place.file)?;
     let offset = crate::decode::num::long_of(place.offset);
     (replay.last.kind_of(now) == Some(LaneKind::Log)).then(|| now.file.start.saturating_add(offset))
@@ -137,7 +137,7 @@ fn missing_file_offset(step: &Step) -> Option<i64> {
     let is_missing = step
         .place
         .as_ref()
-        .is_some_and(|place| place.image == Snapshot::Missing);
+        .is_some_and(|place| place.image == StoreSnapshotPoint::Missing);
     let offset = step.facts.get("offset").filter(|_| is_missing);
     offset.and_then(Fact::as_number)
 }
@@ -154,8 +154,8 @@ fn last_changed_offset(step: &Step) -> Option<i64> {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    StepMove as Move, deciding_step as deciding, focus_offset as interest,
-    log_offset_of as of_place, step_after_move as moved, step_location as place,
+    StepMove as Move, deciding_step as deciding, log_offset_of as of_place,
+    log_offset_to_magnify as interest, step_after_move as moved, step_location as place,
 };
 
 #[cfg(test)]
@@ -172,7 +172,7 @@ mod tests {
             "check.body-crc"
         );
         assert_eq!(
-            focus_offset(
+            log_offset_to_magnify(
                 &outcome,
                 &ReplayCache::new(&outcome),
                 first,

@@ -1,10 +1,14 @@
 //! Compares the state of the store before and after a step, so that a view can highlight and count what the step changed.
 
 use crate::decode::num::long_of;
-use crate::recovery::replay::map::{LaneState, MapState};
+use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
 
 /// Returns the range of log offsets over which the end of queue or index `number` moved, or `None` if the step did not change it.
-pub fn changed_range(before: &MapState, now: &MapState, number: usize) -> Option<(i64, i64)> {
+pub fn changed_range(
+    before: &StoreStateAtStep,
+    now: &StoreStateAtStep,
+    number: usize,
+) -> Option<(i64, i64)> {
     let (old, lane) = (before.lanes.get(number), now.lanes.get(number)?);
     let state = |lane: &LaneState| (lane.end, lane.known, lane.stretches.len());
     let from = old.map_or(0, |old| old.end.log_offset.max(0));
@@ -26,7 +30,7 @@ pub struct Counter {
 }
 
 /// Returns the totals of what was verified, rebuilt and truncated up to a step, each with its increase during that step.
-pub fn counters(before: &MapState, now: &MapState) -> Vec<Counter> {
+pub fn counters(before: &StoreStateAtStep, now: &StoreStateAtStep) -> Vec<Counter> {
     let old = running_totals(before);
     running_totals(now)
         .into_iter()
@@ -43,7 +47,7 @@ pub fn counters(before: &MapState, now: &MapState) -> Vec<Counter> {
 
 const VERIFIED: &str = "verified";
 
-fn running_totals(now: &MapState) -> [(&'static str, i64); 6] {
+fn running_totals(now: &StoreStateAtStep) -> [(&'static str, i64); 6] {
     [
         (VERIFIED, now.log.verified),
         ("messages", long_of(now.log.messages)),
@@ -63,13 +67,13 @@ mod tests {
     use super::*;
     use crate::view_model::fixture;
 
-    fn maps_around_step(step: u32) -> (MapState, MapState) {
+    fn maps_around_step(step: u32) -> (StoreStateAtStep, StoreStateAtStep) {
         let outcome = fixture::crashed_outcome();
         let at = |number| outcome.map.at(&outcome.trace, number);
         (at(step - 1), at(step))
     }
 
-    fn lanes(before: &MapState, now: &MapState) -> Vec<(usize, (i64, i64))> {
+    fn lanes(before: &StoreStateAtStep, now: &StoreStateAtStep) -> Vec<(usize, (i64, i64))> {
         let moved = |number| Some((number, changed_range(before, now, number)?));
         (0..now.lanes.len()).filter_map(moved).collect()
     }

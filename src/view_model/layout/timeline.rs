@@ -11,11 +11,11 @@ use super::{selection, step_changes};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::{Language, numbers};
-use crate::recovery::replay::map::{FileState, LaneKind, LaneState, MapState};
+use crate::recovery::replay::map::{FileState, LaneKind, LaneState, StoreStateAtStep};
 use crate::recovery::replay::trace::Mark;
 use crate::recovery::result::outcome::Fate;
 use crate::recovery::{Change, Fact, Location, Outcome};
-use crate::view_model::common::broker_terms::{broker_key, broker_text};
+use crate::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
 use crate::view_model::common::scale::{self, AxisTick, Scale};
 use crate::view_model::{Bar, Tone};
 use foldhash::HashMap;
@@ -31,16 +31,16 @@ pub struct TimelineLayout {
     pub from: i64,
     /// The last log offset of the axis.
     pub to: i64,
-    /// Each queue's index in `MapState::lanes` and its name, the most affected queue first.
+    /// Each queue's index in `StoreStateAtStep::lanes` and its name, the most affected queue first.
     pub queues: Vec<(usize, String)>,
     /// The value that recovery gives processOffset, and the number of the step that sets it.
     pub cut: Option<(i64, u32)>,
-    /// What recovery does to each file that the table shows, by the file's index in `MapState::files`.
+    /// What recovery does to each file that the table shows, by the file's index in `StoreStateAtStep::files`.
     pub fates: Vec<Option<Fate>>,
     pub(crate) log: LogLayout,
-    /// The positions of the index files in `MapState::lanes`, which lists the log, the queues and the index files.
+    /// The positions of the index files in `StoreStateAtStep::lanes`, which lists the log, the queues and the index files.
     index_lanes: Vec<usize>,
-    /// The positions of the index files in `MapState::files`.
+    /// The positions of the index files in `StoreStateAtStep::files`.
     index_files: Vec<usize>,
     /// The known pairs of log offset and store time, in order. Pairs at which the time goes backwards are left out, so that the list can be
     /// binary-searched by time.
@@ -49,7 +49,7 @@ pub struct TimelineLayout {
 
 impl TimelineLayout {
     /// Computes the shared layout data. `last` is the state of the store after the last recovery step.
-    pub fn new(outcome: &Outcome, last: &MapState) -> Self {
+    pub fn new(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
         let log = LogLayout::new(last, &outcome.map.dirty);
         let mut ends = log.files.iter().map(|span| (span.from, span.to));
         let (from, to) = match ends.next() {
@@ -88,7 +88,7 @@ impl TimelineLayout {
     }
 }
 
-fn file_fates(outcome: &Outcome, last: &MapState) -> Vec<Option<Fate>> {
+fn file_fates(outcome: &Outcome, last: &StoreStateAtStep) -> Vec<Option<Fate>> {
     let shown = || {
         last.files
             .iter()
@@ -148,7 +148,7 @@ pub struct Timeline {
     /// The checkpoint's timestamps, each at the offset that was being written at that time.
     pub times: Vec<MarkerLine>,
     pub spot: Option<Highlight>,
-    /// The log, queue or index file that the selected step concerns, as an index into `MapState::lanes`.
+    /// The log, queue or index file that the selected step concerns, as an index into `StoreStateAtStep::lanes`.
     pub lane: Option<usize>,
     /// The ranges of the log that the selected step read.
     pub changed: Vec<Highlight>,
@@ -183,7 +183,7 @@ impl RowLabels {
             no_queues: text("map.queues-none"),
             clock: of_entries("map.clock"),
             index: of_entries("map.index"),
-            summary: broker_key(outcome, "map.summary", language),
+            summary: broker_specific_text_key(outcome, "map.summary", language),
         }
     }
 }
@@ -225,8 +225,8 @@ pub struct TimelineOptions<'w> {
     pub outcome: &'w Outcome,
     pub ground: &'w TimelineLayout,
     /// The state of the store before the step. The differences between this and `now` are highlighted.
-    pub before: &'w MapState,
-    pub now: &'w MapState,
+    pub before: &'w StoreStateAtStep,
+    pub now: &'w StoreStateAtStep,
     pub chosen: MapSelection,
     pub width: f64,
     /// The visible range of log offsets. `None` shows the entire log.
@@ -242,12 +242,12 @@ pub struct TimelineOptions<'w> {
 pub fn timeline(options: &TimelineOptions<'_>) -> Timeline {
     let layout = options.ground;
     let (from, to) = options.window.unwrap_or((layout.from, layout.to));
-    timeline_on_scale(options, Scale::new(from, to, options.width), None)
+    lay_out_store_map(options, Scale::new(from, to, options.width), None)
 }
 
 /// Lays out the store diagram on `scale`. `later` is the log offset and store time of one more message. If that message comes after the
 /// last one that recovery read, the time axis is extended to include it.
-pub(crate) fn timeline_on_scale(
+pub(crate) fn lay_out_store_map(
     options: &TimelineOptions<'_>,
     scale: Scale,
     later: Option<(i64, i64)>,
@@ -275,8 +275,9 @@ pub(crate) fn timeline_on_scale(
     let later = later.filter(is_later);
     let [clock, rising] = [&outcome.map.clock, &layout.rising]
         .map(|known| known.iter().copied().chain(later).collect::<Vec<_>>());
-    let lane_title =
-        |lane: &LaneState, tone: Tone, entries: i64| lane_tooltip(language, lane, tone, entries);
+    let lane_title = |lane: &LaneState, tone: Tone, entries: i64| {
+        queue_or_index_tooltip(language, lane, tone, entries)
+    };
     let shown = shown_queues(options.queues, options.queue_rows, lane);
     let spot_of = |(from, to): (i64, i64)| {
         let (x, width) = scale.pixel_extent(from, to, 4.0);
@@ -381,7 +382,11 @@ pub fn location_at(outcome: &Outcome, offset: i64) -> Option<Location> {
 }
 
 /// Returns the lines for the checkpoint's timestamps. Their names `physic`, `logics` and `index` come from the checkpoint's fields.
-fn checkpoint_markers(clock: &[(i64, i64)], now: &MapState, scale: &Scale) -> Vec<MarkerLine> {
+fn checkpoint_markers(
+    clock: &[(i64, i64)],
+    now: &StoreStateAtStep,
+    scale: &Scale,
+) -> Vec<MarkerLine> {
     const SUFFIX: &str = "MsgTimestamp";
     let of_mark = |(mark, time): (&Mark, &Option<i64>)| {
         let (name, time) = (mark.0.strip_suffix(SUFFIX)?, (*time)?);
@@ -425,7 +430,7 @@ fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Ve
         return Vec::new();
     }
     let max_ticks = (scale.x(to) - scale.x(from)) / MIN_CLOCK_TICK_SPACING;
-    let step = clock_step(end.saturating_sub(start), max_ticks);
+    let step = time_tick_interval(end.saturating_sub(start), max_ticks);
     let first_round = start.div_euclid(step).saturating_mul(step);
     let mut output: Vec<ClockTick> = Vec::new();
     let times = std::iter::successors(Some(first_round), |at| at.checked_add(step));
@@ -455,7 +460,7 @@ fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Ve
 const MIN_CLOCK_TICK_SPACING: f64 = 96.0;
 
 /// Returns a round time interval, such as 10 seconds or 3 hours, that divides `length_ms` into about `steps` parts.
-fn clock_step(length_ms: i64, steps: f64) -> i64 {
+fn time_tick_interval(length_ms: i64, steps: f64) -> i64 {
     const SECOND: i64 = 1000;
     const MINUTE: i64 = 60 * SECOND;
     const HOUR: i64 = 60 * MINUTE;
@@ -523,10 +528,15 @@ fn region_tooltip(
         Tone::Unread => "map.piece.unread",
         _ => "map.piece.trusted",
     };
-    language.plain(&broker_key(outcome, key, language), &facts)
+    language.plain(&broker_specific_text_key(outcome, key, language), &facts)
 }
 
-fn lane_tooltip(language: Language, lane: &LaneState, tone: Tone, entries: i64) -> String {
+fn queue_or_index_tooltip(
+    language: Language,
+    lane: &LaneState,
+    tone: Tone,
+    entries: i64,
+) -> String {
     let facts = facts! { name = lane.lane.name.clone(), entries = entries };
     let key = match tone {
         Tone::Lost => "map.lane.cut",
@@ -561,7 +571,7 @@ pub use self::{
 };
 #[doc(hidden)]
 impl TimelineLayout {
-    pub fn of(outcome: &Outcome, last: &MapState) -> Self {
+    pub fn of(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
         Self::new(outcome, last)
     }
 }

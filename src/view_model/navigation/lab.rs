@@ -11,18 +11,18 @@ use crate::decode::{FieldRow, FieldTree, Value};
 use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::lab_action::{
-    LabAction, LabMessage, PAGE, PowerLossRisk, SurvivingPages, WriteStage,
+    PAGE, PowerLossRisk, SimulatedMessageSpec, SimulatedWriteOrFault, SurvivingPages, WriteStage,
 };
-use crate::recovery::result::difference::VerdictPart;
+use crate::recovery::result::difference::ComparedVerdictField;
 use crate::recovery::result::outcome::SettingSource;
 use crate::recovery::{Fact, Location, Outcome};
 use crate::store::StorePath;
 use crate::view_model::common::broker_terms;
-use crate::view_model::compare::side_by_side::{self, ComparedValue, Comparison};
+use crate::view_model::compare::side_by_side::{self, ComparedValue, RecoveryComparison};
 
 impl Route {
     /// Returns this navigation state with one more crash lab action (a simulated fault or write) applied. This clears the redo list.
-    pub fn with_action(&self, action: LabAction) -> Self {
+    pub fn with_lab_action(&self, action: SimulatedWriteOrFault) -> Self {
         let mut actions = self.asked.actions.clone();
         actions.push(action);
         self.with_actions(actions, Vec::new())
@@ -31,7 +31,7 @@ impl Route {
     /// Returns this navigation state with a crash lab action that empties the store. Settings that were inferred from the files are set
     /// explicitly, because an empty store has no files to infer them from.
     pub fn emptied(&self, outcome: &Outcome) -> Self {
-        let mut route = self.with_action(LabAction::Empty);
+        let mut route = self.with_lab_action(SimulatedWriteOrFault::Empty);
         let is_inferred =
             |name: &String| outcome.options.assumed.get(name) == Some(&SettingSource::Files);
         let mut inferred = outcome.options.settings_as_strings();
@@ -57,7 +57,7 @@ impl Route {
     }
 
     /// Returns this navigation state without the crash lab action at index `number`. The later actions still apply.
-    pub fn without_action(&self, number: usize) -> Self {
+    pub fn without_lab_action(&self, number: usize) -> Self {
         let mut actions = self.asked.actions.clone();
         if number < actions.len() {
             actions.remove(number);
@@ -72,7 +72,11 @@ impl Route {
         self.with_actions(Vec::new(), undone)
     }
 
-    fn with_actions(&self, actions: Vec<LabAction>, undone: Vec<LabAction>) -> Self {
+    fn with_actions(
+        &self,
+        actions: Vec<SimulatedWriteOrFault>,
+        undone: Vec<SimulatedWriteOrFault>,
+    ) -> Self {
         Self {
             undone,
             place: self.place.clone(),
@@ -85,23 +89,29 @@ impl Route {
 }
 
 /// Describes a crash lab action (a simulated fault or write) in one sentence.
-pub fn describe_action(outcome: &Outcome, action: &LabAction, language: Language) -> Sentence {
+pub fn describe_lab_action(
+    outcome: &Outcome,
+    action: &SimulatedWriteOrFault,
+    language: Language,
+) -> Sentence {
     let Some(file) = action.file() else {
         return describe_simulated_writes(outcome, action, language);
     };
     let at = |at: &u64| long_of(*at);
     let (key, facts) = match action {
-        LabAction::Cut { at: byte, .. } => ("lab.did.cut", facts! { path = file, at = at(byte) }),
-        LabAction::Flip { at: byte, bit, .. } => (
+        SimulatedWriteOrFault::Cut { at: byte, .. } => {
+            ("lab.did.cut", facts! { path = file, at = at(byte) })
+        }
+        SimulatedWriteOrFault::Flip { at: byte, bit, .. } => (
             "lab.did.flip",
             facts! { path = file, at = at(byte), bit = i64::from(*bit) },
         ),
-        LabAction::Zero {
+        SimulatedWriteOrFault::Zero {
             at: byte,
             length: None,
             ..
         } => ("lab.did.unwritten", facts! { path = file, at = at(byte) }),
-        LabAction::Zero {
+        SimulatedWriteOrFault::Zero {
             at: byte,
             length: Some(length),
             ..
@@ -109,7 +119,7 @@ pub fn describe_action(outcome: &Outcome, action: &LabAction, language: Language
             "lab.did.zero",
             facts! { path = file, at = at(byte), n = at(length) },
         ),
-        LabAction::Garbage {
+        SimulatedWriteOrFault::Garbage {
             at: byte,
             length,
             seed,
@@ -118,17 +128,19 @@ pub fn describe_action(outcome: &Outcome, action: &LabAction, language: Language
             "lab.did.garbage",
             facts! { path = file, at = at(byte), n = at(length), seed = i64::from(*seed) },
         ),
-        LabAction::Delete { .. } => ("lab.did.delete", facts! { path = file }),
-        LabAction::Create { .. } => ("lab.did.create", facts! { path = file }),
-        LabAction::Swap { with, .. } => ("lab.did.swap", facts! { path = file, with = with }),
-        LabAction::Set { field, value, .. } => (
+        SimulatedWriteOrFault::Delete { .. } => ("lab.did.delete", facts! { path = file }),
+        SimulatedWriteOrFault::Create { .. } => ("lab.did.create", facts! { path = file }),
+        SimulatedWriteOrFault::Swap { with, .. } => {
+            ("lab.did.swap", facts! { path = file, with = with })
+        }
+        SimulatedWriteOrFault::Set { field, value, .. } => (
             "lab.did.set",
             facts! { path = file, field = Fact::text(field.clone()), value = value },
         ),
-        LabAction::Checksum { at: byte, .. } => {
+        SimulatedWriteOrFault::Checksum { at: byte, .. } => {
             ("lab.did.checksum", facts! { path = file, at = at(byte) })
         }
-        LabAction::PowerLoss {
+        SimulatedWriteOrFault::PowerLoss {
             at: byte,
             kept: SurvivingPages::Some { seed },
             ..
@@ -136,10 +148,10 @@ pub fn describe_action(outcome: &Outcome, action: &LabAction, language: Language
             "lab.did.power-some",
             facts! { path = file, at = at(byte), seed = i64::from(*seed) },
         ),
-        LabAction::Empty | LabAction::Live { .. } => {
+        SimulatedWriteOrFault::Empty | SimulatedWriteOrFault::Live { .. } => {
             return describe_simulated_writes(outcome, action, language);
         }
-        LabAction::PowerLoss { at: byte, kept, .. } => {
+        SimulatedWriteOrFault::PowerLoss { at: byte, kept, .. } => {
             let key = match kept {
                 SurvivingPages::Nothing | SurvivingPages::Some { .. } => "lab.did.power-nothing",
                 SurvivingPages::Log => "lab.did.power-log",
@@ -153,10 +165,10 @@ pub fn describe_action(outcome: &Outcome, action: &LabAction, language: Language
 
 fn describe_simulated_writes(
     outcome: &Outcome,
-    action: &LabAction,
+    action: &SimulatedWriteOrFault,
     language: Language,
 ) -> Sentence {
-    let LabAction::Live { message, until } = action else {
+    let SimulatedWriteOrFault::Live { message, until } = action else {
         return language.sentence("lab.did.empty", &facts! {});
     };
     let facts = facts! {
@@ -169,7 +181,10 @@ fn describe_simulated_writes(
         WriteStage::Forced => "lab.did.live-forced",
         WriteStage::Stopped => "lab.did.live-stopped",
     };
-    language.sentence(&broker_terms::broker_key(outcome, key, language), &facts)
+    language.sentence(
+        &broker_terms::broker_specific_text_key(outcome, key, language),
+        &facts,
+    )
 }
 
 /// Returns the points at which a simulated write can stop, each with its ID. A broker without consume queues has no dispatch stage.
@@ -192,7 +207,7 @@ pub fn write_form_label(outcome: &Outcome, word: &str, language: Language) -> &'
 }
 
 /// Returns the initial values of the form for writing messages. They use an existing user queue if there is one.
-pub fn default_message(outcome: &Outcome) -> LabMessage {
+pub fn default_message_to_write(outcome: &Outcome) -> SimulatedMessageSpec {
     let of_queue = |name: &str| {
         let (topic, queue) = name.rsplit_once(['/', '-'])?;
         Some((topic.to_owned(), queue.parse::<i32>().ok()?))
@@ -207,24 +222,24 @@ pub fn default_message(outcome: &Outcome) -> LabMessage {
     let partitions = partitions.map(|partition| partition.name.as_str());
     let mut queues = partitions.chain(lanes).filter_map(of_queue).filter(own);
     let (topic, queue) = queues.next().unwrap_or(("TopicA".to_owned(), 0));
-    LabMessage {
+    SimulatedMessageSpec {
         topic,
         queue,
         body: "hello".to_owned(),
         count: 3,
-        ..LabMessage::default()
+        ..SimulatedMessageSpec::default()
     }
 }
 
 /// Returns the most serious changes that the simulated faults cause in the recovery result, each with the earlier value on the left.
 /// Differences in how much of the log is read are ignored.
-pub fn main_differences(before: &Comparison, language: Language) -> Vec<ComparedValue> {
+pub fn main_differences(before: &RecoveryComparison, language: Language) -> Vec<ComparedValue> {
     const MAX_ROWS: usize = 5;
     const MAX_RANK: u8 = 4;
-    let mut differs: Vec<&VerdictPart> = before.differs.iter().collect();
+    let mut differs: Vec<&ComparedVerdictField> = before.differs.iter().collect();
     differs.retain(|differs| side_by_side::importance_rank(differs) <= MAX_RANK);
     differs.sort_by_key(|differs| side_by_side::importance_rank(differs));
-    let swap_sides = |differs: &VerdictPart| {
+    let swap_sides = |differs: &ComparedVerdictField| {
         // The comparison has the current recovery on the left. Swap the sides, so that the earlier value is shown first.
         let ComparedValue { label, left, right } = side_by_side::compared_value(differs, language);
         ComparedValue {
@@ -237,15 +252,15 @@ pub fn main_differences(before: &Comparison, language: Language) -> Vec<Compared
 }
 
 /// Returns the log offsets at which simulated faults damaged the log, so that the store diagram can mark them.
-pub fn damaged_offsets(outcome: &Outcome, actions: &[LabAction]) -> Vec<i64> {
-    let at = |action: &LabAction| match action {
-        LabAction::Cut { file, at }
-        | LabAction::Flip { file, at, .. }
-        | LabAction::Zero { file, at, .. }
-        | LabAction::Garbage { file, at, .. }
-        | LabAction::Checksum { file, at }
-        | LabAction::Set { file, at, .. }
-        | LabAction::PowerLoss { file, at, .. } => Some((file.clone(), *at)),
+pub fn damaged_offsets(outcome: &Outcome, actions: &[SimulatedWriteOrFault]) -> Vec<i64> {
+    let at = |action: &SimulatedWriteOrFault| match action {
+        SimulatedWriteOrFault::Cut { file, at }
+        | SimulatedWriteOrFault::Flip { file, at, .. }
+        | SimulatedWriteOrFault::Zero { file, at, .. }
+        | SimulatedWriteOrFault::Garbage { file, at, .. }
+        | SimulatedWriteOrFault::Checksum { file, at }
+        | SimulatedWriteOrFault::Set { file, at, .. }
+        | SimulatedWriteOrFault::PowerLoss { file, at, .. } => Some((file.clone(), *at)),
         _ => None,
     };
     let on_axis = |(path, at): (StorePath, u64)| {
@@ -278,14 +293,18 @@ pub fn describe_location(
 /// A simulated fault that the crash lab offers as a button. The text `lab.do.<id>` labels its button, and `lab.do.<id>.why` names the real
 /// fault that it simulates.
 #[derive(Clone, Debug, PartialEq)]
-pub struct LabOffer {
+pub struct SuggestedLabAction {
     pub id: &'static str,
-    pub action: LabAction,
+    pub action: SimulatedWriteOrFault,
 }
 
 /// Returns the faults that the crash lab can simulate at a location in a file. `fields` are the fields of the record there, if they are
 /// known.
-pub fn offers_at(outcome: &Outcome, place: &Location, fields: Option<&FieldTree>) -> Vec<LabOffer> {
+pub fn lab_actions_at_location(
+    outcome: &Outcome,
+    place: &Location,
+    fields: Option<&FieldTree>,
+) -> Vec<SuggestedLabAction> {
     let file = || place.file.clone();
     let at = place.offset;
     let mut files = outcome.files.iter();
@@ -294,9 +313,9 @@ pub fn offers_at(outcome: &Outcome, place: &Location, fields: Option<&FieldTree>
         return Vec::new();
     };
     if at >= size {
-        return vec![LabOffer {
+        return vec![SuggestedLabAction {
             id: "delete",
-            action: LabAction::Delete { file: file() },
+            action: SimulatedWriteOrFault::Delete { file: file() },
         }];
     }
     // If the payload's position is unknown, flip a bit in the middle of the record, which is normally inside the payload.
@@ -305,41 +324,41 @@ pub fn offers_at(outcome: &Outcome, place: &Location, fields: Option<&FieldTree>
         .min(size.saturating_sub(1));
     let page = at.saturating_sub(at % PAGE);
     let mut offers = vec![
-        LabOffer {
+        SuggestedLabAction {
             id: "flip",
-            action: LabAction::Flip {
+            action: SimulatedWriteOrFault::Flip {
                 file: file(),
                 at: fields.and_then(payload_midpoint).unwrap_or(inside),
                 bit: 0,
             },
         },
-        LabOffer {
+        SuggestedLabAction {
             id: if place.length > 1 {
                 "half"
             } else {
                 "unwritten"
             },
-            action: LabAction::Zero {
+            action: SimulatedWriteOrFault::Zero {
                 file: file(),
                 at,
                 length: None,
             },
         },
-        LabOffer {
+        SuggestedLabAction {
             id: "cut",
-            action: LabAction::Cut { file: file(), at },
+            action: SimulatedWriteOrFault::Cut { file: file(), at },
         },
-        LabOffer {
+        SuggestedLabAction {
             id: "zero",
-            action: LabAction::Zero {
+            action: SimulatedWriteOrFault::Zero {
                 file: file(),
                 at: page,
                 length: Some(PAGE),
             },
         },
-        LabOffer {
+        SuggestedLabAction {
             id: "garbage",
-            action: LabAction::Garbage {
+            action: SimulatedWriteOrFault::Garbage {
                 file: file(),
                 at,
                 length: place.length.clamp(16, PAGE),
@@ -351,15 +370,15 @@ pub fn offers_at(outcome: &Outcome, place: &Location, fields: Option<&FieldTree>
     if fields.is_some_and(|fields| fields.rows.iter().any(is_wrong)) {
         offers.insert(
             0,
-            LabOffer {
+            SuggestedLabAction {
                 id: "checksum",
-                action: LabAction::Checksum { file: file(), at },
+                action: SimulatedWriteOrFault::Checksum { file: file(), at },
             },
         );
     }
-    offers.push(LabOffer {
+    offers.push(SuggestedLabAction {
         id: "delete",
-        action: LabAction::Delete { file: file() },
+        action: SimulatedWriteOrFault::Delete { file: file() },
     });
     offers
 }
@@ -371,7 +390,7 @@ fn seed_from_offset(at: u64) -> u32 {
 
 /// Returns the simulated power failures that can lose writes from `place` onwards.
 /// There are none if the log and the queues were flushed to disk.
-pub fn power_loss_offers(place: &Location, at_risk: PowerLossRisk) -> Vec<LabOffer> {
+pub fn power_loss_actions(place: &Location, at_risk: PowerLossRisk) -> Vec<SuggestedLabAction> {
     let PowerLossRisk { log, queues } = at_risk;
     let seed = seed_from_offset(place.offset);
     let kept = [
@@ -382,9 +401,9 @@ pub fn power_loss_offers(place: &Location, at_risk: PowerLossRisk) -> Vec<LabOff
     ];
     let may_be = kept.into_iter().filter(|(_, _, may_be)| *may_be);
     may_be
-        .map(|(id, kept, _)| LabOffer {
+        .map(|(id, kept, _)| SuggestedLabAction {
             id,
-            action: LabAction::PowerLoss {
+            action: SimulatedWriteOrFault::PowerLoss {
                 file: place.file.clone(),
                 at: place.offset,
                 kept,
@@ -401,18 +420,18 @@ fn payload_midpoint(fields: &FieldTree) -> Option<u64> {
 }
 
 /// Returns the action that creates or deletes the shutdown marker file, such as `abort`. Returns `None` if the broker has no such file.
-pub fn shutdown_marker_offer(outcome: &Outcome) -> Option<LabOffer> {
+pub fn toggle_shutdown_marker_action(outcome: &Outcome) -> Option<SuggestedLabAction> {
     let file = StorePath::new(outcome.broker.stop_file.as_ref()?);
     let mut files = outcome.files.iter();
     let is_there = files.any(|listed| listed.path == file && listed.before.is_some());
     Some(match is_there {
-        true => LabOffer {
+        true => SuggestedLabAction {
             id: "stop-file-away",
-            action: LabAction::Delete { file },
+            action: SimulatedWriteOrFault::Delete { file },
         },
-        false => LabOffer {
+        false => SuggestedLabAction {
             id: "stop-file",
-            action: LabAction::Create { file },
+            action: SimulatedWriteOrFault::Create { file },
         },
     })
 }
@@ -436,17 +455,19 @@ pub fn editable_fields(fields: &FieldTree) -> Vec<(String, String)> {
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    LabOffer as Offer, damaged_offsets as marks, default_message as first_message,
-    describe_action as says, describe_location as what, editable_fields as fields_to_set,
-    main_differences as otherwise, offers_at as at_place, power_loss_offers as power_losses,
-    shutdown_marker_offer as stop_file, write_form_label as write_word, write_stages as moments,
+    SuggestedLabAction as Offer, damaged_offsets as marks,
+    default_message_to_write as first_message, describe_lab_action as says,
+    describe_location as what, editable_fields as fields_to_set,
+    lab_actions_at_location as at_place, main_differences as otherwise,
+    power_loss_actions as power_losses, toggle_shutdown_marker_action as stop_file,
+    write_form_label as write_word, write_stages as moments,
 };
 #[doc(hidden)]
 impl Route {
-    pub fn after(&self, action: LabAction) -> Self {
-        self.with_action(action)
+    pub fn after(&self, action: SimulatedWriteOrFault) -> Self {
+        self.with_lab_action(action)
     }
     pub fn without(&self, number: usize) -> Self {
-        self.without_action(number)
+        self.without_lab_action(number)
     }
 }

@@ -76,8 +76,9 @@ impl PaletteSearch {
     pub fn begin(query: &str, outcome: &Outcome, views: &[View], language: Language) -> Self {
         let query = query.trim();
         let words: Vec<String> = query.split_whitespace().map(str::to_lowercase).collect();
-        let mut entries = parse_number(query)
-            .map_or_else(Vec::new, |number| number_entries(number, outcome, language));
+        let mut entries = parse_number(query).map_or_else(Vec::new, |number| {
+            step_and_offset_entries(number, outcome, language)
+        });
         entries.extend(
             command_entries(outcome, views, language)
                 .filter(|entry| contains_all_words(&entry.label, &words)),
@@ -153,7 +154,7 @@ fn command_entries(
 }
 
 fn message_search_entry(query: &str, outcome: &Outcome, language: Language) -> PaletteEntry {
-    let key = broker_terms::broker_key(outcome, "palette.messages", language);
+    let key = broker_terms::broker_specific_text_key(outcome, "palette.messages", language);
     PaletteEntry {
         label: language.plain(&key, &facts! { text = query.to_owned() }),
         hint: broker_terms::broker_text(outcome, View::Messages.title(), language).to_owned(),
@@ -181,7 +182,11 @@ fn parse_number(text: &str) -> Option<i64> {
     }
 }
 
-fn number_entries(number: i64, outcome: &Outcome, language: Language) -> Vec<PaletteEntry> {
+fn step_and_offset_entries(
+    number: i64,
+    outcome: &Outcome,
+    language: Language,
+) -> Vec<PaletteEntry> {
     let mut found = Vec::new();
     let step = u32::try_from(number)
         .ok()

@@ -7,8 +7,8 @@
 
 use crate::broker::RecoveryOptions;
 use crate::recovery::Location;
-use crate::recovery::lab_action::LabAction;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::lab_action::SimulatedWriteOrFault;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::store::StorePath;
 use crate::view_model::compare::designs::FaultScenario;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
@@ -159,7 +159,7 @@ pub struct Route {
     /// The filter of each view, as the user typed it.
     pub filters: BTreeMap<View, String>,
     /// The crash lab actions (simulated faults and writes) that were undone. Redo takes them from the end of the list.
-    pub undone: Vec<LabAction>,
+    pub undone: Vec<SimulatedWriteOrFault>,
 }
 
 /// A change of the navigation state that the user requests. Only `To` adds an entry to the browser's history.
@@ -186,7 +186,7 @@ impl Route {
     }
 
     /// Returns the route's recovery options if the route refers to `source`.
-    pub fn options_for(&self, source: &StoreSource) -> Option<&RecoveryOptions> {
+    pub fn recovery_options_for_store(&self, source: &StoreSource) -> Option<&RecoveryOptions> {
         (self.source.as_ref() == Some(source)).then_some(&self.asked)
     }
 
@@ -451,10 +451,10 @@ fn is_valid_sample_name(name: &str) -> bool {
 /// location refers to the files before recovery. `@4096~5,301` means the sixth record inside the compressed data at 4096.
 fn format_location(place: &Location) -> String {
     let image = match place.image {
-        Snapshot::Before => "",
-        Snapshot::AfterLoad => ",load",
-        Snapshot::AfterReput => ",reput",
-        Snapshot::Missing => ",missing",
+        StoreSnapshotPoint::Before => "",
+        StoreSnapshotPoint::AfterLoad => ",load",
+        StoreSnapshotPoint::AfterReput => ",reput",
+        StoreSnapshotPoint::Missing => ",missing",
     };
     let inner = place.inner.map_or(String::new(), |no| format!("~{no}"));
     format!(
@@ -477,10 +477,10 @@ fn parse_location(text: &str) -> Option<Location> {
     let offset = offset.parse().ok()?;
     let length = parts.next()?.parse().ok()?;
     let image = match parts.next() {
-        None => Snapshot::Before,
-        Some("load") => Snapshot::AfterLoad,
-        Some("reput") => Snapshot::AfterReput,
-        Some("missing") => Snapshot::Missing,
+        None => StoreSnapshotPoint::Before,
+        Some("load") => StoreSnapshotPoint::AfterLoad,
+        Some("reput") => StoreSnapshotPoint::AfterReput,
+        Some("missing") => StoreSnapshotPoint::Missing,
         Some(_) => return None,
     };
     Some(Location {
@@ -510,7 +510,7 @@ impl Route {
         Self::new(source)
     }
     pub fn asked_of(&self, source: &StoreSource) -> Option<&RecoveryOptions> {
-        self.options_for(source)
+        self.recovery_options_for_store(source)
     }
     pub fn under(&self, request: RecoveryOptions) -> Self {
         self.with_options(request)
@@ -525,7 +525,7 @@ mod tests {
     use super::*;
     use crate::recovery::edit::Edit;
 
-    fn place(file: &str, image: Snapshot) -> Location {
+    fn place(file: &str, image: StoreSnapshotPoint) -> Location {
         Location::before(&StorePath::new(file), 4096, 301).in_snapshot(image)
     }
 
@@ -541,16 +541,19 @@ mod tests {
         ];
         let places = [
             None,
-            Some(place("commitlog/00000000000000000000", Snapshot::Before)),
+            Some(place(
+                "commitlog/00000000000000000000",
+                StoreSnapshotPoint::Before,
+            )),
             Some(place(
                 "consumequeue/%RETRY%group@1/0/0",
-                Snapshot::AfterLoad,
+                StoreSnapshotPoint::AfterLoad,
             )),
-            Some(place("index/a,b", Snapshot::AfterReput)),
-            Some(place("checkpoint", Snapshot::Missing)),
+            Some(place("index/a,b", StoreSnapshotPoint::AfterReput)),
+            Some(place("checkpoint", StoreSnapshotPoint::Missing)),
             Some(Location {
                 inner: Some(5),
-                ..place("t-0/00000000000000000000.log", Snapshot::Before)
+                ..place("t-0/00000000000000000000.log", StoreSnapshotPoint::Before)
             }),
         ];
         for source in &sources {
@@ -568,7 +571,7 @@ mod tests {
                             store: chosen.as_ref().map(|_| "a/b c".to_owned()),
                             user: chosen.as_ref().map(|_| "3000:0".parse().unwrap()),
                             edits: vec![Edit::delete(StorePath::new("abort & \"%\" 商店"))],
-                            actions: vec![LabAction::Delete {
+                            actions: vec![SimulatedWriteOrFault::Delete {
                                 file: StorePath::new("abort & \"%\" 商店"),
                             }],
                             ..RecoveryOptions::default()
@@ -582,7 +585,7 @@ mod tests {
                             .iter()
                             .map(|view| (*view, format!("topic:{} 50% & a=b\u{7f}", view.id())))
                             .collect(),
-                        undone: vec![LabAction::Create {
+                        undone: vec![SimulatedWriteOrFault::Create {
                             file: StorePath::new("abort"),
                         }],
                         designs: source.is_none().then_some(FaultScenario::Flipped),
@@ -628,7 +631,10 @@ mod tests {
     #[test]
     fn selecting_a_step_clears_the_location_and_keeps_the_filters() {
         let here = Route::new(StoreSource::Own("store".to_owned()))
-            .at(View::Messages, place("commitlog/0", Snapshot::Before))
+            .at(
+                View::Messages,
+                place("commitlog/0", StoreSnapshotPoint::Before),
+            )
             .navigate(Navigation::Filter(View::Messages, "tag:A".to_owned()));
         let there = here.navigate(Navigation::Step(3));
         assert_eq!((there.step, &there.place), (Some(3), &None));

@@ -23,7 +23,7 @@ pub const STORIES: [(&str, &str); 13] = [
 ];
 
 /// Returns true if the store is a built-in sample that comes with an explanation (a story).
-pub fn has_story(source: &StoreSource) -> bool {
+pub fn is_sample_with_explanation(source: &StoreSource) -> bool {
     matches!(source, StoreSource::Sample(sample) if STORIES.iter().any(|(id, _)| id == sample))
 }
 
@@ -36,4 +36,4 @@ pub fn step_to_watch(sample: &str, trace: &Trace) -> Option<u32> {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::has_story as is_told;
+pub use self::is_sample_with_explanation as is_told;

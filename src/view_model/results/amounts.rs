@@ -2,7 +2,7 @@
 
 use crate::decode::num::long_of;
 use crate::recovery::Outcome;
-use crate::recovery::replay::map::{FileState, LaneKind, MapState};
+use crate::recovery::replay::map::{FileState, LaneKind, StoreStateAtStep};
 use crate::view_model::layout::log_bars::{self, ScanCoverage};
 use crate::view_model::layout::timeline;
 use serde::{Deserialize, Serialize};
@@ -27,7 +27,7 @@ pub struct Amounts {
 }
 
 /// Computes the totals of a recovery. `last` is the state of the store after the last recovery step.
-pub fn amounts(outcome: &Outcome, last: &MapState) -> Amounts {
+pub fn amounts(outcome: &Outcome, last: &StoreStateAtStep) -> Amounts {
     let read = ScanCoverage::new(last);
     let log_files: Vec<&FileState> = last
         .files

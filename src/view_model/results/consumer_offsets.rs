@@ -28,7 +28,7 @@ pub fn lines(consumer_offsets: &ConsumerOffsets, language: Language) -> Vec<Stri
 }
 
 /// The findings of one kind about consumers, the most serious first.
-pub struct ConsumerIncident<'p> {
+pub struct ConsumerFindingGroup<'p> {
     pub title: &'static str,
     pub findings: Vec<&'p Finding>,
 }
@@ -38,8 +38,8 @@ pub struct ConsumerIncident<'p> {
 pub fn incidents(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
-) -> (Vec<ConsumerIncident<'_>>, Vec<&Finding>) {
-    let (mut incidents, mut others) = (Vec::<ConsumerIncident<'_>>::new(), Vec::new());
+) -> (Vec<ConsumerFindingGroup<'_>>, Vec<&Finding>) {
+    let (mut incidents, mut others) = (Vec::<ConsumerFindingGroup<'_>>::new(), Vec::new());
     for finding in &consumer_offsets.findings {
         let Some(title) = language.find(&format!("title.{}", finding.id)) else {
             others.push(finding);
@@ -47,7 +47,7 @@ pub fn incidents(
         };
         match incidents.iter_mut().find(|known| known.title == title) {
             Some(known) => known.findings.push(finding),
-            None => incidents.push(ConsumerIncident {
+            None => incidents.push(ConsumerFindingGroup {
                 title,
                 findings: vec![finding],
             }),
@@ -69,7 +69,7 @@ pub fn serious_incident_labels(
     serious.map(|one| one.short_label(language)).collect()
 }
 
-impl ConsumerIncident<'_> {
+impl ConsumerFindingGroup<'_> {
     /// Returns the title with the affected groups and messages: `Deleted before it was read (slow, 205 messages)`.
     pub fn short_label(&self, language: Language) -> String {
         let number = |finding: &&Finding, name| finding.facts.get(name).and_then(Fact::as_number);
@@ -121,7 +121,7 @@ pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_
 }
 
 /// Says what to do before consumers connect, if a finding requires an action. An action may be needed even if recovery loses nothing.
-pub fn describe_next_step(
+pub fn advice_before_consumers_connect(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
 ) -> Option<Sentence> {
@@ -129,7 +129,7 @@ pub fn describe_next_step(
     Some(language.sentence(&format!("next.{}", finding.id), &finding.facts))
 }
 
-/// Returns true if the action that [`describe_next_step`] recommends is to protect unread messages from retention.
+/// Returns true if the action that [`advice_before_consumers_connect`] recommends is to protect unread messages from retention.
 pub fn is_next_step_about_retention(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
@@ -181,7 +181,7 @@ pub fn group_details(group: &GroupProgress, language: Language) -> Vec<Sentence>
         let key = match times {
             Some((first, last)) => {
                 let seconds = last.saturating_sub(first).max(0).checked_div(1000);
-                let lasting = Fact::word(numbers::duration(seconds.unwrap_or(0)));
+                let lasting = Fact::word(numbers::format_duration(seconds.unwrap_or(0)));
                 facts.extend(facts! { first = first, last = last, time = lasting });
                 format!("positions.{key}-times")
             }
@@ -191,7 +191,7 @@ pub fn group_details(group: &GroupProgress, language: Language) -> Vec<Sentence>
     }
     details.extend(group.kept.map(|kept| {
         let seconds = kept.left.checked_div(1000).unwrap_or(0);
-        let left = Fact::word(numbers::duration(seconds));
+        let left = Fact::word(numbers::format_duration(seconds));
         let facts = facts! { left = left, until = kept.until, files = kept.files_before };
         let key = match (kept.left, kept.files_before) {
             (..=0, _) => "positions.kept-due",
@@ -260,7 +260,7 @@ pub(crate) fn format_offset(known: Option<i64>) -> String {
 }
 
 /// Returns true if a group resumes somewhere other than its committed offset, or at an unknown offset.
-pub fn resumes_elsewhere(group: &GroupProgress) -> bool {
+pub fn resumes_off_committed_offset(group: &GroupProgress) -> bool {
     group.next.offset.is_none() || group.next.offset != group.consumer_offset
 }
 
@@ -285,7 +285,7 @@ pub fn resume_points(consumer_offsets: &ConsumerOffsets) -> ResumePoints {
 
 /// A drawing of a group's offsets on its queue. All positions are in thousandths of the drawing's width.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OffsetRuler {
+pub struct ConsumerOffsetDrawing {
     /// The range of the messages that exist.
     pub queue: (i64, i64),
     /// The group's committed offset.
@@ -296,7 +296,7 @@ pub struct OffsetRuler {
 }
 
 /// Lays out a group's offsets on its queue. Returns `None` if the store does not contain the queue.
-pub fn ruler(group: &GroupProgress, ends: Option<&QueueEnds>) -> Option<OffsetRuler> {
+pub fn ruler(group: &GroupProgress, ends: Option<&QueueEnds>) -> Option<ConsumerOffsetDrawing> {
     let ends = ends?;
     let reach = |span: &MessageSpan| {
         let end = span.from_offset.saturating_add(long_of(span.messages));
@@ -319,7 +319,7 @@ pub fn ruler(group: &GroupProgress, ends: Option<&QueueEnds>) -> Option<OffsetRu
             .unwrap_or(0)
     };
     let scale_range = |(from, to)| (place(from), place(to));
-    Some(OffsetRuler {
+    Some(ConsumerOffsetDrawing {
         queue: scale_range(queue),
         position: group.consumer_offset.map(place),
         next: group.next.offset.map(place),
@@ -331,14 +331,15 @@ pub fn ruler(group: &GroupProgress, ends: Option<&QueueEnds>) -> Option<OffsetRu
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    ConsumerIncident as Incident, GroupTotals as OfGroup, OffsetRuler as Ruler,
-    ResumePoints as Readers, describe_next_step as next, dispatch_progress as reaches,
+    ConsumerFindingGroup as Incident, ConsumerOffsetDrawing as Ruler, GroupTotals as OfGroup,
+    ResumePoints as Readers, advice_before_consumers_connect as next, dispatch_progress as reaches,
     group_details as more, is_next_step_about_retention as next_keeps_messages,
-    queue_details as more_of_queue, resume_points as readers, resumes_elsewhere as is_moved,
-    serious_incident_labels as grave, totals_by_group as by_group,
+    queue_details as more_of_queue, resume_points as readers,
+    resumes_off_committed_offset as is_moved, serious_incident_labels as grave,
+    totals_by_group as by_group,
 };
 #[doc(hidden)]
-impl ConsumerIncident<'_> {
+impl ConsumerFindingGroup<'_> {
     pub fn in_short(&self, language: Language) -> String {
         self.short_label(language)
     }

@@ -10,7 +10,7 @@ use crate::view_model::common::broker_terms;
 use std::collections::BTreeMap;
 
 /// Returns the label for the way in which a message is lost.
-pub fn fate_label(fate: LossFate, language: Language) -> &'static str {
+pub fn loss_kind_label(fate: LossFate, language: Language) -> &'static str {
     match fate {
         LossFate::Cut => language.text("loss.cut"),
         LossFate::Unreachable => language.text("loss.unreachable"),
@@ -34,7 +34,7 @@ pub fn explain_loss(loss: &Loss, broker: &BrokerUsed, language: Language) -> Str
 
 /// Describes a topic's lost messages that are not covered by the first `hours` entries of its per-hour counts.
 /// Returns `None` if there are none.
-pub fn describe_remaining_times(
+pub fn describe_losses_in_unlisted_hours(
     topic: &LostTopic,
     hours: usize,
     language: Language,
@@ -70,18 +70,22 @@ pub fn format_lost_offsets(topic: &LostTopic, max_queues: usize, language: Langu
 }
 
 /// Returns a definition for each kind of loss that occurs in `count`.
-pub fn fate_definitions(
+pub fn loss_kind_definitions(
     count: Option<&LossCount>,
     broker: &BrokerUsed,
     language: Language,
 ) -> Vec<String> {
-    let named =
-        |kind: &LossFate| kind.is_loss() && count.is_some_and(|count| count.with_fate(*kind) > 0);
+    let named = |kind: &LossFate| {
+        kind.is_loss() && count.is_some_and(|count| count.count_for_fate(*kind) > 0)
+    };
     let kinds = LossFate::ALL.into_iter().filter(named);
     let meaning = |kind: LossFate| {
         let key =
             broker_terms::key_for_broker(broker, &format!("loss.why.{}", kind.as_str()), language);
-        let [word, colon] = [fate_label(kind, language), language.text("verdict.colon")];
+        let [word, colon] = [
+            loss_kind_label(kind, language),
+            language.text("verdict.colon"),
+        ];
         format!("{word}{colon}{}", language.plain(&key, &facts! {}))
     };
     kinds.map(meaning).collect()
@@ -101,7 +105,7 @@ pub fn message_label(loss: &Loss) -> String {
 pub fn line_formatter(language: Language) -> impl Fn(&Loss) -> String {
     const LABEL_WIDTH: usize = 32;
     let fates = BTreeMap::from(
-        LossFate::ALL.map(|kind| (kind, format!(" {:<12} ", fate_label(kind, language)))),
+        LossFate::ALL.map(|kind| (kind, format!(" {:<12} ", loss_kind_label(kind, language)))),
     );
     move |loss| {
         let mut line = String::with_capacity(160) + &message_label(loss);
@@ -161,36 +165,41 @@ pub fn headline(
 }
 
 /// Lists the counts by kind of loss, such as `3 truncated, 1 damaged`. If there is only one kind, it returns just that label.
-pub fn counts_by_fate(count: &LossCount, language: Language) -> String {
+pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> String {
     let each = LossFate::ALL.into_iter().filter(|fate| fate.is_loss());
-    let each = each.filter(|fate| count.with_fate(*fate) > 0).map(|kind| {
-        let (of_kind, word) = (count.with_fate(kind), fate_label(kind, language));
-        if of_kind == count.lost() {
-            return word.to_owned();
-        }
-        language.plain("losses.of-kind", &facts! { n = of_kind, kind = word })
-    });
+    let each = each
+        .filter(|fate| count.count_for_fate(*fate) > 0)
+        .map(|kind| {
+            let (of_kind, word) = (count.count_for_fate(kind), loss_kind_label(kind, language));
+            if of_kind == count.lost() {
+                return word.to_owned();
+            }
+            language.plain("losses.of-kind", &facts! { n = of_kind, kind = word })
+        });
     each.collect::<Vec<_>>().join(language.text("losses.and"))
 }
 
 /// Describes the number of lost user messages. Internal and aborted records are mentioned separately.
 fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Language) -> Sentence {
-    let (user, readable) = (count.user(), count.user_readable());
+    let (user, readable) = (
+        count.lost_user_messages(),
+        count.intact_lost_user_messages(),
+    );
     let others = count.lost().saturating_sub(user);
     let facts = facts! {
         lost = user,
-        how = counts_by_fate(count, language),
+        how = describe_counts_by_loss_kind(count, language),
         readable = readable,
         others = others,
         consumed = count.consumed,
-        refetched = count.user_refetched(),
+        refetched = count.refetched_user_messages(),
     };
     let intact = match readable {
         0 => "losses.readable-none",
         all if all == user => "losses.readable-all",
         _ => "losses.readable",
     };
-    let is_refetched = user > 0 && count.user_refetched() == user;
+    let is_refetched = user > 0 && count.refetched_user_messages() == user;
     let parts = [
         ("losses.all-refetched", is_refetched),
         ("losses.lost", !is_refetched && others == 0),
@@ -199,7 +208,7 @@ fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Langua
         (intact, !is_refetched && user > 0),
         (
             "losses.some-refetched",
-            !is_refetched && count.user_refetched() > 0,
+            !is_refetched && count.refetched_user_messages() > 0,
         ),
         ("losses.consumed", !is_refetched && count.consumed > 0),
         ("losses.others", !is_refetched && others > 0),
@@ -215,7 +224,8 @@ fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Langua
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    counts_by_fate as kinds, describe_remaining_times as other_times, describe_totals as sum,
-    explain_loss as why, fate_definitions as glossary, fate_label as fate,
-    format_lost_offsets as offsets, line_formatter as lines, message_label as name,
+    describe_counts_by_loss_kind as kinds, describe_losses_in_unlisted_hours as other_times,
+    describe_totals as sum, explain_loss as why, format_lost_offsets as offsets,
+    line_formatter as lines, loss_kind_definitions as glossary, loss_kind_label as fate,
+    message_label as name,
 };

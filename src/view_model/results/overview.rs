@@ -23,7 +23,7 @@ impl Overview {
         let basis = VerdictData::new(outcome, &last);
         Self {
             ground: TimelineLayout::new(outcome, &last),
-            runs: steps::find_groups(&outcome.trace, basis.deciding),
+            runs: steps::find_repetitive_step_groups(&outcome.trace, basis.deciding),
             phases: phase_strip::phases(&outcome.trace),
             basis,
         }

@@ -5,7 +5,7 @@ use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::edit::Edit;
-use crate::recovery::result::plan::{ExpectedResult, Plan, Repair};
+use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
 use crate::view_model::Tone;
 
 /// Returns the instructions of a plan, with one sentence for each repair and setting. A plan without changes gets a single sentence.
@@ -88,17 +88,17 @@ pub fn describe_settings(plan: &Plan, language: Language) -> Vec<Sentence> {
 /// Describes the result of a plan, compared with starting the store as it is.
 pub fn describe_result(
     plan: &Plan,
-    as_it_is: &ExpectedResult,
+    as_it_is: &ExpectedPlanResult,
     language: Language,
 ) -> Vec<Sentence> {
     let expect = &plan.expect;
     let count = expect.losses.unwrap_or_default();
     let saved = messages_saved_by(expect, as_it_is);
-    let facts = facts! { lost = expect.user_lost().unwrap_or(0), saved = saved, refetched = count.user_refetched() };
+    let facts = facts! { lost = expect.user_lost().unwrap_or(0), saved = saved, refetched = count.refetched_user_messages() };
     let key = match (expect.starts, expect.user_lost()) {
         (false, _) => "plan.why.no-start",
         (true, None) => "plan.why.restore",
-        (true, Some(0)) if count.user_refetched() > 0 => "plan.why.refetched",
+        (true, Some(0)) if count.refetched_user_messages() > 0 => "plan.why.refetched",
         (true, Some(0)) => "plan.why.none-lost",
         (true, Some(_)) if saved > 0 => "plan.why.saves",
         (true, Some(_)) => "plan.why.lost",
@@ -106,7 +106,7 @@ pub fn describe_result(
     let mut sentences = vec![language.sentence(key, &facts)];
     let others = count
         .lost()
-        .saturating_sub(count.user())
+        .saturating_sub(count.lost_user_messages())
         .saturating_sub(count.refetched_other);
     if others > 0 {
         sentences.push(language.sentence("losses.others", &facts! { others = others }));
@@ -132,7 +132,7 @@ pub fn describe_result(
     if let Some(lacks) = plan.lacks.as_ref().filter(|_| expect.starts) {
         sentences.push(language.sentence(&format!("lacks.{lacks}"), &facts! {}));
     }
-    sentences.extend(describe_obstacles(plan, language));
+    sentences.extend(describe_consumer_problems(plan, language));
     let kept = as_it_is.index_lost.saturating_sub(expect.index_lost);
     if kept > 0 && expect.losses.is_some() {
         sentences.push(language.sentence("plan.why.keeps-index", &facts! { n = kept }));
@@ -153,7 +153,7 @@ fn describe_counts(counts: &[(&str, u64)], language: Language) -> Vec<Sentence> 
 }
 
 /// Describes the effects of a plan that block consumers or deliver aborted records to them.
-pub(crate) fn describe_obstacles(plan: &Plan, language: Language) -> Vec<Sentence> {
+pub(crate) fn describe_consumer_problems(plan: &Plan, language: Language) -> Vec<Sentence> {
     let effects = plan.expect.effects.unwrap_or_default();
     let counts = [
         ("plan.why.blocking", plan.expect.decoder_failures()),
@@ -163,7 +163,7 @@ pub(crate) fn describe_obstacles(plan: &Plan, language: Language) -> Vec<Sentenc
     describe_counts(&counts, language)
 }
 
-/// Describes the side effects of a plan, each with its count, except for those that `describe_obstacles` covers.
+/// Describes the side effects of a plan, each with its count, except for those that `describe_consumer_problems` covers.
 fn describe_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
     let effects = plan.expect.effects.unwrap_or_default();
     let counts = [
@@ -228,17 +228,17 @@ pub fn messages_saved(plans: &[Plan]) -> Option<u64> {
     .filter(|saved| *saved > 0)
 }
 
-fn messages_saved_by(repair: &ExpectedResult, as_it_is: &ExpectedResult) -> u64 {
-    let lost = |expect: &ExpectedResult| expect.user_lost().unwrap_or(0);
+fn messages_saved_by(repair: &ExpectedPlanResult, as_it_is: &ExpectedPlanResult) -> u64 {
+    let lost = |expect: &ExpectedPlanResult| expect.user_lost().unwrap_or(0);
     lost(as_it_is).saturating_sub(lost(repair))
 }
 
 /// Says why the best repair should be carried out before the broker is started. Returns `None` if no repair is advised.
-pub fn describe_next_step(plans: &[Plan], language: Language) -> Option<Sentence> {
+pub fn explain_why_repair_first(plans: &[Plan], language: Language) -> Option<Sentence> {
     let as_it_is = plans.iter().find(|plan| plan.is_unrepaired())?;
     let better = best_repair(plans)?;
     let (before, saved) = (&as_it_is.expect, messages_saved(plans).unwrap_or(0));
-    let stuck = |expect: &ExpectedResult| {
+    let stuck = |expect: &ExpectedPlanResult| {
         expect
             .decoder_failures()
             .saturating_add(expect.effects.unwrap_or_default().transactions_stuck)
@@ -259,14 +259,14 @@ pub fn describe_next_step(plans: &[Plan], language: Language) -> Option<Sentence
 }
 
 /// Returns the complete advice, for output that does not list the plans: first any restore from a backup, then the best repair.
-pub fn full_advice(plans: &[Plan], language: Language) -> Option<Sentence> {
+pub fn restore_and_repair_advice(plans: &[Plan], language: Language) -> Option<Sentence> {
     let all = |first: Sentence, plan| {
         instructions(plan, language)
             .into_iter()
             .fold(first, Sentence::then)
     };
     let say = |key| language.sentence(key, &facts! {});
-    let better = describe_next_step(plans, language)?.then(say("plan.change"));
+    let better = explain_why_repair_first(plans, language)?.then(say("plan.change"));
     let better = all(better, self::best_repair(plans)?).then(say("plan.then"));
     let elsewhere = plans.iter().find(|plan| plan.needs_a_backup());
     Some(match elsewhere {
@@ -311,7 +311,7 @@ pub fn percent_lost(plan: &Plan, plans: &[Plan]) -> Option<u64> {
 }
 
 /// Describes the conditions and the side effects of a plan.
-pub fn describe_costs(plan: &Plan, language: Language) -> Vec<Sentence> {
+pub fn describe_caveats_and_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
     let expect = &plan.expect;
     let notes = plan.notes.iter().map(|note| language.finding(note));
     let keys = plan
@@ -339,7 +339,7 @@ pub fn describe_costs(plan: &Plan, language: Language) -> Vec<Sentence> {
 /// Returns `None` if that plan saves less than 10% of the reading.
 pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sentence> {
     let as_it_is = &plans.iter().find(|plan| plan.is_unrepaired())?.expect;
-    let loses_no_more = |expect: &ExpectedResult| {
+    let loses_no_more = |expect: &ExpectedPlanResult| {
         expect
             .lost()
             .is_some_and(|lost| Some(lost) <= as_it_is.lost())
@@ -365,11 +365,11 @@ pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sente
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    best_repair as better, changed_files as files_of, describe_costs as price,
-    describe_faster_startup as quicker, describe_fastest_plan as shorter,
-    describe_next_step as next, describe_result as why, describe_settings as settings,
-    full_advice as in_full, instructions as to_do, messages_saved as saved,
-    options_with_edits as asked, repair_instruction as to_do_alone, result_label as result,
+    best_repair as better, changed_files as files_of, describe_caveats_and_side_effects as price,
+    describe_faster_startup as quicker, describe_fastest_plan as shorter, describe_result as why,
+    describe_settings as settings, explain_why_repair_first as next, instructions as to_do,
+    messages_saved as saved, options_with_edits as asked, repair_instruction as to_do_alone,
+    restore_and_repair_advice as in_full, result_label as result,
 };
 
 #[cfg(test)]
@@ -389,11 +389,11 @@ mod tests {
         };
         Plan {
             remedies,
-            expect: ExpectedResult {
+            expect: ExpectedPlanResult {
                 starts,
                 losses,
                 delivered_twice: lost.map(|_| 0),
-                ..ExpectedResult::default()
+                ..ExpectedPlanResult::default()
             },
             ..Plan::default()
         }
@@ -416,7 +416,7 @@ mod tests {
             plan(Vec::new(), true, Some(49)),
         ];
         assert_eq!(best_repair(&plans), Some(&plans[1]));
-        let next = describe_next_step(&plans, Language::English)
+        let next = explain_why_repair_first(&plans, Language::English)
             .unwrap()
             .to_string();
         assert!(next.contains("saves 48"), "{next}");
@@ -439,7 +439,7 @@ mod tests {
     fn no_repair_is_advised_if_none_saves_more() {
         let plans = [from_backup(), plan(Vec::new(), true, Some(1))];
         assert_eq!(best_repair(&plans), None);
-        assert_eq!(describe_next_step(&plans, Language::English), None);
+        assert_eq!(explain_why_repair_first(&plans, Language::English), None);
         assert_eq!(
             best_repair(&[plan(Vec::new(), true, Some(0))]),
             None,

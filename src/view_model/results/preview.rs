@@ -4,11 +4,11 @@ use super::startup_time;
 use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::Step;
-use crate::recovery::result::preview::Preview;
+use crate::recovery::result::preview::StartupPreview;
 use crate::view_model::common::steps;
 
 /// Describes how the broker stopped, what recovery has decided so far, and how much it will read.
-pub fn sentences(preview: &Preview, language: Language) -> Vec<Sentence> {
+pub fn sentences(preview: &StartupPreview, language: Language) -> Vec<Sentence> {
     let mut lines = Vec::new();
     if preview.is_refused {
         lines.push(language.sentence("foreseen.refused", &facts! {}));

@@ -11,7 +11,12 @@ use crate::view_model::common::steps;
 pub const DEFAULT_DISK_SPEED: u64 = 150;
 
 /// Describes a recovery that reads `bytes` at `speed` MB per second and rebuilds `entries` queue and index entries.
-pub fn describe_work(bytes: u64, entries: u64, speed: u64, language: Language) -> Sentence {
+pub fn describe_startup_work_and_time(
+    bytes: u64,
+    entries: u64,
+    speed: u64,
+    language: Language,
+) -> Sentence {
     let facts = facts! {
         bytes = bytes,
         n = entries,
@@ -24,7 +29,9 @@ pub fn describe_work(bytes: u64, entries: u64, speed: u64, language: Language) -
 /// Returns the formatted time that reading `bytes` takes at `speed` MB per second.
 pub fn read_duration(bytes: u64, speed: u64) -> Fact {
     let seconds = bytes.checked_div(speed.saturating_mul(1_000_000));
-    Fact::word(numbers::duration(long_of(seconds.unwrap_or(u64::MAX))))
+    Fact::word(numbers::format_duration(long_of(
+        seconds.unwrap_or(u64::MAX),
+    )))
 }
 
 /// Describes the step that chooses the first file to scan, if the broker has such a step.
@@ -38,6 +45,6 @@ pub fn describe_scan_start(outcome: &Outcome, language: Language) -> Option<Sent
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    DEFAULT_DISK_SPEED as USUAL_SPEED, describe_scan_start as cause, describe_work as work,
-    read_duration as lasting,
+    DEFAULT_DISK_SPEED as USUAL_SPEED, describe_scan_start as cause,
+    describe_startup_work_and_time as work, read_duration as lasting,
 };

@@ -5,13 +5,13 @@ pub use super::amounts::{Amounts, amounts};
 use super::losses;
 use crate::facts;
 use crate::language::{Language, Sentence, numbers};
-use crate::recovery::replay::map::MapState;
+use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::rule::Phase;
 use crate::recovery::result::outcome::{EndKind, EntryCounts};
 use crate::recovery::result::partial_log;
 use crate::recovery::{Fact, Facts, Finding, Outcome, Severity};
 use crate::view_model::Tone;
-use crate::view_model::common::broker_terms::{broker_key, broker_text};
+use crate::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
 use crate::view_model::common::steps;
 use crate::view_model::layout::selection;
 use serde::{Deserialize, Serialize};
@@ -72,7 +72,7 @@ pub struct VerdictData {
 
 impl VerdictData {
     /// Collects the data in one pass over the trace. `last` is the state of the store after the last recovery step.
-    pub fn new(outcome: &Outcome, last: &MapState) -> Self {
+    pub fn new(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
         let deciding = selection::deciding_step(outcome);
         let mut seen = foldhash::HashSet::default();
         let steps = outcome.trace.steps.iter();
@@ -91,7 +91,7 @@ impl VerdictData {
             tone: verdict_tone(outcome, amounts),
             headline: headline(outcome, amounts, language),
             because: verdict_reasons(outcome, self, language),
-            next: older_files_advice(outcome, language)
+            next: advice_to_copy_older_files(outcome, language)
                 .then(advice_without_plans(outcome, language)),
             chips: reason_chips(outcome, self, language),
             tiles: stat_tiles(outcome, amounts, language),
@@ -100,7 +100,7 @@ impl VerdictData {
 }
 
 /// Computes and renders the verdict of an outcome. `last` is the state of the store after the last recovery step.
-pub fn verdict(outcome: &Outcome, last: &MapState, language: Language) -> Verdict {
+pub fn verdict(outcome: &Outcome, last: &StoreStateAtStep, language: Language) -> Verdict {
     VerdictData::new(outcome, last).verdict(outcome, language)
 }
 
@@ -131,7 +131,7 @@ fn verdict_tone(outcome: &Outcome, amounts: &Amounts) -> Tone {
 }
 
 /// Names the parts of the store that the verdict does not cover.
-pub(crate) fn describe_limits(outcome: &Outcome, language: Language) -> Sentence {
+pub(crate) fn describe_unchecked_parts(outcome: &Outcome, language: Language) -> Sentence {
     let names: BTreeSet<String> = outcome
         .limits()
         .filter(|finding| finding.severity < Severity::Info)
@@ -188,7 +188,7 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
         Some(count) if count.lost() > 0 || is_complete => {
             losses::headline(count, amounts, &outcome.broker, language)
         }
-        _ => language.sentence(&broker_key(outcome, key, language), &cut),
+        _ => language.sentence(&broker_specific_text_key(outcome, key, language), &cut),
     };
     // Something other than the log can prevent startup, such as one of two input folders of the same broker. In that case, report the
     // obstacle and also what startup would do once the obstacle is removed.
@@ -212,12 +212,12 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
     };
     starts
         .then(log)
-        .then(describe_hazards(outcome, language))
-        .then(describe_limits(outcome, language))
+        .then(describe_unreported_risks(outcome, language))
+        .then(describe_unchecked_parts(outcome, language))
 }
 
 /// Describes the first two hazards. A hazard is a harmful effect of startup that the broker itself does not report.
-fn describe_hazards(outcome: &Outcome, language: Language) -> Sentence {
+fn describe_unreported_risks(outcome: &Outcome, language: Language) -> Sentence {
     let of_start = outcome.hazards().filter(|hazard| !hazard.blocks_startup());
     let described = of_start.filter_map(|hazard| {
         let key = format!("headline.{}", hazard.id);
@@ -267,7 +267,7 @@ fn verdict_reasons(outcome: &Outcome, basis: &VerdictData, language: Language) -
         output.push(steps::sentence(step, language).ended(language.text("verdict.full-stop")));
     }
     if amounts.cut_messages > 0 && amounts.torn > 0 {
-        let key = broker_key(outcome, "verdict.torn-too", language);
+        let key = broker_specific_text_key(outcome, "verdict.torn-too", language);
         output.push(language.sentence(&key, &facts! { bytes = amounts.torn }));
     }
     // Findings about what was not simulated come before the other findings.
@@ -295,7 +295,7 @@ fn verdict_reasons(outcome: &Outcome, basis: &VerdictData, language: Language) -
     if output.is_empty() && !outcome.is_limited() {
         let key = match (amounts.verified, amounts.unread) {
             (0, 1..) => "verdict.none-read".to_owned(),
-            _ => broker_key(outcome, "verdict.all-there", language),
+            _ => broker_specific_text_key(outcome, "verdict.all-there", language),
         };
         output.push(language.sentence(&key, &Facts::new()));
     }
@@ -312,7 +312,7 @@ pub(crate) fn restore_advice(outcome: &Outcome, language: Language) -> Option<Se
 }
 
 /// If the input may contain only the newest log files, tells the user which older files to copy before following any advice.
-pub(crate) fn older_files_advice(outcome: &Outcome, language: Language) -> Sentence {
+pub(crate) fn advice_to_copy_older_files(outcome: &Outcome, language: Language) -> Sentence {
     let advice = partial_log::partial_log_finding(outcome)
         .map(|relevant| language.sentence("next.older-files", &relevant.facts));
     advice.unwrap_or_default()
@@ -342,7 +342,10 @@ pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sen
         EndKind::Unreadable => "next.unreadable",
         EndKind::Started => "advice.not-assessed",
     };
-    language.sentence(&broker_key(outcome, key, language), &Facts::new())
+    language.sentence(
+        &broker_specific_text_key(outcome, key, language),
+        &Facts::new(),
+    )
 }
 
 /// Returns the short reason labels (chips) of the verdict. First come those for an assumed release, for parts that were not simulated, and
@@ -429,7 +432,7 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
         |id, key, value: u64, tone| tile(id, key, long(value), numbers::grouped(long(value)), tone);
     let lost = outcome
         .losses
-        .map(|losses| entries("lost", "tile.lost", losses.user(), Tone::Lost));
+        .map(|losses| entries("lost", "tile.lost", losses.lost_user_messages(), Tone::Lost));
     let mut tiles: Vec<StatTile> = lost.into_iter().collect();
     tiles.extend([
         bytes(
@@ -486,7 +489,7 @@ pub use self::{
 };
 #[doc(hidden)]
 impl VerdictData {
-    pub fn of(outcome: &Outcome, last: &MapState) -> Self {
+    pub fn of(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
         Self::new(outcome, last)
     }
 }

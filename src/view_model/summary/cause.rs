@@ -10,7 +10,7 @@ use crate::language::{Sentence, TextStyle, sentence};
 use crate::recovery::edit::Edit;
 use crate::recovery::replay::map::{LaneKind, MapFile};
 use crate::recovery::replay::rule::{Phase, StepKind};
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
 use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, Slot};
@@ -44,13 +44,13 @@ pub(super) const UNREACHABLE_FINDINGS: [&str; 16] = [
 ];
 
 /// The explanation of what is wrong with a store.
-pub(super) struct Cause {
+pub(super) struct ProblemExplanation {
     pub sentence: Sentence,
     /// The IDs of the findings that the sentence covers, so that no warning repeats them.
     pub findings: Vec<String>,
 }
 
-impl Cause {
+impl ProblemExplanation {
     pub fn from_finding(finding: &Finding, sentence: Sentence) -> Self {
         Self {
             sentence,
@@ -67,7 +67,7 @@ impl Cause {
     }
 }
 
-impl From<Sentence> for Cause {
+impl From<Sentence> for ProblemExplanation {
     fn from(sentence: Sentence) -> Self {
         Self {
             sentence,
@@ -77,7 +77,7 @@ impl From<Sentence> for Cause {
 }
 
 /// Explains why startup fails, loses messages or needs a repair. Returns `None` if nothing is wrong.
-pub(super) fn find_cause(context: &SummaryContext<'_>) -> Option<Cause> {
+pub(super) fn find_cause(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     if context.reason == AdviceReason::NoResult {
         return explain_no_result(context);
     }
@@ -89,24 +89,27 @@ pub(super) fn find_cause(context: &SummaryContext<'_>) -> Option<Cause> {
         .or_else(|| explain_other_problem(context))
 }
 
-fn explain_no_result(context: &SummaryContext<'_>) -> Option<Cause> {
+fn explain_no_result(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let Outcome { end, findings, .. } = context.outcome;
     if end.rule.is_some() {
         return explain_failure(context);
     }
     let mut findings = findings.iter();
     if let Some(error) = findings.find(|finding| finding.severity == Severity::Error) {
-        return Some(Cause::from_finding(error, context.language.finding(error)));
+        return Some(ProblemExplanation::from_finding(
+            error,
+            context.language.finding(error),
+        ));
     }
     let error = end.unread.as_ref()?;
     let facts = facts! {
-        file = Fact::path(error.file.as_str()), offset = offset_fact(long_of(error.offset)), length = error.len, why = error.why.clone(),
+        file = Fact::path(error.file.as_str()), offset = ungrouped_offset_text(long_of(error.offset)), length = error.len, why = error.why.clone(),
     };
     Some(context.sentence("verdict.read-error", &facts).into())
 }
 
 /// Explains why the broker does not become ready.
-fn explain_failure(context: &SummaryContext<'_>) -> Option<Cause> {
+fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let (outcome, language) = (context.outcome, context.language);
     let rule = outcome.end.rule.as_ref()?;
     let step = steps::step(&outcome.trace, selection::deciding_step(outcome));
@@ -130,7 +133,7 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<Cause> {
     let repeats = outcome.findings.iter().filter(|finding| {
         finding.id == *rule || finding.id.ends_with("-stops") || finding.id == "file-stops-start"
     });
-    let cause = Cause {
+    let cause = ProblemExplanation {
         sentence,
         findings: repeats.map(|finding| finding.id.clone()).collect(),
     };
@@ -166,10 +169,15 @@ fn capitalized(mut sentence: Sentence) -> Sentence {
     sentence
 }
 
-fn explain_losses(context: &SummaryContext<'_>) -> Option<Cause> {
+fn explain_losses(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let first_losses = &context.unrepaired?.first_losses;
     first_losses.first()?;
-    let weight = |loss: &&Loss| (loss.is_user(), context.losses.with_fate(loss.fate));
+    let weight = |loss: &&Loss| {
+        (
+            loss.is_user_message(),
+            context.losses.count_for_fate(loss.fate),
+        )
+    };
     let mut losses: Vec<&Loss> = first_losses.iter().collect();
     losses.sort_by_key(|loss| Reverse(weight(loss)));
     let mut causes = losses
@@ -177,12 +185,12 @@ fn explain_losses(context: &SummaryContext<'_>) -> Option<Cause> {
         .filter_map(|loss| explain_lost_message(context, loss, first_losses));
     causes
         .next()
-        .or_else(|| explain_by_repair(context))
+        .or_else(|| infer_damage_from_repair(context))
         .or_else(|| {
             let loss = losses.first()?;
             let path = format!("consumequeue/{}/{}", loss.topic, loss.slot.queue_number());
             let facts =
-                facts! { path = Fact::path(path), offset = offset_fact(loss.slot.offset()) };
+                facts! { path = Fact::path(path), offset = ungrouped_offset_text(loss.slot.offset()) };
             Some(context.sentence("cause.queue-gap", &facts).into())
         })
 }
@@ -192,9 +200,13 @@ fn explain_lost_message(
     context: &SummaryContext<'_>,
     loss: &Loss,
     first_losses: &[Loss],
-) -> Option<Cause> {
+) -> Option<ProblemExplanation> {
     let position = loss_location_facts(context.outcome, loss);
-    let at_loss = |key| Some(Cause::from(context.sentence(key, position.as_ref()?)));
+    let at_loss = |key| {
+        Some(ProblemExplanation::from(
+            context.sentence(key, position.as_ref()?),
+        ))
+    };
     match loss.fate {
         LossFate::Cut => explain_truncated_message(context, loss).or_else(|| at_loss("cause.cut")),
         LossFate::Gone => explain_missing_message(context, loss).or_else(|| at_loss("cause.gone")),
@@ -217,14 +229,17 @@ fn explain_lost_message(
     }
 }
 
-fn explain_unreachable(context: &SummaryContext<'_>, position: &Facts) -> Option<Cause> {
+fn explain_unreachable(
+    context: &SummaryContext<'_>,
+    position: &Facts,
+) -> Option<ProblemExplanation> {
     let mut ids = UNREACHABLE_FINDINGS.into_iter();
     let matched = ids.find_map(|id| finding_by_id(context.outcome, id))?;
     let mut facts = matched.facts.clone();
     for (name, slot) in [("path", "log"), ("offset", "offset")] {
         facts.insert(slot.into(), position.get(name)?.clone());
     }
-    let cause = Cause::from_finding(
+    let cause = ProblemExplanation::from_finding(
         matched,
         context.sentence(&format!("cause.{}", matched.id), &facts),
     );
@@ -235,7 +250,10 @@ fn explain_unreachable(context: &SummaryContext<'_>, position: &Facts) -> Option
 }
 
 /// Explains a lost message of which no bytes remain in the files.
-fn explain_missing_message(context: &SummaryContext<'_>, loss: &Loss) -> Option<Cause> {
+fn explain_missing_message(
+    context: &SummaryContext<'_>,
+    loss: &Loss,
+) -> Option<ProblemExplanation> {
     if let Some(cause) =
         explain_missing_file(context, loss).or_else(|| explain_truncated_message(context, loss))
     {
@@ -253,19 +271,19 @@ fn explain_missing_message(context: &SummaryContext<'_>, loss: &Loss) -> Option<
         (_, LossEvidence::Offset) => "cause.segment-short",
         _ => "cause.segment-gap",
     };
-    let facts = facts! { path = &segment.path, offset = offset_fact(loss.slot.offset()) };
+    let facts = facts! { path = &segment.path, offset = ungrouped_offset_text(loss.slot.offset()) };
     Some(context.sentence(key, &facts).into())
 }
 
 /// Explains a lost message whose commit log file does not exist.
-fn explain_missing_file(context: &SummaryContext<'_>, loss: &Loss) -> Option<Cause> {
+fn explain_missing_file(context: &SummaryContext<'_>, loss: &Loss) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
     let is_in_a_file = |at| log_file_at(outcome, at).is_some();
     if partition_folder(loss).is_some() || loss.physical_offset.is_some_and(is_in_a_file) {
         return None;
     }
     if let Some(hole) = finding_by_id(outcome, "log-hole") {
-        return Some(Cause::from_finding(
+        return Some(ProblemExplanation::from_finding(
             hole,
             context.sentence("cause.file-missing", &hole.facts),
         ));
@@ -274,17 +292,23 @@ fn explain_missing_file(context: &SummaryContext<'_>, loss: &Loss) -> Option<Cau
     let last = log_files(outcome).filter(|file| file.start <= at).last();
     Some(match last {
         Some(last) => {
-            let facts = facts! { path = &last.path, offset = offset_fact(at) };
+            let facts = facts! { path = &last.path, offset = ungrouped_offset_text(at) };
             context.sentence("cause.after-last-file", &facts).into()
         }
         None => context
-            .sentence("cause.no-file", &facts! { offset = offset_fact(at) })
+            .sentence(
+                "cause.no-file",
+                &facts! { offset = ungrouped_offset_text(at) },
+            )
             .into(),
     })
 }
 
 /// Explains the truncation that removes a lost message. Returns `None` if no truncation removes it.
-fn explain_truncated_message(context: &SummaryContext<'_>, loss: &Loss) -> Option<Cause> {
+fn explain_truncated_message(
+    context: &SummaryContext<'_>,
+    loss: &Loss,
+) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
     let is_cut = loss.fate == LossFate::Cut;
     let Some(dir) = partition_folder(loss) else {
@@ -301,7 +325,7 @@ fn explain_truncated_message(context: &SummaryContext<'_>, loss: &Loss) -> Optio
 }
 
 /// Explains a truncation that removes no known message, such as that of a torn tail.
-fn explain_any_truncation(context: &SummaryContext<'_>) -> Option<Cause> {
+fn explain_any_truncation(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
     explain_metadata_truncation(context)
         .or_else(|| explain_partition_truncation(context, truncated_partitions(outcome).next()?))
@@ -310,7 +334,7 @@ fn explain_any_truncation(context: &SummaryContext<'_>) -> Option<Cause> {
 }
 
 /// Explains bytes that are discarded when Kafka completes an interrupted compaction.
-fn explain_replaced_segment(context: &SummaryContext<'_>) -> Option<Cause> {
+fn explain_replaced_segment(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let partition = truncated_partitions(context.outcome).next()?;
     let swap = context.outcome.files.iter().find(|file| {
         file.path.parent().as_str() == partition.name && file.path.name().ends_with(".log.swap")
@@ -330,7 +354,7 @@ fn truncated_partitions(outcome: &Outcome) -> impl Iterator<Item = &PartitionFat
 fn explain_partition_truncation(
     context: &SummaryContext<'_>,
     partition: &PartitionFate,
-) -> Option<Cause> {
+) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
     let step = steps::step(
         &outcome.trace,
@@ -343,7 +367,7 @@ fn explain_partition_truncation(
     )
 }
 
-fn explain_metadata_truncation(context: &SummaryContext<'_>) -> Option<Cause> {
+fn explain_metadata_truncation(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let matched = finding_by_id(context.outcome, "k-metadata-cut")?;
     let dir = matched.facts.get("path")?.as_text()?;
     let in_dir = |place: &Location| place.file.parent().as_str() == dir;
@@ -351,7 +375,7 @@ fn explain_metadata_truncation(context: &SummaryContext<'_>) -> Option<Cause> {
     let damage =
         steps.find(|step| step.kind == StepKind::Reject && step.place.as_ref().is_some_and(in_dir));
     let facts = rejected_record_facts(context.outcome, damage?)?;
-    Some(Cause::from_finding(
+    Some(ProblemExplanation::from_finding(
         matched,
         context.sentence("cause.metadata", &facts),
     ))
@@ -375,7 +399,11 @@ fn scan_stop_step(outcome: &Outcome) -> Option<&Step> {
 }
 
 /// Describes the step that makes recovery truncate a log. `others` counts the other truncated partitions.
-fn explain_truncation(context: &SummaryContext<'_>, step: &Step, others: usize) -> Option<Cause> {
+fn explain_truncation(
+    context: &SummaryContext<'_>,
+    step: &Step,
+    others: usize,
+) -> Option<ProblemExplanation> {
     let (outcome, language) = (context.outcome, context.language);
     let facts = rejected_record_facts(outcome, step)?;
     let own = format!("cause.{}", step.rule);
@@ -387,11 +415,11 @@ fn explain_truncation(context: &SummaryContext<'_>, step: &Step, others: usize) 
         0 => context.text("cause.truncates"),
         _ => context.sentence("cause.truncates-more", &facts! { n = others }),
     };
-    join_sentences([what, then]).map(Cause::from)
+    join_sentences([what, then]).map(ProblemExplanation::from)
 }
 
 /// Explains a problem other than lost messages or a truncation. The explanation comes from a finding, or else from the advised repair.
-fn explain_other_problem(context: &SummaryContext<'_>) -> Option<Cause> {
+fn explain_other_problem(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
     let is_serious = |finding: &&Finding| finding.severity < Severity::Info;
     let prerequisite = [context.advised_plan(), context.unrepaired]
@@ -412,17 +440,17 @@ fn explain_other_problem(context: &SummaryContext<'_>) -> Option<Cause> {
     match matched.or_else(any) {
         Some(matched) => {
             let own = context.finding_text("problem", matched);
-            Some(Cause::from_finding(
+            Some(ProblemExplanation::from_finding(
                 matched,
                 own.unwrap_or_else(|| context.first_sentence(matched)),
             ))
         }
-        None => explain_by_repair(context),
+        None => infer_damage_from_repair(context),
     }
 }
 
 /// Names the damaged file and offset. Both are inferred from the first edit of the advised repair.
-fn explain_by_repair(context: &SummaryContext<'_>) -> Option<Cause> {
+fn infer_damage_from_repair(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let (key, place) = match context.advised_plan()?.steps().next()? {
         Edit::Write { path, offset, .. } => {
             ("cause.repaired-bytes", Location::before(path, *offset, 0))
@@ -460,7 +488,7 @@ fn loss_location_facts(outcome: &Outcome, loss: &Loss) -> Option<Facts> {
         (Some(place), LossEvidence::Record) => &place.file,
         _ => &log_file_at(outcome, at)?.path,
     };
-    Some(facts! { path = path, offset = offset_fact(at) })
+    Some(facts! { path = path, offset = ungrouped_offset_text(at) })
 }
 
 /// Returns the path and start offset of the record that a step rejects. The step's own location covers only the invalid field.
@@ -472,7 +500,7 @@ fn rejected_record_facts(outcome: &Outcome, step: &Step) -> Option<Facts> {
         "offset"
     };
     if let Some(start) = step.facts.get(name).and_then(Fact::as_number) {
-        facts.insert("offset".into(), offset_fact(start));
+        facts.insert("offset".into(), ungrouped_offset_text(start));
     }
     Some(facts)
 }
@@ -481,11 +509,11 @@ fn rejected_record_facts(outcome: &Outcome, step: &Step) -> Option<Facts> {
 /// The offset is the physical offset in a commit log, or the byte position in a Kafka segment.
 fn location_facts(outcome: &Outcome, place: &Location) -> Facts {
     let at = log_offset(outcome, place).unwrap_or(long_of(place.offset));
-    facts! { path = &place.file, offset = offset_fact(at) }
+    facts! { path = &place.file, offset = ungrouped_offset_text(at) }
 }
 
 fn log_offset(outcome: &Outcome, place: &Location) -> Option<i64> {
-    if outcome.broker.has_records() || place.image == Snapshot::Missing {
+    if outcome.broker.has_records() || place.image == StoreSnapshotPoint::Missing {
         return None;
     }
     let file = log_files(outcome).find(|file| file.path == place.file)?;
@@ -504,7 +532,7 @@ fn log_file_at(outcome: &Outcome, at: i64) -> Option<&MapFile> {
 }
 
 /// Formats an offset without separators, so that it can be pasted into a command.
-fn offset_fact(number: i64) -> Fact {
+fn ungrouped_offset_text(number: i64) -> Fact {
     Fact::word(number.to_string())
 }
 

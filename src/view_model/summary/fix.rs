@@ -6,12 +6,12 @@ use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
-use crate::recovery::result::outcome::{AlternativeReleases, VerdictPart};
-use crate::recovery::result::plan::{Plan, Prerequisite};
+use crate::recovery::result::outcome::{AlternativeReleases, ComparedVerdictField};
+use crate::recovery::result::plan::{ManualPrerequisite, Plan};
 use crate::recovery::{Fact, Finding, Severity};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::{
-    advice_without_plans, describe_limits, older_files_advice,
+    advice_to_copy_older_files, advice_without_plans, describe_unchecked_parts,
 };
 
 /// The IDs of notes that say when to choose a plan, such as "if this node is a slave". Such a note is shown only next to its plan, and not
@@ -80,7 +80,7 @@ fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
     let saved = plans::messages_saved(context.plans).unwrap_or(0);
     // If the user edited the store, no plan can save the messages that the edit destroyed. The plans do not count those, so add them here.
     let lost = plan.expect.user_lost().unwrap_or(0);
-    let lost = lost.max(context.user_lost().saturating_sub(saved));
+    let lost = lost.max(context.lost_user_message_count().saturating_sub(saved));
     let key = match (saved, lost) {
         (1.., 0) => "fix.saves-all",
         (1.., _) => "fix.saves",
@@ -92,11 +92,11 @@ fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
 }
 
 /// Returns the conditions and caveats of the advice.
-pub(super) fn conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
+pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
     let (outcome, language) = (context.outcome, context.language);
-    let mut conditions = vec![older_files_advice(outcome, language)];
+    let mut conditions = vec![advice_to_copy_older_files(outcome, language)];
     if context.reason == AdviceReason::Limited {
-        conditions.push(describe_limits(outcome, language));
+        conditions.push(describe_unchecked_parts(outcome, language));
     }
     if let Some(plan) = context.advised_plan() {
         if !plan.is_unrepaired() && !plan.needs_a_backup() {
@@ -118,7 +118,7 @@ pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
     // The headline already says what blocks consumers if the store is started as it is.
     let mut conditions = match plan.is_unrepaired() {
         true => Vec::new(),
-        false => plans::describe_obstacles(plan, language),
+        false => plans::describe_consumer_problems(plan, language),
     };
     let notes = plan.notes.iter();
     let mut notes: Vec<&Finding> = notes
@@ -147,7 +147,7 @@ fn step_before_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sente
         .find_map(|finding| context.finding_text("restore", finding))
 }
 
-fn describe_prerequisite(first: &Prerequisite, language: Language) -> Sentence {
+fn describe_prerequisite(first: &ManualPrerequisite, language: Language) -> Sentence {
     let keys = ["restore", "next"].map(|prefix| format!("{prefix}.{}", first.finding.id));
     match keys.iter().find(|key| language.find(key).is_some()) {
         Some(key) => language.sentence(key, &first.finding.facts),
@@ -178,9 +178,11 @@ fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
 
 fn changes_advice_or_losses(candidate: &AlternativeReleases) -> bool {
     candidate.differs.iter().any(|differs| match differs {
-        VerdictPart::End { left, right, .. } => left != right,
-        VerdictPart::Ledger { part, .. } => part == "cutReadable",
-        VerdictPart::Hazard { hazard, .. } => UNREACHABLE_FINDINGS.contains(&hazard.as_str()),
-        VerdictPart::Mark { .. } | VerdictPart::Count { .. } => false,
+        ComparedVerdictField::End { left, right, .. } => left != right,
+        ComparedVerdictField::Ledger { part, .. } => part == "cutReadable",
+        ComparedVerdictField::Hazard { hazard, .. } => {
+            UNREACHABLE_FINDINGS.contains(&hazard.as_str())
+        }
+        ComparedVerdictField::Mark { .. } | ComparedVerdictField::Count { .. } => false,
     })
 }

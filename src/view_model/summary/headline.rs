@@ -6,7 +6,7 @@ use crate::language::Sentence;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
 use crate::recovery::result::outcome::EndKind;
-use crate::recovery::result::plan::{ExpectedResult, Plan};
+use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 use crate::view_model::Tone;
 use crate::view_model::results::plans;
 
@@ -16,12 +16,15 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     match context.reason {
         AdviceReason::NoResult => (Tone::Warn, context.text("summary.no-result")),
         AdviceReason::Limited | AdviceReason::NotAssessed => {
-            let key = match (end.kind, context.user_lost()) {
+            let key = match (end.kind, context.lost_user_message_count()) {
                 (EndKind::Refused | EndKind::Hangs, _) => "summary.unknown.fails",
                 (_, 1..) => "summary.unknown.loses",
                 _ => "summary.unknown",
             };
-            (Tone::Warn, context.count_sentence(key, context.user_lost()))
+            (
+                Tone::Warn,
+                context.count_sentence(key, context.lost_user_message_count()),
+            )
         }
         AdviceReason::Follow(plan) if context.action == AdvisedAction::Start => {
             can_start_headline(context, plan)
@@ -33,7 +36,7 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
 }
 
 /// Counts what blocks consumers: the locations at which their decoder fails, and the stuck transactions.
-fn count_consumer_blockers(expect: &ExpectedResult) -> u64 {
+fn count_consumer_blockers(expect: &ExpectedPlanResult) -> u64 {
     let transactions = expect.effects.unwrap_or_default().transactions_stuck;
     expect.decoder_failures().saturating_add(transactions)
 }
@@ -42,10 +45,10 @@ fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sente
     let (losses, expect) = (context.losses, &plan.expect);
     let effects = expect.effects.unwrap_or_default();
     let consequences = [
-        ("summary.start.loses", context.user_lost()),
+        ("summary.start.loses", context.lost_user_message_count()),
         ("summary.start.stuck", count_consumer_blockers(expect)),
         ("summary.start.aborted", effects.aborted_delivered),
-        ("summary.start.refetches", losses.user_refetched()),
+        ("summary.start.refetches", losses.refetched_user_messages()),
         (
             "summary.start.internal",
             expect.permanently_lost().unwrap_or(0),
@@ -87,7 +90,7 @@ fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
         AdvisedAction::Configure => effects.deleted_by_retention,
         _ => 0,
     };
-    let internal = match context.user_lost() {
+    let internal = match context.lost_user_message_count() {
         0 => expect.permanently_lost().unwrap_or(0),
         _ => 0,
     };
@@ -95,7 +98,14 @@ fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
     let is_reason =
         context.action == AdvisedAction::Restore || plans::messages_saved(context.plans).is_some();
     let consequences = [
-        (lost, if is_reason { context.user_lost() } else { 0 }),
+        (
+            lost,
+            if is_reason {
+                context.lost_user_message_count()
+            } else {
+                0
+            },
+        ),
         ("summary.wait.metadata", effects.metadata_lost),
         ("summary.wait.stuck", count_consumer_blockers(&expect)),
         ("summary.wait.aborted", effects.aborted_delivered),
@@ -104,7 +114,7 @@ fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
         ("summary.wait.internal", internal),
         ("summary.wait.early", effects.delivered_early),
         ("summary.wait.shifts", effects.offsets_shifted),
-        (lost, context.user_lost()),
+        (lost, context.lost_user_message_count()),
     ];
     if let Some((key, n)) = consequences.into_iter().find(|(_, n)| *n > 0) {
         return context.count_sentence(key, n);

@@ -9,7 +9,7 @@ use crate::view_model::Tone;
 use crate::view_model::results::plans;
 
 /// The headline, cause and fix that a summary shows instead of the usual ones if an earlier startup has truncated the log.
-pub(super) struct EarlierTruncation<'r> {
+pub(super) struct EarlierTruncationSummary<'r> {
     pub finding: &'r Finding,
     pub tone: Tone,
     pub headline: Sentence,
@@ -19,13 +19,13 @@ pub(super) struct EarlierTruncation<'r> {
 
 /// Describes a truncation by an earlier startup. Returns `None` if there was none. Also returns `None` if the next startup has a more
 /// urgent problem. The earlier truncation is then only listed as a warning.
-pub(super) fn earlier_truncation<'r>(
+pub(super) fn summarize_earlier_truncation<'r>(
     context: &SummaryContext<'r>,
-) -> Option<EarlierTruncation<'r>> {
+) -> Option<EarlierTruncationSummary<'r>> {
     let AdviceReason::Follow(plan) = context.reason else {
         return None;
     };
-    let finding = history::main_finding(
+    let finding = history::main_earlier_truncation_finding(
         context
             .outcome
             .findings
@@ -35,14 +35,14 @@ pub(super) fn earlier_truncation<'r>(
     let cause = context
         .finding_text("problem", finding)
         .unwrap_or_else(|| context.first_sentence(finding));
-    if let intact @ 1.. = history::intact_messages(finding) {
+    if let intact @ 1.. = history::intact_truncated_message_count(finding) {
         let in_place = plans::messages_saved(context.plans)
             .filter(|_| context.action == AdvisedAction::Repair);
         let fix = [context.text("fix.export")]
             .into_iter()
             .chain(in_place.map(|saved| context.count_sentence("fix.or-repair", saved)));
         let headline = context.count_sentence("summary.copy-now", intact);
-        return Some(EarlierTruncation {
+        return Some(EarlierTruncationSummary {
             finding,
             tone: Tone::Lost,
             headline,
@@ -53,7 +53,7 @@ pub(super) fn earlier_truncation<'r>(
     let is_harmless = context.action == AdvisedAction::Start
         && plan.expect.lost() == Some(0)
         && plan.prerequisite.is_none();
-    is_harmless.then(|| EarlierTruncation {
+    is_harmless.then(|| EarlierTruncationSummary {
         finding,
         tone: Tone::Warn,
         headline: context.text("summary.start.truncated-earlier"),

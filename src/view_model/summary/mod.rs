@@ -10,7 +10,7 @@ mod warnings;
 pub use fix::plan_conditions;
 
 use super::Tone;
-use super::common::broker_terms::broker_key;
+use super::common::broker_terms::broker_specific_text_key;
 use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::result::advice::AdvisedAction;
@@ -34,7 +34,7 @@ pub struct Summary {
     /// The conditions under which the advice holds, and what the advice does not cover.
     pub conditions: Vec<Sentence>,
     /// One row for each plan, best first. It is empty if the only plan is to start the store as it is.
-    pub options: Vec<OptionRow>,
+    pub options: Vec<PlanComparisonRow>,
     /// Labelled counts, such as lost or redelivered messages, for starting the store unchanged. Counts of zero are left out.
     pub numbers: Vec<(Sentence, u64)>,
     /// The warnings, the most severe first. The first warning of each kind comes before all repetitions.
@@ -43,7 +43,7 @@ pub struct Summary {
 
 /// A row in the table that compares the plans.
 #[derive(Clone, Debug, PartialEq)]
-pub struct OptionRow {
+pub struct PlanComparisonRow {
     /// The index of this row's plan in the list of plans.
     pub plan: usize,
     pub label: Sentence,
@@ -53,7 +53,7 @@ pub struct OptionRow {
     pub is_advised: bool,
 }
 
-impl OptionRow {
+impl PlanComparisonRow {
     /// Returns the label, marked if this is the advised option.
     pub fn marked_label(&self, language: Language) -> Sentence {
         match self.is_advised {
@@ -80,8 +80,11 @@ pub fn summary(
     language: Language,
 ) -> Summary {
     let context = SummaryContext::new(outcome, plans, language);
-    let earlier = history::earlier_truncation(&context);
-    let (mut conditions, mut options) = (fix::conditions(&context), options::option_rows(&context));
+    let earlier = history::summarize_earlier_truncation(&context);
+    let (mut conditions, mut options) = (
+        fix::advice_conditions(&context),
+        options::plan_comparison_rows(&context),
+    );
     // If an earlier truncation left intact messages, exporting them is more urgent than any plan.
     // No plan is advised then, so the plans' conditions do not apply.
     if earlier
@@ -96,7 +99,10 @@ pub fn summary(
     let ((tone, headline), cause, fix) = match earlier {
         Some(earlier) => (
             (earlier.tone, earlier.headline),
-            Some(cause::Cause::from_finding(earlier.finding, earlier.cause)),
+            Some(cause::ProblemExplanation::from_finding(
+                earlier.finding,
+                earlier.cause,
+            )),
             earlier.fix,
         ),
         None => (
@@ -126,16 +132,16 @@ pub fn edited_notice(outcome: &Outcome, language: Language) -> Option<Sentence> 
 
 /// Returns the notice for an edited store if `findings`, the findings from opening it, say that it was edited.
 pub fn edited_notice_from_findings(findings: &[Finding], language: Language) -> Option<Sentence> {
-    let is_edited = findings.iter().any(marks_an_edit);
+    let is_edited = findings.iter().any(reports_edited_store);
     is_edited.then(|| language.sentence("summary.edited", &facts! {}))
 }
 
 fn is_edited(outcome: &Outcome) -> bool {
-    outcome.findings.iter().any(marks_an_edit)
+    outcome.findings.iter().any(reports_edited_store)
 }
 
 /// Returns true if the finding says that the store was edited before the recovery.
-fn marks_an_edit(finding: &Finding) -> bool {
+fn reports_edited_store(finding: &Finding) -> bool {
     ["changed-copy", "lab-copy"].contains(&finding.id.as_str())
 }
 
@@ -173,7 +179,7 @@ impl<'r> SummaryContext<'r> {
     /// Returns the localized text for `key`, filled with `facts`. If the text has a variant in the broker's own terms, that variant is
     /// used.
     fn sentence(&self, key: &str, facts: &Facts) -> Sentence {
-        let key = broker_key(self.outcome, key, self.language);
+        let key = broker_specific_text_key(self.outcome, key, self.language);
         self.language.sentence(&key, facts)
     }
 
@@ -222,12 +228,12 @@ impl<'r> SummaryContext<'r> {
     }
 
     /// Counts the user messages that are permanently lost if the store is started unchanged.
-    fn user_lost(&self) -> u64 {
+    fn lost_user_message_count(&self) -> u64 {
         let effects = self.unrepaired.and_then(|plan| plan.expect.effects);
         let lost = self
             .losses
-            .user()
-            .saturating_sub(self.losses.user_refetched());
+            .lost_user_messages()
+            .saturating_sub(self.losses.refetched_user_messages());
         lost.saturating_add(effects.unwrap_or_default().committed_hidden)
     }
 }

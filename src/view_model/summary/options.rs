@@ -1,6 +1,6 @@
 //! The tables of a summary: the plans side by side, and the numbers for starting the store as it is.
 
-use super::{OptionRow, SummaryContext};
+use super::{PlanComparisonRow, SummaryContext};
 use crate::facts;
 use crate::language::Sentence;
 use crate::recovery::edit::Edit;
@@ -8,7 +8,7 @@ use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::plan::Plan;
 
 /// Returns one row for each plan, or none if there is only one plan.
-pub(super) fn option_rows(context: &SummaryContext<'_>) -> Vec<OptionRow> {
+pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComparisonRow> {
     if context.plans.len() < 2 {
         return Vec::new();
     }
@@ -21,7 +21,7 @@ pub(super) fn option_rows(context: &SummaryContext<'_>) -> Vec<OptionRow> {
         if number > 1 {
             label = label.then(context.sentence("option.number", &facts! { n = number }));
         }
-        OptionRow {
+        PlanComparisonRow {
             plan: index,
             label,
             lost: plan.expect.user_lost().filter(|_| plan.is_served()),
@@ -67,20 +67,23 @@ pub(super) fn impact_counts(context: &SummaryContext<'_>) -> Vec<(Sentence, u64)
     let losses = context.losses;
     let effects = context.unrepaired.and_then(|plan| plan.expect.effects);
     let effects = effects.unwrap_or_default();
-    let is_lossy = losses.user() > losses.user_refetched();
+    let is_lossy = losses.lost_user_messages() > losses.refetched_user_messages();
     let if_lossy = |count| if is_lossy { count } else { 0 };
     // Show the number of unconsumed lost messages only if some lost message is known to be consumed. Otherwise the store may simply lack
     // committed offsets, and the number would mislead.
     let unconsumed = match losses.consumed {
         0 => 0,
-        consumed => losses.user().saturating_sub(consumed),
+        consumed => losses.lost_user_messages().saturating_sub(consumed),
     };
-    let internal = losses.lost().saturating_sub(losses.user());
+    let internal = losses.lost().saturating_sub(losses.lost_user_messages());
     let counts = [
         ("number.unconsumed", if_lossy(unconsumed)),
         ("number.consumed", if_lossy(losses.consumed)),
-        ("number.intact", if_lossy(losses.user_readable())),
-        ("number.refetched", losses.user_refetched()),
+        (
+            "number.intact",
+            if_lossy(losses.intact_lost_user_messages()),
+        ),
+        ("number.refetched", losses.refetched_user_messages()),
         (
             "number.internal",
             internal.saturating_sub(losses.refetched_other),

@@ -9,9 +9,9 @@ use yew::Callback;
 
 /// The raw result of a drop or a file picker: an array of `FileSystemEntry`s, an array of plain files, and a promise of
 /// the folder handles. The browser provides these only during the event, so they are captured first and walked later.
-pub struct DropEntries(pub Array);
+pub struct DroppedOrPickedFiles(pub Array);
 
-impl DropEntries {
+impl DroppedOrPickedFiles {
     /// Captures the contents of a drop event.
     pub fn from_drop(transfer: &DataTransfer) -> Self {
         let items = transfer.items();
@@ -45,7 +45,7 @@ fn request_folder_handles(folders: impl Iterator<Item = DataTransferItem>) -> Pr
 pub enum DropEvent {
     Over,
     Left,
-    Dropped(DropEntries),
+    Dropped(DroppedOrPickedFiles),
 }
 
 /// Accepts drops anywhere in the window while `root` is in the document; the browser would otherwise navigate to the file. If both the
@@ -78,7 +78,7 @@ pub fn listen_for_drops(root: &Element, on_drag: &Callback<DropEvent>) -> Vec<Ev
         // A view with its own drop zone may already have handled the event.
         listen("drop", |event| match event.default_prevented() {
             true => Some(DropEvent::Left),
-            false => Some(DropEvent::Dropped(DropEntries::from_drop(
+            false => Some(DropEvent::Dropped(DroppedOrPickedFiles::from_drop(
                 &event.data_transfer()?,
             ))),
         }),

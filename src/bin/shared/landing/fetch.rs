@@ -8,7 +8,7 @@ use web_sys::{Response, Window};
 
 /// Fetches the localized texts that are not compiled in, unless they are already loaded. These are all the Chinese texts, or the English
 /// texts that describe stores.
-pub async fn load_texts(language: Language) -> Result<(), String> {
+pub async fn load_localized_texts(language: Language) -> Result<(), String> {
     if fetched::is_loaded(language) {
         return Ok(());
     }

@@ -8,7 +8,7 @@ use web_sys::Window;
 pub const HANDOFF_KEY: &str = "storescope-handed";
 
 /// Returns the queue of chosen files, creating it if necessary.
-pub fn handoff_queue(window: &Window) -> Array {
+pub fn queued_files_for_main_app(window: &Window) -> Array {
     let existing = Reflect::get(window, &HANDOFF_KEY.into()).ok();
     existing
         .and_then(|existing| existing.dyn_into().ok())

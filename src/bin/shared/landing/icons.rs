@@ -21,6 +21,6 @@ pub fn icon(path: &'static str) -> Html {
 }
 
 /// Draws the icon of the light and dark switch.
-pub fn theme() -> Html {
+pub fn theme_toggle_icon() -> Html {
     icon("M8 1a7 7 0 1 0 0 14A7 7 0 0 0 8 1zm0 1.5v11a5.5 5.5 0 0 1 0-11z")
 }

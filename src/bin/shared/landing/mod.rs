@@ -14,7 +14,7 @@ pub mod preferences;
 pub mod samples;
 pub mod sentence;
 
-use drag_drop::DropEntries;
+use drag_drop::DroppedOrPickedFiles;
 use preferences::Theme;
 use samples::Sample;
 use storescope::facts;
@@ -31,12 +31,12 @@ pub struct RootProps {
 }
 
 /// Mounts a root component in the element with this id, in the saved language.
-pub fn mount<C: BaseComponent<Properties = RootProps>>(id: &'static str) {
+pub fn mount_root_component<C: BaseComponent<Properties = RootProps>>(id: &'static str) {
     let language = preferences::restore_preferences();
     wasm_bindgen_futures::spawn_local(async move {
         let document = web_sys::window().and_then(|window| window.document());
         let root = document.and_then(|document| document.get_element_by_id(id));
-        let language = load_language(language).await;
+        let language = load_language_or_english(language).await;
         if let Some(root) = root {
             yew::Renderer::<C>::with_root_and_props(root.clone(), RootProps { language, root })
                 .render();
@@ -45,11 +45,11 @@ pub fn mount<C: BaseComponent<Properties = RootProps>>(id: &'static str) {
 }
 
 /// Loads the localized texts of `language` and returns that language. Returns English instead if the texts cannot be fetched.
-pub async fn load_language(language: Language) -> Language {
+pub async fn load_language_or_english(language: Language) -> Language {
     if language == Language::English {
         return language;
     }
-    if let Err(why) = fetch::load_texts(language).await {
+    if let Err(why) = fetch::load_localized_texts(language).await {
         web_sys::console::error_1(&why.into());
         return Language::English;
     }
@@ -63,7 +63,7 @@ pub fn render_landing_page(
     example: Option<Html>,
     awaited: Option<&str>,
     language: Language,
-    on_files: &Callback<DropEntries>,
+    on_files: &Callback<DroppedOrPickedFiles>,
     on_sample: &Callback<String>,
 ) -> Html {
     let text = |key| language.text(key);
@@ -140,7 +140,7 @@ fn render_lesson_link(
 }
 
 /// Renders the language and theme buttons of the header.
-pub fn render_language_and_theme(
+pub fn render_language_and_theme_buttons(
     language: Language,
     theme: Theme,
     on_language: &Callback<Language>,
@@ -157,7 +157,7 @@ pub fn render_language_and_theme(
             <button id="language" onclick={on_language.reform(move |_| other)}
                 title={text("action.language.title")} lang={other.tag()}>{ text("action.language") }</button>
             <button id="theme" class="icon-button" onclick={on_theme.reform(move |_| theme)}
-                aria-label={theme_title} title={theme_title}>{ icons::theme() }</button>
+                aria-label={theme_title} title={theme_title}>{ icons::theme_toggle_icon() }</button>
         </>
     }
 }

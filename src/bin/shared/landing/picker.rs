@@ -1,13 +1,13 @@
 //! Buttons that open the browser's file dialog, for a folder and for files.
 
-use super::drag_drop::DropEntries;
+use super::drag_drop::DroppedOrPickedFiles;
 use storescope::language::Language;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// Renders the two buttons, which pass the chosen files to `on_files`.
-pub fn render_file_pickers(language: Language, on_files: &Callback<DropEntries>) -> Html {
+pub fn render_file_pickers(language: Language, on_files: &Callback<DroppedOrPickedFiles>) -> Html {
     let on_files = on_files.clone();
     let onchange = Callback::from(move |event: Event| {
         let target = event
@@ -16,7 +16,7 @@ pub fn render_file_pickers(language: Language, on_files: &Callback<DropEntries>)
         let Some(input) = target else { return };
         if let Some(files) = input.files().filter(|files| files.length() > 0) {
             // Copy the list at once, because the browser empties it when the field is cleared.
-            on_files.emit(DropEntries::from_picker(&files));
+            on_files.emit(DroppedOrPickedFiles::from_picker(&files));
             // Clear the field, so that choosing the same folder again fires a change event.
             input.set_value("");
         }

@@ -77,11 +77,11 @@ pub fn save_language(language: Language) {
 
 /// Returns true if the lesson has been answered in this browser.
 pub fn is_lesson_answered(name: &str) -> bool {
-    read_setting(&lesson_key(name)).is_some()
+    read_setting(&lesson_answered_storage_key(name)).is_some()
 }
 
 /// Returns the key of the setting that marks a lesson as answered.
-pub fn lesson_key(name: &str) -> String {
+pub fn lesson_answered_storage_key(name: &str) -> String {
     format!("storescope.lesson.{name}")
 }
 
@@ -107,17 +107,17 @@ fn document_root() -> Option<Element> {
 }
 
 /// Returns local storage. If the browser forbids it, choices last only until the page is closed.
-fn storage() -> Option<Storage> {
+fn browser_local_storage() -> Option<Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
 fn read_setting(key: &str) -> Option<String> {
-    storage()?.get_item(key).ok().flatten()
+    browser_local_storage()?.get_item(key).ok().flatten()
 }
 
 /// Saves a setting, if the browser allows it.
 pub fn write_setting(key: &str, value: &str) {
-    if let Some(storage) = storage() {
+    if let Some(storage) = browser_local_storage() {
         let _ = storage.set_item(key, value);
     }
 }

@@ -53,7 +53,7 @@ pub fn run(args: &Args, opened: &OpenedStore) -> ExitCode {
     };
     report_unreadable(opened);
     let names = alias_table_path(output);
-    let place = |path: &PathBuf| OutputFile::outside_store(&args.path, path);
+    let place = |path: &PathBuf| OutputFile::new_outside_store(&args.path, path);
     let (place, names) = match (place(output), place(&names)) {
         (Ok(place), Ok(names)) => (place, names),
         (Err(error), _) | (_, Err(error)) => return fail(&error),
@@ -68,7 +68,7 @@ pub fn run(args: &Args, opened: &OpenedStore) -> ExitCode {
             &opened.store,
             &opened.findings,
             &request,
-            args.scope(),
+            args.assessment_scope(),
             progress,
         )
     }) {

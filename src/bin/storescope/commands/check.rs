@@ -10,7 +10,7 @@ use storescope::broker::BadRequest;
 use storescope::brokers::{self, OpenedStore};
 use storescope::view_model::summary::edited_notice;
 use storescope::view_model::{advice, text};
-use storescope::what_if::assessment::advise;
+use storescope::what_if::assessment::assess_and_record_advice;
 
 /// Checks the store and prints the findings together with the advice.
 pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
@@ -18,7 +18,7 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
     let checked = with_read_progress(|progress| {
         let recovered = brokers::recover(store, request, false, progress)?;
         Ok::<_, BadRequest>((
-            brokers::check_recovered(store, request, &recovered.outcome, progress)?,
+            brokers::check_store_with_outcome(store, request, &recovered.outcome, progress)?,
             recovered,
         ))
     });
@@ -30,11 +30,11 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
         .outcome
         .findings
         .splice(0..0, opened.findings.clone());
-    let mut scope = args.scope();
+    let mut scope = args.assessment_scope();
     scope.all_losses = true;
     // An error from `advise` is not printed, because the integrity check already reports unreadable files.
     let plans = with_read_progress(|progress| {
-        advise(store, &mut recovered, request, scope, &mut drop, progress)
+        assess_and_record_advice(store, &mut recovered, request, scope, &mut drop, progress)
     });
     checked.losses = recovered.outcome.losses;
     note_ignored_input(args, &recovered.outcome);
@@ -58,5 +58,5 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
         Some(_) => EXIT_FAILED,
         None => u8::from(checked.problem_count() > 0),
     };
-    args.print_text(lines, status)
+    args.print_wrapped_text(lines, status)
 }

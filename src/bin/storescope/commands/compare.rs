@@ -53,7 +53,7 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
             } else {
                 u8::from(!difference.verdict.is_empty() || !same_logs)
             };
-            args.print(lines, status)
+            args.print_result_lines(lines, status)
         }
         Err(error) => fail(&error),
     }
@@ -75,7 +75,7 @@ fn recover_both_sides(args: &Args, left: OpenedStore) -> Result<ComparedSides, S
         opened
             .capsule
             .as_ref()
-            .is_none_or(|about| about.is_complete())
+            .is_none_or(|about| about.includes_all_store_bytes())
     };
     let logs = match has_log(&left) && has_log(&right) {
         true => {

@@ -16,13 +16,13 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
     report_unreadable(&opened);
     let mut output = args.begin_output(0);
     let broker = brokers::broker_for(&opened.store, &args.request);
-    let mut stops = DamageReporter {
+    let mut stops = SkippedDataReporter {
         store: &opened.store,
         segment: None,
         files: 0,
     };
     let read = broker.dump(&opened.store, &args.request, &mut |line| {
-        stops.inspect(&line);
+        stops.warn_if_dump_stopped_early(&line);
         output.write_line(&line.to_string());
     });
     let is_unread = |finding: &Finding| finding.severity == Severity::Error;
@@ -35,17 +35,17 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
 }
 
 /// Warns on standard error when the dump stops at damage in a file that has more data. The broker's own reader stops there too.
-struct DamageReporter<'s> {
+struct SkippedDataReporter<'s> {
     store: &'s Store,
     /// The Kafka segment whose lines are being printed.
     segment: Option<StorePath>,
     files: usize,
 }
 
-impl DamageReporter<'_> {
+impl SkippedDataReporter<'_> {
     const MAX_NOTES: usize = 10;
 
-    fn inspect(&mut self, line: &Value) {
+    fn warn_if_dump_stopped_early(&mut self, line: &Value) {
         let name = line["file"].as_str();
         let path = match (line["t"].as_str(), line["end"].as_str()) {
             (Some("log"), _) => return self.segment = name.map(StorePath::new),

@@ -14,7 +14,7 @@ use storescope::view_model::browse::message_filter;
 use storescope::view_model::results::export;
 
 /// Prints the selected messages. The status is 1 if some lost messages are too damaged to be exported.
-pub fn export(args: &Args, opened: &OpenedStore, started: &RecoveryResult) -> ExitCode {
+pub fn run(args: &Args, opened: &OpenedStore, started: &RecoveryResult) -> ExitCode {
     let names = message_filter::fields_for_broker(&started.outcome);
     let parsed = message_filter::parse(&args.filter, names);
     if let Some(word) = parsed.unknown.first() {
@@ -36,7 +36,7 @@ pub fn export(args: &Args, opened: &OpenedStore, started: &RecoveryResult) -> Ex
         } else {
             progress
         };
-        salvage::export(
+        salvage::export_intact_messages(
             &opened.store,
             started,
             &args.request,

@@ -24,11 +24,11 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
     };
     let mut output = args.begin_output(0);
     if args.excel {
-        output.byte_order_mark();
+        output.write_byte_order_mark();
     }
     if let Some(notice) = edited_notice(&recovered.outcome, args.language) {
         let notice = notice.to_string();
-        output.write_line(&lines.map_or(notice.clone(), |lines| lines.notice(&notice)));
+        output.write_line(&lines.map_or(notice.clone(), |lines| lines.format_notice_line(&notice)));
     }
     if let Some(head) = lines.and_then(ExportFormat::head) {
         output.write_line(head);
@@ -62,7 +62,7 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
     };
     if lines.is_none() {
         for word in
-            losses::fate_definitions(count.as_ref(), &recovered.outcome.broker, args.language)
+            losses::loss_kind_definitions(count.as_ref(), &recovered.outcome.broker, args.language)
         {
             output.write_line(&word);
         }

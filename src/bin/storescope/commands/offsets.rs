@@ -46,7 +46,7 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
 pub fn compare_nodes(args: &Args, other: &Path) -> ExitCode {
     let mut request = args.request.clone();
     request.at = request.at.or_else(now_ms);
-    let describe = |why: Explanation| nodes::describe_refusal(&why, args.language);
+    let describe = |why: Explanation| nodes::explain_why_not_comparable(&why, args.language);
     let positions = |path: &Path| {
         let input = with_listing_progress(|listed| disk::open(path, listed));
         let input = input.map_err(|error| format!("{}: {error}", path.display()))?;
@@ -63,7 +63,7 @@ pub fn compare_nodes(args: &Args, other: &Path) -> ExitCode {
     };
     // The saved output of `offsets --json` holds no messages, so message content is compared only if both paths are stores.
     let stores = replicas::open_nodes(args).ok();
-    let content = stores.and_then(|stores| replicas::compare(args, &stores).ok());
+    let content = stores.and_then(|stores| replicas::compare_replica_logs(args, &stores).ok());
     let differing = content
         .as_ref()
         .filter(|content| content.differs_in_content());
@@ -83,5 +83,5 @@ pub fn compare_nodes(args: &Args, other: &Path) -> ExitCode {
         }
         lines
     };
-    args.print(lines, u8::from(!pair.is_same() || differing.is_some()))
+    args.print_result_lines(lines, u8::from(!pair.is_same() || differing.is_some()))
 }

@@ -13,10 +13,10 @@ use storescope::evidence::inputs;
 use storescope::facts;
 use storescope::language::{Language, Sentence};
 use storescope::recovery::result::advice::{Advice, AdvisedAction};
-use storescope::recovery::result::effects::Effects;
+use storescope::recovery::result::effects::StartupSideEffects;
 use storescope::recovery::result::losses::LossCount;
 use storescope::recovery::result::outcome::Outcome;
-use storescope::recovery::result::plan::{ExpectedResult, Plan};
+use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::report::script;
 use storescope::store::Store;
 use storescope::store::find::end_of_data;
@@ -24,8 +24,8 @@ use storescope::view_model::advice;
 use storescope::view_model::results::{plans as words, startup_time};
 use storescope::view_model::summary::{edited_notice, plan_conditions, summary};
 use storescope::what_if::SimulationError;
-use storescope::what_if::assessment::{AssessmentScope, assess};
-use storescope::what_if::plans::{ScriptTarget, script_target};
+use storescope::what_if::assessment::{AssessmentScope, evaluate_repair_plans};
+use storescope::what_if::plans::{RepairScriptDirectory, repair_script_directory};
 
 /// Prints the repair plans as text or JSON, or one plan as a shell script.
 pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> ExitCode {
@@ -36,11 +36,11 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
         args.startup_options(),
         AssessmentScope {
             faster_plans: true,
-            ..args.scope()
+            ..args.assessment_scope()
         },
     );
     let plans = match with_read_progress(|progress| {
-        assess(
+        evaluate_repair_plans(
             &opened.store,
             recovered,
             &request,
@@ -59,7 +59,7 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
     };
     let findings: Vec<String> =
         severe_hazard_lines(&recovered.outcome, Language::English).collect();
-    let advice = advice::advice(&recovered.outcome, Some(&plans));
+    let advice = advice::advice_for_json(&recovered.outcome, Some(&plans));
     let is_lossless = as_it_is
         .losses
         .is_some_and(|count| count.lost() == 0 && count.torn_bytes == 0);
@@ -76,15 +76,15 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
         if !findings.is_empty() {
             answer["findings"] = findings.into();
         }
-        return args.print([answer.to_string()], status);
+        return args.print_result_lines([answer.to_string()], status);
     }
     if args.sh {
-        return print_script(args, opened, &recovered.outcome, &plans, &as_it_is, &advice);
+        return print_repair_script(args, opened, &recovered.outcome, &plans, &as_it_is, &advice);
     }
     let target = words::best_repair(&plans)
-        .and_then(|plan| script_target(&opened.store, &args.request, plan).ok());
-    let target = target.filter(|target| why_no_script(args, opened, target).is_none());
-    let copied = target.map(|target| written_bytes(target.files));
+        .and_then(|plan| repair_script_directory(&opened.store, &args.request, plan).ok());
+    let target = target.filter(|target| script_unavailable_reason(args, opened, target).is_none());
+    let copied = target.map(|target| sparse_copy_size(target.files));
     let (outcome, language) = (&recovered.outcome, args.language);
     let result = summary(outcome, Some(&plans), &[], language);
     // If the advice is to repair, omit the summary's suggested fix, because the numbered plans printed below describe the repair.
@@ -109,30 +109,30 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
     lines.push(String::new());
     lines.extend(plan_lines(args, &plans, &as_it_is, copied));
     lines.extend(words::describe_fastest_plan(&plans, language).map(|why| why.to_string()));
-    args.print_text(lines, status)
+    args.print_wrapped_text(lines, status)
 }
 
-fn plans_json(plans: &[Plan], as_it_is: &ExpectedResult) -> serde_json::Value {
+fn plans_json(plans: &[Plan], as_it_is: &ExpectedPlanResult) -> serde_json::Value {
     let plans: Vec<_> = plans
         .iter()
         .map(|plan| {
             serde_json::json!({
                 "title": join_sentences(&words::instructions(plan, Language::English)),
                 "steps": plan.steps().collect::<Vec<_>>(),
-                "expect": expected_json(plan),
+                "expect": expected_result_json(plan),
                 "why": join_sentences(&words::describe_result(plan, as_it_is, Language::English)),
-                "price": join_sentences(&words::describe_costs(plan, Language::English)),
+                "price": join_sentences(&words::describe_caveats_and_side_effects(plan, Language::English)),
             })
         })
         .collect();
     serde_json::json!({ "plans": plans })
 }
 
-fn expected_json(plan: &Plan) -> serde_json::Value {
+fn expected_result_json(plan: &Plan) -> serde_json::Value {
     let expect = &plan.expect;
     // A null in the JSON means that the value was not computed.
     let effects = expect.effects.filter(|_| expect.starts);
-    let effect = |count: fn(&Effects) -> u64| effects.as_ref().map(count);
+    let effect = |count: fn(&StartupSideEffects) -> u64| effects.as_ref().map(count);
     serde_json::json!({
         "starts": expect.starts,
         "lost": expect.lost(),
@@ -143,11 +143,11 @@ fn expected_json(plan: &Plan) -> serde_json::Value {
         "deliveredTwice": expect.delivered_twice,
         "lostByCrash": expect.lost_by_crash,
         "userLost": expect.user_lost(),
-        "refetched": expect.losses.map(LossCount::user_refetched),
+        "refetched": expect.losses.map(LossCount::refetched_user_messages),
         "redelivered": effect(|effects| effects.redelivered),
         "abortedDelivered": effect(|effects| effects.aborted_delivered),
         "deliveredEarly": effect(|effects| effects.delivered_early),
-        "transactionsAffected": effect(Effects::transactions_affected),
+        "transactionsAffected": effect(StartupSideEffects::transactions_affected),
         "deletedByRetention": effect(|effects| effects.deleted_by_retention),
         "replicasDiverge": effect(|effects| effects.replicas_diverge),
         "offsetsShifted": effect(|effects| effects.offsets_shifted + effects.internal_offsets_shifted),
@@ -162,7 +162,7 @@ fn join_sentences(sentences: &[Sentence]) -> String {
 }
 
 /// Returns the size of a sparse copy, which leaves out the zeros at the end of each file.
-fn written_bytes(store: &Store) -> u64 {
+fn sparse_copy_size(store: &Store) -> u64 {
     let sizes = store
         .files()
         .map(|(_, file)| end_of_data(&**file, 0).unwrap_or(file.size()));
@@ -174,7 +174,7 @@ fn written_bytes(store: &Store) -> u64 {
 fn plan_lines(
     args: &Args,
     plans: &[Plan],
-    as_it_is: &ExpectedResult,
+    as_it_is: &ExpectedPlanResult,
     copied: Option<u64>,
 ) -> Vec<String> {
     let (language, speed) = (args.language, args.speed);
@@ -188,9 +188,14 @@ fn plan_lines(
         lines.extend(to_do.map(|sentence| format!("   - {sentence}")));
         let expect = &plan.expect;
         let work = (expect.starts && !plan.needs_a_backup()).then(|| {
-            startup_time::describe_work(expect.bytes_read, expect.rebuilt, speed, language)
+            startup_time::describe_startup_work_and_time(
+                expect.bytes_read,
+                expect.rebuilt,
+                speed,
+                language,
+            )
         });
-        let price = words::describe_costs(plan, language)
+        let price = words::describe_caveats_and_side_effects(plan, language)
             .into_iter()
             .chain(work);
         lines.extend(price.map(|sentence| format!("     {sentence}")));
@@ -203,12 +208,12 @@ fn plan_lines(
 }
 
 /// Prints the script for the plan that `--plan` names, or else for the best one that needs no backup.
-fn print_script(
+fn print_repair_script(
     args: &Args,
     opened: &OpenedStore,
     outcome: &Outcome,
     plans: &[Plan],
-    as_it_is: &ExpectedResult,
+    as_it_is: &ExpectedPlanResult,
     advice: &Advice,
 ) -> ExitCode {
     let plan = match args.plan {
@@ -232,11 +237,11 @@ fn print_script(
         queue_note("this plan changes no file, so there is no script");
         return ExitCode::from(u8::from(as_it_is.lost() != Some(0)));
     }
-    let target = match script_target(&opened.store, &args.request, plan) {
+    let target = match repair_script_directory(&opened.store, &args.request, plan) {
         Ok(target) => target,
         Err(why) => return fail(&why),
     };
-    if let Some(why) = why_no_script(args, opened, &target) {
+    if let Some(why) = script_unavailable_reason(args, opened, &target) {
         return fail(&why);
     }
     let files = match inputs::checksum_files(target.files, &mut |_| {}) {
@@ -252,11 +257,15 @@ fn print_script(
         args.language,
     );
     let script = script.with_notice(edited_notice(outcome, args.language));
-    args.print(script.text.lines(), 0)
+    args.print_result_lines(script.text.lines(), 0)
 }
 
 /// Returns the reason why no repair script can be written, or `None` if one can. A script needs every file of the store on disk.
-fn why_no_script(args: &Args, opened: &OpenedStore, target: &ScriptTarget<'_>) -> Option<String> {
+fn script_unavailable_reason(
+    args: &Args,
+    opened: &OpenedStore,
+    target: &RepairScriptDirectory<'_>,
+) -> Option<String> {
     let folder = store_folder(args, opened, target)?;
     let mut files = target.files.files().map(|(path, _)| path.as_str());
     let missing = files.find(|path| !folder.join(path).exists())?;
@@ -269,7 +278,11 @@ fn why_no_script(args: &Args, opened: &OpenedStore, target: &ScriptTarget<'_>) -
 }
 
 /// Returns the store's folder on this host, or `None` if the store came from an archive.
-fn store_folder(args: &Args, opened: &OpenedStore, target: &ScriptTarget<'_>) -> Option<PathBuf> {
+fn store_folder(
+    args: &Args,
+    opened: &OpenedStore,
+    target: &RepairScriptDirectory<'_>,
+) -> Option<PathBuf> {
     let input = Path::new(&args.path);
     let root = opened.stores.first().map_or(".", String::as_str);
     let root = target.folder.map_or(root, |folder| folder.as_str());

@@ -12,7 +12,7 @@ use storescope::brokers::{self, OpenedStore};
 use storescope::recovery::result::plan::Plan;
 use storescope::view_model::results::preview;
 use storescope::view_model::text;
-use storescope::what_if::{self, assessment::advise};
+use storescope::what_if::{self, assessment::assess_and_record_advice};
 
 /// Simulates the next startup and prints its summary, or the full outcome with `--verbose` or `--json`.
 pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
@@ -44,14 +44,14 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
         Ok(candidates) => outcome.candidates = candidates,
         Err(bad) => return usage_error(&bad.to_string()),
     }
-    brokers::record_retention(&opened.store, &mut recovered, &request);
+    brokers::add_retention_forecast(&opened.store, &mut recovered, &request);
     let mut outcome = recovered.outcome;
     text::fill_sentences(&mut outcome);
     let status = plans
         .as_ref()
         .map_or(EXIT_FAILED, |_| exit_status(&outcome));
     if args.json {
-        return args.print([text::outcome_json(&outcome)], status);
+        return args.print_result_lines([text::outcome_json(&outcome)], status);
     }
     let mut lines =
         screen::summary_lines(args, &outcome, plans.as_deref(), opened.capsule.is_some());
@@ -61,7 +61,7 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
     } else {
         note_ignored_input(args, &outcome);
     }
-    args.print_text(lines, status)
+    args.print_wrapped_text(lines, status)
 }
 
 /// Simulates the repair plans, and stores the count of lost messages and the advice in `recovered`.
@@ -73,11 +73,11 @@ fn assess_plans(
     request: &RecoveryOptions,
 ) -> Option<Vec<Plan>> {
     let plans = with_read_progress(|tell| {
-        advise(
+        assess_and_record_advice(
             &opened.store,
             recovered,
             request,
-            args.scope(),
+            args.assessment_scope(),
             &mut drop,
             tell,
         )

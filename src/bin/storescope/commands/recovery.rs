@@ -15,7 +15,7 @@ use storescope::view_model::summary::summary;
 use storescope::view_model::text;
 
 /// Simulates recovery, queues a note for anything that makes the result incomplete, and then runs `command` on the result.
-pub fn with_recovery(
+pub fn run_after_simulated_recovery(
     args: &Args,
     opened: &OpenedStore,
     command: impl FnOnce(&Args, &OpenedStore, &RecoveryResult) -> ExitCode,

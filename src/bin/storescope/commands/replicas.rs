@@ -13,7 +13,7 @@ use storescope::view_model::compare::{nodes, replicas};
 use textwrap::core::display_width;
 
 /// Prints which node should lead, what to do with the others, and how their logs differ.
-pub fn replicas(args: &Args) -> ExitCode {
+pub fn run(args: &Args) -> ExitCode {
     let nodes = match open_nodes(args) {
         Ok(nodes) if nodes.len() > 1 => nodes,
         Ok(_) => {
@@ -23,18 +23,18 @@ pub fn replicas(args: &Args) -> ExitCode {
         }
         Err(error) => return usage_error(&error),
     };
-    let comparison = match compare(args, &nodes) {
+    let comparison = match compare_replica_logs(args, &nodes) {
         Ok(comparison) => comparison,
         Err(error) => return fail(&error),
     };
     let is_same = comparison.differing_logs().next().is_none()
-        && replicas::advice(&comparison, args.language).action == AdvisedAction::Start;
+        && replicas::replica_advice(&comparison, args.language).action == AdvisedAction::Start;
     match args.json {
-        true => args.print(
+        true => args.print_result_lines(
             [replicas::json(&comparison).to_string()],
             u8::from(!is_same),
         ),
-        false => args.print_text(lines(args, &comparison), u8::from(!is_same)),
+        false => args.print_wrapped_text(lines(args, &comparison), u8::from(!is_same)),
     }
 }
 
@@ -78,14 +78,14 @@ pub fn open_nodes(args: &Args) -> Result<Vec<Node>, String> {
 }
 
 /// Compares the nodes, or says why they cannot be compared.
-pub fn compare(args: &Args, nodes: &[Node]) -> Result<ReplicaComparison, String> {
+pub fn compare_replica_logs(args: &Args, nodes: &[Node]) -> Result<ReplicaComparison, String> {
     with_read_progress(|progress| salvage::compare(nodes, progress))
-        .map_err(|why| nodes::describe_refusal(&why, args.language))
+        .map_err(|why| nodes::explain_why_not_comparable(&why, args.language))
 }
 
 /// Returns the advice and the table of differences.
 pub fn lines(args: &Args, comparison: &ReplicaComparison) -> Vec<String> {
-    let advice = replicas::advice(comparison, args.language);
+    let advice = replicas::replica_advice(comparison, args.language);
     let mut lines = vec![advice.headline.to_string()];
     lines.extend(
         advice

@@ -27,14 +27,20 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
     report_unreadable(&opened);
     // A Markdown report links to an SVG file next to it. The extension is appended so that no other report's file is overwritten.
     let picture = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
-    let place = |path: &PathBuf| OutputFile::outside_store(&args.path, path);
+    let place = |path: &PathBuf| OutputFile::new_outside_store(&args.path, path);
     let (place, picture) = match (place(output), picture.as_ref().map(place).transpose()) {
         (Ok(place), Ok(picture)) => (place, picture),
         (Err(error), _) | (_, Err(error)) => return fail(&error),
     };
     let (store, request) = (&opened.store, &args.request);
     let evidence = match with_read_progress(|tell| {
-        collect_evidence_in_scope(store, &opened.findings, request, args.scope(), tell)
+        collect_evidence_in_scope(
+            store,
+            &opened.findings,
+            request,
+            args.assessment_scope(),
+            tell,
+        )
     }) {
         Ok(evidence) => evidence,
         Err(untried) => return fail(&untried.to_string()),
@@ -52,7 +58,7 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
         made_ms: now_ms(),
         with_names: args.unredacted,
         words: args.author_notes.clone(),
-        picture: picture.is_some().then(|| picture_link(output)),
+        picture: picture.is_some().then(|| svg_markdown_link_target(output)),
     };
     let drawn = picture.map_or(Ok(()), |place| {
         let format = Format::Svg;
@@ -71,7 +77,7 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
 }
 
 /// Returns the Markdown link target of a report's picture. The angle brackets allow spaces in the name.
-fn picture_link(text: &Path) -> String {
+fn svg_markdown_link_target(text: &Path) -> String {
     let picture = text.with_added_extension("svg");
     let name = picture.file_name().unwrap_or_default().to_string_lossy();
     format!("<{}>", name.replace(['<', '>'], ""))

@@ -40,9 +40,9 @@ pub fn summary_lines(
     }
     let before = [
         top,
-        screen.explanation_lines(),
-        screen.option_table(),
-        screen.number_table(),
+        screen.cause_and_fix_lines(),
+        screen.plan_comparison_table(),
+        screen.summary_count_table(),
     ];
     let after = [
         screen.next_command_lines(args, outcome, is_capsule),
@@ -76,23 +76,23 @@ struct SummaryScreen {
 
 impl SummaryScreen {
     /// Returns `text` wrapped into lines, with the translated `label` in the left column of the first line.
-    fn labelled(&self, label: Option<&'static str>, text: &str) -> Vec<String> {
+    fn wrap_with_label(&self, label: Option<&'static str>, text: &str) -> Vec<String> {
         let label = label.map_or("", |key| self.language.text(key));
         wrap::wrap_after_label(&wrap::pad_to_width(label, LABEL_COLUMNS), text, self.width)
     }
 
-    fn explanation_lines(&self) -> Vec<String> {
+    fn cause_and_fix_lines(&self) -> Vec<String> {
         let summary = &self.summary;
         let cause = summary.cause.iter().map(|cause| ("screen.cause", cause));
         let fix = summary.fix.iter().map(|fix| ("screen.fix", fix));
         let conditions = summary.conditions.iter().map(|one| ("screen.note", one));
         let parts = cause.chain(fix).chain(conditions);
         parts
-            .flat_map(|(label, text)| self.labelled(Some(label), &text.to_string()))
+            .flat_map(|(label, text)| self.wrap_with_label(Some(label), &text.to_string()))
             .collect()
     }
 
-    fn option_table(&self) -> Vec<String> {
+    fn plan_comparison_table(&self) -> Vec<String> {
         const MAX_OPTIONS: usize = 4;
         let text = |key| self.language.text(key).to_owned();
         let count = |count: Option<u64>| count.map_or("–".to_owned(), format_count);
@@ -128,7 +128,7 @@ impl SummaryScreen {
         rows.iter().map(line).collect()
     }
 
-    fn number_table(&self) -> Vec<String> {
+    fn summary_count_table(&self) -> Vec<String> {
         let numbers = self.summary.numbers.iter();
         let rows: Vec<[String; 2]> = numbers
             .map(|(name, count)| [name.to_string(), format_count(*count)])
@@ -151,13 +151,13 @@ impl SummaryScreen {
         let mut lines = Vec::new();
         for (index, warning) in warnings.iter().enumerate() {
             let label = (index == 0).then_some("screen.warnings");
-            let wrapped = self.labelled(label, &warning.short.to_string());
+            let wrapped = self.wrap_with_label(label, &warning.short.to_string());
             let left = warnings.len() - index;
             if index > 0 && lines.len() + wrapped.len() + usize::from(left > 1) > max_lines {
                 let more = self
                     .language
                     .plain("screen.more-warnings", &facts! { n = left });
-                lines.extend(self.labelled(None, &more));
+                lines.extend(self.wrap_with_label(None, &more));
                 break;
             }
             lines.extend(wrapped);
@@ -172,7 +172,7 @@ impl SummaryScreen {
         let has_options = !self.summary.options.is_empty();
         let (key, command, rest): (_, _, &[&str]) = match self.summary.action {
             _ if outcome.end.kind == EndKind::Unreadable => return Vec::new(),
-            _ if outcome.has_truncated_survivors() && !is_capsule => {
+            _ if outcome.has_exportable_truncated_messages() && !is_capsule => {
                 ("screen.next.export", "export", &["--lost", "-o lost.jsonl"])
             }
             AdvisedAction::Repair if !is_capsule => {
@@ -198,8 +198,8 @@ impl SummaryScreen {
         let words = words
             .chain(options.map(|pair| format!("{} {}", pair[0], shell_quote(&pair[1]))))
             .chain(full.iter().chain(rest).map(|word| (*word).to_owned()));
-        let mut lines = self.labelled(Some("screen.next"), self.language.text(key));
-        lines.extend(self.shell_lines(words));
+        let mut lines = self.wrap_with_label(Some("screen.next"), self.language.text(key));
+        lines.extend(self.wrap_shell_command(words));
         if key == "screen.next.script" {
             // The repair script has a store directory's path built in. For an archive, the user must pass the path of the unpacked store.
             let store = if args.path.is_dir() {
@@ -213,7 +213,7 @@ impl SummaryScreen {
     }
 
     /// Joins the words of a shell command into lines that fit the width. Continued lines end in a backslash, so the command can be pasted.
-    fn shell_lines(&self, words: impl Iterator<Item = String>) -> Vec<String> {
+    fn wrap_shell_command(&self, words: impl Iterator<Item = String>) -> Vec<String> {
         let mut lines = Vec::new();
         let mut line = " ".to_owned();
         for word in words {

@@ -48,8 +48,8 @@ pub fn run(args: &Args) -> ExitCode {
             return usage_error(&error);
         }
     }
-    let names = node_names(&nodes);
-    let served = server::bind(args.open.port).and_then(|listener| {
+    let names = unique_store_display_names(&nodes);
+    let served = server::bind_loopback(args.open.port).and_then(|listener| {
         let port = listener.local_addr()?.port();
         let token = random_token()?;
         let fragment = initial_url_fragment(&names, &args.request);
@@ -73,10 +73,15 @@ pub fn run(args: &Args) -> ExitCode {
 
 /// Returns the name under which the web page shows each store. A suffix distinguishes served stores from folders that the user drops onto
 /// the page. Stores with the same folder name are prefixed with parent folders until they differ.
-fn node_names(nodes: &[PathBuf]) -> Vec<String> {
+fn unique_store_display_names(nodes: &[PathBuf]) -> Vec<String> {
     let deepest = nodes.iter().map(|node| node.components().count()).max();
     let names = |parts: usize| {
-        let name = |node: &PathBuf| format!("{}{SERVED_STORE_SUFFIX}", path_suffix(node, parts));
+        let name = |node: &PathBuf| {
+            format!(
+                "{}{SERVED_STORE_SUFFIX}",
+                join_last_path_components(node, parts)
+            )
+        };
         nodes.iter().map(name).collect::<Vec<_>>()
     };
     let differ = |names: &Vec<String>| names.iter().collect::<BTreeSet<_>>().len() == names.len();
@@ -86,7 +91,7 @@ fn node_names(nodes: &[PathBuf]) -> Vec<String> {
 }
 
 /// Joins the last `parts` components of a path: two parts of `/data/broker-a/store` give `broker-a:store`.
-fn path_suffix(node: &Path, parts: usize) -> String {
+fn join_last_path_components(node: &Path, parts: usize) -> String {
     let all: Vec<_> = node.iter().map(|part| part.to_string_lossy()).collect();
     let above = all.len().saturating_sub(parts);
     all.get(above..).unwrap_or(&all).join(":")
@@ -124,8 +129,9 @@ mod tests {
 
     #[test]
     fn folders_with_the_same_name_are_distinguished_by_their_parents() {
-        let names =
-            |paths: &[&str]| node_names(&paths.iter().map(PathBuf::from).collect::<Vec<_>>());
+        let names = |paths: &[&str]| {
+            unique_store_display_names(&paths.iter().map(PathBuf::from).collect::<Vec<_>>())
+        };
         assert_eq!(names(&["/a/store"]), ["store (storescope open)"]);
         assert_eq!(
             names(&["/data/a/store", "/data/b/store"]),

@@ -30,7 +30,7 @@ impl PageFiles {
         let nodes = serde_json::Value::from(nodes);
         Self {
             html,
-            parts: embedded_files(html).collect(),
+            parts: parse_embedded_files(html).collect(),
             boot: format!(
                 "self[\"storescope-private\"] = true;\nself[\"storescope-nodes\"] = {nodes}.map((name) => new File([], name));\n\
                  await import(\"./{ORIGINAL_PREFIX}boot.js\");\n"
@@ -43,7 +43,7 @@ impl PageFiles {
     }
 
     /// Returns the file for a URL path. The empty name stands for `index.html`.
-    pub fn file(&self, name: &str) -> Option<StaticFile<'_>> {
+    pub fn file_for_url_path(&self, name: &str) -> Option<StaticFile<'_>> {
         match name {
             "boot.js" => Some(uncompressed_file(JAVASCRIPT_TYPE, &self.boot)),
             "worker.js" => Some(uncompressed_file(JAVASCRIPT_TYPE, &self.worker)),
@@ -74,7 +74,7 @@ fn uncompressed_file<'p>(kind: &'p str, text: &'p str) -> StaticFile<'p> {
 }
 
 /// Parses the embedded files. Each has the form `<script type="text/plain" data-part="web.js" data-type="text/javascript">…</script>`.
-fn embedded_files(
+fn parse_embedded_files(
     page: &'static str,
 ) -> impl Iterator<Item = (&'static str, (&'static str, Vec<u8>))> {
     page.split("data-part=\"").skip(1).filter_map(|part| {

@@ -23,7 +23,7 @@ use tokio::process::Command;
 use tokio::sync::{Mutex, mpsc};
 
 /// Binds a loopback port. With port 0 the operating system picks a free one.
-pub fn bind(port: u16) -> io::Result<TcpListener> {
+pub fn bind_loopback(port: u16) -> io::Result<TcpListener> {
     let bound = TcpListener::bind((Ipv4Addr::LOCALHOST, port));
     bound.map_err(|error| io::Error::new(error.kind(), format!("port {port}: {error}")))
 }
@@ -123,7 +123,7 @@ async fn serve_file(
         kind,
         bytes,
         is_gzip,
-    }) = served.page.file(&name)
+    }) = served.page.file_for_url_path(&name)
     else {
         return StatusCode::NOT_FOUND.into_response();
     };

@@ -14,7 +14,7 @@ use storescope::worker::{Host, RequestHandler};
 
 /// Answers requests about the store at `path` until standard input is closed.
 pub fn serve_requests(path: &Path) -> ExitCode {
-    let host = Rc::new(ProcessHost {
+    let host = Rc::new(WorkerProcessEnvironment {
         path: path.to_owned(),
     });
     std::panic::set_hook(Box::new(|info| {
@@ -47,11 +47,11 @@ fn read_frame(from: &mut impl Read) -> io::Result<Vec<u8>> {
 const FILES_PER_PROGRESS_REPORT: usize = 2000;
 
 /// Gives the request handler access to the local disk and to standard output.
-struct ProcessHost {
+struct WorkerProcessEnvironment {
     path: PathBuf,
 }
 
-impl Host for ProcessHost {
+impl Host for WorkerProcessEnvironment {
     type File = DownloadBuffer;
 
     fn dropped(&self) -> Result<Store, String> {

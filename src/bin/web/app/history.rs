@@ -23,14 +23,14 @@ pub fn on_history_change(on_route: Callback<Route>) -> Option<EventListener> {
 }
 
 /// Adds a history entry for `route`.
-pub fn push(route: &Route) {
+pub fn push_history_entry(route: &Route) {
     write_history(route, |history, address| {
         history.push_state_with_url(&JsValue::NULL, "", Some(address))
     });
 }
 
 /// Replaces the current history entry with `route`.
-pub fn replace(route: &Route) {
+pub fn replace_history_entry(route: &Route) {
     write_history(route, |history, address| {
         history.replace_state_with_url(&JsValue::NULL, "", Some(address))
     });

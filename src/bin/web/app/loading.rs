@@ -1,10 +1,10 @@
 //! Loads a store: collects its files, sends them to the workers, and starts or repeats the recovery.
 
 use super::crash_reason::CrashReason;
-use super::input::{self, InputFiles, WalkProgress};
-use super::query_sender::CompareCommand;
-use super::state::{FailureCause, LoadFailure, LoadJob, LoadStage, LoadedStore, Screen, Shared};
-use super::worker_link::{WorkerEvent, WorkerLink};
+use super::input::{self, FolderWalkProgress, InputFiles};
+use super::query_sender::ComparisonWorkerCommand;
+use super::state::{FailureCause, LoadFailure, LoadJob, LoadStage, LoadedStore, PtrEqRc, Screen};
+use super::worker_link::{WorkerConnection, WorkerEvent};
 use super::workers::WorkerRole;
 use super::{App, AppMsg, PROGRESS_DELAY_MS};
 use crate::landing::drag_drop::DropEntries;
@@ -14,7 +14,7 @@ use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
 use storescope::protocol::{Request, Response};
-use storescope::recovery::result::preview::Preview;
+use storescope::recovery::result::preview::StartupPreview;
 use storescope::view_model::navigation::route::{Navigation, Route, StoreSource};
 use yew::prelude::*;
 
@@ -28,9 +28,9 @@ impl App {
     ) -> u32 {
         self.cancel_slow_queries();
         self.cancel_recovery();
-        self.send_comparison(CompareCommand::Stop);
+        self.send_comparison_worker_command(ComparisonWorkerCommand::Stop);
         // Keep the result for the unmodified store. If the next load is an edited copy of that store, the page shows both results.
-        let is_plain = |current: &Shared<LoadedStore>| current.request.is_unmodified();
+        let is_plain = |current: &PtrEqRc<LoadedStore>| current.request.has_no_store_edits();
         self.unmodified = self
             .current
             .take()
@@ -44,7 +44,7 @@ impl App {
         self.work = Some(LoadJob {
             token,
             name: source.name().to_owned(),
-            stage: LoadStage::Walking(WalkProgress::default()),
+            stage: LoadStage::Walking(FolderWalkProgress::default()),
             visible: false,
             hidden: false,
             source,
@@ -98,8 +98,12 @@ impl App {
             }
         });
         let source = StoreSource::Own(listed.names.name.clone());
-        let request = self.route.options_for(&source).cloned().unwrap_or_default();
-        self.preview_worker = WorkerLink::start("glance", on_event)
+        let request = self
+            .route
+            .recovery_options_for_store(&source)
+            .cloned()
+            .unwrap_or_default();
+        self.preview_worker = WorkerConnection::start("glance", on_event)
             .ok()
             .inspect(|worker| {
                 worker.open_store(listed);
@@ -108,7 +112,7 @@ impl App {
     }
 
     /// Stores the preview of the result that was computed from the file listing, unless the recovery worker has already sent a better one.
-    pub(super) fn on_listing_preview(&mut self, token: u32, preview: Option<Box<Preview>>) {
+    pub(super) fn on_listing_preview(&mut self, token: u32, preview: Option<Box<StartupPreview>>) {
         if let Some(work) = self.work.as_mut().filter(|work| work.token == token) {
             self.preview_worker = None;
             work.preview = work.preview.take().or(preview);
@@ -174,7 +178,7 @@ impl App {
             name.clone_from(&files.names.name);
             self.inputs.insert(name.clone(), files.clone());
         }
-        if let Some(request) = self.route.options_for(&work.source) {
+        if let Some(request) = self.route.recovery_options_for_store(&work.source) {
             work.request.clone_from(request);
         }
         work.stage = LoadStage::Starting;
@@ -238,7 +242,7 @@ impl App {
 
     /// Opens a sample, an exported analysis or a local store with the given options. Reuses the current recovery or its files where
     /// possible.
-    pub(super) fn open_source(
+    pub(super) fn open_store_source(
         &mut self,
         ctx: &Context<Self>,
         source: StoreSource,
@@ -254,7 +258,7 @@ impl App {
             }
             let view = current.initial_view();
             self.screen = Screen::Recovery(current);
-            if !self.route_matches(&source, &request) {
+            if !self.route_has_source_and_options(&source, &request) {
                 let route = Route {
                     view,
                     asked: request,
@@ -276,7 +280,7 @@ impl App {
                 let address = address.clone();
                 let token = self.begin_load(ctx, source, request);
                 self.await_input_files(ctx, token, async move {
-                    input::load_capsule(&address)
+                    input::load_exported_analysis(&address)
                         .await
                         .map_err(FailureCause::Fetch)
                 });
@@ -296,7 +300,7 @@ impl App {
     pub(super) fn recover_again(
         &mut self,
         ctx: &Context<Self>,
-        current: Shared<LoadedStore>,
+        current: PtrEqRc<LoadedStore>,
         request: RecoveryOptions,
     ) {
         let files = self.files.clone();
@@ -318,7 +322,11 @@ impl App {
     }
 
     /// Returns true if the current route has this source and these options.
-    pub(super) fn route_matches(&self, source: &StoreSource, request: &RecoveryOptions) -> bool {
-        self.route.options_for(source) == Some(request)
+    pub(super) fn route_has_source_and_options(
+        &self,
+        source: &StoreSource,
+        request: &RecoveryOptions,
+    ) -> bool {
+        self.route.recovery_options_for_store(source) == Some(request)
     }
 }

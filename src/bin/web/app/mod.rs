@@ -22,26 +22,29 @@ use crate::landing::samples::Sample;
 use crate::landing::{self, RootProps, load_language, preferences, samples};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
-use input::{InputFiles, WalkProgress};
-use query_sender::{CompareCommand, CompareEvent, CompareSender, QuerySender, ViewQuery};
-use state::{FailureCause, LoadJob, LoadStage, LoadedStore, PartialOutcome, Screen, Shared};
+use input::{FolderWalkProgress, InputFiles};
+use query_sender::{
+    ComparisonWorkerCommand, ComparisonWorkerEvent, ComparisonWorkerHandle, QuerySender,
+    QueryWithReplyCallback,
+};
+use state::{FailureCause, LoadJob, LoadStage, LoadedStore, PartialOutcome, PtrEqRc, Screen};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
 use storescope::protocol::{Answer, StoreSummary};
-use storescope::recovery::result::preview::Preview;
+use storescope::recovery::result::preview::StartupPreview;
 use storescope::view_model::navigation::route::{Navigation, Route, StoreSource, View};
 use views::shell::workbench::Dialog;
 use wasm_bindgen::prelude::*;
-use worker_link::{WorkerEvent, WorkerLink};
+use worker_link::{WorkerConnection, WorkerEvent};
 use workers::{WorkerRole, Workers};
 use yew::platform::pinned::oneshot;
 use yew::prelude::*;
 
 /// Mounts the application in the `#app` element.
-pub fn start() {
+pub fn mount_app() {
     landing::mount::<App>("app");
 }
 
@@ -67,18 +70,18 @@ pub enum AppMsg {
     SetTheme(Theme),
     SetDialog(Option<Dialog>),
     // Results of background work.
-    WalkProgress(u32, WalkProgress),
+    WalkProgress(u32, FolderWalkProgress),
     Listed(u32, Rc<InputFiles>),
-    PreviewReady(u32, Option<Box<Preview>>),
+    PreviewReady(u32, Option<Box<StartupPreview>>),
     FilesReady(u32, Result<Rc<InputFiles>, FailureCause>),
     StillWorking(u32),
     Draw,
     Samples(Vec<Sample>),
     Worker(WorkerRole, WorkerEvent),
-    Ask(ViewQuery),
+    Ask(QueryWithReplyCallback),
     /// The query with this id has been running long enough for its progress to be shown.
     QuerySlow(u32),
-    Compare(CompareCommand),
+    Compare(ComparisonWorkerCommand),
     /// Repeats the queries that failed.
     RetryQueries,
     /// Cancels the slow queries.
@@ -102,9 +105,9 @@ struct App {
     /// `None` until the list of samples has been fetched.
     samples: Option<Vec<Sample>>,
     /// The recovered sample that the landing page shows as an example.
-    example: Option<Shared<LoadedStore>>,
+    example: Option<PtrEqRc<LoadedStore>>,
     /// The recovery of the store that the workers have open.
-    current: Option<Shared<LoadedStore>>,
+    current: Option<PtrEqRc<LoadedStore>>,
     /// The progress of checking that the files' unused space holds only zeros, as (checked, total) bytes. Until that
     /// check ends, the result is provisional.
     verifying: Option<(u64, u64)>,
@@ -112,7 +115,7 @@ struct App {
     /// one.
     is_revised: bool,
     /// The recovery of the unmodified store, while an edited copy is open.
-    unmodified: Option<Shared<LoadedStore>>,
+    unmodified: Option<PtrEqRc<LoadedStore>>,
     /// Earlier inputs and the stores that `storescope open` serves, by name, so that links and the back button can return to them.
     inputs: BTreeMap<String, Rc<InputFiles>>,
     /// The unanswered queries, by id.
@@ -122,10 +125,10 @@ struct App {
     /// A counter that is part of the views' Yew key. Incrementing it recreates the views, so that they repeat their queries.
     view_generation: u32,
     /// The receiver of the comparison worker's next reply.
-    comparing: Option<Callback<CompareEvent<Answer>>>,
+    comparing: Option<Callback<ComparisonWorkerEvent<Answer>>>,
     workers: Workers,
     /// The worker that computes a preview from a large folder's listing, while the browser is still opening the files.
-    preview_worker: Option<WorkerLink>,
+    preview_worker: Option<WorkerConnection>,
     dragging: bool,
     last_token: u32,
     route: Route,
@@ -161,7 +164,7 @@ impl Component for App {
         link.send_future(async {
             AppMsg::Samples(samples::fetch_sample_list().await.unwrap_or_default())
         });
-        let inputs: Vec<InputFiles> = input::served_stores().collect();
+        let inputs: Vec<InputFiles> = input::stores_served_by_cli().collect();
         let first = inputs
             .first()
             .map(|node| StoreSource::Own(node.names.name.clone()));
@@ -203,7 +206,7 @@ impl Component for App {
             .chain(history::on_history_change(
                 link.callback(AppMsg::HistoryChanged),
             ))
-            .chain(takeover::listen_for_handoff(
+            .chain(takeover::listen_for_landing_page_files(
                 link.callback(AppMsg::FilesPicked),
             ))
             .collect(),
@@ -225,7 +228,7 @@ impl Component for App {
                 self.dragging = false;
                 self.load_dropped_files(ctx, entries);
             }
-            AppMsg::Open(source, request) => self.open_source(ctx, source, request),
+            AppMsg::Open(source, request) => self.open_store_source(ctx, source, request),
             AppMsg::OpenSample(id) => {
                 let sample = self.samples.iter().flatten().find(|sample| sample.id == id);
                 let Some(route) = sample.map(|sample| Route::parse(&sample.url_fragment())) else {
@@ -235,7 +238,7 @@ impl Component for App {
             }
             AppMsg::OpenExample => {
                 if let Some(picture) = &self.example {
-                    self.open_source(ctx, picture.source.clone(), picture.request.clone());
+                    self.open_store_source(ctx, picture.source.clone(), picture.request.clone());
                 }
             }
             AppMsg::OpenStore(folder) => {
@@ -312,7 +315,7 @@ impl Component for App {
             }
             AppMsg::QuerySlow(id) => return self.mark_query_slow(id),
             AppMsg::Compare(compare) => {
-                self.send_comparison(compare);
+                self.send_comparison_worker_command(compare);
                 return false;
             }
             AppMsg::RetryQueries => {
@@ -380,7 +383,7 @@ impl App {
         }
         if let (Screen::Landing, Some(scene)) = (&self.screen, self.route.designs) {
             let (step, go) = (self.route.step, link.callback(AppMsg::Go));
-            return html! { <views::lab::designs::DesignComparison key={scene.id()} {scene} {step} {language} {go} /> };
+            return html! { <views::lab::designs::BrokerDesignComparisonView key={scene.id()} {scene} {step} {language} {go} /> };
         }
         match &self.screen {
             Screen::Landing => {
@@ -389,7 +392,7 @@ impl App {
                     _ => None,
                 };
                 let picture = self.example.clone().map(|loaded| html! {
-                    <views::shell::landing_example::LandingExample {loaded} {language} on_open={link.callback(|()| AppMsg::OpenExample)} />
+                    <views::shell::landing_example::LandingPageRecoveryDemo {loaded} {language} on_open={link.callback(|()| AppMsg::OpenExample)} />
                 });
                 let on_sample = link.callback(AppMsg::OpenSample);
                 let samples = self.samples.as_deref().unwrap_or_default();
@@ -411,11 +414,11 @@ impl App {
                     language,
                     route: self.route.clone(),
                     ask: QuerySender(link.callback(AppMsg::Ask)),
-                    compare: CompareSender(link.callback(AppMsg::Compare)),
+                    compare: ComparisonWorkerHandle(link.callback(AppMsg::Compare)),
                     go: link.callback(AppMsg::Go),
                 });
                 html! {
-                    <views::shell::workbench::Workbench key={format!("{}.{}", loaded.token, self.view_generation)}
+                    <views::shell::workbench::OpenStoreScreen key={format!("{}.{}", loaded.token, self.view_generation)}
                         {view} verifying={self.verifying} is_cancelled={self.is_cancelled} dialog={self.dialog} set_dialog={link.callback(AppMsg::SetDialog)} />
                 }
             }
@@ -440,7 +443,7 @@ impl App {
         if self.address_bar_timer.is_some() {
             self.update_address_bar();
         }
-        history::push(&next);
+        history::push_history_entry(&next);
         self.apply_route(ctx, next);
         true
     }
@@ -453,7 +456,7 @@ impl App {
             return;
         }
         match self.route.source.clone() {
-            Some(source) => self.open_source(ctx, source, self.route.asked.clone()),
+            Some(source) => self.open_store_source(ctx, source, self.route.asked.clone()),
             None => {
                 self.cancel_recovery();
                 self.work = None;
@@ -464,13 +467,13 @@ impl App {
 
     fn update_address_bar(&mut self) {
         self.address_bar_timer = None;
-        history::replace(&self.route);
+        history::replace_history_entry(&self.route);
     }
 }
 
 /// Fetches the outcome's JSON as the command line prints it. It can be a gigabyte long, so it is built on demand.
 /// Returns `None` if the worker ends or another outcome arrives first.
-async fn outcome_json(ask: QuerySender) -> Option<String> {
+async fn fetch_outcome_json(ask: QuerySender) -> Option<String> {
     let (sender, receiver) = oneshot::channel();
     let sender = Cell::new(Some(sender));
     ask.send(query::ExportJson, move |json| {
@@ -485,7 +488,7 @@ async fn outcome_json(ask: QuerySender) -> Option<String> {
 /// Defines `window.storescope`, which gives tests and the browser console the outcome's JSON and the worker's memory use.
 fn expose_outcome_to_js(ask: QuerySender, memory: f64) {
     let get_json = Closure::<dyn Fn() -> js_sys::Promise>::new(move || {
-        let json = outcome_json(ask.clone());
+        let json = fetch_outcome_json(ask.clone());
         wasm_bindgen_futures::future_to_promise(async { Ok(json.await.into()) })
     });
     let object = js_sys::Object::new();

@@ -18,7 +18,7 @@ type LazyMessage = Box<dyn FnOnce() -> Result<JsValue, String>>;
 const TIME_SLICE_MS: f64 = 15.0;
 
 /// The queue of messages for one worker.
-pub struct Outbox {
+pub struct WorkerSendQueue {
     worker: Worker,
     failed: Callback<String>,
     waiting: RefCell<VecDeque<LazyMessage>>,
@@ -26,7 +26,7 @@ pub struct Outbox {
     worked_ms: Cell<f64>,
 }
 
-impl Outbox {
+impl WorkerSendQueue {
     /// Creates the queue. `failed` receives the error if a message cannot be encoded or posted.
     pub fn new(worker: Worker, failed: Callback<String>) -> Rc<Self> {
         Rc::new(Self {

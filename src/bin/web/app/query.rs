@@ -11,8 +11,8 @@ use storescope::contents::loss_table::{LossFilter, LostRows, LostTopic};
 use storescope::contents::node_pair::NodePairComparison;
 use storescope::contents::replicas::ReplicaComparison;
 use storescope::contents::rows::{
-    EntryList, EntryRow, Explanation, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult,
-    MessageDetails, MessageRow, PullRequest, PullResponse,
+    EntryRow, Explanation, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, MessageDetails,
+    MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList,
 };
 use storescope::language::Language;
 use storescope::protocol::{Answer, Question, SearchProgress};
@@ -20,9 +20,9 @@ use storescope::recovery::edit::Edit;
 use storescope::recovery::lab_action::PowerLossRisk;
 use storescope::recovery::replay::map::LaneKind;
 use storescope::recovery::replay::sub_steps::{SubStepRange, SubSteps};
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::recovery::result::check_report::CheckReport;
-use storescope::recovery::result::plan::{ExpectedResult, Plan, Repair};
+use storescope::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
 use storescope::recovery::server_log::ServerLogCheck;
 use storescope::recovery::versions::matrix::TestedRelease;
 use storescope::recovery::{Location, Step};
@@ -31,7 +31,7 @@ use storescope::report::loss_export::ExportFormat;
 use storescope::report::script::Script;
 use storescope::store::find::SearchResult;
 use storescope::store::{ReadError, StorePath};
-use storescope::view_model::compare::side_by_side::Comparison;
+use storescope::view_model::compare::side_by_side::RecoveryComparison;
 use storescope::what_if::{OutcomeSummary, WhatIf};
 
 /// A query for a worker. Each query is sent as a [`Question`] variant, and the documentation of that variant explains what it asks for.
@@ -99,19 +99,19 @@ queries! {
         => Answer::Open(Result<Box<MessageDetails>, ReadError>);
 
     // Queues and indexes.
-    List { kind: LaneKind, name: String, snapshot: Snapshot } = Question::List { kind, name, image: snapshot }
-        => Answer::List(Result<EntryList, ReadError>);
+    List { kind: LaneKind, name: String, snapshot: StoreSnapshotPoint } = Question::List { kind, name, image: snapshot }
+        => Answer::List(Result<QueueOrIndexEntryList, ReadError>);
     ListOf { kind: LaneKind, place: Location } = Question::ListOf { kind, place }
         => Answer::ListOf(Option<String>);
-    Entries { list: EntryList } = Question::Entries { list }
+    Entries { list: QueueOrIndexEntryList } = Question::Entries { list }
         => Answer::Entries(Result<Vec<EntryRow>, ReadError>);
-    FirstInvalidEntry { list: EntryList } = Question::FirstWrong { list }
+    FirstInvalidEntry { list: QueueOrIndexEntryList } = Question::FirstWrong { list }
         => Answer::FirstWrong(Result<Option<u64>, ReadError>);
-    LookUpKey { key: KeyQuery, snapshot: Snapshot } = Question::LookUp { key, image: snapshot }
+    LookUpKey { key: KeyQuery, snapshot: StoreSnapshotPoint } = Question::LookUp { key, image: snapshot }
         => Answer::LookUp(Result<Box<KeyQueryResult>, ReadError>);
-    Pull { pull: PullRequest, snapshot: Snapshot } = Question::Pull { pull, image: snapshot }
+    Pull { pull: PullRequest, snapshot: StoreSnapshotPoint } = Question::Pull { pull, image: snapshot }
         => Answer::Pull(Result<Box<PullResponse>, ReadError>);
-    Fetch { fetch: FetchRequest, snapshot: Snapshot } = Question::Fetch { fetch, image: snapshot }
+    Fetch { fetch: FetchRequest, snapshot: StoreSnapshotPoint } = Question::Fetch { fetch, image: snapshot }
         => Answer::Fetch(Result<Box<FetchResponse>, ReadError>);
 
     // The recovery and its effects.
@@ -138,7 +138,7 @@ queries! {
     SummarizeWhatIf { what_if: WhatIf } = Question::WhatIf(Box::new(what_if))
         => Answer::WhatIf(Result<Box<OutcomeSummary>, String>);
     CompareWhatIf { what_if: WhatIf } = Question::Beside(Box::new(what_if))
-        => Answer::Beside(Result<Box<Comparison>, String>);
+        => Answer::Beside(Result<Box<RecoveryComparison>, String>);
     CompareNode { ours: Box<ConsumerOffsets>, options: RecoveryOptions } = Question::OtherNode { ours, asked: options }
         => Answer::OtherNode(Result<Box<NodePairComparison>, Explanation>);
     CompareReplicas = Question::Replicas
@@ -161,7 +161,7 @@ queries! {
         => Answer::Messages(Result<(String, ExportSummary), String>);
     ExportLosses { filter: Box<LossFilter>, format: ExportFormat } = Question::LossLines { filter, lines: format }
         => Answer::LossLines(Result<String, String>);
-    ExportScript { plan: Box<Plan>, unrepaired: ExpectedResult, language: Language } = Question::Script { plan, as_it_is: unrepaired, language }
+    ExportScript { plan: Box<Plan>, unrepaired: ExpectedPlanResult, language: Language } = Question::Script { plan, as_it_is: unrepaired, language }
         => Answer::Script(Result<(Script, String), String>);
     ExportArchive { steps: Vec<Edit> } = Question::Archive { steps }
         => Answer::Archive(Result<String, String>);

@@ -6,13 +6,13 @@ use yew::Callback;
 
 /// Sends queries about the open store.
 #[derive(Clone, PartialEq)]
-pub struct QuerySender(pub(super) Callback<ViewQuery>);
+pub struct QuerySender(pub(super) Callback<QueryWithReplyCallback>);
 
 impl QuerySender {
     /// Sends a query. A newer query does not cancel an older one, so the view must discard stale replies.
     /// If the worker fails, `on_reply` is never called and the application shows the error.
     pub fn send<Q: Query>(&self, query: Q, on_reply: impl Fn(Q::Reply) + 'static) {
-        self.0.emit(ViewQuery {
+        self.0.emit(QueryWithReplyCallback {
             question: query.into_question(),
             reply: Callback::from(move |answer| {
                 if let Some(reply) = Q::reply_from(answer) {
@@ -24,50 +24,53 @@ impl QuerySender {
 }
 
 /// A query and its reply handler, converted to the protocol's general `Question` and `Answer` types.
-pub struct ViewQuery {
+pub struct QueryWithReplyCallback {
     pub question: Question,
     pub reply: Callback<Answer>,
 }
 
 /// Controls the comparison worker, which runs one query at a time.
 #[derive(Clone, PartialEq)]
-pub struct CompareSender(pub(super) Callback<CompareCommand>);
+pub struct ComparisonWorkerHandle(pub(super) Callback<ComparisonWorkerCommand>);
 
-impl CompareSender {
+impl ComparisonWorkerHandle {
     /// Sends a query. `on_event` receives its progress and its end, with the reply converted by `convert`.
     pub fn send<Q: Query, R: 'static>(
         &self,
         query: Q,
-        on_event: &Callback<CompareEvent<R>>,
+        on_event: &Callback<ComparisonWorkerEvent<R>>,
         convert: impl Fn(Q::Reply) -> R + 'static,
     ) {
         let on_event = on_event.reform(move |event| match event {
-            CompareEvent::Progress { bytes, of } => CompareEvent::Progress { bytes, of },
-            CompareEvent::Finished(answer) => {
-                CompareEvent::Finished(answer.and_then(Q::reply_from).map(&convert))
+            ComparisonWorkerEvent::Progress { bytes, of } => {
+                ComparisonWorkerEvent::Progress { bytes, of }
             }
-            CompareEvent::Failed(why) => CompareEvent::Failed(why),
-            CompareEvent::Stopped => CompareEvent::Stopped,
+            ComparisonWorkerEvent::Finished(answer) => {
+                ComparisonWorkerEvent::Finished(answer.and_then(Q::reply_from).map(&convert))
+            }
+            ComparisonWorkerEvent::Failed(why) => ComparisonWorkerEvent::Failed(why),
+            ComparisonWorkerEvent::Stopped => ComparisonWorkerEvent::Stopped,
         });
         let question = Box::new(query.into_question());
-        self.0.emit(CompareCommand::Ask(question, on_event));
+        self.0
+            .emit(ComparisonWorkerCommand::Ask(question, on_event));
     }
 
     /// Cancels the running query.
     pub fn stop(&self) {
-        self.0.emit(CompareCommand::Stop);
+        self.0.emit(ComparisonWorkerCommand::Stop);
     }
 }
 
 /// A command for the worker that runs comparisons. It uses the protocol's general `Question` and `Answer` types.
-pub enum CompareCommand {
-    Ask(Box<Question>, Callback<CompareEvent<Answer>>),
+pub enum ComparisonWorkerCommand {
+    Ask(Box<Question>, Callback<ComparisonWorkerEvent<Answer>>),
     /// Cancels the running query.
     Stop,
 }
 
 /// The progress or the end of a comparison query whose reply has the type `R`.
-pub enum CompareEvent<R> {
+pub enum ComparisonWorkerEvent<R> {
     Progress {
         bytes: u64,
         of: u64,

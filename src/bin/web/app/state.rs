@@ -1,7 +1,7 @@
 //! The application's state: the current screen, the load in progress, and the finished recovery with the data derived from it.
 
 use super::crash_reason::CrashReason;
-use super::input::{InputFiles, WalkProgress};
+use super::input::{FolderWalkProgress, InputFiles};
 use std::cell::RefCell;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
@@ -9,7 +9,7 @@ use storescope::contents::loss_map::LossMap;
 use storescope::language::Language;
 use storescope::protocol::{OutcomeChunk, OutcomeDetail, StoreSummary};
 use storescope::recovery::result::losses::LossCount;
-use storescope::recovery::result::preview::Preview;
+use storescope::recovery::result::preview::StartupPreview;
 use storescope::recovery::{Finding, Outcome};
 use storescope::view_model::common::glossary::Glossary;
 use storescope::view_model::common::steps::StepGroup;
@@ -30,14 +30,14 @@ use wasm_bindgen::JsValue;
 pub enum Screen {
     Landing,
     /// The input is empty or contains no store.
-    NoStore(Rc<NoStoreInput>),
+    NoStore(Rc<InputWithoutStore>),
     Failed(Rc<LoadFailure>),
-    Recovery(Shared<LoadedStore>),
+    Recovery(PtrEqRc<LoadedStore>),
 }
 
 /// An input that contains no store.
 #[derive(Clone, Debug, PartialEq)]
-pub struct NoStoreInput {
+pub struct InputWithoutStore {
     pub opened: StoreSummary,
     /// The path and size of each input file.
     pub files: Vec<(String, u64)>,
@@ -80,13 +80,13 @@ pub struct LoadJob {
     /// The release and settings to recover with.
     pub request: RecoveryOptions,
     /// The early result that is shown while the log is scanned.
-    pub preview: Option<Box<Preview>>,
+    pub preview: Option<Box<StartupPreview>>,
 }
 
 /// The phase that a load has reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LoadStage {
-    Walking(WalkProgress),
+    Walking(FolderWalkProgress),
     /// `storescope open` is listing the files on its host.
     Listing {
         files: usize,
@@ -117,7 +117,7 @@ impl PartialOutcome {
         self.chunks.push((part.detail_level(), json));
         part.merge_into(&mut self.outcome);
         if let Some(outcome) = &self.outcome {
-            self.replay.catch_up(outcome);
+            self.replay.replay_new_steps(outcome);
         }
     }
 
@@ -133,7 +133,11 @@ impl PartialOutcome {
 
     /// Completes a corrected outcome that replaces the provisional result `old`. The store source and recovery options are copied from
     /// `old`.
-    pub fn finish_revision(self, old: &LoadedStore, overview: Overview) -> Option<LoadedStore> {
+    pub fn finish_corrected_outcome(
+        self,
+        old: &LoadedStore,
+        overview: Overview,
+    ) -> Option<LoadedStore> {
         self.into_loaded_store(
             old.token,
             &old.source,
@@ -203,7 +207,7 @@ pub struct LoadedStore {
 impl LoadedStore {
     /// Returns true for the user's own store, where a broker may be started now and retention by the current time therefore matters.
     /// Returns false for a sample or an exported analysis.
-    pub fn is_about_to_start(&self) -> bool {
+    pub fn is_users_live_store(&self) -> bool {
         matches!(self.source, StoreSource::Own(_)) && self.opened.capsule.is_none()
     }
 
@@ -211,24 +215,30 @@ impl LoadedStore {
     pub fn initial_view(&self) -> View {
         match self.opened.lesson {
             Some(_) => View::Lesson,
-            None if stories::has_story(&self.source) => View::Recovery,
+            None if stories::is_sample_with_explanation(&self.source) => View::Recovery,
             None => View::Result,
         }
     }
 
     /// Returns the views of a page section that apply to this store. For example, an edited copy has no view of repair plans.
-    pub fn views(&self, section: sections::PageSection) -> impl Iterator<Item = View> {
+    pub fn available_views_in_section(
+        &self,
+        section: sections::PageSection,
+    ) -> impl Iterator<Item = View> {
         section.views().iter().copied().filter(|view| match view {
             View::Partitions => !self.outcome.partitions.is_empty(),
             View::Lesson => self.opened.lesson.is_some(),
-            View::Plans => self.request.is_unmodified(),
+            View::Plans => self.request.has_no_store_edits(),
             _ => true,
         })
     }
 
     /// Returns the view to show: the requested one, or the timeline if the requested view does not apply to this store.
-    pub fn shown_view(&self, requested: View) -> View {
-        let has_view = |section| self.views(section).any(|view| view == requested);
+    pub fn requested_view_or_fallback(&self, requested: View) -> View {
+        let has_view = |section| {
+            self.available_views_in_section(section)
+                .any(|view| view == requested)
+        };
         match requested == View::Releases
             || sections::PageSection::containing(requested).is_some_and(has_view)
         {
@@ -261,7 +271,7 @@ impl LoadedStore {
     /// step that decides the verdict.
     pub fn initial_step(&self) -> u32 {
         let watched = match &self.source {
-            StoreSource::Sample(id) if self.request.is_unmodified() => {
+            StoreSource::Sample(id) if self.request.has_no_store_edits() => {
                 stories::step_to_watch(id, &self.outcome.trace)
             }
             _ => None,
@@ -270,7 +280,7 @@ impl LoadedStore {
     }
 
     /// Returns the glossary of this broker's terms, which the views show as tooltips.
-    pub fn terms(&self, language: Language) -> Rc<Glossary> {
+    pub fn broker_glossary(&self, language: Language) -> Rc<Glossary> {
         let mut cached = self.terms.borrow_mut();
         cached.take_if(|(of, _)| *of != language);
         let find = || {
@@ -295,8 +305,8 @@ impl LoadedStore {
         self.source == other.source
             && self.request.store == other.request.store
             && self.outcome.broker.release == other.outcome.broker.release
-            && other.request.is_unmodified()
-            && !self.request.is_unmodified()
+            && other.request.has_no_store_edits()
+            && !self.request.has_no_store_edits()
     }
 
     /// Returns the number of steps, which is also the number of the last step.
@@ -310,28 +320,28 @@ impl LoadedStore {
 }
 
 /// An `Rc` that compares by pointer, so that Yew does not compare large immutable values.
-pub struct Shared<T>(pub Rc<T>);
+pub struct PtrEqRc<T>(pub Rc<T>);
 
-impl<T> Shared<T> {
+impl<T> PtrEqRc<T> {
     /// Moves a value into a new allocation.
     pub fn new(value: T) -> Self {
         Self(Rc::new(value))
     }
 }
 
-impl<T> Clone for Shared<T> {
+impl<T> Clone for PtrEqRc<T> {
     fn clone(&self) -> Self {
         Self(self.0.clone())
     }
 }
 
-impl<T> PartialEq for Shared<T> {
+impl<T> PartialEq for PtrEqRc<T> {
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
-impl<T> std::ops::Deref for Shared<T> {
+impl<T> std::ops::Deref for PtrEqRc<T> {
     type Target = T;
     fn deref(&self) -> &T {
         &self.0
@@ -339,7 +349,7 @@ impl<T> std::ops::Deref for Shared<T> {
 }
 
 /// Returns the path and size of each input file.
-pub fn file_listing(files: &InputFiles) -> Vec<(String, u64)> {
+pub fn file_paths_and_sizes(files: &InputFiles) -> Vec<(String, u64)> {
     files
         .names
         .files

@@ -10,7 +10,7 @@ use web_sys::HtmlElement;
 use yew::Callback;
 
 /// Calls `on_files` for the files that the landing program has already queued, and for all that it queues later.
-pub fn listen_for_handoff(on_files: Callback<DropEntries>) -> Option<EventListener> {
+pub fn listen_for_landing_page_files(on_files: Callback<DropEntries>) -> Option<EventListener> {
     let window = web_sys::window()?;
     let take = {
         let window = window.clone();

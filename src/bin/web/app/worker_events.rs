@@ -1,9 +1,9 @@
 //! Handles messages from the workers, and routes the views' queries to them.
 
 use super::crash_reason::CrashReason;
-use super::query_sender::{CompareCommand, CompareEvent, ViewQuery};
+use super::query_sender::{ComparisonWorkerCommand, ComparisonWorkerEvent, QueryWithReplyCallback};
 use super::state::{
-    FailureCause, LoadStage, LoadedStore, NoStoreInput, PartialOutcome, Screen, Shared,
+    FailureCause, InputWithoutStore, LoadStage, LoadedStore, PartialOutcome, PtrEqRc, Screen,
 };
 use super::views::widgets::failure;
 use super::worker_link::WorkerEvent;
@@ -123,7 +123,7 @@ impl App {
                 self.update_loaded_store(|loaded| Some(loaded.with_loss_map(*losses)))
             }
             Response::FirstHour { hazards } => self.update_loaded_store(|loaded| {
-                loaded.is_about_to_start().then(|| LoadedStore {
+                loaded.is_users_live_store().then(|| LoadedStore {
                     first_hour: hazards,
                     ..loaded.clone()
                 })
@@ -181,9 +181,9 @@ impl App {
         {
             self.cancel_recovery();
             self.work = None;
-            self.screen = Screen::NoStore(Rc::new(NoStoreInput {
+            self.screen = Screen::NoStore(Rc::new(InputWithoutStore {
                 opened,
-                files: state::file_listing(&self.files),
+                files: state::file_paths_and_sizes(&self.files),
             }));
             return true;
         }
@@ -201,7 +201,7 @@ impl App {
         let Some(loaded) = partial.finish(&work, opened, overview) else {
             return false;
         };
-        let loaded = Shared(Rc::new(loaded));
+        let loaded = PtrEqRc(Rc::new(loaded));
         self.workers
             .set_outcome(loaded.clone(), OutcomeDetail::Nothing);
         if work.hidden {
@@ -212,13 +212,13 @@ impl App {
         self.current = Some(loaded.clone());
         let plain = self.unmodified.take();
         self.unmodified = plain.filter(|plain| loaded.is_edited_copy_of(plain));
-        if !self.route_matches(&work.source, &work.request) {
+        if !self.route_has_source_and_options(&work.source, &work.request) {
             self.route = Route {
                 view: loaded.initial_view(),
                 asked: work.request,
                 ..Route::new(work.source)
             };
-            history::push(&self.route);
+            history::push_history_entry(&self.route);
         }
         self.screen = Screen::Recovery(loaded);
         expose_outcome_to_js(self.on_query.clone(), memory);
@@ -230,11 +230,13 @@ impl App {
     fn on_outcome_revised(&mut self, overview: Overview) -> bool {
         self.is_revised = false;
         let partial = self.partial.take();
-        self.send_comparison(CompareCommand::Stop);
+        self.send_comparison_worker_command(ComparisonWorkerCommand::Stop);
         self.workers.terminate(WorkerRole::Inspect);
         self.drop_orphaned_queries();
         self.view_generation = self.view_generation.wrapping_add(1);
-        self.update_loaded_store(|provisional| partial.finish_revision(provisional, overview))
+        self.update_loaded_store(|provisional| {
+            partial.finish_corrected_outcome(provisional, overview)
+        })
     }
 
     /// Adds the count of lost messages to the outcome.
@@ -262,7 +264,7 @@ impl App {
         let Some(updated) = update(loaded) else {
             return false;
         };
-        let updated = Shared(Rc::new(updated));
+        let updated = PtrEqRc(Rc::new(updated));
         *loaded = updated.clone();
         self.workers
             .set_outcome(updated.clone(), OutcomeDetail::Outline);
@@ -273,7 +275,7 @@ impl App {
     }
 
     /// Sends a view's query to the worker that can answer it.
-    pub(super) fn send_query(&mut self, ctx: &Context<Self>, ask: ViewQuery) {
+    pub(super) fn send_query(&mut self, ctx: &Context<Self>, ask: QueryWithReplyCallback) {
         let role = WorkerRole::for_query(&ask.question);
         match self
             .ensure_worker(role)
@@ -348,24 +350,24 @@ impl App {
     }
 
     /// Sends a query to the comparison worker, or terminates that worker to cancel its work.
-    pub(super) fn send_comparison(&mut self, compare: CompareCommand) {
+    pub(super) fn send_comparison_worker_command(&mut self, compare: ComparisonWorkerCommand) {
         let (question, reply) = match compare {
-            CompareCommand::Ask(question, reply) => (*question, reply),
-            CompareCommand::Stop => {
+            ComparisonWorkerCommand::Ask(question, reply) => (*question, reply),
+            ComparisonWorkerCommand::Stop => {
                 self.workers.terminate(WorkerRole::Compare);
-                return self.finish_comparison(CompareEvent::Stopped);
+                return self.finish_comparison(ComparisonWorkerEvent::Stopped);
             }
         };
         self.comparing = Some(reply);
         if self.current.is_none() {
-            return self.finish_comparison(CompareEvent::Stopped);
+            return self.finish_comparison(ComparisonWorkerEvent::Stopped);
         }
         let sent = self
             .ensure_worker(WorkerRole::Compare)
             .and_then(|()| self.workers.send_query(WorkerRole::Compare, question));
         if let Err(why) = sent {
             self.workers.terminate(WorkerRole::Compare);
-            self.finish_comparison(CompareEvent::Failed(why));
+            self.finish_comparison(ComparisonWorkerEvent::Failed(why));
         }
     }
 
@@ -377,21 +379,21 @@ impl App {
                 self.workers.terminate(WorkerRole::Compare);
                 let why =
                     failure::failure_message(&FailureCause::WorkerCrash(reason), self.language);
-                self.finish_comparison(CompareEvent::Failed(why));
+                self.finish_comparison(ComparisonWorkerEvent::Failed(why));
                 return false;
             }
         };
         match response {
             Response::Progress { bytes, of } | Response::Answering { bytes, of, .. } => {
                 if let Some(reply) = &self.comparing {
-                    reply.emit(CompareEvent::Progress { bytes, of });
+                    reply.emit(ComparisonWorkerEvent::Progress { bytes, of });
                 }
             }
             Response::Answered { answer, .. } => {
-                self.finish_comparison(CompareEvent::Finished(Some(answer)));
+                self.finish_comparison(ComparisonWorkerEvent::Finished(Some(answer)));
             }
             Response::Failed { why } | Response::Died { why } => {
-                self.finish_comparison(CompareEvent::Failed(why));
+                self.finish_comparison(ComparisonWorkerEvent::Failed(why));
             }
             Response::Ready { .. }
             | Response::Listing { .. }
@@ -410,7 +412,7 @@ impl App {
         false
     }
 
-    fn finish_comparison(&mut self, compared: CompareEvent<Answer>) {
+    fn finish_comparison(&mut self, compared: ComparisonWorkerEvent<Answer>) {
         if let Some(reply) = self.comparing.take() {
             reply.emit(compared);
         }

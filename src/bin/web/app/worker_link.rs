@@ -2,7 +2,7 @@
 
 use super::crash_reason::CrashReason;
 use super::input::InputFiles;
-use super::outbox::Outbox;
+use super::outbox::WorkerSendQueue;
 use super::query::Query;
 use super::state::LoadedStore;
 use crate::js;
@@ -13,7 +13,7 @@ use js_sys::Array;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::protocol::{
-    BUILD, CHUNK_ITEMS, OutcomeChunk, OutcomeDetail, Request, Response, ZeroTails,
+    BUILD, CHUNK_ITEMS, OutcomeChunk, OutcomeDetail, Request, Response, TrailingZeroOffsets,
 };
 use wasm_bindgen::prelude::*;
 use web_sys::{ErrorEvent, MessageEvent, Url, Worker, WorkerOptions};
@@ -33,16 +33,16 @@ pub enum WorkerEvent {
 const PANIC_MESSAGE_WAIT_MS: u32 = 100;
 
 /// Owns a web worker and tracks which data it has received. Dropping the link terminates the worker.
-pub struct WorkerLink {
+pub struct WorkerConnection {
     worker: Worker,
-    outbox: Rc<Outbox>,
+    outbox: Rc<WorkerSendQueue>,
     outcome_detail: OutcomeDetail,
-    zero_tails: Option<Rc<ZeroTails>>,
+    zero_tails: Option<Rc<TrailingZeroOffsets>>,
     _on_message: Closure<dyn FnMut(MessageEvent)>,
     _on_error: Closure<dyn FnMut(ErrorEvent)>,
 }
 
-impl WorkerLink {
+impl WorkerConnection {
     /// Starts a worker with the given name, whose events go to the callback.
     pub fn start(name: &str, on_event: Callback<WorkerEvent>) -> Result<Self, String> {
         let options = WorkerOptions::new();
@@ -69,7 +69,7 @@ impl WorkerLink {
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
         Ok(Self {
-            outbox: Outbox::new(worker.clone(), failed),
+            outbox: WorkerSendQueue::new(worker.clone(), failed),
             worker,
             outcome_detail: OutcomeDetail::Nothing,
             zero_tails: None,
@@ -129,16 +129,18 @@ impl WorkerLink {
 
     /// Sends the offset at which each file's zero-filled unused space starts, so that the worker need not read that space. Does nothing if
     /// the worker already has these offsets.
-    pub fn send_unused_space_offsets(&mut self, tails: Rc<ZeroTails>) {
+    pub fn send_unused_space_offsets(&mut self, tails: Rc<TrailingZeroOffsets>) {
         let previous = self.zero_tails.replace(tails.clone());
         if previous.is_none_or(|previous| !Rc::ptr_eq(&previous, &tails)) {
-            self.send(Request::ZeroTails(Box::new(ZeroTails::clone(&tails))));
+            self.send(Request::ZeroTails(Box::new(TrailingZeroOffsets::clone(
+                &tails,
+            ))));
         }
     }
 
     /// Records that the worker's copy of the outcome is valid only up to the detail level `still_true`, so that the
     /// rest is sent again when needed.
-    pub fn invalidate_outcome_beyond(&mut self, still_true: OutcomeDetail) {
+    pub fn invalidate_outcome_above_detail(&mut self, still_true: OutcomeDetail) {
         self.outcome_detail = self.outcome_detail.min(still_true);
     }
 
@@ -155,7 +157,7 @@ impl WorkerLink {
     }
 }
 
-impl Drop for WorkerLink {
+impl Drop for WorkerConnection {
     /// Terminates the worker, which is the only way to interrupt its computation.
     fn drop(&mut self) {
         self.worker.set_onmessage(None);

@@ -5,12 +5,12 @@
 //! inspection worker answers all other queries.
 
 use super::input::InputFiles;
-use super::state::{LoadedStore, Shared};
-use super::worker_link::{WorkerEvent, WorkerLink};
+use super::state::{LoadedStore, PtrEqRc};
+use super::worker_link::{WorkerConnection, WorkerEvent};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::protocol::{OutcomeDetail, Question, Request, ZeroTails};
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::protocol::{OutcomeDetail, Question, Request, TrailingZeroOffsets};
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use yew::Callback;
 
 /// Identifies one of the workers by its job.
@@ -24,9 +24,9 @@ pub enum WorkerRole {
 impl WorkerRole {
     /// Returns the worker that can answer a query. Only the recovery worker has the files as they are after recovery.
     pub fn for_query(question: &Question) -> Self {
-        match question.snapshot() {
-            Snapshot::AfterLoad | Snapshot::AfterReput => Self::Recover,
-            Snapshot::Before | Snapshot::Missing => Self::Inspect,
+        match question.required_snapshot() {
+            StoreSnapshotPoint::AfterLoad | StoreSnapshotPoint::AfterReput => Self::Recover,
+            StoreSnapshotPoint::Before | StoreSnapshotPoint::Missing => Self::Inspect,
         }
     }
 
@@ -43,12 +43,12 @@ impl WorkerRole {
 /// The running workers, and the state that a new worker needs.
 pub struct Workers {
     on_event: Callback<(WorkerRole, WorkerEvent)>,
-    recover: Option<WorkerLink>,
-    inspect: Option<WorkerLink>,
-    compare: Option<WorkerLink>,
+    recover: Option<WorkerConnection>,
+    inspect: Option<WorkerConnection>,
+    compare: Option<WorkerConnection>,
     /// The latest recovery of the open files. The other workers receive it with their first query.
-    loaded: Option<Shared<LoadedStore>>,
-    zero_tails: Option<Rc<ZeroTails>>,
+    loaded: Option<PtrEqRc<LoadedStore>>,
+    zero_tails: Option<Rc<TrailingZeroOffsets>>,
     /// True while the recovery worker is computing and cannot receive messages.
     busy: bool,
     last_id: u32,
@@ -73,7 +73,7 @@ impl Workers {
         workers
     }
 
-    fn get_or_start(&mut self, role: WorkerRole) -> Result<&mut WorkerLink, String> {
+    fn get_or_start(&mut self, role: WorkerRole) -> Result<&mut WorkerConnection, String> {
         let slot = match role {
             WorkerRole::Recover => &mut self.recover,
             WorkerRole::Inspect => &mut self.inspect,
@@ -81,7 +81,7 @@ impl Workers {
         };
         if slot.is_none() {
             let on_event = self.on_event.reform(move |event| (role, event));
-            *slot = Some(WorkerLink::start(role.name(), on_event)?);
+            *slot = Some(WorkerConnection::start(role.name(), on_event)?);
         }
         slot.as_mut().ok_or_else(|| "the worker is gone".to_owned())
     }
@@ -108,15 +108,15 @@ impl Workers {
 
     /// Records a new or extended outcome. The inspection and comparison workers keep their copy of the previous outcome only up to the
     /// detail level `still_true`.
-    pub fn set_outcome(&mut self, loaded: Shared<LoadedStore>, still_true: OutcomeDetail) {
+    pub fn set_outcome(&mut self, loaded: PtrEqRc<LoadedStore>, still_true: OutcomeDetail) {
         self.loaded = Some(loaded);
         for link in self.inspect.iter_mut().chain(&mut self.compare) {
-            link.invalidate_outcome_beyond(still_true);
+            link.invalidate_outcome_above_detail(still_true);
         }
     }
 
     /// Records where each file's zero-filled unused space starts, so that the inspection and comparison workers need not read that space.
-    pub fn set_unused_space_offsets(&mut self, tails: ZeroTails) {
+    pub fn set_unused_space_offsets(&mut self, tails: TrailingZeroOffsets) {
         self.zero_tails = Some(tails.into());
     }
 

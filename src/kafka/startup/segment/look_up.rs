@@ -1,10 +1,10 @@
 //! Finds an offset in a segment: first in the offset index, and then by scanning batches.
 
 use super::LogSegment;
-use crate::kafka::release::Policy;
-use crate::kafka::startup::batches::{Batch, BatchReader};
-use crate::kafka::startup::index::position_of;
-use crate::kafka::startup::{StartupContext, StartupResult, fatal_at};
+use crate::kafka::release::ReleaseBehavior;
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::kafka::startup::index::log_position_of_entry;
+use crate::kafka::startup::{StartupContext, StartupResult, fatal_exception_at};
 use crate::store::StorePath;
 
 impl LogSegment {
@@ -13,11 +13,11 @@ impl LogSegment {
         &mut self,
         broker: &mut StartupContext<'_>,
         offset: i64,
-    ) -> StartupResult<Option<Batch>> {
+    ) -> StartupResult<Option<LocatedBatchHeader>> {
         let index = self.offset_index.get(&mut broker.disk)?.clone();
         let entry = index.lookup(&broker.disk, offset)?;
         let path = self.path();
-        let from = position_of(entry);
+        let from = log_position_of_entry(entry);
         let file = broker.disk.shared(self.log);
         let mut batches = BatchReader::with_small_buffer(&*file, &path, from, self.size)
             .with_read_mode(broker.policy.read_mode);
@@ -25,7 +25,7 @@ impl LogSegment {
     }
 
     /// Returns the offset at which a read of `offset` begins, or `None` if this segment has no batch for it.
-    pub fn read_start_offset(
+    pub fn resolve_fetch_start_offset(
         &mut self,
         broker: &mut StartupContext<'_>,
         offset: i64,
@@ -43,7 +43,7 @@ impl LogSegment {
     }
 
     /// Reproduces `read`: returns the byte range `(start, end)` from the batch for `offset`, limited by `max_size` and `max_position`.
-    pub fn read_range(
+    pub fn byte_range_for_fetch(
         &mut self,
         broker: &mut StartupContext<'_>,
         offset: i64,
@@ -58,7 +58,7 @@ impl LogSegment {
             return Ok(Some((start, start)));
         }
         let size = max_position.checked_sub(start).ok_or_else(|| {
-            fatal_at(
+            fatal_exception_at(
                 &self.path(),
                 start,
                 "a byte range that ends before it begins",
@@ -72,7 +72,7 @@ impl LogSegment {
     pub fn read_next_offset(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<i64> {
         let from = self.offset_index.get(&mut broker.disk)?.last.0;
         let size = self.size;
-        let Some((start, end)) = self.read_range(broker, from, size, size)? else {
+        let Some((start, end)) = self.byte_range_for_fetch(broker, from, size, size)? else {
             return Ok(self.base_offset);
         };
         let path = self.path();
@@ -95,15 +95,15 @@ pub fn find_batch_for_offset(
     batches: &mut BatchReader<'_>,
     path: &StorePath,
     offset: i64,
-    policy: &Policy,
+    policy: &ReleaseBehavior,
     size: u64,
-) -> StartupResult<Option<Batch>> {
+) -> StartupResult<Option<LocatedBatchHeader>> {
     if policy.searches_by_base {
-        return search_by_base(batches, path, offset);
+        return find_batch_by_base_offset(batches, path, offset);
     }
-    if policy.read_mode.ends_at_short_length() {
+    if policy.read_mode.stops_at_undersized_message() {
         let checks_size_first = policy.old.is_some_and(|old| old.checks_size_first);
-        return search_by_header(batches, path, offset, size, checks_size_first);
+        return find_legacy_message_by_offset(batches, path, offset, size, checks_size_first);
     }
     while let Some(batch) = batches.next()? {
         if batch.last_offset(path)? >= offset {
@@ -114,12 +114,12 @@ pub fn find_batch_for_offset(
 }
 
 /// Reproduces `searchForOffsetFromPosition` (4.x), which compares base offsets and reads a last offset only when it must.
-fn search_by_base(
+fn find_batch_by_base_offset(
     batches: &mut BatchReader<'_>,
     path: &StorePath,
     offset: i64,
-) -> StartupResult<Option<Batch>> {
-    let mut before: Option<Batch> = None;
+) -> StartupResult<Option<LocatedBatchHeader>> {
+    let mut before: Option<LocatedBatchHeader> = None;
     while let Some(batch) = batches.next()? {
         let base = batches.base_offset(&batch)?;
         if base == offset {
@@ -140,20 +140,20 @@ fn search_by_base(
 }
 
 /// Reproduces `FileMessageSet.searchFor` (up to 0.10.1). It can find an incomplete message, and a length below the minimum ends loading.
-fn search_by_header(
+fn find_legacy_message_by_offset(
     batches: &mut BatchReader<'_>,
     path: &StorePath,
     offset: i64,
     size: u64,
     checks_size_first: bool,
-) -> StartupResult<Option<Batch>> {
+) -> StartupResult<Option<LocatedBatchHeader>> {
     while let Some(batch) = batches.peek(size)? {
         let is_short = batch.size < MIN_MESSAGE_BYTES;
         if batch.offset >= offset && !(is_short && checks_size_first) {
             return Ok(Some(batch));
         }
         if is_short {
-            return Err(fatal_at(
+            return Err(fatal_exception_at(
                 path,
                 batch.position,
                 "a message size below the minimum",

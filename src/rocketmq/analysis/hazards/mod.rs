@@ -16,7 +16,7 @@ use super::ledger::SkippedMessages;
 use crate::decode::num;
 use crate::facts;
 use crate::recovery::finding::Hazard;
-use crate::recovery::replay::trace::Snapshot;
+use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::outcome::{EndKind, StartupEnd};
 use crate::recovery::versions::release::ReleaseRuleSet as _;
 use crate::recovery::{Fact, Facts, Finding, Location, Rule, Severity, Step, StepReference};
@@ -28,7 +28,7 @@ use crate::rocketmq::startup::common::observations::AffectedMessages;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::store::ReadError;
-use unqueued::{RecoveredQueues, UnqueuedMessages};
+use unqueued::{RecoveredQueueReader, UnqueuedMessages};
 
 /// Returns the findings about harm that startup causes silently (hazards), after a successful `load()`. Existing `load_findings` that
 /// describe such harm are marked in place.
@@ -43,7 +43,7 @@ pub(crate) fn find_hazards(
         broker,
         findings: Vec::new(),
     };
-    collector.report_hang(end);
+    collector.report_dispatch_hang(end);
     collector.report_new_messages_held_back(end);
     for (reason, affected) in unqueued::find_unqueued(broker, end)?.into_findings() {
         collector.report_unqueued(reason, affected);
@@ -87,7 +87,7 @@ struct HazardCollector<'b, 's> {
 impl HazardCollector<'_, '_> {
     /// Adds a finding about silent harm, and links it to the recovery step that causes the harm. `causes` lists the recovery branches that
     /// may be responsible. The link goes to the last step of the first listed branch that ran.
-    fn report(
+    fn add_hazard(
         &mut self,
         id: &str,
         causes: &[&'static Rule],
@@ -112,7 +112,7 @@ impl HazardCollector<'_, '_> {
         });
         let step = causes
             .iter()
-            .find_map(|rule| Some((self.last_step(rule)?, *rule)));
+            .find_map(|rule| Some((self.last_step_applying_rule(rule)?, *rule)));
         finding.depends_on = step.map(|(step, rule)| StepReference {
             step: step.number,
             rule: rule.id.into(),
@@ -120,7 +120,7 @@ impl HazardCollector<'_, '_> {
         self.findings.push(finding);
     }
 
-    fn last_step(&self, rule: &Rule) -> Option<&Step> {
+    fn last_step_applying_rule(&self, rule: &Rule) -> Option<&Step> {
         let fired = |step: &&Step| {
             step.rule == *rule.id || step.tally.iter().any(|(inner, _)| *inner == *rule.id)
         };
@@ -131,12 +131,12 @@ impl HazardCollector<'_, '_> {
         self.broker.recorder.steps()
     }
 
-    fn steps_of<'t>(&'t self, rule: &'static Rule) -> impl Iterator<Item = &'t Step> {
+    fn steps_with_rule<'t>(&'t self, rule: &'static Rule) -> impl Iterator<Item = &'t Step> {
         self.steps().iter().filter(|step| step.rule == *rule.id)
     }
 
     /// Reports a dispatch that hangs: the process stays alive, but no message after that offset reaches a queue.
-    fn report_hang(&mut self, end: &StartupEnd) {
+    fn report_dispatch_hang(&mut self, end: &StartupEnd) {
         let rule = end.rule.as_ref();
         let rule = rule.and_then(|rule| rules::ALL.iter().find(|release| rule == release.id));
         let (EndKind::Hangs, Some(rule)) = (end.kind, rule) else {
@@ -149,7 +149,7 @@ impl HazardCollector<'_, '_> {
         let from = self.broker.observations.reput_from.unwrap_or(0);
         let lag = self.broker.log.max_offset().saturating_sub(from).max(0);
         let facts = facts! { offset = from, bytes = lag };
-        self.report(
+        self.add_hazard(
             "hazard-hang",
             &[rule],
             releases_with_rule(rule),
@@ -162,7 +162,7 @@ impl HazardCollector<'_, '_> {
     fn report_new_messages_held_back(&mut self, end: &StartupEnd) {
         if self.broker.options.duplication_enable && end.kind == EndKind::Started {
             let causes = [&rules::SCAN_DUPLICATION, &rules::SCAN_UNCONFIRMED];
-            self.report(
+            self.add_hazard(
                 "hazard-new-held-back",
                 &causes,
                 all_releases(),
@@ -177,7 +177,7 @@ impl HazardCollector<'_, '_> {
         let first = affected.queues.into_iter().next().unwrap_or_default();
         let facts = facts! { queues = queues, queue = Fact::queue(first) };
         let (id, causes, releases) = (reason.id(), reason.rules(), reason.releases());
-        self.report(id, &causes, releases, Some(&affected.messages), facts);
+        self.add_hazard(id, &causes, releases, Some(&affected.messages), facts);
     }
 
     /// Reports queues that are rebuilt from the middle of the log. Their earlier entries are replaced by blank ones.
@@ -199,7 +199,7 @@ impl HazardCollector<'_, '_> {
         if began <= min {
             return;
         }
-        let filled = self.steps_of(&rules::DISPATCH_PRE_BLANK);
+        let filled = self.steps_with_rule(&rules::DISPATCH_PRE_BLANK);
         let filled =
             filled.filter_map(|step| Some((entry_count_of_step(step)?, step.facts.get("queue")?)));
         let filled: Vec<(u64, &Fact)> = filled.filter(|(units, _)| *units > 0).collect();
@@ -212,7 +212,7 @@ impl HazardCollector<'_, '_> {
         let mut facts = facts! { queues = filled.len(), units = units, start = began, min = min };
         facts.insert("queue".into(), (*queue).clone());
         let causes = [&rules::DISPATCH_PRE_BLANK];
-        self.report("hazard-front", &causes, all_releases(), None, facts);
+        self.add_hazard("hazard-front", &causes, all_releases(), None, facts);
     }
 
     /// Reports queue entries whose messages DLedger truncated. These entries will point into the new messages that overwrite the truncated
@@ -225,7 +225,7 @@ impl HazardCollector<'_, '_> {
         if self.broker.dledger.is_some() && ahead > end {
             let causes = [&rules::DLEDGER_QUEUES_LEFT, &rules::DLEDGER_AGAIN];
             let facts = facts! { ahead = ahead, end = end };
-            self.report(
+            self.add_hazard(
                 "dledger-ahead",
                 &causes,
                 releases_with_rule(&rules::DLEDGER_AGAIN),
@@ -238,14 +238,14 @@ impl HazardCollector<'_, '_> {
     /// Reports that recovery deletes all queues because there is no commit log. The queues restart at 0, so every committed offset is too
     /// high.
     fn report_destroyed_queues(&mut self) {
-        if !self.broker.scan.no_log || self.last_step(&rules::NO_LOG).is_none() {
+        if !self.broker.scan.no_log || self.last_step_applying_rule(&rules::NO_LOG).is_none() {
             return;
         }
         let entries = self.broker.queues.truncated_count();
         if entries > 0 {
             let facts = facts! { entries = entries };
             let causes = [&rules::NO_LOG];
-            self.report(
+            self.add_hazard(
                 "hazard-queues-destroyed",
                 &causes,
                 all_releases(),
@@ -258,7 +258,7 @@ impl HazardCollector<'_, '_> {
     /// Marks the findings about gaps between log files as silent harm. The broker scans the files in name order and does not check that
     /// they are contiguous.
     fn mark_log_gaps(&mut self, load_findings: &mut [Finding]) {
-        let step = self.last_step(&rules::SCAN_NEXT_FILE);
+        let step = self.last_step_applying_rule(&rules::SCAN_NEXT_FILE);
         let depends_on = step.map(|step| StepReference {
             step: step.number,
             rule: step.rule.clone(),
@@ -282,7 +282,7 @@ impl HazardCollector<'_, '_> {
         if affected.messages > 0 {
             let affected = affected.clone();
             let causes = [&rules::SCAN_ACCEPTED];
-            self.report(
+            self.add_hazard(
                 "hazard-strangers",
                 &causes,
                 all_releases(),
@@ -301,7 +301,7 @@ impl HazardCollector<'_, '_> {
                 places: vec![range.place.clone()],
             };
             let causes = [&rules::CHECK_BLANK];
-            self.report(
+            self.add_hazard(
                 "hazard-skipped",
                 &causes,
                 all_releases(),
@@ -322,7 +322,7 @@ impl HazardCollector<'_, '_> {
                 release.policy().delay_levels
                     == crate::rocketmq::release::DelayLevelsLoadPhase::AfterRecovery
             });
-            self.report(
+            self.add_hazard(
                 "hazard-delivery-time",
                 &causes,
                 releases,
@@ -348,7 +348,7 @@ impl HazardCollector<'_, '_> {
             let releases =
                 releases_where(|release| causes.iter().any(|rule| rule.is_in(release.number())));
             let facts = facts! { messages = messages };
-            self.report("hazard-delivered-again", &causes, releases, None, facts);
+            self.add_hazard("hazard-delivered-again", &causes, releases, None, facts);
             if let Some(finding) = self.findings.last_mut() {
                 finding.place = Some(Location::whole(&layout::delay_offset_file(), 0));
             }
@@ -358,7 +358,7 @@ impl HazardCollector<'_, '_> {
     /// Reports queue entries that point to no message. They remain because the broker never checks the size field of the first entry in a
     /// queue's last file, and so keeps even an all-zero entry.
     fn report_phantom_entries(&mut self) -> Result<(), ReadError> {
-        let mut queues = RecoveredQueues::new(self.broker);
+        let mut queues = RecoveredQueueReader::new(self.broker);
         let (mut units, mut first) = (0u64, None);
         for no in 0..self.broker.queues.len() {
             let Some(unit) = queues.first_entry_of_last_file(no)? else {
@@ -375,7 +375,10 @@ impl HazardCollector<'_, '_> {
                         0,
                         crate::rocketmq::format::consume_queue::UNIT_U64,
                     );
-                    Some((queue.key.label(), place.in_snapshot(Snapshot::AfterReput)))
+                    Some((
+                        queue.key.label(),
+                        place.in_snapshot(StoreSnapshotPoint::AfterReput),
+                    ))
                 });
             }
         }
@@ -384,7 +387,7 @@ impl HazardCollector<'_, '_> {
         };
         let facts = facts! { units = units, queue = Fact::queue(queue) };
         let causes = [&rules::LOGIC_FIRST_KEPT, &rules::QUEUE_CUT];
-        self.report("hazard-phantom", &causes, all_releases(), None, facts);
+        self.add_hazard("hazard-phantom", &causes, all_releases(), None, facts);
         if let Some(finding) = self.findings.last_mut() {
             finding.place = Some(place);
         }
@@ -395,7 +398,7 @@ impl HazardCollector<'_, '_> {
         let Some((first, last)) = lost.stored else {
             return;
         };
-        let destroyed = self.steps_of(&rules::INDEX_DESTROYED);
+        let destroyed = self.steps_with_rule(&rules::INDEX_DESTROYED);
         let places: Vec<Location> = destroyed.filter_map(|step| step.place.clone()).collect();
         let path = places.first().map_or("", |place| place.file.as_str());
         let facts = facts! {
@@ -406,7 +409,7 @@ impl HazardCollector<'_, '_> {
             last = last,
         };
         let causes = [&rules::INDEX_DESTROYED];
-        self.report("hazard-index-lost", &causes, all_releases(), None, facts);
+        self.add_hazard("hazard-index-lost", &causes, all_releases(), None, facts);
         if let Some(finding) = self.findings.last_mut() {
             finding.place = places.into_iter().next();
         }
@@ -414,7 +417,7 @@ impl HazardCollector<'_, '_> {
 
     /// Reports queues whose minimum offset the broker fails to correct, because all entries of their first file point to deleted log files.
     fn report_stuck_min_offset(&mut self) {
-        let stuck: Vec<&Step> = self.steps_of(&rules::MIN_OFFSET_NONE).collect();
+        let stuck: Vec<&Step> = self.steps_with_rule(&rules::MIN_OFFSET_NONE).collect();
         let Some(first) = stuck.first() else {
             return;
         };
@@ -423,7 +426,7 @@ impl HazardCollector<'_, '_> {
             facts.insert("queue".into(), queue.clone());
         }
         let rule = &rules::MIN_OFFSET_NONE;
-        self.report(
+        self.add_hazard(
             "hazard-min-offset",
             &[rule],
             releases_with_rule(rule),

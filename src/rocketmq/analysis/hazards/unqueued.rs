@@ -14,8 +14,8 @@ use crate::rocketmq::release::{NormalDispatch, ReputStart, SupportedRelease};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::common::observations::{AffectedMessages, QueueEntryDigest};
-use crate::rocketmq::startup::queues::consume_queues::UnitReader;
-use crate::rocketmq::startup::record::check_message::{CheckResult, NeedMore, check_message};
+use crate::rocketmq::startup::queues::consume_queues::QueueEntryReader;
+use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
 use crate::rocketmq::startup::record::dispatch_request::{DispatchRequest, belongs_to_a_queue};
 use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::store::{ReadError, ReadWindow};
@@ -164,11 +164,13 @@ pub fn find_unqueued(
     let (Some(first), Some(to)) = (scan.files.first(), scan.end()) else {
         return Ok(unqueued);
     };
-    let mut queues = RecoveredQueues::new(broker);
+    let mut queues = RecoveredQueueReader::new(broker);
     let scanned = first.from..to;
     // Stop early if the queues have exactly the entries that the scan expects. DLedger's recovery scan decodes no messages, so with DLedger
     // the expected entries are unknown.
-    if broker.dledger.is_none() && queues.entries_pointing_into(&scanned)? == scan.to_be_queued {
+    if broker.dledger.is_none()
+        && queues.digest_of_entries_into_range(&scanned)? == scan.to_be_queued
+    {
         return Ok(unqueued);
     }
     // For each queue, the missing or misplaced message with the highest queue offset.
@@ -251,26 +253,27 @@ fn for_each_scanned_message(
         let mut entry_end = None;
         while at < good {
             let bytes = window.bytes_at(at, want)?;
-            if let Some(entry) = dledger::valid_header(bytes) {
+            if let Some(entry) = dledger::parse_valid_entry_header(bytes) {
                 entry_end = Some(at.saturating_add(pos_of(entry.size.into())));
                 at = at.saturating_add(dledger::BODY_AT);
                 continue;
             }
             let mut cursor = Cursor::new(bytes, good.saturating_sub(at));
-            let request = match check_message(&mut cursor, broker.check_options(false, true)) {
-                Err(NeedMore(more)) => {
-                    want = more;
-                    continue;
-                }
-                Ok(CheckResult::Message(request)) => request,
-                Ok(_) if let Some(end) = entry_end.filter(|end| *end > at) => {
-                    at = end;
-                    continue;
-                }
-                // The recovery scan accepted these bytes. They can fail here only if that scan was simulated with one of its checks
-                // disabled.
-                Ok(_) => break,
-            };
+            let request =
+                match check_message(&mut cursor, broker.record_validation_options(false, true)) {
+                    Err(NeedMore(more)) => {
+                        want = more;
+                        continue;
+                    }
+                    Ok(RecordCheckResult::Message(request)) => request,
+                    Ok(_) if let Some(end) = entry_end.filter(|end| *end > at) => {
+                        at = end;
+                        continue;
+                    }
+                    // The recovery scan accepted these bytes. They can fail here only if that scan was simulated with one of its checks
+                    // disabled.
+                    Ok(_) => break,
+                };
             let length = pos_of(i64::from(request.msg_size));
             let topic = request.topic(bytes);
             if belongs_to_a_queue(&request) && !broker.special_queues.is_unsimulated(&topic) {
@@ -301,7 +304,7 @@ fn first_entry_at_or_after(place: i64) -> i64 {
 }
 
 /// Reads single entries of the recovered queues.
-pub struct RecoveredQueues<'b, 's> {
+pub struct RecoveredQueueReader<'b, 's> {
     broker: &'b StartupContext<'s>,
     /// For each queue, the file that was read last.
     windows: HashMap<usize, (usize, ReadWindow<'b>)>,
@@ -309,7 +312,7 @@ pub struct RecoveredQueues<'b, 's> {
     shifts: HashMap<usize, i64>,
 }
 
-impl<'b, 's> RecoveredQueues<'b, 's> {
+impl<'b, 's> RecoveredQueueReader<'b, 's> {
     /// Creates a reader for the queues of `broker`.
     pub fn new(broker: &'b StartupContext<'s>) -> Self {
         Self {
@@ -320,7 +323,10 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
     }
 
     /// Returns an order-independent hash of the queue entries that point into a range of the commit log.
-    fn entries_pointing_into(&mut self, log: &Range<i64>) -> Result<QueueEntryDigest, ReadError> {
+    fn digest_of_entries_into_range(
+        &mut self,
+        log: &Range<i64>,
+    ) -> Result<QueueEntryDigest, ReadError> {
         let mut digest = QueueEntryDigest::default();
         for no in 0..self.broker.queues.len() {
             let (begin, end) = self.entry_range(no);
@@ -328,7 +334,7 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
                 continue;
             };
             let queue_hash = QueueEntryDigest::queue_hash(queue.key.topic.as_bytes(), queue.key.id);
-            let known = queue.count_known_at_or_after(log.start, &self.broker.disk);
+            let known = queue.count_cached_entries_from_offset(log.start, &self.broker.disk);
             let mut next = match begin.saturating_add(known) == end {
                 true => begin,
                 false => self.first_entry_from_log_offset(no, log.start, begin..end)?,
@@ -339,13 +345,13 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
                     first_entry_at_or_after(file.from.saturating_add(i64::from(file.wrote)));
                 if next.checked_mul(i64::from(UNIT)) == Some(file.from)
                     && let Some(front) =
-                        queue.summary_if_all_before(log.end, file.file, &self.broker.disk)
+                        queue.cached_summary_if_before_offset(log.end, file.file, &self.broker.disk)
                     && next.saturating_add(front.units.into()) <= end.min(file_end)
                 {
                     digest.merge(front.places);
                     next = next.saturating_add(front.units.into());
                 }
-                let mut units = UnitReader::new(self.broker.disk.reader(file.file));
+                let mut units = QueueEntryReader::new(self.broker.disk.reader(file.file));
                 let at = next.saturating_mul(i64::from(UNIT));
                 units.at = pos_of(at.saturating_sub(file.from));
                 while next < end.min(file_end)
@@ -371,7 +377,7 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
         let Some(last) = last.filter(|last| last.wrote >= UNIT) else {
             return Ok(None);
         };
-        self.unit(no, java_div(last.from, i64::from(UNIT)))
+        self.read_queue_entry(no, java_div(last.from, i64::from(UNIT)))
     }
 
     /// Returns the number of a queue's first entry, and the number after its last.
@@ -391,17 +397,17 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
         let is_at = |unit: Option<Unit>| {
             unit.is_some_and(|unit| unit.offset == wanted && unit.size == request.msg_size)
         };
-        if is_at(self.unit(no, request.queue_offset)?) {
+        if is_at(self.read_queue_entry(no, request.queue_offset)?) {
             return Ok(EntryMatch::AtQueueOffset);
         }
         let shift = self.shifts.get(&no).copied().unwrap_or(0);
         let number = request.queue_offset.wrapping_add(shift);
-        if shift != 0 && is_at(self.unit(no, number)?) {
+        if shift != 0 && is_at(self.read_queue_entry(no, number)?) {
             return Ok(EntryMatch::Elsewhere);
         }
         let (begin, end) = self.entry_range(no);
         let number = self.first_entry_from_log_offset(no, wanted, begin..end)?;
-        if number < end && is_at(self.unit(no, number)?) {
+        if number < end && is_at(self.read_queue_entry(no, number)?) {
             let shift = number.wrapping_sub(request.queue_offset);
             self.shifts.insert(no, shift);
             return Ok(EntryMatch::Elsewhere);
@@ -419,7 +425,7 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
         let (mut low, mut high) = (numbers.start, numbers.end.max(numbers.start));
         while low < high {
             let middle = low.midpoint(high);
-            let unit = self.unit(no, middle)?;
+            let unit = self.read_queue_entry(no, middle)?;
             let is_before = unit.is_none_or(|unit| {
                 unit.offset < log_offset || unit == Unit::BLANK || unit.size <= 0
             });
@@ -432,7 +438,7 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
         Ok(low)
     }
 
-    fn unit(&mut self, no: usize, number: i64) -> Result<Option<Unit>, ReadError> {
+    fn read_queue_entry(&mut self, no: usize, number: i64) -> Result<Option<Unit>, ReadError> {
         let Some(queue) = self.broker.queues.get(no) else {
             return Ok(None);
         };
@@ -462,7 +468,7 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
         let open = || {
             (
                 which,
-                ReadWindow::one_of_many(disk.reader(file.file), queues),
+                ReadWindow::with_share_of_memory_budget(disk.reader(file.file), queues),
             )
         };
         let window = self.windows.entry(no).or_insert_with(open);
@@ -471,6 +477,6 @@ impl<'b, 's> RecoveredQueues<'b, 's> {
         }
         let position = pos_of(at.wrapping_sub(file.from));
         let bytes = window.1.bytes_at(position, usize_of(UNIT_U64))?;
-        Ok(consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()).ok())
+        Ok(consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok())
     }
 }

@@ -13,9 +13,9 @@ use std::ops::Range;
 
 /// The entries of one queue, searchable by number and by log offset. An entry's number is its byte offset divided by 20.
 #[derive(Default)]
-pub struct EntryIndex<'s> {
+pub struct QueueEntryLookup<'s> {
     files: Vec<QueueFile<'s>>,
-    ascending_runs: Vec<AscendingRun>,
+    ascending_runs: Vec<AscendingEntryRange>,
     /// The file that was read last.
     window: Option<(usize, ReadWindow<'s>)>,
     /// The number of the entry after the one that was found last. A caller that reads the log in order usually wants this entry next.
@@ -34,7 +34,7 @@ struct QueueFile<'s> {
 }
 
 /// Consecutive entries whose log offsets ascend.
-struct AscendingRun {
+struct AscendingEntryRange {
     numbers: Range<i64>,
     /// The log offset in the first entry.
     first: i64,
@@ -42,7 +42,7 @@ struct AscendingRun {
     last: i64,
 }
 
-impl<'s> EntryIndex<'s> {
+impl<'s> QueueEntryLookup<'s> {
     /// Creates an empty index. `queues` is the number of queues that are read at the same time, which limits the read buffer.
     pub fn with_queue_count(queues: usize) -> Self {
         Self {
@@ -86,9 +86,9 @@ impl<'s> EntryIndex<'s> {
                 break;
             }
             let bytes = window.bytes_at(at, usize_of(UNIT_U64))?;
-            match consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()) {
+            match consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()) {
                 Ok(unit) if points_to_message(unit) && unit.end() <= log_end => {
-                    self.extend_runs(number, unit)
+                    self.add_to_ascending_ranges(number, unit)
                 }
                 // Most of a queue's last file is unwritten, so skip its trailing zeros.
                 Ok(Unit { size: 0, .. }) if zeros_from.is_none() => {
@@ -100,7 +100,7 @@ impl<'s> EntryIndex<'s> {
         Ok(())
     }
 
-    fn extend_runs(&mut self, number: i64, unit: Unit) {
+    fn add_to_ascending_ranges(&mut self, number: i64, unit: Unit) {
         self.furthest = self.furthest.max(unit.end());
         let next = number.saturating_add(1);
         match self.ascending_runs.last_mut() {
@@ -108,7 +108,7 @@ impl<'s> EntryIndex<'s> {
                 run.numbers.end = next;
                 run.last = unit.offset;
             }
-            _ => self.ascending_runs.push(AscendingRun {
+            _ => self.ascending_runs.push(AscendingEntryRange {
                 numbers: number..next,
                 first: unit.offset,
                 last: unit.offset,
@@ -133,7 +133,7 @@ impl<'s> EntryIndex<'s> {
 
     /// Returns the number of the entry that points to a log offset.
     pub fn number_of(&mut self, offset: i64) -> Result<Option<i64>, ReadError> {
-        let near = |run: &AscendingRun| run.first <= offset && offset <= run.last;
+        let near = |run: &AscendingEntryRange| run.first <= offset && offset <= run.last;
         for at in 0..self.ascending_runs.len() {
             let Some(run) = self.ascending_runs.get(at).filter(|run| near(run)) else {
                 continue;
@@ -142,12 +142,12 @@ impl<'s> EntryIndex<'s> {
             // Before searching, try the entry after the last hit, and then the last hit itself, because a caller may repeat a lookup.
             for likely in [self.next_expected, self.next_expected.saturating_sub(1)] {
                 if numbers.contains(&likely) && self.points_to(likely, offset)? {
-                    return Ok(Some(self.remember_hit(likely)));
+                    return Ok(Some(self.remember_last_found_entry(likely)));
                 }
             }
-            let number = self.first_from(numbers.clone(), offset)?;
+            let number = self.first_entry_at_log_offset(numbers.clone(), offset)?;
             if numbers.contains(&number) && self.points_to(number, offset)? {
-                return Ok(Some(self.remember_hit(number)));
+                return Ok(Some(self.remember_last_found_entry(number)));
             }
         }
         Ok(None)
@@ -155,7 +155,11 @@ impl<'s> EntryIndex<'s> {
 
     /// Finds by binary search the first entry in `numbers` that points to the log offset `offset` or later. Returns the end of `numbers` if
     /// there is none. The entries' log offsets must ascend.
-    fn first_from(&mut self, mut numbers: Range<i64>, offset: i64) -> Result<i64, ReadError> {
+    fn first_entry_at_log_offset(
+        &mut self,
+        mut numbers: Range<i64>,
+        offset: i64,
+    ) -> Result<i64, ReadError> {
         while numbers.start < numbers.end {
             // A damaged file name can make the entry numbers negative. `midpoint` would then round up, and the loop would never end.
             let half = numbers.end.abs_diff(numbers.start) / 2;
@@ -174,7 +178,7 @@ impl<'s> EntryIndex<'s> {
         let mut runs = std::mem::take(&mut self.ascending_runs);
         for run in runs.iter_mut().filter(|run| run.first < offset) {
             let last = self
-                .first_from(run.numbers.clone(), offset)?
+                .first_entry_at_log_offset(run.numbers.clone(), offset)?
                 .saturating_sub(1);
             if let Some(unit) = self.entry(last)? {
                 (run.numbers.start, run.first) = (last, unit.offset);
@@ -184,7 +188,7 @@ impl<'s> EntryIndex<'s> {
         Ok(())
     }
 
-    fn remember_hit(&mut self, number: i64) -> i64 {
+    fn remember_last_found_entry(&mut self, number: i64) -> i64 {
         self.next_expected = number.saturating_add(1);
         number
     }
@@ -198,31 +202,36 @@ impl<'s> EntryIndex<'s> {
 
     /// Returns the entry with this number, unless it is missing, blank or invalid.
     pub fn entry(&mut self, number: i64) -> Result<Option<Unit>, ReadError> {
-        let Some((which, at)) = self.locate(number) else {
+        let Some((which, at)) = self.file_and_position_of(number) else {
             return Ok(None);
         };
         let Some(file) = self.files.get(which) else {
             return Ok(None);
         };
-        let open = || (which, ReadWindow::one_of_many(file.data, self.queue_count));
+        let open = || {
+            (
+                which,
+                ReadWindow::with_share_of_memory_budget(file.data, self.queue_count),
+            )
+        };
         let window = self.window.get_or_insert_with(open);
         if window.0 != which {
             *window = open();
         }
         let bytes = window.1.bytes_at(at, usize_of(UNIT_U64));
         let bytes = bytes.map_err(|error| error.in_file(file.path.as_str()))?;
-        let unit = consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()).ok();
+        let unit = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok();
         Ok(unit.filter(|unit| points_to_message(*unit)))
     }
 
     /// Returns the file location of an entry.
     pub fn location(&self, number: i64) -> Option<Location> {
-        let (which, at) = self.locate(number)?;
+        let (which, at) = self.file_and_position_of(number)?;
         let file = self.files.get(which)?;
         Some(Location::before(&file.path, at, UNIT_U64))
     }
 
-    fn locate(&self, number: i64) -> Option<(usize, u64)> {
+    fn file_and_position_of(&self, number: i64) -> Option<(usize, u64)> {
         let holds = |file: &QueueFile<'_>| {
             let inside = number.checked_sub(file.first);
             inside.is_some_and(|inside| (0..file.count).contains(&inside))

@@ -9,7 +9,7 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
 /// Returns the edits that give each misnamed log file the start offset stored in its messages. A file is renamed only if the new name is
 /// free and makes the file adjacent to another log file.
-pub(crate) fn rename_misnamed_files(store: &Store) -> Result<Vec<Edit>, ReadError> {
+pub(crate) fn misnamed_file_rename_edits(store: &Store) -> Result<Vec<Edit>, ReadError> {
     let layout = Layout::of(store);
     let log: Vec<(Option<i64>, i64, &StorePath)> = layout
         .files()

@@ -44,13 +44,13 @@ impl<'v> LossClassifier<'v> {
     }
 
     /// Returns true if a lost half message is still waiting for the op record that commits it or rolls it back.
-    pub fn waits_for_decisions(&self) -> bool {
+    pub fn has_undecided_half_messages(&self) -> bool {
         !self.halves.is_empty()
     }
 
     /// If `record` is a later copy of a lost delayed, timer or half message, reports the lost original as internal rather than as a user
     /// message. Must be called for every record in log order, before [`Self::add`] is called for that record.
-    pub fn observe(&mut self, record: &Record<'_>) {
+    pub fn supersede_pending_by_record(&mut self, record: &Record<'_>) {
         if self.staged.is_empty() {
             return;
         }
@@ -62,8 +62,8 @@ impl<'v> LossClassifier<'v> {
 
     /// Processes the body of an op record, which lists the half messages of finished transactions. The broker stores the committed copy
     /// before the op record. A listed half message whose copy has not been seen was therefore rolled back.
-    pub fn observe_decisions(&mut self, body: &[u8]) {
-        for offset in topics::decided_offsets(body) {
+    pub fn apply_transaction_op_record(&mut self, body: &[u8]) {
+        for offset in topics::parse_resolved_half_offsets(body) {
             self.decided.insert(offset);
             let key = self.halves.remove(&offset);
             if let Some((half, _)) = key.and_then(|key| self.staged.remove(&key)) {
@@ -75,11 +75,11 @@ impl<'v> LossClassifier<'v> {
     /// Classifies and reports a lost message. A delayed, timer or half message is held back, because a later copy may follow in the log.
     /// `properties` are empty if the record is destroyed.
     pub fn add(&mut self, loss: Loss, properties: &[u8]) {
-        if !topics::is_staging(&loss.topic) {
+        if !topics::is_deferred_delivery_topic(&loss.topic) {
             return match topics::is_internal(&loss.topic) {
                 true => self.emit(loss, LossKind::Internal),
                 false => {
-                    let is_retry = topics::is_retry(&loss.topic);
+                    let is_retry = topics::is_retry_or_dead_letter(&loss.topic);
                     self.emit_user_loss(loss, is_retry);
                 }
             };
@@ -88,7 +88,9 @@ impl<'v> LossClassifier<'v> {
             .map(message::decode_text)
             .unwrap_or_default();
         let is_recall = property_value(properties, "TIMER_DEL_UNIQKEY").is_some();
-        if is_recall || topics::is_internal(&real_topic) && !topics::is_staging(&real_topic) {
+        if is_recall
+            || topics::is_internal(&real_topic) && !topics::is_deferred_delivery_topic(&real_topic)
+        {
             return self.emit(loss, LossKind::Internal);
         }
         let offset = loss.slot.offset();
@@ -114,12 +116,12 @@ impl<'v> LossClassifier<'v> {
             self.halves.insert(offset, key.clone());
         }
         self.staged
-            .insert(key, (loss, topics::is_retry(&real_topic)));
+            .insert(key, (loss, topics::is_retry_or_dead_letter(&real_topic)));
     }
 
     /// Reports the lost delayed, timer and half messages that have no later copy in the log. They had not been delivered, so they count as
     /// user messages.
-    pub fn end_of_log(&mut self) {
+    pub fn report_remaining_pending_losses(&mut self) {
         let mut pending: Vec<_> = std::mem::take(&mut self.staged).into_values().collect();
         pending.sort_by_key(|(loss, _)| loss.physical_offset);
         for (loss, is_retry) in pending {

@@ -27,19 +27,19 @@ use crate::decode::num::{long_of, pos_of};
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use crate::recovery::{Location, Outcome, Progress};
-use crate::rocketmq::contents::running::BrokerMemory;
+use crate::rocketmq::contents::running::BrokerStateAfterStartup;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout::{FileRole, Layout, QueueKey};
 use crate::rocketmq::format::{message, topics};
 use crate::rocketmq::options::Options;
 use crate::rocketmq::startup::metadata::config;
-use crate::rocketmq::startup::queues::special_queues::SpecialQueues;
+use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
 use crate::rocketmq::startup::rocksdb_store::rocksdb_queues;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use corrupt_ranges::CorruptRanges;
 use kinds::LossClassifier;
-use queues::{MessageRun, QueueEvidence, QueueResolver};
+use queues::{ConsecutiveMessages, QueueBeforeAndAfterRecovery, RecordQueueResolver};
 use records::{Record, RecordDetail, ScanItem};
 use recovered_log::RecoveredLog;
 use std::collections::{BTreeMap, BTreeSet};
@@ -90,9 +90,9 @@ pub(crate) fn scan_losses(
     };
     let input = original;
     let mut ready = last.after.to_store();
-    let renamed = file_names::rename_misnamed_files(original)?;
+    let renamed = file_names::misnamed_file_rename_edits(original)?;
     let mut original = edit::apply(original, &renamed)?;
-    let memory = started.memory.downcast_ref::<BrokerMemory>();
+    let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
     let rocksdb_files = memory.map_or_else(Vec::new, |memory| {
         memory.rocksdb_queues_as_files(&last.after)
     });
@@ -132,7 +132,7 @@ pub(crate) fn scan_losses(
             let written = written.get(path).copied().unwrap_or(0);
             end.max(start.saturating_add(long_of(written)))
         });
-    let mut queues = open_queues(original, &ready, &written, log_end)?;
+    let mut queues = open_queues_before_and_after(original, &ready, &written, log_end)?;
     let log_start = records::commit_log_files(original)
         .first()
         .map_or(0, |(start, _)| *start);
@@ -148,11 +148,14 @@ pub(crate) fn scan_losses(
         log_end,
         corrupt: CorruptRanges::default(),
         served: RecoveredLog::new(original, &ready),
-        special_queues: SpecialQueues::detect(&Layout::of(original), options),
+        special_queues: RocksDbAndBatchQueues::detect(&Layout::of(original), options),
         max_overshoot: i64::from(options.mapped_file_size_commit_log),
         undelivered: memory.map(|memory| &memory.undelivered),
         defects: QueueDefects::default(),
-        kinds: LossClassifier::new(config::delay_offsets(original, options.release)?, visit),
+        kinds: LossClassifier::new(
+            config::read_delay_queue_offsets(original, options.release)?,
+            visit,
+        ),
     };
     let (mut files_end, mut read) = (0, 0u64);
     let of = started.outcome.ledger.total.bytes;
@@ -164,7 +167,7 @@ pub(crate) fn scan_losses(
             }
             ScanItem::Record(record) => {
                 finder.read_transaction_decisions(original, &record)?;
-                finder.check_record(&mut queues, &record)?;
+                finder.report_record_if_lost(&mut queues, &record)?;
                 read = read.saturating_add(record.place.length);
                 if read % PROGRESS_INTERVAL_BYTES < record.place.length {
                     progress(Progress {
@@ -176,7 +179,7 @@ pub(crate) fn scan_losses(
         }
         Ok(())
     })?;
-    finder.kinds.end_of_log();
+    finder.kinds.report_remaining_pending_losses();
     let furthest = queues.furthest();
     for no in 0..queues.len() {
         let known_log_end = furthest.excluding(no).max(files_end);
@@ -203,7 +206,7 @@ pub struct MisplacedRecord {
 /// because then the records are right and the queue's entries have shifted.
 pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
     let none_ready = Store::new(original.name());
-    let mut queues = open_queues(original, &none_ready, &BTreeMap::new(), 0)?;
+    let mut queues = open_queues_before_and_after(original, &none_ready, &BTreeMap::new(), 0)?;
     let log_start = records::commit_log_files(original)
         .first()
         .map_or(0, |(start, _)| *start);
@@ -220,7 +223,9 @@ pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
         if !record.belongs_in_queue() {
             return Ok(());
         }
-        let Some((queue, queue_offset)) = queues.identify(&record, &corrupt, log_start)? else {
+        let Some((queue, queue_offset)) =
+            queues.identify_queue_of_record(&record, &corrupt, log_start)?
+        else {
             return Ok(());
         };
         let stored = (record.stored.queue_id, record.stored.queue_offset);
@@ -258,21 +263,21 @@ pub(crate) fn write_position_by_file(outcome: &Outcome) -> BTreeMap<&StorePath, 
     written.collect()
 }
 
-fn open_queues<'s>(
+fn open_queues_before_and_after<'s>(
     original: &'s Store,
     ready: &'s Store,
     written: &BTreeMap<&StorePath, u64>,
     log_end: i64,
-) -> Result<QueueResolver<'s>, ReadError> {
+) -> Result<RecordQueueResolver<'s>, ReadError> {
     let (input, left) = (queue_files(original), queue_files(ready));
-    let mut queues = QueueResolver::with_files(input.len().saturating_add(left.len()));
+    let mut queues = RecordQueueResolver::with_files(input.len().saturating_add(left.len()));
     for (path, key, start) in input {
         if let (Some(data), Some(queue)) = (original.get(&path), queues.get_or_create(&key)) {
             let units = &mut queue.original;
             units.add_file(&path, start, &**data, data.size(), i64::MAX)?;
         }
     }
-    queues.finish_input_queues();
+    queues.mark_end_of_input_queues();
     for (path, key, start) in left {
         if let (Some(data), Some(queue)) = (ready.get(&path), queues.get_or_create(&key)) {
             let written = written.get(&path).copied().unwrap_or(0);
@@ -308,7 +313,7 @@ struct LossFinder<'a, 's> {
     log_end: i64,
     corrupt: CorruptRanges,
     served: RecoveredLog<'s>,
-    special_queues: SpecialQueues,
+    special_queues: RocksDbAndBatchQueues,
     /// How far a queue entry may point past the known end of the log. This is the size of one log file, because the last file may be lost.
     /// An entry that points further is itself corrupt.
     max_overshoot: i64,
@@ -319,9 +324,9 @@ struct LossFinder<'a, 's> {
 }
 
 impl<'s> LossFinder<'_, 's> {
-    fn check_record(
+    fn report_record_if_lost(
         &mut self,
-        queues: &mut QueueResolver<'s>,
+        queues: &mut RecordQueueResolver<'s>,
         record: &Record<'_>,
     ) -> Result<(), ReadError> {
         let is_filler = record.stored.sys_flag == message::FILLER_FLAG;
@@ -334,8 +339,10 @@ impl<'s> LossFinder<'_, 's> {
             }
             return Ok(());
         }
-        self.kinds.observe(record);
-        let Some((queue, offset)) = queues.identify(record, &self.corrupt, self.log_start)? else {
+        self.kinds.supersede_pending_by_record(record);
+        let Some((queue, offset)) =
+            queues.identify_queue_of_record(record, &self.corrupt, self.log_start)?
+        else {
             self.corrupt.add(record.offset..record.end());
             return Ok(());
         };
@@ -404,7 +411,7 @@ impl<'s> LossFinder<'_, 's> {
         record: &Record<'_>,
     ) -> Result<(), ReadError> {
         let may_matter = || {
-            self.kinds.waits_for_decisions()
+            self.kinds.has_undecided_half_messages()
                 || self.corrupt.bytes_between(self.log_start, record.offset) > 0
         };
         if !record.is_in_topic(topics::OP) || !record.has_intact_body || !may_matter() {
@@ -420,7 +427,7 @@ impl<'s> LossFinder<'_, 's> {
             let mut window = ReadWindow::for_point_reads(&**data).at_most(length.saturating_add(8));
             let start = record.offset.saturating_sub(long_of(*offset));
             if let Some(op) = records::read_record_at(&mut window, file, start, record.offset)? {
-                self.kinds.observe_decisions(op.body());
+                self.kinds.apply_transaction_op_record(op.body());
             }
         }
         Ok(())
@@ -430,7 +437,7 @@ impl<'s> LossFinder<'_, 's> {
     /// the messages that do have a record.
     fn report_missing_records(
         &mut self,
-        queue: &mut QueueEvidence<'s>,
+        queue: &mut QueueBeforeAndAfterRecovery<'s>,
         known_log_end: i64,
     ) -> Result<(), ReadError> {
         let runs = std::mem::take(&mut queue.runs);
@@ -452,9 +459,9 @@ impl<'s> LossFinder<'_, 's> {
     /// between the surviving messages `before` and `next` are examined.
     fn report_orphaned_entries(
         &mut self,
-        queue: &mut QueueEvidence<'s>,
-        before: Option<&MessageRun>,
-        next: Option<&MessageRun>,
+        queue: &mut QueueBeforeAndAfterRecovery<'s>,
+        before: Option<&ConsecutiveMessages>,
+        next: Option<&ConsecutiveMessages>,
         mut known_log_end: i64,
         last_known: &mut Option<(i64, i64)>,
     ) -> Result<(), ReadError> {
@@ -506,7 +513,7 @@ impl<'s> LossFinder<'_, 's> {
             } else {
                 LossFate::Gone
             };
-            self.report(Loss {
+            self.report_loss_without_record(Loss {
                 fate,
                 evidence: LossEvidence::Unit,
                 physical_offset: Some(unit.offset),
@@ -522,7 +529,7 @@ impl<'s> LossFinder<'_, 's> {
     /// first queue offset that the broker serves.
     fn count_defective_entries(
         &mut self,
-        queue: &mut QueueEvidence<'s>,
+        queue: &mut QueueBeforeAndAfterRecovery<'s>,
         begins: Option<i64>,
     ) -> Result<(), ReadError> {
         let (mut blocking, mut fillers) = (0u64, 0u64);
@@ -555,7 +562,7 @@ impl<'s> LossFinder<'_, 's> {
     /// Reports messages that are known only from a gap in the queue offsets. They must have been in a corrupt range of the log.
     fn report_offset_gap(
         &mut self,
-        queue: &mut QueueEvidence<'s>,
+        queue: &mut QueueBeforeAndAfterRecovery<'s>,
         last_known: Option<(i64, i64)>,
         offset: i64,
         place: i64,
@@ -592,13 +599,13 @@ impl<'s> LossFinder<'_, 's> {
             if is_served {
                 number = number.saturating_add(1);
             } else {
-                self.report(loss_without_details(&queue.key, offset));
+                self.report_loss_without_record(loss_without_details(&queue.key, offset));
             }
         }
         Ok(())
     }
 
-    fn report(&mut self, loss: Loss) {
+    fn report_loss_without_record(&mut self, loss: Loss) {
         self.kinds.add(loss, &[]);
     }
 }

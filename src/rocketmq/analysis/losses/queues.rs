@@ -5,7 +5,7 @@
 //! between. Without such evidence one of the three fields is corrupt, and the other two are used to identify the queue.
 
 use super::corrupt_ranges::CorruptRanges;
-use super::entry_index::EntryIndex;
+use super::entry_index::QueueEntryLookup;
 use super::records::{MIN_RECORD_SIZE, Record, is_queue_id};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
@@ -15,8 +15,8 @@ use std::collections::HashMap;
 use std::ops::Range;
 
 /// All queues that the input files, the recovered files or the log records name.
-pub struct QueueResolver<'s> {
-    queues: Vec<QueueEvidence<'s>>,
+pub struct RecordQueueResolver<'s> {
+    queues: Vec<QueueBeforeAndAfterRecovery<'s>>,
     by_topic: HashMap<String, Vec<(i32, usize)>, FixedState>,
     /// The total number of queue files.
     files: usize,
@@ -25,21 +25,21 @@ pub struct QueueResolver<'s> {
 }
 
 /// One queue before and after recovery, with the messages that the log has for it.
-pub struct QueueEvidence<'s> {
+pub struct QueueBeforeAndAfterRecovery<'s> {
     pub key: QueueKey,
     /// The entries in the input store.
-    pub original: EntryIndex<'s>,
+    pub original: QueueEntryLookup<'s>,
     /// The entries when the broker is ready.
-    pub ready: EntryIndex<'s>,
+    pub ready: QueueEntryLookup<'s>,
     /// The messages that have a record in the log, sorted by queue offset.
-    pub runs: Vec<MessageRun>,
+    pub runs: Vec<ConsecutiveMessages>,
     /// The numbers of the recovered entries that point to a valid message of the right size.
     verified: Vec<Range<i64>>,
 }
 
 /// A sequence of messages of one queue that have consecutive queue offsets.
 #[derive(Clone, Debug)]
-pub struct MessageRun {
+pub struct ConsecutiveMessages {
     pub offsets: Range<i64>,
     /// The log offset of the first message.
     pub first: i64,
@@ -51,13 +51,13 @@ pub struct MessageRun {
 
 /// The highest commit log offset that any queue points to, and the highest among the other queues. Together they give the highest offset
 /// with any one queue excluded.
-pub struct FurthestOffsets {
+pub struct TwoHighestLogOffsets {
     queue: Option<usize>,
     end: i64,
     end_of_others: i64,
 }
 
-impl FurthestOffsets {
+impl TwoHighestLogOffsets {
     /// Returns the furthest log offset that any queue other than `no` reaches.
     pub fn excluding(&self, no: usize) -> i64 {
         if self.queue == Some(no) {
@@ -68,7 +68,7 @@ impl FurthestOffsets {
     }
 }
 
-impl<'s> QueueResolver<'s> {
+impl<'s> RecordQueueResolver<'s> {
     /// Creates an empty set. `files` is the total number of queue files, which determines the size of the read buffers.
     pub fn with_files(files: usize) -> Self {
         Self {
@@ -80,11 +80,11 @@ impl<'s> QueueResolver<'s> {
     }
 
     /// Marks the queues added so far as those of the input store. Must be called before any other queue is added.
-    pub fn finish_input_queues(&mut self) {
+    pub fn mark_end_of_input_queues(&mut self) {
         self.input_queues = self.queues.len();
     }
 
-    /// Drops the entries that point before the log offset `offset` from every queue; see [`EntryIndex::forget_before`].
+    /// Drops the entries that point before the log offset `offset` from every queue; see [`QueueEntryLookup::forget_before`].
     pub fn forget_entries_before(&mut self, offset: i64) -> Result<(), ReadError> {
         self.queues.iter_mut().try_for_each(|queue| {
             queue.original.forget_before(offset)?;
@@ -98,13 +98,13 @@ impl<'s> QueueResolver<'s> {
     }
 
     /// Returns the queue at an index.
-    pub fn get(&mut self, no: usize) -> Option<&mut QueueEvidence<'s>> {
+    pub fn get(&mut self, no: usize) -> Option<&mut QueueBeforeAndAfterRecovery<'s>> {
         self.queues.get_mut(no)
     }
 
     /// Computes how far into the log the input queues point.
-    pub fn furthest(&self) -> FurthestOffsets {
-        let mut found = FurthestOffsets {
+    pub fn furthest(&self) -> TwoHighestLogOffsets {
+        let mut found = TwoHighestLogOffsets {
             queue: None,
             end: 0,
             end_of_others: 0,
@@ -121,31 +121,34 @@ impl<'s> QueueResolver<'s> {
         found
     }
 
-    fn find(&self, topic: &str, id: i32) -> Option<usize> {
+    fn find_queue_index(&self, topic: &str, id: i32) -> Option<usize> {
         let queues = self.by_topic.get(topic)?;
         let found = queues.iter().find(|(found, _)| *found == id);
         found.map(|(_, no)| *no)
     }
 
     /// Returns the queue with this key, and creates it if it is new.
-    pub fn get_or_create(&mut self, key: &QueueKey) -> Option<&mut QueueEvidence<'s>> {
+    pub fn get_or_create(
+        &mut self,
+        key: &QueueKey,
+    ) -> Option<&mut QueueBeforeAndAfterRecovery<'s>> {
         let no = self.index_or_create(&key.topic, key.id);
         self.queues.get_mut(no)
     }
 
     /// Returns the index of a queue, and creates the queue if it is new.
     fn index_or_create(&mut self, topic: &str, id: i32) -> usize {
-        if let Some(no) = self.find(topic, id) {
+        if let Some(no) = self.find_queue_index(topic, id) {
             return no;
         }
         let no = self.queues.len();
-        self.queues.push(QueueEvidence {
+        self.queues.push(QueueBeforeAndAfterRecovery {
             key: QueueKey {
                 topic: topic.to_owned(),
                 id,
             },
-            original: EntryIndex::with_queue_count(self.files),
-            ready: EntryIndex::with_queue_count(self.files),
+            original: QueueEntryLookup::with_queue_count(self.files),
+            ready: QueueEntryLookup::with_queue_count(self.files),
             runs: Vec::new(),
             verified: Vec::new(),
         });
@@ -156,12 +159,12 @@ impl<'s> QueueResolver<'s> {
 
     /// Returns the queue that a record belongs to and its queue offset. Returns `None` if the record is a stale copy of an earlier message,
     /// or if nothing identifies its queue. `log_start` is the offset of the first log file.
-    pub fn identify(
+    pub fn identify_queue_of_record(
         &mut self,
         record: &Record<'_>,
         corrupt: &CorruptRanges,
         log_start: i64,
-    ) -> Result<Option<(&mut QueueEvidence<'s>, i64)>, ReadError> {
+    ) -> Result<Option<(&mut QueueBeforeAndAfterRecovery<'s>, i64)>, ReadError> {
         let named = self.resolve_queue_and_offset(record, corrupt, log_start)?;
         Ok(named.and_then(|(no, offset)| Some((self.queues.get_mut(no)?, offset))))
     }
@@ -175,7 +178,7 @@ impl<'s> QueueResolver<'s> {
         let stored = record.stored;
         let offset = stored.queue_offset;
         let topic = record.topic.map(message::decode_text).unwrap_or_default();
-        let claimed = self.find(&topic, stored.queue_id);
+        let claimed = self.find_queue_index(&topic, stored.queue_id);
         if record.has_valid_lengths && !record.belongs_in_queue() {
             // A prepared or rolled-back message is in no queue. If a queue entry points to this record anyway, its `sysFlag` is damaged.
             let unit = self.entry_pointing_to(record, &topic, claimed)?;
@@ -241,13 +244,13 @@ impl<'s> QueueResolver<'s> {
         // Usually the record's own queue has the entry, which avoids searching thousands of other queues.
         if let Some(no) = claimed
             && let Some(queue) = self.queues.get_mut(no)
-            && let Some((agree @ 3, offset)) = queue.entry_agreement(record, topic)?
+            && let Some((agree @ 3, offset)) = queue.count_fields_matching_entry(record, topic)?
         {
             return Ok(Some((agree, no, offset)));
         }
         let mut best: Option<(u32, usize, i64)> = None;
         for (no, queue) in self.queues.iter_mut().enumerate().take(self.input_queues) {
-            if let Some((agree, offset)) = queue.entry_agreement(record, topic)?
+            if let Some((agree, offset)) = queue.count_fields_matching_entry(record, topic)?
                 && best.is_none_or(|(most, ..)| agree > most)
             {
                 best = Some((agree, no, offset));
@@ -268,7 +271,7 @@ impl<'s> QueueResolver<'s> {
         let stored = record.stored;
         let logged = || self.queues.iter().filter(|queue| !queue.runs.is_empty());
         let topic_is_known = logged().any(|queue| queue.key.topic == topic);
-        let missing = |queue: &QueueEvidence<'_>| {
+        let missing = |queue: &QueueBeforeAndAfterRecovery<'_>| {
             let last = queue.runs.last()?;
             let missing = stored.queue_offset.checked_sub(last.offsets.end)?;
             let corrupt_bytes = corrupt.bytes_between(last.end, record.offset);
@@ -293,10 +296,10 @@ impl<'s> QueueResolver<'s> {
     }
 }
 
-impl QueueEvidence<'_> {
+impl QueueBeforeAndAfterRecovery<'_> {
     /// Looks for this queue's input entry that points to the record. Returns how many of the record's topic, queue id and queue offset
     /// match that entry, and the entry's queue offset.
-    fn entry_agreement(
+    fn count_fields_matching_entry(
         &mut self,
         record: &Record<'_>,
         topic: &str,
@@ -304,7 +307,7 @@ impl QueueEvidence<'_> {
         let Some(number) = self.original.number_of(record.offset)? else {
             return Ok(None);
         };
-        let offset = number.saturating_add(self.offset_shift()?);
+        let offset = number.saturating_add(self.queue_offset_minus_entry_number()?);
         let matches_by_field = [
             self.key.topic == topic,
             self.key.id == record.stored.queue_id,
@@ -349,7 +352,7 @@ impl QueueEvidence<'_> {
 
     /// Returns the queue offset of the last identified message minus the position of its entry in the queue. The two differ if an earlier
     /// recovery skipped a message, because all later entries then move down by one.
-    fn offset_shift(&mut self) -> Result<i64, ReadError> {
+    fn queue_offset_minus_entry_number(&mut self) -> Result<i64, ReadError> {
         let Some(last) = self.runs.last().cloned() else {
             return Ok(0);
         };
@@ -362,8 +365,8 @@ impl QueueEvidence<'_> {
     /// to an entry number to get its queue offset.
     pub fn numbers_between(
         &mut self,
-        before: Option<&MessageRun>,
-        next: Option<&MessageRun>,
+        before: Option<&ConsecutiveMessages>,
+        next: Option<&ConsecutiveMessages>,
     ) -> Result<(Range<i64>, i64), ReadError> {
         let mut numbers = self.original.numbers();
         let mut shift = 0;
@@ -397,7 +400,7 @@ impl QueueEvidence<'_> {
             }
             _ => self.runs.insert(
                 at,
-                MessageRun {
+                ConsecutiveMessages {
                     offsets: offset..next,
                     first: record.offset,
                     last: record.offset,

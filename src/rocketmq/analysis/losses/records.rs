@@ -18,10 +18,11 @@ use crate::decode::{Cursor, CursorError};
 use crate::recovery::Location;
 use crate::rocketmq::format::layout::{FileRole, Layout};
 use crate::rocketmq::format::message::{
-    self, Frame, MessageVersion, RecordHead, RecordParseError, RecordTail, Transaction,
+    self, Frame, MessageVersion, RecordHeaderAndBody, RecordParseError, TopicAndProperties,
+    Transaction,
 };
 use crate::rocketmq::format::{dledger, topics};
-use crate::store::stripes::{ParallelScan, ScanOffer};
+use crate::store::stripes::{ParallelScan, ParallelScanLookup};
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
 
@@ -45,7 +46,7 @@ pub struct Record<'r> {
     pub size: i64,
     /// The complete record. It is empty if the scan was asked only for [`RecordDetail::Fields`].
     pub bytes: &'r [u8],
-    pub stored: StoredFields,
+    pub stored: StoredHeaderFields,
     pub store_timestamp: Option<i64>,
     /// The topic, or `None` if it is unreadable.
     pub topic: Option<&'r [u8]>,
@@ -106,7 +107,7 @@ impl Record<'_> {
 
 /// The stored values of the fields at the front of a record. No checksum covers them.
 #[derive(Clone, Copy)]
-pub struct StoredFields {
+pub struct StoredHeaderFields {
     pub body_crc: u32,
     pub queue_id: i32,
     pub queue_offset: i64,
@@ -168,7 +169,7 @@ pub fn read_record_at<'w>(
         follows_record: true,
     };
     Ok(match probe_record(window, &candidate)? {
-        Probe::Record(record) => Some(record),
+        RecordProbeResult::Record(record) => Some(record),
         _ => None,
     })
 }
@@ -209,7 +210,7 @@ fn scan_file(
         // Do not use the workers' results right after a corrupt range. A record there is accepted only if its `physicalOffset` field is
         // correct, and the workers do not check that field.
         if let Some(stripes) = stripes.as_mut().filter(|_| corrupt_from.is_none())
-            && let ScanOffer::Stretch(intact_run) = stripes.offer_at(at)
+            && let ParallelScanLookup::Stretch(intact_run) = stripes.offer_at(at)
         {
             intact::decode_summaries(&intact_run, path, start)
                 .try_for_each(|record| visit(ScanItem::Record(record)))?;
@@ -224,8 +225,8 @@ fn scan_file(
             follows_record: corrupt_from.is_none(),
         };
         match probe_record(&mut window, &candidate).map_err(error)? {
-            Probe::Filler => break,
-            Probe::Record(mut record) => {
+            RecordProbeResult::Filler => break,
+            RecordProbeResult::Record(mut record) => {
                 if needs == RecordDetail::Fields {
                     record.bytes = &[];
                 }
@@ -235,9 +236,11 @@ fn scan_file(
                 at = at.saturating_add(pos_of(record.size));
                 visit(ScanItem::Record(record))?;
             }
-            Probe::Nothing => {
+            RecordProbeResult::Nothing => {
                 let bytes = window.bytes_at(at, dledger::HEADER).map_err(error)?;
-                if let Some(own) = dledger::framing_len(bytes, candidate.offset, candidate.left) {
+                if let Some(own) =
+                    dledger::header_or_padding_len(bytes, candidate.offset, candidate.left)
+                {
                     at = at.saturating_add(own);
                     continue;
                 }
@@ -264,7 +267,7 @@ struct RecordCandidate<'p> {
     follows_record: bool,
 }
 
-enum Probe<'w> {
+enum RecordProbeResult<'w> {
     Record(Record<'w>),
     /// A blank record, which pads the rest of the file.
     Filler,
@@ -274,19 +277,19 @@ enum Probe<'w> {
 fn probe_record<'w>(
     window: &'w mut ReadWindow<'_>,
     candidate: &RecordCandidate<'_>,
-) -> Result<Probe<'w>, ReadError> {
+) -> Result<RecordProbeResult<'w>, ReadError> {
     let left = candidate.left;
     let bytes = window.bytes_at(candidate.at, 8)?;
-    let Ok(frame) = message::parse_frame(&mut Cursor::new(bytes, left), &mut ()) else {
-        return Ok(Probe::Nothing);
+    let Ok(frame) = message::parse_size_and_magic(&mut Cursor::new(bytes, left), &mut ()) else {
+        return Ok(RecordProbeResult::Nothing);
     };
     let size = pos_of(i64::from(frame.total_size));
     if frame.magic == message::BLANK_MAGIC && size == left {
-        return Ok(Probe::Filler);
+        return Ok(RecordProbeResult::Filler);
     }
     let fits = i64::from(frame.total_size) >= MIN_RECORD_SIZE && size <= left.min(MAX_RECORD_SIZE);
     let Some(version) = MessageVersion::from_magic(frame.magic).filter(|_| fits) else {
-        return Ok(Probe::Nothing);
+        return Ok(RecordProbeResult::Nothing);
     };
     // Also read the next record's size and magic code, which show whether this record's size is right.
     let mut want = size.saturating_add(8);
@@ -300,13 +303,13 @@ fn probe_record<'w>(
             break;
         }
         if need > MAX_RECORD_SIZE {
-            return Ok(Probe::Nothing);
+            return Ok(RecordProbeResult::Nothing);
         }
         want = need;
     }
     let bytes = window.bytes_at(candidate.at, usize_of(want))?;
     let Ok(parts) = decode_parts(bytes, left, version) else {
-        return Ok(Probe::Nothing);
+        return Ok(RecordProbeResult::Nothing);
     };
     let record = build_record(bytes, frame, &parts, candidate);
     let stores_real_offset = record.stored.physical_offset == candidate.offset;
@@ -320,9 +323,9 @@ fn probe_record<'w>(
                 candidate.follows_record && stores_real_offset,
             ));
     Ok(if is_record {
-        Probe::Record(record)
+        RecordProbeResult::Record(record)
     } else {
-        Probe::Nothing
+        RecordProbeResult::Nothing
     })
 }
 
@@ -338,7 +341,7 @@ fn is_plausible_size(
     let size = pos_of(record.size);
     let frame_at = |at: u64| {
         let after = bytes.get(usize_of(at)..).unwrap_or(&[]);
-        message::parse_frame(&mut Cursor::whole(after), &mut ()).ok()
+        message::parse_size_and_magic(&mut Cursor::whole(after), &mut ()).ok()
     };
     let begins = |frame: Frame| {
         MessageVersion::is_message(frame.magic) || frame.magic == message::BLANK_MAGIC
@@ -347,7 +350,10 @@ fn is_plausible_size(
     // The size field must be the corrupt one if the other fields end exactly where another record or unwritten space begins. In the case of
     // unwritten space, the body and the properties must also be intact.
     let ends_elsewhere = sum.and_then(frame_at).is_some_and(|frame| {
-        begins(frame) || (is_nothing(frame) && record.has_intact_body && is_text(record.properties))
+        begins(frame)
+            || (is_nothing(frame)
+                && record.has_intact_body
+                && is_nonempty_without_zeros(record.properties))
     });
     let end = usize_of(size.saturating_add(7)).min(bytes.len());
     let holds_another = bytes
@@ -362,9 +368,9 @@ fn is_plausible_size(
 
 /// The parts of a record that can be decoded.
 struct DecodedParts<'w> {
-    stored_fields: StoredFields,
-    head: Option<RecordHead<'w>>,
-    tail: Option<RecordTail<'w>>,
+    stored_fields: StoredHeaderFields,
+    head: Option<RecordHeaderAndBody<'w>>,
+    tail: Option<TopicAndProperties<'w>>,
     /// The sum of the field lengths, if all of them were read.
     sum: Option<u64>,
 }
@@ -382,12 +388,14 @@ fn decode_parts(
         CursorError::Underflow { .. } => usize::MAX,
     };
     let stored = read_stored_fields(&mut cursor.clone()).map_err(more)?;
-    message::parse_frame(&mut cursor, &mut ()).map_err(more)?;
-    let head = match message::parse_head(&mut cursor, None, true, &mut ()) {
+    message::parse_size_and_magic(&mut cursor, &mut ()).map_err(more)?;
+    let head = match message::parse_header_and_body(&mut cursor, None, true, &mut ()) {
         Err(RecordParseError::Stop(CursorError::NeedMore { bytes })) => return Err(bytes),
         head => head.ok(),
     };
-    let tail = match head.map(|_| message::parse_tail(&mut cursor, version, None, &mut ())) {
+    let tail = match head
+        .map(|_| message::parse_topic_and_properties(&mut cursor, version, None, &mut ()))
+    {
         Some(Err(RecordParseError::Stop(CursorError::NeedMore { bytes }))) => return Err(bytes),
         tail => tail.and_then(Result::ok),
     };
@@ -399,12 +407,12 @@ fn decode_parts(
     })
 }
 
-fn read_stored_fields(cursor: &mut Cursor<'_>) -> Result<StoredFields, CursorError> {
+fn read_stored_fields(cursor: &mut Cursor<'_>) -> Result<StoredHeaderFields, CursorError> {
     cursor.take(8)?;
     let body_crc = u32_bits(cursor.i32()?);
     let queue_id = cursor.i32()?;
     cursor.take(4)?;
-    Ok(StoredFields {
+    Ok(StoredHeaderFields {
         body_crc,
         queue_id,
         queue_offset: cursor.i64()?,
@@ -441,7 +449,11 @@ fn build_record<'w>(
 }
 
 /// Returns the computed checksum of the body if the body is the one that was originally stored.
-fn intact_body_crc(record: &[u8], stored: StoredFields, has_valid_lengths: bool) -> Option<u32> {
+fn intact_body_crc(
+    record: &[u8],
+    stored: StoredHeaderFields,
+    has_valid_lengths: bool,
+) -> Option<u32> {
     let host_lengths = (
         message::born_host_len(stored.sys_flag),
         message::store_host_len(stored.sys_flag),
@@ -483,7 +495,7 @@ fn body_at(record: &[u8], (born, store): (i32, i32)) -> Option<(&[u8], &[u8])> {
     rest.split_at_checked(length)
 }
 
-fn hosts_have_valid_ports(head: &RecordHead<'_>) -> bool {
+fn hosts_have_valid_ports(head: &RecordHeaderAndBody<'_>) -> bool {
     is_port(head.born_host.port()) && is_port(head.store_host.port())
 }
 
@@ -504,7 +516,7 @@ pub fn is_topic(bytes: &[u8]) -> bool {
 }
 
 /// Returns true if `bytes` are not empty and contain no zero byte. Zeros in a text field indicate unwritten space.
-fn is_text(bytes: &[u8]) -> bool {
+fn is_nonempty_without_zeros(bytes: &[u8]) -> bool {
     !bytes.is_empty() && !bytes.contains(&0)
 }
 

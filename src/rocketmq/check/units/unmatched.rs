@@ -10,7 +10,7 @@ use crate::rocketmq::check::{CheckContext, log};
 use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
 use crate::rocketmq::format::{layout, message};
 use crate::rocketmq::startup::record::check_message::{
-    CheckOptions, CheckResult, CopyBuffer, NeedMore, check_message,
+    BrokerCopyBufferSize, NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
 };
 use crate::store::{ReadError, ReadWindow};
 
@@ -44,10 +44,10 @@ impl CheckedQueue<'_> {
             while number < end {
                 if let Some(to) = self.matched_range_end(number) {
                     number = to.min(end);
-                    before = self.unit(number.saturating_sub(1), queue_count)?;
+                    before = self.read_queue_entry(number.saturating_sub(1), queue_count)?;
                     continue;
                 }
-                let Some(unit) = self.unit(number, queue_count)? else {
+                let Some(unit) = self.read_queue_entry(number, queue_count)? else {
                     break;
                 };
                 if (0..log.start).contains(&unit.offset) && unit.size > 0 && unit != Unit::BLANK {
@@ -195,12 +195,12 @@ fn message_at(
     let Some((file, at)) = file else {
         return Ok(None);
     };
-    let check = CheckOptions {
+    let check = RecordCheckOptions {
         crc: false,
         body: true,
         dup_info: false,
         property_crc: false,
-        buffer: CopyBuffer::PER_RECORD,
+        buffer: BrokerCopyBufferSize::PER_RECORD,
         delays: &context.delays,
         splits_values: context.options.release.policy().splits_values,
         rules: context.options.rules(),
@@ -215,7 +215,7 @@ fn message_at(
                 want = more;
                 continue;
             }
-            Ok(CheckResult::Message(request)) => Ok(Some(MessageIdentity {
+            Ok(RecordCheckResult::Message(request)) => Ok(Some(MessageIdentity {
                 topic: request.topic(bytes).into_owned(),
                 queue_id: request.queue_id,
                 queue_offset: request.queue_offset,

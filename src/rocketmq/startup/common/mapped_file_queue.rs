@@ -29,7 +29,7 @@ impl MappedFile {
         self.from.wrapping_add(i64::from(size))
     }
 
-    fn set_position(&mut self, position: i32) {
+    fn set_write_and_flush_position(&mut self, position: i32) {
         self.wrote = position;
         self.flushed = position;
     }
@@ -80,7 +80,7 @@ impl MappedFileQueue {
 
     /// Truncates each file that contains `offset` by moving its write position back to that offset, and returns the changes (first half of
     /// `truncateDirtyFiles`).
-    pub fn rewind_to(&mut self, offset: i64) -> Vec<WritePositionChange> {
+    pub fn rewind_write_position_to(&mut self, offset: i64) -> Vec<WritePositionChange> {
         let (size, position) = (self.file_size, self.position_of(offset));
         let mut moved = Vec::new();
         for (at, file) in self.files.iter_mut().enumerate() {
@@ -90,7 +90,7 @@ impl MappedFileQueue {
                     from: file.wrote,
                     to: position,
                 });
-                file.set_position(position);
+                file.set_write_and_flush_position(position);
             }
         }
         moved
@@ -197,7 +197,7 @@ mod tests {
     #[test]
     fn truncation_rewinds_the_containing_file_and_removes_later_files() {
         let mut log = queue_with_files(&[0, 100, 200, 300]);
-        let moved = log.rewind_to(142);
+        let moved = log.rewind_write_position_to(142);
         assert_eq!(
             moved,
             [WritePositionChange {
@@ -225,7 +225,7 @@ mod tests {
         assert_eq!(log.new_file_for(250), Some(200));
         log = queue_with_files(&[0]);
         assert_eq!(log.new_file_for(250), Some(100));
-        log.rewind_to(40);
+        log.rewind_write_position_to(40);
         assert_eq!(log.new_file_for(250), None);
     }
 }

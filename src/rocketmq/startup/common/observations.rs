@@ -15,7 +15,7 @@ use std::hash::{BuildHasher as _, Hasher as _};
 
 /// The values and findings collected during a simulated startup.
 #[derive(Default)]
-pub(crate) struct Observations {
+pub(crate) struct StartupObservations {
     pub with_state: bool,
     /// Whether the last shutdown was clean, or `None` if startup ended before checking.
     pub last_exit_ok: Option<bool>,
@@ -44,9 +44,9 @@ pub(crate) struct Observations {
     pub after_reput: Option<Value>,
 }
 
-impl Observations {
+impl StartupObservations {
     /// Records a new value of a tracked offset or timestamp, such as `processOffset`. The value from before the first update is kept too.
-    pub fn update_mark(&mut self, mark: &Mark, from: Option<i64>, to: Option<i64>) {
+    pub fn update_tracked_value(&mut self, mark: &Mark, from: Option<i64>, to: Option<i64>) {
         let moved = self.marks.entry(mark.clone()).or_insert(BeforeAfter {
             before: from,
             after: to,
@@ -60,7 +60,7 @@ impl Observations {
     }
 
     /// Counts all messages dispatched from now on under the broker's `start()` phase instead of its `load()` phase.
-    pub fn enter_start_phase(&mut self) {
+    pub fn count_dispatches_under_start(&mut self) {
         self.dispatched.started = true;
     }
 }
@@ -68,8 +68,8 @@ impl Observations {
 /// The messages dispatched during `load()` and during `start()`.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct DispatchCounts {
-    pub load: PhaseCount,
-    pub start: PhaseCount,
+    pub load: PhaseDispatchStats,
+    pub start: PhaseDispatchStats,
     started: bool,
 }
 
@@ -91,13 +91,13 @@ impl DispatchCounts {
 
 /// The number of messages dispatched in one phase, and the offsets of the first and the last.
 #[derive(Clone, Copy)]
-pub(crate) struct PhaseCount {
+pub(crate) struct PhaseDispatchStats {
     pub messages: u64,
     pub first: i64,
     pub last: i64,
 }
 
-impl Default for PhaseCount {
+impl Default for PhaseDispatchStats {
     fn default() -> Self {
         Self {
             messages: 0,
@@ -107,7 +107,7 @@ impl Default for PhaseCount {
     }
 }
 
-impl PhaseCount {
+impl PhaseDispatchStats {
     /// Returns the count as JSON, in the format of the state dumps that the tests take from real brokers.
     pub fn to_json(self) -> Value {
         json!({"messages": self.messages, "firstPhyOffset": self.first, "lastPhyOffset": self.last})

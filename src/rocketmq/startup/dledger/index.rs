@@ -22,7 +22,7 @@ pub(crate) struct DLedgerIndex<'s> {
     window: Option<(FileNo, ReadWindow<'s>)>,
 }
 
-fn unit_offset(number: i64) -> i64 {
+fn index_record_offset(number: i64) -> i64 {
     number.wrapping_mul(i64::from(UNIT))
 }
 
@@ -40,7 +40,7 @@ impl<'s> DLedgerIndex<'s> {
 
     /// Returns true if DLedger's index, as it was before recovery, has a record that matches this log entry.
     pub fn matches_entry(&mut self, disk: &Overlay, entry: EntryHeader) -> Result<bool, ReadError> {
-        let Some((file, at)) = self.locate_unit(entry.index) else {
+        let Some((file, at)) = self.locate_index_record(entry.index) else {
             return Ok(false);
         };
         if self.window.as_ref().is_none_or(|(open, _)| *open != file) {
@@ -55,12 +55,12 @@ impl<'s> DLedgerIndex<'s> {
     }
 
     /// Verifies or rebuilds the index record (unit) of a valid log entry. Returns false if the entry's number maps to no writable position.
-    pub fn ensure_unit(
+    pub fn verify_or_rebuild_record(
         &mut self,
         disk: &mut Overlay,
         entry: EntryHeader,
     ) -> Result<bool, ReadError> {
-        let offset = unit_offset(entry.index);
+        let offset = index_record_offset(entry.index);
         if self.rebuilt_from.is_none() {
             if self.matches_entry(disk, entry)? {
                 return Ok(true);
@@ -69,7 +69,7 @@ impl<'s> DLedgerIndex<'s> {
             if self.files.max_offset() != offset {
                 // The index files do not reach `offset`, so the broker replaces them all with one file that contains it (`rebuildWithPos`).
                 self.truncate(disk, -1);
-                self.ensure_file(disk, offset);
+                self.create_file_if_needed(disk, offset);
                 self.truncate(disk, entry.index);
             }
             if self.files.max_offset() != offset {
@@ -77,7 +77,7 @@ impl<'s> DLedgerIndex<'s> {
             }
             self.rebuilt_from = Some(entry.index);
         }
-        self.ensure_file(disk, 0);
+        self.create_file_if_needed(disk, 0);
         let writable = 0..=self.files.file_size.saturating_sub(UNIT);
         let Some(last) = self
             .files
@@ -93,18 +93,19 @@ impl<'s> DLedgerIndex<'s> {
 
     /// Returns the log offset at which an entry ends, according to its index record (unit).
     pub fn entry_end(&self, disk: &Overlay, number: i64) -> Result<Option<i64>, ReadError> {
-        let Some((file, at)) = self.locate_unit(number) else {
+        let Some((file, at)) = self.locate_index_record(number) else {
             return Ok(None);
         };
         let mut window = ReadWindow::for_point_reads(disk.reader(file));
         let unit = window.bytes_at(at, usize_of(pos_of(UNIT.into())))?;
-        Ok(dledger::entry_end_from_unit(unit).ok())
+        Ok(dledger::entry_end_from_index_record(unit).ok())
     }
 
     /// Truncates the index just before the record (unit) of entry `number` (`truncateOffset`).
     pub fn truncate(&mut self, disk: &mut Overlay, number: i64) {
-        self.files.rewind_to(unit_offset(number));
-        for gone in self.files.take_files_after(unit_offset(number)) {
+        self.files
+            .rewind_write_position_to(index_record_offset(number));
+        for gone in self.files.take_files_after(index_record_offset(number)) {
             disk.delete(gone.file);
         }
     }
@@ -113,7 +114,7 @@ impl<'s> DLedgerIndex<'s> {
     pub fn delete_files_before(&mut self, disk: &mut Overlay, number: i64) {
         let size = i64::from(self.files.file_size);
         self.files.files.retain(|file| {
-            let stays = file.from.saturating_add(size) > unit_offset(number);
+            let stays = file.from.saturating_add(size) > index_record_offset(number);
             if !stays {
                 disk.delete(file.file);
             }
@@ -122,15 +123,15 @@ impl<'s> DLedgerIndex<'s> {
     }
 
     /// Returns the file and position of a log entry's index record (`getData`).
-    fn locate_unit(&self, number: i64) -> Option<(FileNo, u64)> {
-        let offset = unit_offset(number);
+    fn locate_index_record(&self, number: i64) -> Option<(FileNo, u64)> {
+        let offset = index_record_offset(number);
         let file = self.files.find(offset, offset == 0)?;
         let at = self.files.position_of(offset);
         (at >= 0 && at.saturating_add(UNIT) <= file.wrote).then(|| (file.file, pos_of(at.into())))
     }
 
     /// Creates a file if the last one is full. If there are no files, the new one covers `offset`.
-    fn ensure_file(&mut self, disk: &mut Overlay, offset: i64) {
+    fn create_file_if_needed(&mut self, disk: &mut Overlay, offset: i64) {
         let Some(from) = self.files.new_file_for(offset) else {
             return;
         };

@@ -136,14 +136,18 @@ impl<'s> StartupContext<'s> {
             let fits = long_of(found) == i64::from(size);
             if self.rule_applies(&rules::DLEDGER_LENGTH, !fits) {
                 let facts = facts! { path = &path, found = found, expected = size };
-                return Err(self.refuse(&rules::DLEDGER_LENGTH, place, facts));
+                return Err(self.record_startup_failure(&rules::DLEDGER_LENGTH, place, facts));
             }
             let from = java::parse_long(&entry.name);
             if self.rule_applies(&rules::DLEDGER_NAME, from.is_none()) {
-                return Err(self.refuse(&rules::DLEDGER_NAME, place, facts! { path = &path }));
+                return Err(self.record_startup_failure(
+                    &rules::DLEDGER_NAME,
+                    place,
+                    facts! { path = &path },
+                ));
             }
             if let (Some(file), Some(from), true) = (file, from, fits) {
-                files.add_loaded(file, self.map_number(&path), &entry.name, from);
+                files.add_loaded(file, self.diagram_file_index(&path), &entry.name, from);
             }
         }
         for pair in files.files.windows(2) {
@@ -152,7 +156,7 @@ impl<'s> StartupContext<'s> {
             if self.rule_applies(&rules::DLEDGER_HOLE, following.from != expected) {
                 let path = dir.join(&layout::file_name(expected));
                 let facts = facts! { path = &path, next = &dir.join(&following.name) };
-                return Err(self.refuse(
+                return Err(self.record_startup_failure(
                     &rules::DLEDGER_HOLE,
                     Some(Location::missing(&path)),
                     facts,
@@ -165,7 +169,7 @@ impl<'s> StartupContext<'s> {
     fn first_dledger_entry(&self, file: &MappedFile) -> Result<Option<EntryHeader>, ReadError> {
         let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
         let header = window.bytes_at(0, dledger::HEADER)?;
-        Ok(dledger::parse_entry(&mut Cursor::whole(header), &mut ()).ok())
+        Ok(dledger::parse_entry_header(&mut Cursor::whole(header), &mut ()).ok())
     }
 
     /// Returns the index of the DLedger data file at which the recovery scan starts. The search goes backwards from the third-last file
@@ -183,7 +187,7 @@ impl<'s> StartupContext<'s> {
                 None => false,
             };
             let place = self.file_location(file.file);
-            let facts = facts! { path = &place.file, unread = self.bytes_before(at) };
+            let facts = facts! { path = &place.file, unread = self.log_bytes_before_file(at) };
             if at == 0 || self.rule_applies(&rules::DLEDGER_START, agrees) {
                 self.record_step(&rules::DLEDGER_START, Some(place), facts, Vec::new());
                 break;
@@ -195,7 +199,7 @@ impl<'s> StartupContext<'s> {
 
     /// Scans from the start file and returns the offset at which the valid entries end.
     fn scan_dledger_log(&mut self, state: &mut DLedgerState<'s>) -> StartupResult<i64> {
-        self.report_progress(self.bytes_before(self.scan.start));
+        self.report_progress(self.log_bytes_before_file(self.scan.start));
         let mut end = 0;
         for file in self.log.files.clone().iter().skip(self.scan.start) {
             let (good, following) = self.scan_dledger_file(state, file)?;
@@ -204,7 +208,7 @@ impl<'s> StartupContext<'s> {
             let mut facts = facts! { path = &path, offset = end };
             match following {
                 EntryScanEnd::Filler => {
-                    self.record_blank_step(&rules::SCAN_NEXT_FILE, file, good);
+                    self.record_end_padding_step(&rules::SCAN_NEXT_FILE, file, good);
                     end = file.from.wrapping_add(i64::from(self.log.file_size));
                     continue;
                 }
@@ -246,29 +250,35 @@ impl<'s> StartupContext<'s> {
                 break EntryScanEnd::Filler;
             }
             let is_zeros = header.iter().take(dledger::HEADER).all(|byte| *byte == 0);
-            if is_zeros || !self.has_rule(&rules::DLEDGER_ENTRIES) {
+            if is_zeros || !self.is_rule_enabled(&rules::DLEDGER_ENTRIES) {
                 break EntryScanEnd::Unwritten;
             }
-            let Ok(entry) = dledger::parse_entry(&mut Cursor::whole(header), &mut ()) else {
+            let Ok(entry) = dledger::parse_entry_header(&mut Cursor::whole(header), &mut ()) else {
                 break EntryScanEnd::Bad("size");
             };
             let offset = file.from.wrapping_add(long_of(good));
             match state.first_invalid_field(entry, offset, data.size().saturating_sub(good)) {
-                Some(field) if self.has_rule(&rules::DLEDGER_BAD) => {
+                Some(field) if self.is_rule_enabled(&rules::DLEDGER_BAD) => {
                     break EntryScanEnd::Bad(field);
                 }
                 Some(_) => break EntryScanEnd::Filler,
                 None => {}
             }
-            if self.has_rule(&rules::DLEDGER_INDEX)
-                && !state.index.ensure_unit(&mut self.disk, entry)?
+            if self.is_rule_enabled(&rules::DLEDGER_INDEX)
+                && !state
+                    .index
+                    .verify_or_rebuild_record(&mut self.disk, entry)?
             {
                 break EntryScanEnd::Bad("index");
             }
             (state.end_index, state.end_term) = (entry.index, entry.term);
             good = good.saturating_add(pos_of(entry.size.into()));
             messages = messages.saturating_add(1);
-            self.record_sub_step(Phase::Scan, offset, offset.wrapping_add(entry.size.into()));
+            self.record_message_playback_step(
+                Phase::Scan,
+                offset,
+                offset.wrapping_add(entry.size.into()),
+            );
         };
         self.report_progress(data.size());
         if messages > 0 {
@@ -297,7 +307,7 @@ impl<'s> StartupContext<'s> {
         if self.rule_applies(&rules::DLEDGER_TOO_FAR, is_far) {
             let place = super::log_location(self, end, 0);
             let facts = facts! { path = &place.file, offset = end };
-            return Err(self.refuse(&rules::DLEDGER_TOO_FAR, Some(place), facts));
+            return Err(self.record_startup_failure(&rules::DLEDGER_TOO_FAR, Some(place), facts));
         }
         if let Some(first) = self.log.files.first().filter(|_| state.end_index != -1) {
             // The log's first entry number comes from the first header of the first file. The broker trusts that header even if the scan
@@ -310,7 +320,7 @@ impl<'s> StartupContext<'s> {
             state.index.delete_files_before(&mut self.disk, begin_index);
         }
         self.scan.process_offset = Some(end);
-        let changes = vec![self.move_mark(&PROCESS_OFFSET, None, Some(end))];
+        let changes = vec![self.record_tracked_value_change(&PROCESS_OFFSET, None, Some(end))];
         self.record_step_with_changes(
             &rules::PROCESS_OFFSET,
             None,
@@ -331,7 +341,7 @@ impl<'s> StartupContext<'s> {
         if self.rule_applies(&rules::DLEDGER_NO_UNIT, end.is_none()) {
             let path = state.folder.join(dledger::INDEX);
             let facts = facts! { path = &path, index = number };
-            return Err(self.refuse(
+            return Err(self.record_startup_failure(
                 &rules::DLEDGER_NO_UNIT,
                 Some(Location::missing(&path)),
                 facts,
@@ -353,9 +363,13 @@ impl<'s> StartupContext<'s> {
             &rules::DLEDGER_CHECKPOINT,
             number.is_none() && !stored.is_empty(),
         ) {
-            return Err(self.refuse(&rules::DLEDGER_CHECKPOINT, place, facts! { path = &path }));
+            return Err(self.record_startup_failure(
+                &rules::DLEDGER_CHECKPOINT,
+                place,
+                facts! { path = &path },
+            ));
         }
-        if let Some(number) = number.filter(|_| self.has_rule(&rules::DLEDGER_COMMITTED)) {
+        if let Some(number) = number.filter(|_| self.is_rule_enabled(&rules::DLEDGER_COMMITTED)) {
             self.update_committed_index(state, number)?;
             if number > state.end_index {
                 let facts = facts! { committed = number, last = state.end_index };

@@ -9,14 +9,14 @@ use crate::facts;
 use crate::recovery::{Finding, Location, Phase, Severity};
 use crate::rocketmq::format::dledger::{self, BODY_AT};
 use crate::rocketmq::format::message::{self, MessageVersion};
-use crate::rocketmq::release::{CrashStartFile, ReputStart, TruncationOrder};
+use crate::rocketmq::release::{CrashRecoveryScanStart, ReputStart, TruncationOrder};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
 use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
-use crate::rocketmq::startup::record::check_message::{CheckResult, NeedMore, check_message};
+use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
 use crate::rocketmq::startup::record::dispatch_request::DispatchRequest;
 use crate::rocketmq::startup::recover::RecoveryMode;
-use crate::rocketmq::startup::reput::ReputRun;
+use crate::rocketmq::startup::reput::DispatchedMessagesSinceLastStep;
 use crate::rocketmq::startup::{
     REPUT_FROM_OFFSET, StartupContext, StartupError, StartupResult, log_location,
 };
@@ -36,7 +36,7 @@ impl StartupContext<'_> {
         );
         let end = self.redispatch_dledger()?;
         let now = self.queues.max_physic_offset();
-        let ahead = match self.has_rule(&rules::DLEDGER_QUEUES_LEFT) {
+        let ahead = match self.is_rule_enabled(&rules::DLEDGER_QUEUES_LEFT) {
             true => checkpointed,
             false => before,
         };
@@ -77,7 +77,7 @@ impl StartupContext<'_> {
             let stop = loop {
                 let (body, checked) =
                     self.check_dledger_entry(&mut window, at..data.size(), true)?;
-                let CheckResult::Message(request) = checked else {
+                let RecordCheckResult::Message(request) = checked else {
                     break checked;
                 };
                 self.dispatch_entry(&mut window, file, body, &request)?;
@@ -88,7 +88,7 @@ impl StartupContext<'_> {
             let place = Location::before(&self.disk.path(file.file), 0, at);
             let facts = facts! { path = &place.file, messages = messages };
             self.record_step_with_dispatch(&rules::DLEDGER_AGAIN, Some(place), facts);
-            if stop != CheckResult::Blank {
+            if stop != RecordCheckResult::Blank {
                 break;
             }
         }
@@ -108,10 +108,10 @@ impl StartupContext<'_> {
         let offset = field(message::PHYSICAL_OFFSET_AT).i64().unwrap_or(0);
         let checkpointed = &self.checkpoint;
         let is_queued = match self.options.release.policy().match_test {
-            CrashStartFile::PhysicalOffset if checkpointed.logics_physical_offset > 0 => {
+            CrashRecoveryScanStart::PhysicalOffset if checkpointed.logics_physical_offset > 0 => {
                 offset <= checkpointed.logics_physical_offset
             }
-            CrashStartFile::PhysicalOffset => stored <= checkpointed.logics_msg_timestamp,
+            CrashRecoveryScanStart::PhysicalOffset => stored <= checkpointed.logics_msg_timestamp,
             _ => stored <= checkpointed.min_timestamp(),
         };
         let index_counts = self.options.message_index_enable && self.options.message_index_safe;
@@ -127,21 +127,22 @@ impl StartupContext<'_> {
         window: &mut ReadWindow<'_>,
         within: Range<u64>,
         with_body: bool,
-    ) -> StartupResult<(u64, CheckResult)> {
+    ) -> StartupResult<(u64, RecordCheckResult)> {
         let left = |at: u64| within.end.saturating_sub(at);
         let at = within.start;
-        let body = match message::parse_frame(
+        let body = match message::parse_size_and_magic(
             &mut Cursor::new(window.bytes_at(at, 8)?, left(at)),
             &mut (),
         ) {
             Ok(frame) if MessageVersion::is_message(frame.magic) => at,
             Ok(frame) if frame.magic == message::BLANK_MAGIC => at,
             Ok(frame) if frame.total_size == dledger::FILLER_MAGIC => {
-                return Ok((at, CheckResult::Blank));
+                return Ok((at, RecordCheckResult::Blank));
             }
             _ => at.saturating_add(BODY_AT).min(within.end),
         };
-        let check = self.check_options(with_body && self.options.check_crc_on_recover, with_body);
+        let check = self
+            .record_validation_options(with_body && self.options.check_crc_on_recover, with_body);
         let mut want = 4096;
         let checked = loop {
             match check_message(
@@ -152,7 +153,7 @@ impl StartupContext<'_> {
                 Err(NeedMore(more)) => want = more,
             }
         };
-        if let CheckResult::Message(request) = &checked {
+        if let RecordCheckResult::Message(request) = &checked {
             self.buffer.grow_for(request.msg_size);
         }
         Ok((body, checked))
@@ -177,16 +178,16 @@ impl StartupContext<'_> {
 
     /// Reproduces `DefaultMessageStore#start` before an election. 4.9 resumes dispatch at the highest log offset in any consume queue and
     /// waits until all committed entries are dispatched; 5.x assumes that they already are.
-    pub(crate) fn start_without_leader(&mut self) -> StartupResult {
+    pub(crate) fn start_dispatch_before_election(&mut self) -> StartupResult {
         let max = self.max_phy_offset();
-        let waits = !self.has_rule(&rules::DLEDGER_REPUT_FROM);
+        let waits = !self.is_rule_enabled(&rules::DLEDGER_REPUT_FROM);
         let (rule, from) = match waits {
-            true => (&rules::REPUT_FROM, self.reput_start()),
+            true => (&rules::REPUT_FROM, self.dispatch_resume_offset()),
             false => (&rules::DLEDGER_REPUT_FROM, max),
         };
         self.observations.reput_from_at_start = Some(from);
         self.observations.reput_from = Some(from);
-        let change = self.move_mark(&REPUT_FROM_OFFSET, None, Some(from));
+        let change = self.record_tracked_value_change(&REPUT_FROM_OFFSET, None, Some(from));
         let facts = facts! { offset = from, max = max, behind = max.saturating_sub(from).max(0) };
         self.record_step(rule, None, facts, vec![change]);
         // Reset the array that the broker copies record fields into. The array is thread-local, and dispatch runs on another thread than
@@ -195,7 +196,7 @@ impl StartupContext<'_> {
         if !waits {
             return Ok(());
         }
-        match self.reput_committed()? {
+        match self.dispatch_committed_entries()? {
             reached if reached < max => Err(self.hang_before_becoming_master(reached)),
             _ => self.recover_topic_queue_table(),
         }
@@ -204,7 +205,7 @@ impl StartupContext<'_> {
     /// Simulates this DLedger node's election as leader. The leader becomes master once all its entries are committed and dispatch has
     /// reached exactly their end.
     pub(crate) fn become_leader(&mut self) -> StartupResult {
-        let is_enabled = self.has_rule(&rules::DLEDGER_LEADER);
+        let is_enabled = self.is_rule_enabled(&rules::DLEDGER_LEADER);
         let Some(mut state) = self.dledger.take_if(|_| is_enabled) else {
             return Ok(());
         };
@@ -219,12 +220,12 @@ impl StartupContext<'_> {
         self.update_committed_index(&mut state, last)?;
         let is_committed = state.committed_index == last;
         self.dledger = Some(state);
-        let reached = self.reput_committed()?;
+        let reached = self.dispatch_committed_entries()?;
         let is_ready = last == -1 || is_committed && reached == self.max_phy_offset();
         if self.rule_applies(&rules::DLEDGER_STUCK, !is_ready) {
             return Err(self.hang_before_becoming_master(reached));
         }
-        let change = self.move_mark(
+        let change = self.record_tracked_value_change(
             &REPUT_FROM_OFFSET,
             self.observations.reput_from_at_start,
             Some(reached),
@@ -239,7 +240,7 @@ impl StartupContext<'_> {
             return ended;
         }
         let facts = facts! { offset = reached, max = self.log.max_offset() };
-        self.hang(
+        self.record_startup_hang(
             &rules::DLEDGER_STUCK,
             Some(log_location(self, reached, 0)),
             facts,
@@ -247,7 +248,7 @@ impl StartupContext<'_> {
     }
 
     /// Runs `doReput` until it makes no more progress, and returns the offset that it reached.
-    fn reput_committed(&mut self) -> StartupResult<i64> {
+    fn dispatch_committed_entries(&mut self) -> StartupResult<i64> {
         let mut from = self
             .observations
             .reput_from
@@ -256,7 +257,7 @@ impl StartupContext<'_> {
         while from < self.max_phy_offset()
             && let Some((file, at)) = self.locate_log_data(from)
         {
-            let next = self.reput_entries(&file, at)?;
+            let next = self.dispatch_committed_entries_in_file(&file, at)?;
             if next <= from {
                 break;
             }
@@ -268,7 +269,11 @@ impl StartupContext<'_> {
 
     /// Dispatches the committed entries of a DLedger file from position `at`, and returns the offset at which dispatch continues. A message
     /// whose field lengths do not add up is skipped. As with a plain commit log, its size does not count towards the bytes read.
-    fn reput_entries(&mut self, file: &MappedFile, mut at: u64) -> StartupResult<i64> {
+    fn dispatch_committed_entries_in_file(
+        &mut self,
+        file: &MappedFile,
+        mut at: u64,
+    ) -> StartupResult<i64> {
         let mut from = file.from.wrapping_add(long_of(at));
         let Some(data) = self.store.get(&self.disk.path(file.file)) else {
             return Ok(from);
@@ -282,15 +287,15 @@ impl StartupContext<'_> {
         };
         let mut window = ReadWindow::scan(&**data);
         let mut unread = long_of(limit.saturating_sub(at));
-        let mut run = ReputRun { from, messages: 0 };
+        let mut run = DispatchedMessagesSinceLastStep { from, messages: 0 };
         while unread > 0 && from < max_offset {
             let (body, checked) = self.check_dledger_entry(&mut window, at..limit, false)?;
             let header = long_of(body.saturating_sub(at));
             let (size, read) = match &checked {
-                CheckResult::Message(request) => (Some(request.msg_size), request.read),
-                CheckResult::Bad(bad) => (bad.size.filter(|size| *size > 0), bad.stopped_at),
-                CheckResult::Blank => {
-                    self.record_reput_run(&mut run, from);
+                RecordCheckResult::Message(request) => (Some(request.msg_size), request.read),
+                RecordCheckResult::Bad(bad) => (bad.size.filter(|size| *size > 0), bad.stopped_at),
+                RecordCheckResult::Blank => {
+                    self.record_dispatched_messages_step(&mut run, from);
                     return Ok(self.log.next_file_offset(from));
                 }
             };
@@ -299,13 +304,13 @@ impl StartupContext<'_> {
             if size.is_some() && next > max_offset {
                 break;
             }
-            if let CheckResult::Message(request) = &checked {
+            if let RecordCheckResult::Message(request) = &checked {
                 self.dispatch_entry(&mut window, file, body, request)?;
-                self.record_sub_step(Phase::Reput, from, next);
+                self.record_message_playback_step(Phase::Reput, from, next);
                 run.messages = run.messages.saturating_add(1);
                 unread = unread.saturating_sub(bytes);
-            } else if self.has_rule(&rules::DLEDGER_SKIPPED) {
-                self.record_reput_run(&mut run, from);
+            } else if self.is_rule_enabled(&rules::DLEDGER_SKIPPED) {
+                self.record_dispatched_messages_step(&mut run, from);
                 let (place, facts) = (
                     log_location(self, from, 0),
                     facts! { offset = from, bytes = bytes },
@@ -320,7 +325,7 @@ impl StartupContext<'_> {
             }
             (from, at) = (next, body.saturating_add(u64_of(read)));
         }
-        self.record_reput_run(&mut run, from);
+        self.record_dispatched_messages_step(&mut run, from);
         Ok(from)
     }
 }

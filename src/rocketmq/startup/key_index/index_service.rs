@@ -116,9 +116,10 @@ impl StartupContext<'_> {
             }
             self.load_index_file(&path, &entry.name, last_exit_ok)?;
         }
-        self.store_log.print_plain(&lines::INDEX_REGISTERED);
+        self.store_log
+            .print_without_values(&lines::INDEX_REGISTERED);
         let loaded = self.index.stopped_at.is_none();
-        self.store_log.transition_to("LOAD_INDEX_OK", loaded);
+        self.store_log.log_state_transition("LOAD_INDEX_OK", loaded);
         Ok(())
     }
 
@@ -147,10 +148,10 @@ impl StartupContext<'_> {
             // A directory cannot be opened as a file, so loading of the index stops. 4.9 ignores the failure.
             self.store_log
                 .print(&lines::INDEX_FOLDER, || facts! { path = path });
-            if self.has_rule(&rules::INDEX_FOLDER_REFUSED) {
+            if self.is_rule_enabled(&rules::INDEX_FOLDER_REFUSED) {
                 self.index.stopped_at = Some(path.clone());
             }
-            if self.has_rule(&rules::INDEX_FOLDER) {
+            if self.is_rule_enabled(&rules::INDEX_FOLDER) {
                 self.index.stopped_at = Some(path.clone());
                 self.record_step(
                     &rules::INDEX_FOLDER,
@@ -161,7 +162,7 @@ impl StartupContext<'_> {
             }
             return Ok(());
         };
-        self.map_index_file(path, file);
+        self.check_and_extend_index_file(path, file);
         let mut header = read_header(path, self.disk.reader(file))?.unwrap_or_default();
         if self.rule_applies(&rules::INDEX_COUNT, header.index_count <= 0) {
             let found = header.index_count;
@@ -173,7 +174,7 @@ impl StartupContext<'_> {
                 Vec::new(),
             );
         }
-        let on_map = self.map_number(path);
+        let on_map = self.diagram_file_index(path);
         let lane = self
             .map
             .before
@@ -202,7 +203,7 @@ impl StartupContext<'_> {
                 entries: end.entries,
                 begin_timestamp: header.begin_timestamp,
             });
-            self.print_deleted(path, 0, 0);
+            self.log_file_deletion(path, 0, 0);
             self.record_step(
                 &rules::INDEX_DESTROYED,
                 Some(Location::before(path, 8, 8)),
@@ -226,7 +227,7 @@ impl StartupContext<'_> {
             self.disk.delete(file);
             return Ok(());
         }
-        if !self.has_rule(&rules::INDEX_KEPT) {
+        if !self.is_rule_enabled(&rules::INDEX_KEPT) {
             return Ok(());
         }
         self.store_log
@@ -244,18 +245,19 @@ impl StartupContext<'_> {
     /// Fails startup if the index did not load (since 5.1). The broker checks for that failure only after recovery has modified the files.
     pub(crate) fn refuse_if_index_failed(&mut self) -> StartupResult {
         match self.index.stopped_at.clone() {
-            Some(path) if self.has_rule(&rules::INDEX_FOLDER_REFUSED) => Err(self.refuse(
-                &rules::INDEX_FOLDER_REFUSED,
-                Some(Location::whole(&path, 0)),
-                facts! { path = &path },
-            )),
+            Some(path) if self.is_rule_enabled(&rules::INDEX_FOLDER_REFUSED) => Err(self
+                .record_startup_failure(
+                    &rules::INDEX_FOLDER_REFUSED,
+                    Some(Location::whole(&path, 0)),
+                    facts! { path = &path },
+                )),
             _ => Ok(()),
         }
     }
 
     /// Resizes an index file as the broker's memory mapping does: a file below the configured size is extended, and only the front of a
     /// longer file is used.
-    fn map_index_file(&mut self, path: &StorePath, file: FileNo) {
+    fn check_and_extend_index_file(&mut self, path: &StorePath, file: FileNo) {
         let expected = self.options.index_file_size();
         let found = self.disk.size(file);
         if pos_of(expected) == found {
@@ -270,7 +272,7 @@ impl StartupContext<'_> {
             )
             .decisive(),
         );
-        if self.has_rule(&rules::INDEX_RESIZED) {
+        if self.is_rule_enabled(&rules::INDEX_RESIZED) {
             self.disk.extend(file, pos_of(expected));
             self.record_step(
                 &rules::INDEX_RESIZED,
@@ -285,10 +287,10 @@ impl StartupContext<'_> {
     pub(crate) fn build_index(&mut self, record: &DispatchRecord<'_>) -> StartupResult {
         let request = record.request;
         if self.rule_applies(&rules::INDEX_OFF, !self.options.message_index_enable) {
-            self.dispatched.count_rule(&rules::INDEX_OFF);
+            self.dispatched.count_rule_application(&rules::INDEX_OFF);
             return Ok(());
         }
-        let Some(at) = self.last_index_file()? else {
+        let Some(at) = self.get_or_create_index_file()? else {
             return Ok(());
         };
         let end = self
@@ -297,7 +299,8 @@ impl StartupContext<'_> {
             .get(at)
             .map_or(0, |file| file.header.end_phy_offset);
         if self.rule_applies(&rules::INDEX_REPEATED, request.commit_log_offset < end) {
-            self.dispatched.count_rule(&rules::INDEX_REPEATED);
+            self.dispatched
+                .count_rule_application(&rules::INDEX_REPEATED);
             return Ok(());
         }
         if let Some(IndexFile {
@@ -309,9 +312,10 @@ impl StartupContext<'_> {
         let properties = record.properties();
         let rollback = message::transaction(request.sys_flag) == Transaction::Rollback;
         if self.rule_applies(&rules::INDEX_ROLLBACK, rollback) {
-            self.dispatched.count_rule(&rules::INDEX_ROLLBACK);
+            self.dispatched
+                .count_rule_application(&rules::INDEX_ROLLBACK);
         } else if self.rule_applies(&rules::INDEX_TAGS, properties.tags().is_some()) {
-            self.dispatched.count_rule(&rules::INDEX_TAGS);
+            self.dispatched.count_rule_application(&rules::INDEX_TAGS);
         }
         let hashes = key_hashes(request, record.topic_bytes(), properties, self.rules);
         let put = |at, (before, hash)| self.put_key(at, hash, record, before);
@@ -320,7 +324,7 @@ impl StartupContext<'_> {
 
     /// Returns the last index file, and creates a new one if it is full (`getAndCreateLastIndexFile`). A new file starts where the full one
     /// ends.
-    fn last_index_file(&mut self) -> StartupResult<Option<usize>> {
+    fn get_or_create_index_file(&mut self) -> StartupResult<Option<usize>> {
         let last = self.index.files.len().checked_sub(1);
         let full = match last.and_then(|last| self.index.files.get(last)) {
             Some(file) if file.header.index_count < self.index.entries => {
@@ -329,7 +333,7 @@ impl StartupContext<'_> {
             Some(file) => Some(file.header),
             None => None,
         };
-        if !self.has_rule(&rules::INDEX_NEW_FILE) {
+        if !self.is_rule_enabled(&rules::INDEX_NEW_FILE) {
             return Ok(None);
         }
         self.index.new_files = self.index.new_files.saturating_add(1);
@@ -357,8 +361,11 @@ impl StartupContext<'_> {
                 // The broker flushes the full index file and then advances the checkpoint's index timestamp to that file's end.
                 let from = self.checkpoint.index_msg_timestamp;
                 self.checkpoint.index_msg_timestamp = full.end_timestamp;
-                let change =
-                    self.move_mark(&INDEX_MSG_TIMESTAMP, Some(from), Some(full.end_timestamp));
+                let change = self.record_tracked_value_change(
+                    &INDEX_MSG_TIMESTAMP,
+                    Some(from),
+                    Some(full.end_timestamp),
+                );
                 self.dispatched.changes.push(change);
                 self.write_checkpoint()?;
             }
@@ -370,8 +377,8 @@ impl StartupContext<'_> {
                 puts.close();
             }
         }
-        let lane = self.map.new_lane();
-        self.map.new_file();
+        let lane = self.map.allocate_row_index();
+        self.map.allocate_file_index();
         let changes = vec![
             Change::NewLane {
                 lane: Lane {
@@ -419,18 +426,18 @@ impl StartupContext<'_> {
             .get(at)
             .is_none_or(|file| file.header.index_count >= self.index.entries);
         let at = if full {
-            self.print_full_index(at);
-            self.last_index_file()?.unwrap_or(at)
+            self.log_index_file_full(at);
+            self.get_or_create_index_file()?.unwrap_or(at)
         } else {
             at
         };
-        if self.has_rule(&rules::INDEX_PUT) {
+        if self.is_rule_enabled(&rules::INDEX_PUT) {
             self.put_index_entry(at, key_hash, record, before)?;
         }
         Ok(at)
     }
 
-    fn print_full_index(&mut self, at: usize) {
+    fn log_index_file_full(&mut self, at: usize) {
         let Some(file) = self.index.files.get(at) else {
             return;
         };
@@ -465,7 +472,7 @@ impl StartupContext<'_> {
         let is_out_of_range =
             self.rule_applies(&rules::INDEX_SLOT, previous == SlotState::OutOfRange);
         if is_out_of_range {
-            self.dispatched.count_rule(&rules::INDEX_SLOT);
+            self.dispatched.count_rule_application(&rules::INDEX_SLOT);
         }
         let (offset, time) = (
             record.request.commit_log_offset,
@@ -473,7 +480,7 @@ impl StartupContext<'_> {
         );
         let (seconds, bounded) = seconds_since_file_start(&header, time);
         if self.rule_applies(&rules::INDEX_TIME, bounded != seconds) {
-            self.dispatched.count_rule(&rules::INDEX_TIME);
+            self.dispatched.count_rule_application(&rules::INDEX_TIME);
         }
         self.index.rebuilt = self.index.rebuilt.saturating_add(1);
         self.dispatched.count_indexed(at);
@@ -506,26 +513,26 @@ impl StartupContext<'_> {
     }
 
     fn write_index_file(&mut self, at: usize) -> StartupResult {
-        let rebuilt = self.rebuilt_index(at);
+        let rebuilt = self.lazily_rebuilt_index_file(at);
         let Some(IndexFile { file, header, .. }) = self.index.files.get(at) else {
             return Ok(());
         };
         match rebuilt {
-            Some(rebuilt) => self.disk.replace_base(*file, Rc::new(rebuilt)),
+            Some(rebuilt) => self.disk.replace_file_content(*file, Rc::new(rebuilt)),
             None => self.disk.write(*file, 0, &header.to_bytes())?,
         }
         Ok(())
     }
 
     /// Returns the lazily generated content of an index file, if this startup added entries to it.
-    pub(crate) fn rebuilt_index(&self, at: usize) -> Option<RebuiltIndexFile> {
+    pub(crate) fn lazily_rebuilt_index_file(&self, at: usize) -> Option<RebuiltIndexFile> {
         let index = self.index.files.get(at)?;
         let log = |log| self.store.get(&self.disk.path(log)).cloned();
         Some(RebuiltIndexFile::new(
             index.puts.as_ref()?,
             index.header,
             self.index.slots,
-            self.owned_check_options(false),
+            self.new_record_validator(false),
             log,
         ))
     }

@@ -88,12 +88,12 @@ pub(crate) struct PendingIndexEntries {
     pub opened: Rc<dyn ReadAt>,
     pub header: IndexHeader,
     slots: SlotTable,
-    runs: Vec<RecordRun>,
+    runs: Vec<IndexedRecordRange>,
 }
 
 /// A range of consecutive records in one commit log file whose keys were added to an index file.
 #[derive(Clone)]
-struct RecordRun {
+struct IndexedRecordRange {
     log: FileNo,
     from: u64,
     to: u64,
@@ -125,7 +125,7 @@ impl PendingIndexEntries {
                 let (least, max) = (*last.offsets.start(), *last.offsets.end());
                 last.offsets = least.min(offset)..=max.max(offset);
             }
-            _ => self.runs.push(RecordRun {
+            _ => self.runs.push(IndexedRecordRange {
                 log: record.log,
                 from: record.at,
                 to,
@@ -254,7 +254,7 @@ pub(crate) struct RebuiltIndexFile {
     header: IndexHeader,
     /// The number of hash slots.
     slots: i32,
-    runs: Vec<(Rc<dyn ReadAt>, RecordRun)>,
+    runs: Vec<(Rc<dyn ReadAt>, IndexedRecordRange)>,
     validator: RecordValidator,
     generated: OnceCell<Result<Rc<dyn ReadAt>, ReadError>>,
 }
@@ -291,7 +291,7 @@ impl RebuiltIndexFile {
     ) -> Result<(), ReadError> {
         let rules = self.validator.options().rules;
         let splits_values = self.validator.release.policy().splits_values;
-        let overlaps = |run: &RecordRun| {
+        let overlaps = |run: &IndexedRecordRange| {
             run.offsets.start() <= offsets.end() && offsets.start() <= run.offsets.end()
         };
         for (log, run) in self.runs.iter().filter(|(_, it)| overlaps(it)) {
@@ -399,7 +399,7 @@ impl ReadAt for RebuiltIndexFile {
 }
 
 /// Visits entries 1 to `count` of an index file, and stops early at the end of the file.
-pub(crate) fn each_entry(
+pub(crate) fn for_each_index_entry(
     file: &dyn ReadAt,
     slots: i32,
     count: i64,

@@ -23,7 +23,7 @@ impl StartupContext<'_> {
     /// Loads the JSON metadata files in `config/`. An unreadable file ends startup before the store is opened.
     pub(crate) fn read_config(&mut self) -> StartupResult {
         let loaded = load(self.store, self.options.release)?;
-        let findings = damage_findings(&loaded).map(|finding| Finding {
+        let findings = unparsable_config_findings(&loaded).map(|finding| Finding {
             hazard: Some(Hazard {
                 releases: SupportedRelease::PROVED
                     .iter()
@@ -35,7 +35,7 @@ impl StartupContext<'_> {
             ..finding
         });
         self.observations.findings.extend(findings);
-        self.refuse_unreadable(loaded.last())
+        self.fail_if_config_unreadable(loaded.last())
     }
 
     /// Loads `config/timermetrics`, which `TimerMessageStore#load` (5.x) reads after the store has recovered. The file holds only
@@ -45,16 +45,16 @@ impl StartupContext<'_> {
             return Ok(());
         }
         let metrics = load_one(self.store, self.options.release, layout::TIMER_METRICS)?;
-        self.refuse_unreadable(Some(&metrics))
+        self.fail_if_config_unreadable(Some(&metrics))
     }
 
-    fn refuse_unreadable(&mut self, file: Option<&LoadedConfig>) -> StartupResult {
+    fn fail_if_config_unreadable(&mut self, file: Option<&LoadedConfig>) -> StartupResult {
         let refused = file.filter(|file| file.refused);
         let place = refused.and_then(|file| file.unreadable.last());
-        match place.filter(|_| self.has_rule(&rules::CONFIG)) {
+        match place.filter(|_| self.is_rule_enabled(&rules::CONFIG)) {
             Some(place) => {
                 let facts = facts! { path = &place.file, position = place.offset };
-                Err(self.refuse(&rules::CONFIG, Some(place.clone()), facts))
+                Err(self.record_startup_failure(&rules::CONFIG, Some(place.clone()), facts))
             }
             None => Ok(()),
         }
@@ -80,7 +80,7 @@ pub struct LoadedConfig {
 }
 
 /// Returns a finding for each metadata file or backup that cannot be parsed.
-pub fn damage_findings(loaded: &[LoadedConfig]) -> impl Iterator<Item = Finding> {
+pub fn unparsable_config_findings(loaded: &[LoadedConfig]) -> impl Iterator<Item = Finding> {
     let places = loaded.iter().flat_map(|file| &file.unreadable);
     places.map(|place| {
         let facts = facts! { path = &place.file, at = place.offset };
@@ -119,7 +119,7 @@ pub fn load(store: &Store, release: SupportedRelease) -> Result<Vec<LoadedConfig
 
 /// Returns the delivery progress in `delayOffset.json`: for each queue of the delayed-message topic, the queue offset up to which messages
 /// were delivered.
-pub(crate) fn delay_offsets(
+pub(crate) fn read_delay_queue_offsets(
     store: &Store,
     release: SupportedRelease,
 ) -> Result<BTreeMap<i32, i64>, ReadError> {
@@ -186,24 +186,24 @@ pub fn load_one(
     let backup = layout::config_dir().join(&format!("{name}.bak"));
     let mut loaded = LoadedConfig::without_content(name);
     match parse_file(store, name, &path, release)? {
-        FileContent::Parsed(content) => {
+        ConfigParseResult::Parsed(content) => {
             return Ok(LoadedConfig {
                 taken: Some(path),
                 said: content,
                 ..loaded
             });
         }
-        FileContent::Nothing => loaded.empty.extend(store.get(&path).map(|_| path.clone())),
-        FileContent::Unreadable(place) => loaded.unreadable.push(place),
+        ConfigParseResult::Nothing => loaded.empty.extend(store.get(&path).map(|_| path.clone())),
+        ConfigParseResult::Unreadable(place) => loaded.unreadable.push(place),
     }
     loaded.deleted = store.get(&path).is_some() && release.policy().config.deletes_unreadable;
     match parse_file(store, name, &backup, release)? {
-        FileContent::Parsed(content) => {
+        ConfigParseResult::Parsed(content) => {
             loaded.taken = Some(backup);
             loaded.said = content;
         }
-        FileContent::Nothing => loaded.empty.extend(store.get(&backup).map(|_| backup)),
-        FileContent::Unreadable(place) => {
+        ConfigParseResult::Nothing => loaded.empty.extend(store.get(&backup).map(|_| backup)),
+        ConfigParseResult::Unreadable(place) => {
             loaded.unreadable.push(place);
             loaded.refused = true;
         }
@@ -212,7 +212,7 @@ pub fn load_one(
 }
 
 /// The result of parsing one copy of a metadata file.
-enum FileContent {
+enum ConfigParseResult {
     Parsed(Value),
     /// The file is missing or empty.
     Nothing,
@@ -224,19 +224,19 @@ fn parse_file(
     name: &str,
     path: &StorePath,
     release: SupportedRelease,
-) -> Result<FileContent, ReadError> {
+) -> Result<ConfigParseResult, ReadError> {
     let Some(text) = read_text(store, path)?.filter(|text| !text.is_empty()) else {
-        return Ok(FileContent::Nothing);
+        return Ok(ConfigParseResult::Nothing);
     };
     let unreadable = |at| {
         // Clamp the position of the syntax error, because in a partly written file it can be past the last byte.
         let size = store.get(path).map_or(0, |file| file.size());
         let at = u64_of(at).min(size);
-        FileContent::Unreadable(Location::before(path, at, size.saturating_sub(at).min(1)))
+        ConfigParseResult::Unreadable(Location::before(path, at, size.saturating_sub(at).min(1)))
     };
     Ok(match fastjson::parse(&text) {
         Ok(Value::Null) if release.policy().config.wants_text.contains(&name) => unreadable(0),
-        Ok(content) => FileContent::Parsed(content),
+        Ok(content) => ConfigParseResult::Parsed(content),
         Err(at) => unreadable(at),
     })
 }
@@ -264,6 +264,6 @@ const MAX_FILE_BYTES: u64 = 256 << 20;
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    LoadedConfig as Loaded, damage_findings as damaged, read_text as text,
+    LoadedConfig as Loaded, read_text as text, unparsable_config_findings as damaged,
     unsupported_metadata_dir as not_read,
 };

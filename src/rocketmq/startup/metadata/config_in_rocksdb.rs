@@ -18,27 +18,27 @@ use crate::store::{ReadError, Store, StorePath};
 use serde_json::{Map, Value};
 
 /// The names of one metadata table: its JSON file and member, its own database directory, and its column family in the shared database.
-struct TableSpec {
+struct MetadataTableNames {
     file: &'static str,
     table: &'static str,
     folder: &'static str,
     family: &'static str,
 }
 
-const TABLES: [TableSpec; 3] = [
-    TableSpec {
+const TABLES: [MetadataTableNames; 3] = [
+    MetadataTableNames {
         file: layout::TOPICS,
         table: "topicConfigTable",
         folder: "topics",
         family: "topic",
     },
-    TableSpec {
+    MetadataTableNames {
         file: layout::GROUPS,
         table: "subscriptionGroupTable",
         folder: "subscriptionGroups",
         family: "subscriptionGroup",
     },
-    TableSpec {
+    MetadataTableNames {
         file: layout::CONSUMER_OFFSETS,
         table: "offsetTable",
         folder: "consumerOffsets",
@@ -96,7 +96,7 @@ pub fn read_table(store: &Store, file: &str) -> Result<Result<MetadataTable, Loc
     }
 }
 
-fn open_and_read_table(store: &Store, spec: &TableSpec) -> DatabaseResult<MetadataTable> {
+fn open_and_read_table(store: &Store, spec: &MetadataTableNames) -> DatabaseResult<MetadataTable> {
     let is_together = has_database(store, SHARED_DATABASE);
     let folder = if is_together {
         SHARED_DATABASE

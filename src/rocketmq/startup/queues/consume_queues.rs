@@ -3,7 +3,7 @@
 //! Recovery reads each queue from its third-last file to the first invalid entry. Other modules handle truncation to the end of the log,
 //! the minimum offset, and appending.
 
-use super::unit_summary::{QueueFileScanner, SummaryPrefetcher, UnitSummary};
+use super::unit_summary::{QueueEntrySummary, QueueFileScanner, QueueSummaryPrefetcher};
 use crate::decode::num::{java_div, long_of, pos_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
@@ -62,27 +62,27 @@ pub(crate) struct ConsumeQueue {
     pub rebuilt: u64,
     pub cut: u64,
     /// For each queue file that recovery read, a cached summary of its valid entries, so that the file need not be read again.
-    summaries: Vec<(FileNo, UnitSummary)>,
+    summaries: Vec<(FileNo, QueueEntrySummary)>,
 }
 
 impl ConsumeQueue {
     /// Returns the cached summary of a queue file's entries, if the file is unmodified and all the entries point before log offset
     /// `offset`.
-    pub fn summary_if_all_before(
+    pub fn cached_summary_if_before_offset(
         &self,
         offset: i64,
         file: FileNo,
         disk: &Overlay,
-    ) -> Option<&UnitSummary> {
+    ) -> Option<&QueueEntrySummary> {
         let (_, summary) = self.summaries.iter().find(|(of, _)| *of == file)?;
         (summary.furthest < offset && !disk.is_written(file)).then_some(summary)
     }
 
     /// Counts the entries at the front of the queue that point at or after log offset `offset`. Only the cached file summaries are used, so
     /// the count may be too low.
-    pub fn count_known_at_or_after(&self, offset: i64, disk: &Overlay) -> i64 {
+    pub fn count_cached_entries_from_offset(&self, offset: i64, disk: &Overlay) -> i64 {
         let of_file = |file: &MappedFile| {
-            let summary = self.summary_if_all_before(i64::MAX, file.file, disk)?;
+            let summary = self.cached_summary_if_before_offset(i64::MAX, file.file, disk)?;
             (summary.nearest >= offset).then_some(i64::from(summary.units.min(file.wrote / UNIT)))
         };
         self.files.files.iter().map_while(of_file).sum()
@@ -113,7 +113,7 @@ impl ConsumeQueue {
     }
 
     /// Returns the file and position of the entry at a queue offset, regardless of `minLogicOffset`.
-    pub fn locate_unit(&self, number: i64) -> Option<(&MappedFile, i32)> {
+    pub fn locate_entry(&self, number: i64) -> Option<(&MappedFile, i32)> {
         let offset = number.wrapping_mul(i64::from(UNIT));
         let file = self.files.find(offset, false)?;
         let position = self.files.position_of(offset);
@@ -160,7 +160,7 @@ impl TopicQueues {
     /// Returns the index of the queue with this id among all consume queues. Ids usually count up from 0, so position `id` of the topic's
     /// table is tried before a search.
     #[inline]
-    fn queue(&self, id: i32) -> Option<usize> {
+    fn queue_index(&self, id: i32) -> Option<usize> {
         match usize::try_from(id)
             .ok()
             .and_then(|at| self.queues.get_indexed(at))
@@ -235,7 +235,7 @@ impl ConsumeQueues {
                 self.topics.get(no)?
             }
         };
-        found.queue(id)
+        found.queue_index(id)
     }
 
     fn put(&mut self, queue: ConsumeQueue) -> usize {
@@ -290,19 +290,19 @@ pub(crate) fn first_log_offset(store: &Store, path: &StorePath) -> i64 {
     let read = store
         .get(path)
         .is_some_and(|file| file.size() >= UNIT_U64 && file.read_exact_at(0, &mut bytes).is_ok());
-    match consume_queue::parse_unit(&mut Cursor::whole(&bytes), &mut ()) {
+    match consume_queue::parse_queue_entry(&mut Cursor::whole(&bytes), &mut ()) {
         Ok(unit) if read && unit.size > 0 => unit.offset,
         _ => -1,
     }
 }
 
 /// Reads the entries of a queue file sequentially.
-pub(crate) struct UnitReader<'f> {
+pub(crate) struct QueueEntryReader<'f> {
     window: ReadWindow<'f>,
     pub at: u64,
 }
 
-impl<'f> UnitReader<'f> {
+impl<'f> QueueEntryReader<'f> {
     /// Creates a reader at the start of a queue file.
     pub fn new(file: &'f dyn ReadAt) -> Self {
         Self {
@@ -316,12 +316,12 @@ impl<'f> UnitReader<'f> {
     pub fn next(&mut self) -> Result<Option<Unit>, ReadError> {
         let bytes = self.window.bytes_at(self.at, 20)?;
         self.at = self.at.wrapping_add(UNIT_U64);
-        Ok(consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()).ok())
+        Ok(consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok())
     }
 }
 
 /// The result of scanning a queue's files for its end.
-struct QueueScan {
+struct QueueEndScanResult {
     /// The end of the valid entries, as a byte offset in the queue.
     process_offset: i64,
     max_physic_offset: Option<i64>,
@@ -333,7 +333,7 @@ struct QueueScan {
     last: usize,
     /// The number of leading files that were not read.
     skipped: usize,
-    summaries: Vec<(FileNo, UnitSummary)>,
+    summaries: Vec<(FileNo, QueueEntrySummary)>,
 }
 
 impl StartupContext<'_> {
@@ -341,7 +341,7 @@ impl StartupContext<'_> {
     pub(crate) fn add_queue(&mut self, key: QueueKey, lane: Option<usize>) -> usize {
         let lane = match lane {
             Some(lane) => lane,
-            None => self.map.new_lane(),
+            None => self.map.allocate_row_index(),
         };
         let is_new = lane >= self.map.before.lanes.len();
         let label = key.label();
@@ -413,26 +413,27 @@ impl StartupContext<'_> {
         };
         self.observations.queues_max = max;
         self.observations.dispatch_from = max;
-        let change = self.move_mark(&MAX_PHY_OFFSET_OF_CONSUME_QUEUE, None, Some(max));
+        let change =
+            self.record_tracked_value_change(&MAX_PHY_OFFSET_OF_CONSUME_QUEUE, None, Some(max));
         self.dispatched.changes.push(change);
         Ok(())
     }
 
-    fn prefetch_queue_summaries(&self, numbers: &[usize]) -> SummaryPrefetcher {
+    fn prefetch_queue_summaries(&self, numbers: &[usize]) -> QueueSummaryPrefetcher {
         let queues = numbers.iter().filter_map(|no| self.queues.get(*no));
         let files = queues.flat_map(|queue| {
             let read = queue
                 .files
                 .files
                 .iter()
-                .skip(self.skipped_file_count(queue));
+                .skip(self.unscanned_queue_file_count(queue));
             read.map(|file| (file.file, queue.scanner_for(file)))
         });
-        SummaryPrefetcher::new(files.collect())
+        QueueSummaryPrefetcher::new(files.collect())
     }
 
     /// Finds the end of one queue and truncates its files there (`ConsumeQueue#recover`).
-    fn recover_queue(&mut self, no: usize, ahead: &mut SummaryPrefetcher) -> StartupResult {
+    fn recover_queue(&mut self, no: usize, ahead: &mut QueueSummaryPrefetcher) -> StartupResult {
         let Some(queue) = self.queues.get(no) else {
             return Ok(());
         };
@@ -465,8 +466,8 @@ impl StartupContext<'_> {
                 Vec::new(),
             );
         }
-        let has_cut = self.has_rule(&rules::QUEUE_CUT);
-        let deletes_later_files = self.has_rule(&rules::QUEUE_FILE_BEHIND);
+        let has_cut = self.is_rule_enabled(&rules::QUEUE_CUT);
+        let deletes_later_files = self.is_rule_enabled(&rules::QUEUE_FILE_BEHIND);
         let Some(queue) = self.queues.get_mut(no) else {
             return Ok(());
         };
@@ -476,7 +477,7 @@ impl StartupContext<'_> {
         queue.summaries = scan.summaries;
         queue.files.flushed_where = scan.process_offset;
         let moved = if has_cut {
-            queue.files.rewind_to(scan.process_offset)
+            queue.files.rewind_write_position_to(scan.process_offset)
         } else {
             Vec::new()
         };
@@ -508,7 +509,7 @@ impl StartupContext<'_> {
             changes,
         );
         for file in gone {
-            self.print_deleted_mapped(&file);
+            self.log_mapped_file_deletion(&file);
             self.delete_mapped_file(
                 &file,
                 &rules::QUEUE_FILE_BEHIND,
@@ -518,7 +519,7 @@ impl StartupContext<'_> {
         self.recover_extension(no, scan.last_address)
     }
 
-    fn print_queue_scan(&mut self, no: usize, scan: &QueueScan) {
+    fn print_queue_scan(&mut self, no: usize, scan: &QueueEndScanResult) {
         let Some(queue) = self.queues.get(no) else {
             return;
         };
@@ -545,8 +546,8 @@ impl StartupContext<'_> {
         );
     }
 
-    fn skipped_file_count(&self, queue: &ConsumeQueue) -> usize {
-        match self.has_rule(&rules::QUEUE_LAST_THREE) {
+    fn unscanned_queue_file_count(&self, queue: &ConsumeQueue) -> usize {
+        match self.is_rule_enabled(&rules::QUEUE_LAST_THREE) {
             true => queue.files.files.len().saturating_sub(3),
             false => 0,
         }
@@ -556,10 +557,10 @@ impl StartupContext<'_> {
     fn scan_queue(
         &self,
         queue: &ConsumeQueue,
-        ahead: &mut SummaryPrefetcher,
-    ) -> StartupResult<QueueScan> {
-        let (files, skipped) = (&queue.files.files, self.skipped_file_count(queue));
-        let mut scan = QueueScan {
+        ahead: &mut QueueSummaryPrefetcher,
+    ) -> StartupResult<QueueEndScanResult> {
+        let (files, skipped) = (&queue.files.files, self.unscanned_queue_file_count(queue));
+        let mut scan = QueueEndScanResult {
             process_offset: 0,
             max_physic_offset: None,
             last_address: None,
@@ -585,11 +586,11 @@ impl StartupContext<'_> {
         &self,
         queue: &ConsumeQueue,
         file: &MappedFile,
-        mut summary: UnitSummary,
-        scan: &mut QueueScan,
+        mut summary: QueueEntrySummary,
+        scan: &mut QueueEndScanResult,
     ) -> StartupResult<bool> {
         let of_file = queue.scanner_for(file);
-        let mut units = UnitReader::new(self.disk.reader(file.file));
+        let mut units = QueueEntryReader::new(self.disk.reader(file.file));
         units.at = summary.bytes();
         while summary.bytes() < of_file.size {
             let Some(unit) = units.next()? else {
@@ -608,7 +609,7 @@ impl StartupContext<'_> {
             // Cache the file's summary only if the scan stops at invalid entries (`QUEUE_END`). If a test disabled that, the summary may
             // include invalid entries.
             scan.summaries.extend(
-                self.has_rule(&rules::QUEUE_END)
+                self.is_rule_enabled(&rules::QUEUE_END)
                     .then_some((file.file, summary)),
             );
         }
@@ -638,7 +639,7 @@ impl StartupContext<'_> {
     }
 
     /// Prints the log lines of `MappedFile#destroy`.
-    pub(crate) fn print_deleted(&mut self, path: &StorePath, wrote: i32, flushed: i32) {
+    pub(crate) fn log_file_deletion(&mut self, path: &StorePath, wrote: i32, flushed: i32) {
         for line in [
             &lines::UNMAPPED,
             &lines::CHANNEL_CLOSED,
@@ -652,8 +653,8 @@ impl StartupContext<'_> {
     }
 
     /// Prints the log lines for deleting a mapped file.
-    pub(crate) fn print_deleted_mapped(&mut self, file: &MappedFile) {
-        self.print_deleted(&self.disk.path(file.file), file.wrote, file.flushed);
+    pub(crate) fn log_mapped_file_deletion(&mut self, file: &MappedFile) {
+        self.log_file_deletion(&self.disk.path(file.file), file.wrote, file.flushed);
     }
 }
 

@@ -1,7 +1,7 @@
 //! Truncates the consume queues to the end of the commit log (`truncateDirtyLogicFiles`), or deletes them if there is no log
 //! (`destroyLogics`).
 
-use super::consume_queues::{ConsumeQueue, UnitReader, write_position_change};
+use super::consume_queues::{ConsumeQueue, QueueEntryReader, write_position_change};
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::replay::trace::{Change, LaneEnd, LaneMove};
@@ -30,15 +30,20 @@ impl StartupContext<'_> {
                 continue;
             };
             let after = queue.end();
-            let lost = count_removed_units(before, after, first);
+            let lost = count_removed_entries(before, after, first);
             queue.cut = queue.cut.saturating_add(pos_of(lost));
             let (label, lane) = (queue.key.label(), queue.lane);
             if let Some(stopped) = stopped {
                 let mut changes = stopped.changes;
-                changes.extend(lane_changes(lane, before, after, (lost, LaneMove::Cut)));
+                changes.extend(queue_end_diagram_changes(
+                    lane,
+                    before,
+                    after,
+                    (lost, LaneMove::Cut),
+                ));
                 // A queue that lost no entries gets no trace step of its own. The reason why its truncation stopped is only counted.
                 if changes.is_empty() {
-                    self.dispatched.count_rule(stopped.rule);
+                    self.dispatched.count_rule_application(stopped.rule);
                     continue;
                 }
                 let place = stopped
@@ -56,7 +61,7 @@ impl StartupContext<'_> {
                     changes,
                 );
             } else {
-                let moves = lane_changes(lane, before, after, (lost, LaneMove::Cut));
+                let moves = queue_end_diagram_changes(lane, before, after, (lost, LaneMove::Cut));
                 self.dispatched.changes.extend(moves);
             }
         }
@@ -87,7 +92,8 @@ impl StartupContext<'_> {
                 return Ok(None);
             };
             let scanned = self.scan_last_file(queue, &last, phy_offset)?;
-            let is_also_deleted = deleted && size <= UNIT && self.has_rule(&rules::LOGIC_GOES_TOO);
+            let is_also_deleted =
+                deleted && size <= UNIT && self.is_rule_enabled(&rules::LOGIC_GOES_TOO);
             if let Some(unit) = scanned.sole_entry.filter(|_| is_also_deleted) {
                 // This file is valid and holds only one entry. The broker deletes it anyway, because its "delete this file" flag is still
                 // set from deleting a later file.
@@ -117,7 +123,8 @@ impl StartupContext<'_> {
                 file.flushed = scanned.wrote;
             }
             if scanned.kept_invalid_first {
-                self.dispatched.count_rule(&rules::LOGIC_FIRST_KEPT);
+                self.dispatched
+                    .count_rule_application(&rules::LOGIC_FIRST_KEPT);
             }
             match scanned.stopped_by {
                 Some((rule, at)) => {
@@ -134,7 +141,7 @@ impl StartupContext<'_> {
                 // If queue files hold only one entry, the broker reads the last file to its end without meeting a stop condition. It then
                 // picks the same file again, and loops forever.
                 None if self.rule_applies(&rules::LOGIC_ENDLESS, size <= UNIT) => {
-                    return Err(self.hang(
+                    return Err(self.record_startup_hang(
                         &rules::LOGIC_ENDLESS,
                         None,
                         facts! { queue = Fact::queue(label) },
@@ -161,7 +168,7 @@ impl StartupContext<'_> {
         if let Some(gone) = queue.files.files.pop() {
             // The log line shows write and flush positions of 0, because the broker resets them before it reads the file's first entry.
             let path = self.disk.path(gone.file);
-            self.print_deleted(&path, 0, 0);
+            self.log_file_deletion(&path, 0, 0);
             self.store_log
                 .print(&lines::LOGIC_FILE_DESTROYED, || facts! { path = &path });
             self.delete_mapped_file(
@@ -178,11 +185,13 @@ impl StartupContext<'_> {
         file: &MappedFile,
         phy_offset: i64,
     ) -> StartupResult<LastFileScan> {
-        let mut units = UnitReader::new(self.disk.reader(file.file));
+        let mut units = QueueEntryReader::new(self.disk.reader(file.file));
         let mut scanned = LastFileScan::default();
         // Shortcut: the file's cached summary shows that its leading entries all point before `phy_offset`. They are kept, so resume
         // reading at the last of them.
-        if let Some(front) = queue.summary_if_all_before(phy_offset, file.file, &self.disk) {
+        if let Some(front) =
+            queue.cached_summary_if_before_offset(phy_offset, file.file, &self.disk)
+        {
             scanned.wrote = front.units.saturating_sub(1).saturating_mul(UNIT);
             units.at = pos_of(scanned.wrote.into());
         }
@@ -199,7 +208,7 @@ impl StartupContext<'_> {
                 // The broker accepts the first entry without checking its size or the sign of its offset.
                 let is_unit = unit.is_valid();
                 if !is_unit {
-                    if !self.has_rule(&rules::LOGIC_FIRST_KEPT) {
+                    if !self.is_rule_enabled(&rules::LOGIC_FIRST_KEPT) {
                         scanned.stopped_by = Some((&rules::LOGIC_UNIT_BAD, at));
                         return Ok(scanned);
                     }
@@ -221,7 +230,7 @@ impl StartupContext<'_> {
 
     /// Deletes all consume queues because there is no commit log (`destroyLogics`).
     pub(crate) fn destroy_logics(&mut self) {
-        self.store_log.print_plain(&lines::NO_LOG);
+        self.store_log.print_without_values(&lines::NO_LOG);
         if self.rocksdb.is_some() {
             self.destroy_rocksdb_queues();
         }
@@ -232,7 +241,7 @@ impl StartupContext<'_> {
                 continue;
             };
             let before = queue.end();
-            let lost = count_removed_units(before, LaneEnd::EMPTY, queue.first_in_files());
+            let lost = count_removed_entries(before, LaneEnd::EMPTY, queue.first_in_files());
             queue.max_physic_offset = -1;
             queue.min_logic_offset = 0;
             queue.files.flushed_where = 0;
@@ -240,13 +249,18 @@ impl StartupContext<'_> {
             queue.cut = queue.cut.saturating_add(pos_of(lost));
             let lane = queue.lane;
             for file in gone {
-                self.print_deleted_mapped(&file);
+                self.log_mapped_file_deletion(&file);
                 changes.push(Change::Deleted { file: file.on_map });
                 self.disk.delete(file.file);
             }
             self.destroy_extension(no);
             let destroyed = (lost, LaneMove::Destroyed);
-            changes.extend(lane_changes(lane, before, LaneEnd::EMPTY, destroyed));
+            changes.extend(queue_end_diagram_changes(
+                lane,
+                before,
+                LaneEnd::EMPTY,
+                destroyed,
+            ));
         }
         self.record_step(
             &rules::NO_LOG,
@@ -258,13 +272,13 @@ impl StartupContext<'_> {
 }
 
 /// Counts the entries removed when a queue's end moves from `before` to `after`. No entries existed before queue offset `first`.
-fn count_removed_units(before: LaneEnd, after: LaneEnd, first: i64) -> i64 {
+fn count_removed_entries(before: LaneEnd, after: LaneEnd, first: i64) -> i64 {
     let kept = after.entries.max(first);
     before.entries.saturating_sub(kept).max(0)
 }
 
 /// Returns the changes to the diagram of the store when a queue's end moves. A queue that loses all its files restarts at offset 0.
-fn lane_changes(
+fn queue_end_diagram_changes(
     lane: usize,
     from: LaneEnd,
     to: LaneEnd,

@@ -24,16 +24,16 @@ const END_BLANK: i32 = 4;
 const MAX_APPEND_ATTEMPTS: usize = 3;
 
 impl StartupContext<'_> {
-    fn extension(&self, no: usize) -> Option<&MappedFileQueue> {
+    fn queue_extension_files(&self, no: usize) -> Option<&MappedFileQueue> {
         Some(&self.queues.get(no)?.extension.as_ref()?.files)
     }
 
     /// Returns a queue's extension files for modification, if extensions are enabled.
-    pub(crate) fn extension_mut(&mut self, no: usize) -> Option<&mut MappedFileQueue> {
+    pub(crate) fn queue_extension_files_mut(&mut self, no: usize) -> Option<&mut MappedFileQueue> {
         Some(&mut self.queues.get_mut(no)?.extension.as_mut()?.files)
     }
 
-    fn queue_fact(&self, no: usize) -> Fact {
+    fn queue_label_argument(&self, no: usize) -> Fact {
         let label = self.queues.get(no).map(|queue| queue.key.label());
         Fact::queue(label.unwrap_or_default())
     }
@@ -41,7 +41,7 @@ impl StartupContext<'_> {
     /// Recovers a queue's extension (`recover`, then `truncateByMaxAddress`). `last` is the last extension address found in the queue.
     pub(crate) fn recover_extension(&mut self, no: usize, last: Option<i64>) -> StartupResult {
         let Some(files) = self
-            .extension(no)
+            .queue_extension_files(no)
             .map(|extension_files| extension_files.files.clone())
         else {
             return Ok(());
@@ -53,7 +53,7 @@ impl StartupContext<'_> {
         if let Some(end) = end {
             self.truncate_extension(no, &rules::EXTENSION_END, end);
         }
-        let needed = last.map(|last| self.end_of_extension_unit(no, last));
+        let needed = last.map(|last| self.extension_entry_end(no, last));
         let needed = needed.transpose()?.flatten();
         if let Some(needed) = needed.filter(|needed| Some(*needed) != end) {
             self.truncate_extension(no, &rules::EXTENSION_CUT, needed);
@@ -80,13 +80,13 @@ impl StartupContext<'_> {
             }
             (unit, next) = (next, next.saturating_add(pos_of(size.into())));
         }
-        self.refuse_extension_overrun(file, unit)
+        self.fail_on_extension_overrun(file, unit)
             .map_or(Ok(long_of(unit)), Err)
     }
 
     /// Returns the end of the extension entry at `offset`, if there is one (`get`).
-    fn end_of_extension_unit(&mut self, no: usize, offset: i64) -> StartupResult<Option<i64>> {
-        let found = self.extension(no).and_then(|extension_files| {
+    fn extension_entry_end(&mut self, no: usize, offset: i64) -> StartupResult<Option<i64>> {
+        let found = self.queue_extension_files(no).and_then(|extension_files| {
             let file = extension_files.find(offset, offset == 0)?;
             Some((file.clone(), extension_files.position_of(offset)))
         });
@@ -100,36 +100,37 @@ impl StartupContext<'_> {
         let bytes = self.disk.shared(file.file);
         let mut window = ReadWindow::with_block(&*bytes, 64);
         let mut cursor = Cursor::whole(window.bytes_at(at, queue_ext::HEADER)?);
-        match queue_ext::parse_unit(&mut cursor, &mut ()) {
+        match queue_ext::parse_extension_entry(&mut cursor, &mut ()) {
             Ok(unit) if unit.size < 1 => Ok(None),
             Ok(unit) if unit.bytes_read() <= left => {
                 Ok(Some(offset.wrapping_add(unit.size.into())))
             }
             _ => self
-                .refuse_extension_overrun(&file, at)
+                .fail_on_extension_overrun(&file, at)
                 .map_or(Ok(None), Err),
         }
     }
 
     /// Fails startup for an extension entry that extends past the available data. Java's `ByteBuffer` throws, which makes `load()` fail.
-    fn refuse_extension_overrun(&mut self, file: &MappedFile, at: u64) -> Option<StartupError> {
+    fn fail_on_extension_overrun(&mut self, file: &MappedFile, at: u64) -> Option<StartupError> {
         let path = self.disk.path(file.file);
         let place = Location::before(&path, at, 2);
         let facts = facts! { path = &path, position = at };
-        self.has_rule(&rules::EXTENSION_OVERRUN)
-            .then(|| self.refuse(&rules::EXTENSION_OVERRUN, Some(place), facts))
+        self.is_rule_enabled(&rules::EXTENSION_OVERRUN)
+            .then(|| self.record_startup_failure(&rules::EXTENSION_OVERRUN, Some(place), facts))
     }
 
     /// Truncates a queue's extension at `end` (`truncateDirtyFiles`).
     fn truncate_extension(&mut self, no: usize, rule: &'static Rule, end: i64) {
-        let is_enabled = self.has_rule(rule);
-        let Some(extension_files) = self.extension_mut(no).filter(|_| is_enabled) else {
+        let is_enabled = self.is_rule_enabled(rule);
+        let Some(extension_files) = self.queue_extension_files_mut(no).filter(|_| is_enabled)
+        else {
             return;
         };
-        extension_files.rewind_to(end);
+        extension_files.rewind_write_position_to(end);
         let gone = extension_files.take_files_after(end);
         let last = extension_files.files.last().map(|file| file.file);
-        let facts = facts! { queue = self.queue_fact(no), end = end, files = gone.len() };
+        let facts = facts! { queue = self.queue_label_argument(no), end = end, files = gone.len() };
         self.delete_extension_files(&gone);
         self.record_step(
             rule,
@@ -142,9 +143,10 @@ impl StartupContext<'_> {
     /// Deletes the extension files that end before the address of the queue's first readable entry (`truncateByMinAddress`). A file that
     /// ends exactly there is kept.
     pub(crate) fn drop_extension_before(&mut self, no: usize, tags_code: i64) {
-        let first = queue_ext::extension_offset(tags_code)
-            .filter(|_| self.has_rule(&rules::EXTENSION_FRONT));
-        let (Some(extension_files), Some(first)) = (self.extension_mut(no), first) else {
+        let first = queue_ext::extension_offset_from_tags_code(tags_code)
+            .filter(|_| self.is_rule_enabled(&rules::EXTENSION_FRONT));
+        let (Some(extension_files), Some(first)) = (self.queue_extension_files_mut(no), first)
+        else {
             return;
         };
         let size = i64::from(extension_files.file_size);
@@ -152,14 +154,14 @@ impl StartupContext<'_> {
         let gone: Vec<_> = extension_files.files.extract_if(.., is_before).collect();
         if let Some(place) = gone.first().map(|file| self.file_location(file.file)) {
             self.delete_extension_files(&gone);
-            let facts = facts! { queue = self.queue_fact(no), files = gone.len() };
+            let facts = facts! { queue = self.queue_label_argument(no), files = gone.len() };
             self.record_step(&rules::EXTENSION_FRONT, Some(place), facts, Vec::new());
         }
     }
 
     /// Deletes all extension files of a queue (`destroy`).
     pub(crate) fn destroy_extension(&mut self, no: usize) {
-        let extension_files = self.extension_mut(no);
+        let extension_files = self.queue_extension_files_mut(no);
         let gone =
             extension_files.map(|extension_files| std::mem::take(&mut extension_files.files));
         self.delete_extension_files(&gone.unwrap_or_default());
@@ -167,7 +169,7 @@ impl StartupContext<'_> {
 
     fn delete_extension_files(&mut self, gone: &[MappedFile]) {
         for file in gone {
-            self.print_deleted_mapped(file);
+            self.log_mapped_file_deletion(file);
             self.disk.delete(file.file);
         }
     }
@@ -175,12 +177,12 @@ impl StartupContext<'_> {
     /// Appends a queue extension entry for a message and returns the entry's address (`put`). The broker appends one even if the message is
     /// already in its consume queue.
     #[inline(never)]
-    pub(crate) fn put_extension(
+    pub(crate) fn append_extension_entry(
         &mut self,
         no: usize,
         record: &DispatchRecord<'_>,
     ) -> StartupResult<Option<i64>> {
-        if !self.has_rule(&rules::EXTENSION_PUT) {
+        if !self.is_rule_enabled(&rules::EXTENSION_PUT) {
             return Ok(None);
         }
         let unit = ExtUnit::plain(record.tags_code(), record.request.store_timestamp);
@@ -188,7 +190,7 @@ impl StartupContext<'_> {
         for _ in 0..MAX_APPEND_ATTEMPTS {
             self.ensure_extension_file(no);
             let Some(last) = self
-                .extension_mut(no)
+                .queue_extension_files_mut(no)
                 .and_then(|extension_files| extension_files.last_mut())
             else {
                 break;
@@ -206,7 +208,8 @@ impl StartupContext<'_> {
             }
             last.wrote = end;
             self.disk.write(file, pos_of(at), &unit.header())?;
-            self.dispatched.count_rule(&rules::EXTENSION_PUT);
+            self.dispatched
+                .count_rule_application(&rules::EXTENSION_PUT);
             return Ok(queue_ext::tags_code_for(from.wrapping_add(at)));
         }
         Ok(None)
@@ -216,7 +219,7 @@ impl StartupContext<'_> {
     /// extension files of a queue whose directory is missing, and overwrites them from the start.
     fn ensure_extension_file(&mut self, no: usize) {
         let from = self
-            .extension(no)
+            .queue_extension_files(no)
             .and_then(|extension_files| extension_files.new_file_for(0));
         let (Some(from), Some(queue)) = (from, self.queues.get(no)) else {
             return;
@@ -230,7 +233,7 @@ impl StartupContext<'_> {
         let there = self.disk.find(&path);
         let file = there.unwrap_or_else(|| self.disk.create(path, size));
         self.disk.extend(file, size);
-        if let Some(extension_files) = self.extension_mut(no) {
+        if let Some(extension_files) = self.queue_extension_files_mut(no) {
             extension_files.files.push(MappedFile {
                 file,
                 on_map: OFF_MAP,
@@ -248,7 +251,7 @@ impl StartupContext<'_> {
     pub(crate) fn report_short_extensions(&mut self) -> StartupResult {
         let mut short = Vec::new();
         for queue in self.queues.iter() {
-            let place = self.find_dangling_address(queue)?;
+            let place = self.find_dangling_extension_address(queue)?;
             short.extend(place.map(|place| (queue.key.label(), place)));
         }
         let queues = short.len();
@@ -262,17 +265,21 @@ impl StartupContext<'_> {
 
     /// Checks whether a queue's last surviving entry points past the recovered end of the extension files. If so, returns the location of
     /// the entry's `tagsCode` field, which holds that address.
-    fn find_dangling_address(&self, queue: &ConsumeQueue) -> StartupResult<Option<Location>> {
+    fn find_dangling_extension_address(
+        &self,
+        queue: &ConsumeQueue,
+    ) -> StartupResult<Option<Location>> {
         let Some((end, units)) = queue.extension.as_ref().map(|of| of.recovered) else {
             return Ok(None);
         };
         let last = units.min(queue.max_offset_in_queue()).saturating_sub(1);
-        let place = queue.locate_unit(last);
+        let place = queue.locate_entry(last);
         let Some((file, at)) = place.filter(|_| last >= queue.min_offset_in_queue()) else {
             return Ok(None);
         };
-        let unit = self.unit_at(file, at.into())?;
-        let address = unit.and_then(|unit| queue_ext::extension_offset(unit.tags_code));
+        let unit = self.read_queue_entry_at(file, at.into())?;
+        let address =
+            unit.and_then(|unit| queue_ext::extension_offset_from_tags_code(unit.tags_code));
         let at = pos_of(at.into()).saturating_add(12);
         let place = Location::before(&self.disk.path(file.file), at, 8);
         Ok((address >= Some(end)).then_some(place))

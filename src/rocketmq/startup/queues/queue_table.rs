@@ -1,7 +1,7 @@
 //! The last phase of `load()`, which computes the next and the minimum offset of every queue (`recoverTopicQueueTable`,
 //! `correctMinOffset`).
 
-use super::consume_queues::UnitReader;
+use super::consume_queues::QueueEntryReader;
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of, pos_of, usize_of};
 use crate::facts;
@@ -12,8 +12,10 @@ use crate::rocketmq::format::message::{self, MessageVersion};
 use crate::rocketmq::release::MinOffsetSearch;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::common::store_log::lines::{self, LineTemplate};
-use crate::rocketmq::startup::record::check_message::{CheckOptions, CheckResult, check_message};
+use crate::rocketmq::startup::common::store_log::lines::{self, BrokerLogStatement};
+use crate::rocketmq::startup::record::check_message::{
+    RecordCheckOptions, RecordCheckResult, check_message,
+};
 use crate::rocketmq::startup::{StartupContext, StartupResult};
 use crate::store::ReadError;
 
@@ -21,9 +23,9 @@ impl StartupContext<'_> {
     /// Computes the next and the minimum offset of every queue (`recoverTopicQueueTable`).
     pub(crate) fn recover_topic_queue_table(&mut self) -> StartupResult {
         if self.rocksdb.is_some() {
-            return self.expose_rocksdb_queues();
+            return self.present_rocksdb_queues_as_files();
         }
-        if !self.has_rule(&rules::QUEUE_TABLE) {
+        if !self.is_rule_enabled(&rules::QUEUE_TABLE) {
             return Ok(());
         }
         let min_phy_offset = self.log.min_offset();
@@ -46,8 +48,8 @@ impl StartupContext<'_> {
         let counts_waiting =
             self.options.waits_for_role() && self.options.release.policy().counts_waiting;
         let counts = self.options.duplication_enable || counts_waiting;
-        if counts && self.has_rule(&rules::UNCONFIRMED_COUNTED) {
-            self.count_unconfirmed()?;
+        if counts && self.is_rule_enabled(&rules::UNCONFIRMED_COUNTED) {
+            self.reserve_unconfirmed_queue_offsets()?;
         }
         self.record_step_with_dispatch(
             &rules::QUEUE_TABLE,
@@ -71,13 +73,14 @@ impl StartupContext<'_> {
             pos_of(i64::from(first.wrote)),
             queue.key.label(),
         );
-        let mut units = UnitReader::new(self.disk.reader(first.file));
+        let mut units = QueueEntryReader::new(self.disk.reader(first.file));
         let mut found = None;
         while units.at < wrote {
             let at = units.at;
             match units.next()? {
                 Some(unit)
-                    if self.has_rule(&rules::MIN_OFFSET) && unit.offset >= min_phy_offset =>
+                    if self.is_rule_enabled(&rules::MIN_OFFSET)
+                        && unit.offset >= min_phy_offset =>
                 {
                     found = Some((at, unit));
                     break;
@@ -105,11 +108,11 @@ impl StartupContext<'_> {
                         Vec::new(),
                     );
                 } else {
-                    self.dispatched.count_rule(&rules::MIN_OFFSET);
+                    self.dispatched.count_rule_application(&rules::MIN_OFFSET);
                 }
                 self.drop_extension_before(no, unit.tags_code);
             }
-            None if wrote > 0 && !self.has_rule(&rules::MIN_OFFSET_NONE) => {
+            None if wrote > 0 && !self.is_rule_enabled(&rules::MIN_OFFSET_NONE) => {
                 if let Some(queue) = self.queues.get_mut(no) {
                     queue.min_logic_offset = from.wrapping_add(long_of(wrote));
                 }
@@ -135,7 +138,7 @@ impl StartupContext<'_> {
         let (min, max) = (queue.min_logic_offset, queue.files.max_offset());
         let (first, last) = (queue.files.files.first(), queue.files.files.last());
         let (Some(first), Some(last)) = (first.cloned(), last.cloned()) else {
-            if self.has_rule(&rules::MIN_OFFSET_EMPTY) {
+            if self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY) {
                 self.print_min_offset(&lines::QUEUE_EMPTY, no, min);
             } else if min >= max {
                 self.print_min_offset(&lines::QUEUE_NOT_VALID, no, min);
@@ -143,16 +146,20 @@ impl StartupContext<'_> {
             return self.reset_queue_without_files(no);
         };
         // Up to 5.5.0, the broker also skips the correction for an empty queue, whose minimum offset equals its maximum.
-        let passed = min > max || (min == max && !self.has_rule(&rules::MIN_OFFSET_EMPTY));
+        let passed = min > max || (min == max && !self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY));
         if passed {
             self.print_min_offset(&lines::QUEUE_NOT_VALID, no, min);
             return Ok(());
         }
-        match self.unit_ending_at(&last, last.wrote)? {
-            None if self.has_rule(&rules::MIN_OFFSET_EMPTY_FILE) => {
+        match self.read_queue_entry_ending_at(&last, last.wrote)? {
+            None if self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY_FILE) => {
                 let place = self.file_location(last.file);
                 let facts = facts! { queue = Fact::queue(label), path = &place.file };
-                return Err(self.refuse(&rules::MIN_OFFSET_EMPTY_FILE, Some(place), facts));
+                return Err(self.record_startup_failure(
+                    &rules::MIN_OFFSET_EMPTY_FILE,
+                    Some(place),
+                    facts,
+                ));
             }
             Some(unit)
                 if self.rule_applies(&rules::MIN_OFFSET_PASSED, unit.offset < min_phy_offset) =>
@@ -175,20 +182,21 @@ impl StartupContext<'_> {
         if start >= wrote {
             return Ok(());
         }
-        let Some(unit) = self.unit_at(&first, start)? else {
+        let Some(unit) = self.read_queue_entry_at(&first, start)? else {
             return Ok(());
         };
         let is_unchanged = intact && unit.offset >= min_phy_offset;
         if self.rule_applies(&rules::MIN_OFFSET_STANDS, is_unchanged) {
-            self.dispatched.count_rule(&rules::MIN_OFFSET_STANDS);
+            self.dispatched
+                .count_rule_application(&rules::MIN_OFFSET_STANDS);
             self.store_log.print(
                 &lines::MIN_OFFSET_STANDS,
                 || facts! { offset = unit.offset, min = min_phy_offset },
             );
             return Ok(());
         }
-        let found = self.find_first_unit_in_log(&first, start, min_phy_offset)?;
-        let Some(at) = found.filter(|_| self.has_rule(&rules::MIN_OFFSET_HALVES)) else {
+        let found = self.find_first_unexpired_entry(&first, start, min_phy_offset)?;
+        let Some(at) = found.filter(|_| self.is_rule_enabled(&rules::MIN_OFFSET_HALVES)) else {
             return Ok(());
         };
         let min = first.from.wrapping_add(at);
@@ -206,13 +214,13 @@ impl StartupContext<'_> {
             facts! { queue = Fact::queue(label), offset = java_div(min, i64::from(UNIT)) },
             Vec::new(),
         );
-        if let Some(unit) = self.unit_at(&first, at)? {
+        if let Some(unit) = self.read_queue_entry_at(&first, at)? {
             self.drop_extension_before(no, unit.tags_code);
         }
         Ok(())
     }
 
-    fn print_min_offset(&mut self, line: &'static LineTemplate, no: usize, min: i64) {
+    fn print_min_offset(&mut self, line: &'static BrokerLogStatement, no: usize, min: i64) {
         let Some(queue) = self.queues.get(no) else {
             return;
         };
@@ -227,10 +235,11 @@ impl StartupContext<'_> {
 
     /// Resets a queue that has lost all its files to offset 0 (since 5.5.1).
     fn reset_queue_without_files(&mut self, no: usize) -> StartupResult {
-        if !self.has_rule(&rules::MIN_OFFSET_EMPTY) {
+        if !self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY) {
             return Ok(());
         }
-        self.dispatched.count_rule(&rules::MIN_OFFSET_EMPTY);
+        self.dispatched
+            .count_rule_application(&rules::MIN_OFFSET_EMPTY);
         if let Some(queue) = self.queues.get_mut(no) {
             let before = queue.end();
             queue.min_logic_offset = 0;
@@ -249,7 +258,7 @@ impl StartupContext<'_> {
     }
 
     /// Returns the position of the first entry at or after `start` whose message is still in the commit log.
-    fn find_first_unit_in_log(
+    fn find_first_unexpired_entry(
         &self,
         file: &MappedFile,
         start: i64,
@@ -258,7 +267,7 @@ impl StartupContext<'_> {
         let unit = i64::from(UNIT);
         let size = i64::from(file.wrote).saturating_sub(start);
         let offset_at = |at: i64| -> StartupResult<Option<i64>> {
-            let unit = self.unit_at(file, start.saturating_add(at))?;
+            let unit = self.read_queue_entry_at(file, start.saturating_add(at))?;
             Ok(unit.map(|unit| unit.offset))
         };
         let (mut low, mut high) = (0i64, size.saturating_sub(unit));
@@ -283,22 +292,30 @@ impl StartupContext<'_> {
         Ok(None)
     }
 
-    fn unit_ending_at(&self, file: &MappedFile, end: i32) -> StartupResult<Option<Unit>> {
-        self.unit_at(file, i64::from(end).saturating_sub(i64::from(UNIT)))
+    fn read_queue_entry_ending_at(
+        &self,
+        file: &MappedFile,
+        end: i32,
+    ) -> StartupResult<Option<Unit>> {
+        self.read_queue_entry_at(file, i64::from(end).saturating_sub(i64::from(UNIT)))
     }
 
     /// Reads the queue entry at a byte position in a file.
-    pub(crate) fn unit_at(&self, file: &MappedFile, at: i64) -> StartupResult<Option<Unit>> {
+    pub(crate) fn read_queue_entry_at(
+        &self,
+        file: &MappedFile,
+        at: i64,
+    ) -> StartupResult<Option<Unit>> {
         let Ok(at) = u64::try_from(at) else {
             return Ok(None);
         };
         let mut bytes = [0; 20];
         self.disk.reader(file.file).read_exact_at(at, &mut bytes)?;
-        Ok(consume_queue::parse_unit(&mut Cursor::whole(&bytes), &mut ()).ok())
+        Ok(consume_queue::parse_queue_entry(&mut Cursor::whole(&bytes), &mut ()).ok())
     }
 
     /// Reserves the queue offsets of the messages from `confirmOffset` onwards, which are not in any queue yet (`compensateForHA`).
-    fn count_unconfirmed(&mut self) -> StartupResult {
+    fn reserve_unconfirmed_queue_offsets(&mut self) -> StartupResult {
         let mut at = match self.confirm_offset {
             -1 => 0,
             offset => offset,
@@ -318,7 +335,7 @@ impl StartupContext<'_> {
             self.disk
                 .reader(file.file)
                 .read_exact_at(pos_of(position), &mut bytes)?;
-            let frame = message::parse_frame(&mut Cursor::whole(&bytes), &mut ()).ok();
+            let frame = message::parse_size_and_magic(&mut Cursor::whole(&bytes), &mut ()).ok();
             match frame.map(|frame| frame.magic) {
                 Some(message::BLANK_MAGIC) if size > 0 => {
                     at = at.wrapping_add(size);
@@ -326,20 +343,24 @@ impl StartupContext<'_> {
                 }
                 Some(magic) if MessageVersion::from_magic(magic) == Some(MessageVersion::V1) => {}
                 // `compensateForHA` accepts only the magic code of a version 1 message, so even a valid version 2 message fails startup.
-                magic if self.has_rule(&rules::UNCONFIRMED_MAGIC) => {
+                magic if self.is_rule_enabled(&rules::UNCONFIRMED_MAGIC) => {
                     let found = crate::decode::num::u32_bits(magic.unwrap_or(0));
                     let facts = facts! { path = &path, offset = here, found = found };
-                    return Err(self.refuse(&rules::UNCONFIRMED_MAGIC, Some(place), facts));
+                    return Err(self.record_startup_failure(
+                        &rules::UNCONFIRMED_MAGIC,
+                        Some(place),
+                        facts,
+                    ));
                 }
                 _ => break,
             }
-            let check = CheckOptions {
+            let check = RecordCheckOptions {
                 dup_info: self.options.duplication_enable,
-                ..self.check_options(true, true)
+                ..self.record_validation_options(true, true)
             };
             let request = match check_message(&mut Cursor::whole(&bytes), check) {
-                Ok(CheckResult::Message(request)) => request,
-                Ok(CheckResult::Bad(bad)) => {
+                Ok(RecordCheckResult::Message(request)) => request,
+                Ok(RecordCheckResult::Bad(bad)) => {
                     self.print_reject(&path, pos_of(position), &bad.reject);
                     break;
                 }

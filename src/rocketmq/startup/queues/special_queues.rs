@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 /// The queues for which dispatch writes no ordinary consume queue file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct SpecialQueues {
+pub struct RocksDbAndBatchQueues {
     /// True if all queues are in RocksDB.
     rocksdb: bool,
     /// True if RocksDB queues are simulated for this release.
@@ -16,7 +16,7 @@ pub struct SpecialQueues {
     batch: BTreeSet<String>,
 }
 
-impl SpecialQueues {
+impl RocksDbAndBatchQueues {
     /// Determines from the store's files and the settings which queues are in RocksDB or are batch queues.
     pub fn detect(layout: &Layout, options: &Options) -> Self {
         let batch = layout.files().filter_map(|(path, role)| {

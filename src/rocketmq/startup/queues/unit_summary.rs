@@ -9,14 +9,16 @@ use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::queue_ext;
 use crate::rocketmq::startup::common::observations::QueueEntryDigest;
 use crate::store::overlay::{FileNo, Overlay};
-use crate::store::stripes::{ParallelScan, ScanBuffer, ScanOffer, ScanProgress, StripeScanner};
+use crate::store::stripes::{
+    ParallelScan, ParallelScanLookup, ScanBuffer, ScanProgress, StripeScanner,
+};
 use crate::store::{PAGE, ReadAt};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 
 /// A summary of consecutive consume queue entries.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct UnitSummary {
+pub(crate) struct QueueEntrySummary {
     pub units: i32,
     /// The lowest log offset that the entries point to, or `i64::MIN` if one is a padding entry. `furthest` is the highest.
     pub nearest: i64,
@@ -27,7 +29,7 @@ pub(crate) struct UnitSummary {
     pub last_address: Option<i64>,
 }
 
-impl UnitSummary {
+impl QueueEntrySummary {
     const EMPTY: Self = Self {
         units: 0,
         nearest: i64::MAX,
@@ -55,7 +57,8 @@ impl UnitSummary {
         self.units = self.units.wrapping_add(1);
         self.furthest = self.furthest.max(unit.offset);
         self.last = Some(unit);
-        self.last_address = queue_ext::extension_offset(unit.tags_code).or(self.last_address);
+        self.last_address =
+            queue_ext::extension_offset_from_tags_code(unit.tags_code).or(self.last_address);
     }
 
     fn append(&mut self, next: Self) {
@@ -88,10 +91,10 @@ impl StripeScanner for QueueFileScanner {
     fn note(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress {
         let before = self.size.saturating_sub(buffer.left) / UNIT_U64;
         let first = self.first.wrapping_add(long_of(before));
-        let (units, mut summary) = (buffer.bytes.as_chunks().0, UnitSummary::EMPTY);
+        let (units, mut summary) = (buffer.bytes.as_chunks().0, QueueEntrySummary::EMPTY);
         let ours = buffer.until.div_ceil(usize_of(UNIT_U64));
         let units = units.get(..ours).unwrap_or(units);
-        for unit in units.iter().map_while(parse_valid_unit) {
+        for unit in units.iter().map_while(parse_valid_queue_entry) {
             summary.add(unit, self.queue, first);
         }
         // Writing to a `Vec` cannot fail.
@@ -107,8 +110,8 @@ impl StripeScanner for QueueFileScanner {
     }
 }
 
-fn parse_valid_unit(bytes: &[u8; 20]) -> Option<Unit> {
-    let unit = consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()).ok();
+fn parse_valid_queue_entry(bytes: &[u8; 20]) -> Option<Unit> {
+    let unit = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok();
     unit.filter(|unit| unit.is_valid())
 }
 
@@ -120,12 +123,13 @@ impl QueueFileScanner {
         let (mut unit, number) = ([0; 20], (early / UNIT_U64).saturating_sub(1));
         file.read_exact_at(number.wrapping_mul(UNIT_U64), &mut unit)
             .ok()?;
-        parse_valid_unit(&unit).and_then(|_| ParallelScan::start_in_range(file, 0..self.size, self))
+        parse_valid_queue_entry(&unit)
+            .and_then(|_| ParallelScan::start_in_range(file, 0..self.size, self))
     }
 }
 
 /// Summarizes queue files on worker threads, in the order in which recovery may need them.
-pub(crate) struct SummaryPrefetcher {
+pub(crate) struct QueueSummaryPrefetcher {
     begun: VecDeque<(FileNo, Option<ParallelScan>)>,
     waiting: std::vec::IntoIter<(FileNo, QueueFileScanner)>,
 }
@@ -133,7 +137,7 @@ pub(crate) struct SummaryPrefetcher {
 /// The number of files read concurrently. Browsers reach their best throughput with this many streams.
 const MAX_FILES_IN_FLIGHT: usize = 8;
 
-impl SummaryPrefetcher {
+impl QueueSummaryPrefetcher {
     /// Creates a prefetcher for the given files, which must be in recovery order.
     pub fn new(files: Vec<(FileNo, QueueFileScanner)>) -> Self {
         Self {
@@ -144,10 +148,10 @@ impl SummaryPrefetcher {
 
     /// Returns the summary that the worker threads have produced for the leading entries of queue file `wanted`. Prefetches of earlier
     /// files are discarded.
-    pub fn take(&mut self, wanted: FileNo, disk: &Overlay) -> UnitSummary {
-        let mut summary = UnitSummary::EMPTY;
-        if let Some(mut stripes) = self.workers_for(wanted, disk) {
-            while let ScanOffer::Stretch(run) = stripes.offer_at(summary.bytes())
+    pub fn take(&mut self, wanted: FileNo, disk: &Overlay) -> QueueEntrySummary {
+        let mut summary = QueueEntrySummary::EMPTY;
+        if let Some(mut stripes) = self.advance_to_file_scan(wanted, disk) {
+            while let ParallelScanLookup::Stretch(run) = stripes.offer_at(summary.bytes())
                 && let Ok(more) = rmp_serde::from_slice(&run.notes)
             {
                 summary.append(more);
@@ -156,7 +160,7 @@ impl SummaryPrefetcher {
         summary
     }
 
-    fn workers_for(&mut self, wanted: FileNo, disk: &Overlay) -> Option<ParallelScan> {
+    fn advance_to_file_scan(&mut self, wanted: FileNo, disk: &Overlay) -> Option<ParallelScan> {
         loop {
             let free_slots = MAX_FILES_IN_FLIGHT.saturating_sub(self.begun.len());
             let next = self.waiting.by_ref().take(free_slots);
@@ -192,7 +196,7 @@ mod tests {
             first: 300,
             size: 2000,
         };
-        let mut by_hand = UnitSummary::EMPTY;
+        let mut by_hand = QueueEntrySummary::EMPTY;
         (0..70).for_each(|number| by_hand.add(unit(number), 7, 300));
         for block in (1..50).chain([333, 4000]) {
             let mut store = Store::new("store");
@@ -202,7 +206,7 @@ mod tests {
             }
             let disk = Overlay::over(&store);
             let mut ahead =
-                SummaryPrefetcher::new(disk.numbers().map(|file| (file, units)).collect());
+                QueueSummaryPrefetcher::new(disk.numbers().map(|file| (file, units)).collect());
             let read = disk.find(&StorePath::new("read")).unwrap();
             assert_eq!(ahead.take(read, &disk), by_hand, "blocks of {block}");
         }

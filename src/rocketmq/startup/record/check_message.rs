@@ -21,7 +21,7 @@ use std::sync::LazyLock;
 
 /// The options for validating a record.
 #[derive(Clone, Copy)]
-pub struct CheckOptions<'c> {
+pub struct RecordCheckOptions<'c> {
     /// `checkCRC`: whether checksums are verified.
     pub crc: bool,
     /// `readBody`: whether the body is read. Recovery reads it, and dispatch skips it.
@@ -30,14 +30,14 @@ pub struct CheckOptions<'c> {
     pub dup_info: bool,
     /// `forceVerifyPropCRC`: verify the CRC in the properties instead of the body CRC.
     pub property_crc: bool,
-    pub buffer: CopyBuffer,
+    pub buffer: BrokerCopyBufferSize,
     /// The delay levels. Releases 4.9.2 to 4.9.8 have not loaded them yet during recovery.
     pub delays: &'c DelayLevels,
     pub splits_values: bool,
     pub rules: ActiveRules<'c>,
 }
 
-impl CheckOptions<'_> {
+impl RecordCheckOptions<'_> {
     #[inline]
     fn has_rule(&self, rule: &'static Rule) -> bool {
         self.rules.has(rule)
@@ -49,9 +49,9 @@ impl CheckOptions<'_> {
 /// Up to 5.5.0 each record gets its own array. Since 5.5.1 one array is reused and is as long as the longest record so far. The length
 /// matters only for a record with a wrong size, where it decides at which field parsing fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CopyBuffer(Option<i32>);
+pub struct BrokerCopyBufferSize(Option<i32>);
 
-impl CopyBuffer {
+impl BrokerCopyBufferSize {
     /// The broker allocates a new array for each record (up to 5.5.0).
     pub const PER_RECORD: Self = Self(None);
     /// The broker reuses one array for all records (since 5.5.1).
@@ -78,7 +78,7 @@ impl CopyBuffer {
 
 /// The result of validating a record.
 #[derive(Clone, Debug, PartialEq)]
-pub enum CheckResult {
+pub enum RecordCheckResult {
     Message(DispatchRequest),
     /// The padding record that fills the unused end of a commit log file.
     Blank,
@@ -106,8 +106,8 @@ const MAX_ARRAY: i32 = i32::MAX - 2;
 #[inline(always)]
 pub fn check_message(
     cursor: &mut Cursor<'_>,
-    check: CheckOptions<'_>,
-) -> Result<CheckResult, NeedMore> {
+    check: RecordCheckOptions<'_>,
+) -> Result<RecordCheckResult, NeedMore> {
     let claimed = cursor.clone().i32().unwrap_or(0);
     let result = validate_record(cursor, check);
     let stopped_at = cursor.pos();
@@ -117,14 +117,14 @@ pub fn check_message(
         Err(CheckFailure::Reject(RejectReason::Underflow { .. }))
             if !check.has_rule(&rules::CHECK_UNDERFLOW) =>
         {
-            Ok(CheckResult::Blank)
+            Ok(RecordCheckResult::Blank)
         }
         Err(CheckFailure::Reject(reject)) => {
             let size = match &reject {
                 RejectReason::Lengths { total_size, .. } => Some(*total_size),
                 _ => None,
             };
-            Ok(CheckResult::Bad(InvalidRecord {
+            Ok(RecordCheckResult::Bad(InvalidRecord {
                 reject,
                 stopped_at,
                 size,
@@ -180,12 +180,12 @@ impl From<RejectReason> for CheckFailure {
 #[inline(always)]
 fn validate_record(
     cursor: &mut Cursor<'_>,
-    check: CheckOptions<'_>,
-) -> Result<CheckResult, CheckFailure> {
+    check: RecordCheckOptions<'_>,
+) -> Result<RecordCheckResult, CheckFailure> {
     if check.has_rule(&rules::CHECK_REMAINING) {
-        check_remaining(cursor, check)?;
+        check_size_fits_file(cursor, check)?;
     }
-    let frame = message::parse_frame(cursor, &mut ())?;
+    let frame = message::parse_size_and_magic(cursor, &mut ())?;
     let known = match MessageVersion::from_magic(frame.magic) {
         Some(MessageVersion::V2) => check
             .has_rule(&rules::CHECK_TOPIC_OF_TWO_BYTES)
@@ -194,7 +194,7 @@ fn validate_record(
     };
     if known.is_none() {
         if frame.magic == message::BLANK_MAGIC && check.has_rule(&rules::CHECK_BLANK) {
-            return Ok(CheckResult::Blank);
+            return Ok(RecordCheckResult::Blank);
         }
         if frame.magic == 0 && frame.total_size == 0 {
             if check.has_rule(&rules::CHECK_ZEROS) {
@@ -208,7 +208,7 @@ fn validate_record(
         }
     }
     let version = known.unwrap_or(MessageVersion::V1);
-    check_allocation(frame, check)?;
+    check_size_is_allocatable(frame, check)?;
     let capacity = check
         .has_rule(&rules::CHECK_PART)
         .then_some(check.buffer.capacity(frame.total_size));
@@ -222,7 +222,7 @@ fn validate_record(
             return Err(RejectReason::BodyCrc { stored, computed }.into());
         }
     }
-    let tail = message::parse_tail(cursor, version, capacity, &mut ())?;
+    let tail = message::parse_topic_and_properties(cursor, version, capacity, &mut ())?;
     if check.dup_info && check.has_rule(&rules::CHECK_DUP_INFO) {
         check_dup_info(tail.properties)?;
     }
@@ -253,7 +253,7 @@ fn validate_record(
     if check.has_rule(&rules::CHECK_INNER_BATCH) {
         check_inner_batch(tail.properties)?;
     }
-    Ok(CheckResult::Message(DispatchRequest {
+    Ok(RecordCheckResult::Message(DispatchRequest {
         topic: byte_range(tail.topic_at, tail.topic),
         queue_id: head.queue_id,
         commit_log_offset: head.physical_offset,
@@ -275,7 +275,10 @@ fn byte_range(at: usize, bytes: &[u8]) -> Range<usize> {
 /// Compares the record's size with the rest of the file before anything else is read (since 5.3.2).
 /// The arithmetic wraps like Java's `int`, so a size near `i32::MIN` counts as very large.
 #[inline(always)]
-fn check_remaining(cursor: &mut Cursor<'_>, check: CheckOptions<'_>) -> Result<(), CheckFailure> {
+fn check_size_fits_file(
+    cursor: &mut Cursor<'_>,
+    check: RecordCheckOptions<'_>,
+) -> Result<(), CheckFailure> {
     const SIZE: u64 = 4;
     let left = cursor.left();
     if left <= SIZE {
@@ -326,7 +329,7 @@ fn check_property_crc(
     read: &[u8],
     total_size: i32,
     properties: &[u8],
-    check: CheckOptions<'_>,
+    check: RecordCheckOptions<'_>,
 ) -> Result<(), RejectReason> {
     let stored = DispatchProperties::parse(properties)
         .crc32
@@ -387,7 +390,10 @@ fn check_inner_batch(properties: &[u8]) -> Result<(), RejectReason> {
 
 /// Checks that `new byte[totalSize]` would succeed. Older releases allocate before they compare the size with the rest of the file.
 #[inline(always)]
-fn check_allocation(frame: Frame, check: CheckOptions<'_>) -> Result<(), RejectReason> {
+fn check_size_is_allocatable(
+    frame: Frame,
+    check: RecordCheckOptions<'_>,
+) -> Result<(), RejectReason> {
     let stored = frame.total_size;
     if stored < 0 && check.has_rule(&rules::CHECK_NEGATIVE_SIZE) {
         return Err(RejectReason::NegativeSize { stored });
@@ -402,7 +408,7 @@ fn check_allocation(frame: Frame, check: CheckOptions<'_>) -> Result<(), RejectR
 fn delayed_delivery_time(
     properties: &[u8],
     store_timestamp: i64,
-    check: CheckOptions<'_>,
+    check: RecordCheckOptions<'_>,
 ) -> Result<Option<i64>, RejectReason> {
     let Some(delay) = DispatchProperties::parse_for_release(properties, check.splits_values).delay
     else {
@@ -429,10 +435,11 @@ pub const SCHEDULE_TOPIC: &str = "SCHEDULE_TOPIC_XXXX";
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::{
-    CheckOptions as Check, CheckResult as Checked, CopyBuffer as Buffer, InvalidRecord as Bad,
+    BrokerCopyBufferSize as Buffer, InvalidRecord as Bad, RecordCheckOptions as Check,
+    RecordCheckResult as Checked,
 };
 #[doc(hidden)]
-impl CopyBuffer {
+impl BrokerCopyBufferSize {
     pub const OF_EACH_RECORD: Self = Self::PER_RECORD;
     pub const KEPT: Self = Self::REUSED;
     pub fn keep(&mut self, record: i32) {
@@ -449,8 +456,8 @@ pub(crate) mod tests {
     use crate::rocketmq::release::SupportedRelease;
     use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
 
-    fn options_for_4_9() -> CheckOptions<'static> {
-        CheckOptions {
+    fn options_for_4_9() -> RecordCheckOptions<'static> {
+        RecordCheckOptions {
             rules: ActiveRules::of(SupportedRelease::R4_9_8),
             ..INTEGRITY_VALIDATOR.options()
         }
@@ -478,7 +485,7 @@ pub(crate) mod tests {
 
     fn rejection_of(bytes: &[u8]) -> RejectReason {
         match check_message(&mut Cursor::whole(bytes), options_for_4_9()).unwrap() {
-            CheckResult::Bad(bad) => bad.reject,
+            RecordCheckResult::Bad(bad) => bad.reject,
             other => panic!("{other:?}"),
         }
     }
@@ -486,7 +493,7 @@ pub(crate) mod tests {
     #[test]
     fn valid_message_is_dispatched_with_its_tag() {
         let bytes = encode_message("TopicA", b"hello", "TAGS\u{1}TagA\u{2}KEYS\u{1}k");
-        let CheckResult::Message(request) =
+        let RecordCheckResult::Message(request) =
             check_message(&mut Cursor::whole(&bytes), options_for_4_9()).unwrap()
         else {
             panic!()

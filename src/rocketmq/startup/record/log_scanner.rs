@@ -4,7 +4,8 @@
 //! of the blocks in parallel.
 
 use super::check_message::{
-    CheckOptions, CheckResult, CopyBuffer, InvalidRecord, NeedMore, check_message,
+    BrokerCopyBufferSize, InvalidRecord, NeedMore, RecordCheckOptions, RecordCheckResult,
+    check_message,
 };
 use super::delay_levels::DelayLevels;
 use super::dispatch_request::DispatchRequest;
@@ -14,16 +15,16 @@ use crate::recovery::versions::release::{ActiveRules, ReleaseRuleSet as _};
 use crate::rocketmq::format::message;
 use crate::rocketmq::release::SupportedRelease;
 use crate::store::stripes::{
-    ParallelScan, ScanBuffer, ScanOffer, ScanProgress, StripeScanner, VerifiedRun,
+    ParallelScan, ParallelScanLookup, ScanBuffer, ScanProgress, StripeScanner, VerifiedRecordRange,
 };
 use crate::store::{ReadAt, ReadError};
 use serde::{Deserialize, Serialize};
 
 /// A block of consecutive valid commit log records, as the log scanner returns it.
 pub(crate) struct ScannedBlock {
-    pub good: VerifiedRun,
+    pub good: VerifiedRecordRange,
     /// What follows the valid records, if the scan of the file ends here.
-    pub end: Option<BlockEnd>,
+    pub end: Option<ValidRecordsEnd>,
 }
 
 impl ScannedBlock {
@@ -39,7 +40,7 @@ pub(crate) fn record_len(msg_size: i32) -> u64 {
 }
 
 /// What ends the valid records of a file: the end-of-file filler or an invalid record.
-pub(crate) enum BlockEnd {
+pub(crate) enum ValidRecordsEnd {
     Blank,
     Bad(InvalidRecord),
 }
@@ -50,7 +51,7 @@ pub(crate) struct RecordValidator {
     pub crc: bool,
     pub dup_info: bool,
     pub property_crc: bool,
-    pub buffer: CopyBuffer,
+    pub buffer: BrokerCopyBufferSize,
     pub delays: DelayLevels,
     pub release: SupportedRelease,
     pub without: Option<String>,
@@ -61,7 +62,7 @@ pub(crate) static INTEGRITY_VALIDATOR: RecordValidator = RecordValidator {
     crc: true,
     dup_info: false,
     property_crc: false,
-    buffer: CopyBuffer::PER_RECORD,
+    buffer: BrokerCopyBufferSize::PER_RECORD,
     delays: DelayLevels::NONE,
     release: SupportedRelease::NEWEST,
     without: None,
@@ -69,8 +70,8 @@ pub(crate) static INTEGRITY_VALIDATOR: RecordValidator = RecordValidator {
 
 impl RecordValidator {
     /// Borrows these options in the form that record validation takes.
-    pub fn options(&self) -> CheckOptions<'_> {
-        CheckOptions {
+    pub fn options(&self) -> RecordCheckOptions<'_> {
+        RecordCheckOptions {
             crc: self.crc,
             body: true,
             dup_info: self.dup_info,
@@ -88,31 +89,35 @@ impl RecordValidator {
         &self,
         buffer: ScanBuffer<'_>,
         packed: &mut Vec<u8>,
-    ) -> (usize, StopReason) {
+    ) -> (usize, BufferScanStopReason) {
         let (mut check, mut good) = (self.options(), 0);
         while good < buffer.until {
             let record = buffer.bytes.get(good..).unwrap_or(&[]);
             let mut cursor = Cursor::new(record, buffer.left.saturating_sub(u64_of(good)));
             match check_message(&mut cursor, check) {
-                Ok(CheckResult::Message(request)) => {
+                Ok(RecordCheckResult::Message(request)) => {
                     good = good.saturating_add(usize_of(record_len(request.msg_size)));
                     check.buffer.grow_for(request.msg_size);
                     request.pack(record, packed);
                 }
-                Ok(CheckResult::Blank) => return (good, StopReason::End(BlockEnd::Blank)),
-                Ok(CheckResult::Bad(bad)) => return (good, StopReason::End(BlockEnd::Bad(bad))),
-                Err(NeedMore(more)) => return (good, StopReason::Needs(more)),
+                Ok(RecordCheckResult::Blank) => {
+                    return (good, BufferScanStopReason::End(ValidRecordsEnd::Blank));
+                }
+                Ok(RecordCheckResult::Bad(bad)) => {
+                    return (good, BufferScanStopReason::End(ValidRecordsEnd::Bad(bad)));
+                }
+                Err(NeedMore(more)) => return (good, BufferScanStopReason::Needs(more)),
             }
         }
-        (good, StopReason::ReachedLimit)
+        (good, BufferScanStopReason::ReachedLimit)
     }
 }
 
 /// The reason why the scan of a buffer stopped.
-enum StopReason {
+enum BufferScanStopReason {
     ReachedLimit,
     Needs(usize),
-    End(BlockEnd),
+    End(ValidRecordsEnd),
 }
 
 /// Lets worker threads validate parts of a commit log file independently. Workers can ignore how far earlier records have grown the
@@ -126,8 +131,8 @@ impl StripeScanner for RecordValidator {
     fn note(&self, buffer: ScanBuffer<'_>, packed: &mut Vec<u8>) -> ScanProgress {
         let (good, halt) = self.scan_valid_records(buffer, packed);
         let needs = match halt {
-            StopReason::Needs(more) => Some(more),
-            StopReason::ReachedLimit | StopReason::End(_) => None,
+            BufferScanStopReason::Needs(more) => Some(more),
+            BufferScanStopReason::ReachedLimit | BufferScanStopReason::End(_) => None,
         };
         ScanProgress { good, needs }
     }
@@ -168,12 +173,12 @@ impl<'f> LogScanner<'f> {
 
     /// Returns the next block of valid records. `buffer` models the array that the broker copies record fields into. A block either has at
     /// least one record or ends the scan.
-    pub fn next(&mut self, buffer: CopyBuffer) -> Result<ScannedBlock, ReadError> {
+    pub fn next(&mut self, buffer: BrokerCopyBufferSize) -> Result<ScannedBlock, ReadError> {
         self.checking.buffer = buffer;
         let stripes = self.stripes.as_mut();
         let block = match stripes.map(|stripes| stripes.offer_at(self.at)) {
-            Some(ScanOffer::Stretch(good)) => ScannedBlock { good, end: None },
-            Some(ScanOffer::NothingBefore(until)) => self.read_block(until)?,
+            Some(ParallelScanLookup::Stretch(good)) => ScannedBlock { good, end: None },
+            Some(ParallelScanLookup::NothingBefore(until)) => self.read_block(until)?,
             None => self.read_block(u64::MAX)?,
         };
         self.at = block.good.stop;
@@ -196,13 +201,13 @@ impl<'f> LogScanner<'f> {
             match self.checking.scan_valid_records(buffer, &mut packed) {
                 // Not even the first record fits in the buffer. Retry with the bytes that the parser needs, plus one block for the fields
                 // after the body.
-                (0, StopReason::Needs(more)) => want = more.saturating_add(block),
-                (good, StopReason::End(end)) => break (good, Some(end)),
+                (0, BufferScanStopReason::Needs(more)) => want = more.saturating_add(block),
+                (good, BufferScanStopReason::End(end)) => break (good, Some(end)),
                 (good, _) => break (good, None),
             }
         };
         let stop = start.saturating_add(u64_of(good));
-        let good = VerifiedRun {
+        let good = VerifiedRecordRange {
             start,
             stop,
             notes: packed,
@@ -255,7 +260,7 @@ mod tests {
             let validator = INTEGRITY_VALIDATOR.clone();
             let (mut scanner, mut topics) = (LogScanner::open(&file, validator), Vec::new());
             let end = loop {
-                let block = scanner.next(CopyBuffer::REUSED).unwrap();
+                let block = scanner.next(BrokerCopyBufferSize::REUSED).unwrap();
                 topics.extend(
                     block
                         .messages()

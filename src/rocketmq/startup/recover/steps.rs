@@ -1,6 +1,6 @@
 //! Records the steps and log lines of the commit log scan: runs of valid messages and the reason for stopping. It makes no decisions.
 
-use super::{MessageRun, RecoveryMode};
+use super::{RecoveryMode, ScannedMessagesSinceLastStep};
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, u64_of};
 use crate::facts;
@@ -12,7 +12,7 @@ use crate::rocketmq::release::TruncationOrder;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::common::store_log::lines::{self, LineTemplate};
+use crate::rocketmq::startup::common::store_log::lines::{self, BrokerLogStatement};
 use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
 use crate::rocketmq::startup::record::check_message::InvalidRecord;
 use crate::rocketmq::startup::record::dispatch_request::belongs_to_a_queue;
@@ -35,17 +35,26 @@ impl StartupContext<'_> {
     }
 
     /// Prints a log line whose only value is the path of a commit log file.
-    pub(crate) fn print_file_line(&mut self, line: &'static LineTemplate, file: &MappedFile) {
+    pub(crate) fn log_line_with_file_path(
+        &mut self,
+        line: &'static BrokerLogStatement,
+        file: &MappedFile,
+    ) {
         self.store_log
             .print(line, || facts! { file = &self.disk.path(file.file) });
     }
 
     /// Records a step for the end-of-file filler at position `at`.
-    pub(crate) fn record_blank_step(&mut self, rule: &'static Rule, file: &MappedFile, at: u64) {
+    pub(crate) fn record_end_padding_step(
+        &mut self,
+        rule: &'static Rule,
+        file: &MappedFile,
+        at: u64,
+    ) {
         let path = self.disk.path(file.file);
         let size = self.disk.size(file.file);
         let skipped = size.saturating_sub(at);
-        self.dispatched.count_rule(&rules::CHECK_BLANK);
+        self.dispatched.count_rule_application(&rules::CHECK_BLANK);
         self.record_step_with_changes(
             rule,
             Some(Location::before(&path, at, skipped)),
@@ -61,7 +70,7 @@ impl StartupContext<'_> {
     pub(super) fn record_valid_message(
         &mut self,
         file: &MappedFile,
-        run: &mut MessageRun,
+        run: &mut ScannedMessagesSinceLastStep,
         record: &DispatchRecord<'_>,
     ) {
         let &DispatchRecord { request, at, .. } = record;
@@ -85,14 +94,19 @@ impl StartupContext<'_> {
         let next = at.saturating_add(length);
         let end = file.from.wrapping_add(long_of(next));
         let size = i64::from(request.msg_size);
-        self.record_sub_step(Phase::Scan, end.wrapping_sub(size), end);
+        self.record_message_playback_step(Phase::Scan, end.wrapping_sub(size), end);
         if next.saturating_sub(run.from) >= RUN_BYTES {
-            self.record_message_run(file, run, next);
+            self.record_scanned_messages_step(file, run, next);
         }
     }
 
     /// Records the consecutive valid messages in `run` as one trace step, and restarts `run` at file position `to`.
-    pub(super) fn record_message_run(&mut self, file: &MappedFile, run: &mut MessageRun, to: u64) {
+    pub(super) fn record_scanned_messages_step(
+        &mut self,
+        file: &MappedFile,
+        run: &mut ScannedMessagesSinceLastStep,
+        to: u64,
+    ) {
         if run.messages == 0 {
             return;
         }
@@ -120,9 +134,9 @@ impl StartupContext<'_> {
             },
             vec![verified],
         );
-        *run = MessageRun {
+        *run = ScannedMessagesSinceLastStep {
             from: to,
-            ..MessageRun::default()
+            ..ScannedMessagesSinceLastStep::default()
         };
     }
 
@@ -138,7 +152,7 @@ impl StartupContext<'_> {
         let offset = file.from.wrapping_add(long_of(at));
         let place = self.rejected_bytes_location(&path, at, bad);
         self.warn_if_size_may_exceed_heap(&path, at, offset, bad.claimed);
-        let mut facts = self.reject_facts(&path, at, &bad.reject);
+        let mut facts = self.rejection_text_arguments(&path, at, &bad.reject);
         facts.insert("offset".into(), offset.into());
         facts.insert("path".into(), (&path).into());
         facts.insert("position".into(), at.into());
@@ -153,7 +167,7 @@ impl StartupContext<'_> {
                 .print(&lines::HALF_MESSAGE, || facts! { offset = offset });
         }
         self.record_step(bad.reject.rule(), Some(place), facts, Vec::new());
-        if self.has_rule(&rules::SCAN_END) {
+        if self.is_rule_enabled(&rules::SCAN_END) {
             let position = at.saturating_add(u64_of(bad.stopped_at));
             let line = match mode {
                 RecoveryMode::Normal => &lines::END_NORMALLY,
@@ -209,7 +223,7 @@ impl StartupContext<'_> {
         Location::before(path, at.saturating_add(start), len)
     }
 
-    fn reject_facts(&self, path: &StorePath, at: u64, reject: &RejectReason) -> Facts {
+    fn rejection_text_arguments(&self, path: &StorePath, at: u64, reject: &RejectReason) -> Facts {
         match reject {
             RejectReason::Underflow { need, left } => facts! { need = *need, left = *left },
             RejectReason::BeyondFile { need, left } => facts! { need = *need, left = *left },
@@ -217,17 +231,17 @@ impl StartupContext<'_> {
             RejectReason::DupInfo { found } => {
                 let mut facts =
                     facts! { found = found.clone().map_or(Fact::from("null"), Fact::text) };
-                facts.extend(self.message_identity_facts(path, at));
+                facts.extend(self.topic_and_queue_arguments(path, at));
                 facts
             }
             RejectReason::PropertyCrc { stored, computed } => {
                 let mut facts =
                     facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) };
-                facts.extend(self.message_identity_facts(path, at));
+                facts.extend(self.topic_and_queue_arguments(path, at));
                 facts
             }
             RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
-                self.message_identity_facts(path, at)
+                self.topic_and_queue_arguments(path, at)
             }
             RejectReason::InnerBatch { name, text } => facts! { part = *name, text = text.clone() },
             RejectReason::OffsetField { stored } => facts! { stored = *stored },
@@ -257,14 +271,14 @@ impl StartupContext<'_> {
             RejectReason::BodyCrc { stored, computed } => {
                 let mut facts =
                     facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) };
-                facts.extend(self.message_identity_facts(path, at));
+                facts.extend(self.topic_and_queue_arguments(path, at));
                 facts
             }
         }
     }
 
     /// Returns the topic, queue id and queue offset of an invalid record, or placeholders if they cannot be parsed.
-    pub(crate) fn message_identity_facts(&self, path: &StorePath, at: u64) -> Facts {
+    pub(crate) fn topic_and_queue_arguments(&self, path: &StorePath, at: u64) -> Facts {
         let unknown = || facts! { topic = "?", queueId = -1, queueOffset = -1i64 };
         let Some(file) = self.store.get(path) else {
             return unknown();
@@ -275,12 +289,13 @@ impl StartupContext<'_> {
             return unknown();
         };
         let mut cursor = Cursor::new(bytes, left);
-        let read = message::parse_frame(&mut cursor, &mut ())
+        let read = message::parse_size_and_magic(&mut cursor, &mut ())
             .ok()
             .and_then(|frame| message::MessageVersion::from_magic(frame.magic))
             .and_then(|version| {
-                let head = message::parse_head(&mut cursor, None, true, &mut ()).ok()?;
-                let tail = message::parse_tail(&mut cursor, version, None, &mut ()).ok()?;
+                let head = message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok()?;
+                let tail = message::parse_topic_and_properties(&mut cursor, version, None, &mut ())
+                    .ok()?;
                 Some((head, tail))
             });
         match read {

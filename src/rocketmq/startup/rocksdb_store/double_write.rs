@@ -6,7 +6,7 @@
 //! Only the queue offsets of new entries in the copy are tracked. Their content does not matter while consumers read the files.
 
 use super::queue_bounds::{QueueBounds, TruncationResult};
-use super::rocksdb_queues::{self, read_queue_bounds, stored_unit};
+use super::rocksdb_queues::{self, read_original_queue_entry, read_queue_bounds};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::layout::QueueKey;
@@ -21,7 +21,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The state of the RocksDB copy of the consume queues.
-pub(crate) struct RocksDbCopy {
+pub(crate) struct RocksDbQueueCopy {
     database: Database,
     /// The end offset of the last message written to the copy, or 0 if there is none.
     pub max_phy_offset: i64,
@@ -59,7 +59,7 @@ impl CopiedQueue {
         lacking
     }
 
-    fn add(&mut self, units: Range<i64>) {
+    fn add_offset_range(&mut self, units: Range<i64>) {
         match self.units.last_mut() {
             Some(run) if run.end == units.start => run.end = units.end,
             _ => self.units.push(units),
@@ -74,7 +74,7 @@ impl StartupContext<'_> {
             return Ok(());
         }
         let mut opened = rocksdb_queues::open_database(self.store);
-        if self.has_rule(&rules::COPY_DAMAGED) {
+        if self.is_rule_enabled(&rules::COPY_DAMAGED) {
             opened = opened.and_then(rocksdb_queues::verify_max_offset_readable);
         }
         let database = match opened {
@@ -83,8 +83,8 @@ impl StartupContext<'_> {
             Err(DatabaseError::Damaged { file, why }) => {
                 let place = Some(rocksdb_queues::database_file_location(self.store, &file));
                 let facts = facts! { path = &file, reason = why.id() };
-                if self.has_rule(&rules::COPY_DAMAGED) {
-                    return Err(self.refuse(&rules::COPY_DAMAGED, place, facts));
+                if self.is_rule_enabled(&rules::COPY_DAMAGED) {
+                    return Err(self.record_startup_failure(&rules::COPY_DAMAGED, place, facts));
                 }
                 let finding = Finding::new("copy-given-up", Severity::Warning, place, facts);
                 self.observations.findings.push(finding);
@@ -92,7 +92,7 @@ impl StartupContext<'_> {
             }
         };
         let (max_phy_offset, ends) = read_queue_bounds(&database)?;
-        let damaged = rocksdb_queues::find_damaged_table(self.store, &database, &ends)?;
+        let damaged = rocksdb_queues::damaged_sst_file_finding(self.store, &database, &ends)?;
         self.observations.findings.extend(damaged);
         let facts = facts! { queues = ends.len(), offset = max_phy_offset };
         self.record_step(&rules::COPY_OPENED, None, facts, Vec::new());
@@ -100,7 +100,7 @@ impl StartupContext<'_> {
             let units = std::iter::once(0..ends.next_offset()).collect();
             (key, CopiedQueue { ends, units })
         });
-        self.copy = Some(RocksDbCopy {
+        self.copy = Some(RocksDbQueueCopy {
             database,
             max_phy_offset,
             queues: queues.collect(),
@@ -111,7 +111,7 @@ impl StartupContext<'_> {
 
     /// Lowers the dispatch offset after a clean shutdown so that the RocksDB copy of the queues also gets the messages that it lacks
     /// (`getDispatchFromPhyOffset`).
-    pub(crate) fn lower_dispatch_offset_to_copy(&mut self) {
+    pub(crate) fn rewind_dispatch_for_rocksdb_copy(&mut self) {
         let end = self.copy.as_ref().map(|copy| copy.max_phy_offset);
         let files = self.observations.queues_max;
         if let Some(end) =
@@ -131,7 +131,7 @@ impl StartupContext<'_> {
         offset: i64,
     ) -> StartupResult<bool> {
         let table = self.rules;
-        let is_lagging = |copy: &&mut RocksDbCopy| offset > copy.max_phy_offset;
+        let is_lagging = |copy: &&mut RocksDbQueueCopy| offset > copy.max_phy_offset;
         let Some(copy) = self.copy.as_mut().filter(is_lagging) else {
             return Ok(false);
         };
@@ -143,7 +143,7 @@ impl StartupContext<'_> {
             copy.files_back = copy.files_back.saturating_sub(1);
             (&rules::COPY_BEHIND, table.has(&rules::COPY_BEHIND))
         } else if self.rule_applies(&rules::COPY_TOO_FAR, self.options.reads_copy()) {
-            return Err(self.refuse(&rules::COPY_TOO_FAR, place, facts));
+            return Err(self.record_startup_failure(&rules::COPY_TOO_FAR, place, facts));
         } else {
             (&rules::COPY_LEFT_BEHIND, false)
         };
@@ -155,7 +155,7 @@ impl StartupContext<'_> {
     /// queue.
     #[inline(never)]
     pub(crate) fn put_in_rocksdb_copy(&mut self, request: &DispatchRequest, topic: &str) {
-        let is_enabled = self.has_rule(&rules::COPY_PUT);
+        let is_enabled = self.is_rule_enabled(&rules::COPY_PUT);
         let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) else {
             return;
         };
@@ -164,22 +164,22 @@ impl StartupContext<'_> {
         let (topic, id) = (topic.to_owned(), request.queue_id);
         let queue = copy.queues.entry(QueueKey { topic, id }).or_default();
         queue.ends.max = Some(PhyAndCqOffset { phy, cq });
-        queue.add(cq..cq.saturating_add(1));
-        self.dispatched.count_rule(&rules::COPY_PUT);
+        queue.add_offset_range(cq..cq.saturating_add(1));
+        self.dispatched.count_rule_application(&rules::COPY_PUT);
     }
 
     /// Truncates the RocksDB copy of the queues to the end of the log (`truncateDirty`). Entries added during this startup can be ignored:
     /// once the scan has dispatched a message, the copy ends within the log and is not truncated.
     pub(crate) fn truncate_rocksdb_copy(&mut self, log_end: i64) -> StartupResult {
-        let is_enabled = self.has_rule(&rules::COPY_CUT);
-        let is_ahead = |copy: &&mut RocksDbCopy| is_enabled && copy.max_phy_offset > log_end;
+        let is_enabled = self.is_rule_enabled(&rules::COPY_CUT);
+        let is_ahead = |copy: &&mut RocksDbQueueCopy| is_enabled && copy.max_phy_offset > log_end;
         let Some(copy) = self.copy.as_mut().filter(is_ahead) else {
             return Ok(());
         };
         let from = std::mem::replace(&mut copy.max_phy_offset, log_end);
         let log = (self.log.min_offset(), log_end);
         for (key, queue) in &mut copy.queues {
-            let unit_at = |number| stored_unit(&copy.database, key, number);
+            let unit_at = |number| read_original_queue_entry(&copy.database, key, number);
             if queue.ends.max.is_some_and(|max| max.phy >= log_end)
                 && let TruncationResult::To(last) = queue.ends.plan_truncation(log, &unit_at)?
             {
@@ -193,7 +193,7 @@ impl StartupContext<'_> {
 
     /// Recreates the database of the RocksDB queue copy because there is no commit log. The broker keeps the old queue ends in memory.
     pub(crate) fn destroy_rocksdb_copy(&mut self) {
-        let is_enabled = self.has_rule(&rules::COPY_CUT);
+        let is_enabled = self.is_rule_enabled(&rules::COPY_CUT);
         if let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) {
             copy.database = Database::default();
             copy.max_phy_offset = 0;
@@ -206,7 +206,7 @@ impl StartupContext<'_> {
     /// Resets each queue of the RocksDB copy that ends at a different queue offset than its file-based queue
     /// (`verifyAndInitOffsetForAllStore`). A reset queue is empty and continues at the file-based queue's next offset.
     pub(crate) fn align_rocksdb_copy_with_files(&mut self) -> StartupResult {
-        let is_enabled = self.has_rule(&rules::COPY_ANEW);
+        let is_enabled = self.is_rule_enabled(&rules::COPY_ANEW);
         let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) else {
             return Ok(());
         };
@@ -231,7 +231,7 @@ impl StartupContext<'_> {
             Some((_, facts))
                 if self.rule_applies(&rules::COPY_APART, self.options.reads_copy()) =>
             {
-                Err(self.refuse(&rules::COPY_APART, None, facts))
+                Err(self.record_startup_failure(&rules::COPY_APART, None, facts))
             }
             _ => Ok(()),
         }

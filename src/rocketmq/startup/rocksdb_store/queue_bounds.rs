@@ -8,7 +8,7 @@ use crate::rocketmq::format::rocksdb_queue::PhyAndCqOffset;
 use crate::rocketmq::startup::StartupResult;
 
 /// A function that reads the entry at a queue offset (`getCQInKV`).
-pub(crate) type UnitLookup<'u> = &'u dyn Fn(i64) -> StartupResult<Option<Unit>>;
+pub(crate) type QueueEntryLookup<'u> = &'u dyn Fn(i64) -> StartupResult<Option<Unit>>;
 
 /// The first and last entry of a queue in RocksDB.
 #[derive(Clone, Copy, Default)]
@@ -52,7 +52,11 @@ impl QueueBounds {
 
     /// Returns the queue offset of the first entry whose message is still in the commit log, and corrects the stored minimum
     /// (`getMinCqOffset`, `correctMinCqOffset`).
-    pub fn min_cq_offset(&mut self, log_min: i64, unit_at: UnitLookup<'_>) -> StartupResult<i64> {
+    pub fn min_cq_offset(
+        &mut self,
+        log_min: i64,
+        unit_at: QueueEntryLookup<'_>,
+    ) -> StartupResult<i64> {
         let known = self.min_in_memory.or(self.min);
         if let Some(min) = known.filter(|min| min.phy >= log_min) {
             self.min_in_memory = known;
@@ -78,7 +82,7 @@ impl QueueBounds {
     pub fn plan_truncation(
         &mut self,
         (log_min, log_end): (i64, i64),
-        unit_at: UnitLookup<'_>,
+        unit_at: QueueEntryLookup<'_>,
     ) -> StartupResult<TruncationResult> {
         let first = self.min_cq_offset(log_min, unit_at)?;
         let is_before = |min: &PhyAndCqOffset| min.cq == first && min.phy <= log_end;
@@ -95,7 +99,7 @@ impl QueueBounds {
 /// Searches a RocksDB queue for the entry at log offset `phy` (`binarySearchInCQ`). Like the broker, it stops at an exact match. For
 /// [`SearchTarget::Before`], the result is then the highest earlier entry probed so far, which may not be the immediate predecessor.
 fn binary_search_in_queue(
-    unit_at: UnitLookup<'_>,
+    unit_at: QueueEntryLookup<'_>,
     (low, high): (i64, i64),
     phy: i64,
     wanted: SearchTarget,

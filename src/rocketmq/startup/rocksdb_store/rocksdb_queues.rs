@@ -65,7 +65,8 @@ impl ReadAt for VirtualQueueFile {
             return Ok(());
         };
         while let Some((key, value)) = damaged_as_missing(entries.next_entry())?.flatten() {
-            let unit = format::parse_unit_key(&key).filter(|(queue, _)| *queue == self.queue);
+            let unit =
+                format::parse_queue_entry_key(&key).filter(|(queue, _)| *queue == self.queue);
             let at = unit.map_or(end, |(_, number)| {
                 pos_of(number.saturating_sub(self.from)).saturating_mul(UNIT_U64)
             });
@@ -97,10 +98,16 @@ impl StartupContext<'_> {
         let database = match open_database(self.store).and_then(verify_max_offset_readable) {
             Ok(database) => database,
             Err(DatabaseError::Unread(error)) => return Err(error.into()),
-            Err(DatabaseError::Damaged { file, why }) if self.has_rule(&rules::ROCKSDB_DAMAGED) => {
+            Err(DatabaseError::Damaged { file, why })
+                if self.is_rule_enabled(&rules::ROCKSDB_DAMAGED) =>
+            {
                 let place = database_file_location(self.store, &file);
                 let facts = facts! { path = &file, reason = why.id() };
-                return Err(self.refuse(&rules::ROCKSDB_DAMAGED, Some(place), facts));
+                return Err(self.record_startup_failure(
+                    &rules::ROCKSDB_DAMAGED,
+                    Some(place),
+                    facts,
+                ));
             }
             Err(DatabaseError::Damaged { .. }) => Database::default(),
         };
@@ -110,9 +117,9 @@ impl StartupContext<'_> {
             queues: BTreeMap::new(),
             files: BTreeMap::new(),
         };
-        if self.has_rule(&rules::ROCKSDB_QUEUES) {
+        if self.is_rule_enabled(&rules::ROCKSDB_QUEUES) {
             let (end, queues) = read_queue_bounds(&rocksdb.database)?;
-            self.observations.findings.extend(find_damaged_table(
+            self.observations.findings.extend(damaged_sst_file_finding(
                 self.store,
                 &rocksdb.database,
                 &queues,
@@ -131,7 +138,7 @@ impl StartupContext<'_> {
             .collect();
         self.rocksdb = Some(rocksdb);
         for (no, max) in maxima {
-            let changes = self.set_last_unit(no, max, LaneMove::Read)?;
+            let changes = self.set_last_rocksdb_entry(no, max, LaneMove::Read)?;
             self.dispatched.changes.extend(changes);
         }
         self.record_step_with_dispatch(
@@ -143,14 +150,14 @@ impl StartupContext<'_> {
     }
 
     /// Sets the last entry of a RocksDB queue in the broker's memory, and returns the resulting changes to the diagram of the store.
-    fn set_last_unit(
+    fn set_last_rocksdb_entry(
         &mut self,
         no: usize,
         max: Option<PhyAndCqOffset>,
         how: LaneMove,
     ) -> StartupResult<Vec<Change>> {
         let unit = match max {
-            Some(max) => self.unit_in_rocksdb(no, max.cq)?,
+            Some(max) => self.read_rocksdb_queue_entry(no, max.cq)?,
             None => None,
         };
         let Some(queue) = self.queues.get_mut(no) else {
@@ -179,20 +186,20 @@ impl StartupContext<'_> {
     }
 
     /// Reads the entry at a queue offset, including entries written during this startup (`getCQInKV`).
-    fn unit_in_rocksdb(&self, no: usize, number: i64) -> StartupResult<Option<Unit>> {
+    fn read_rocksdb_queue_entry(&self, no: usize, number: i64) -> StartupResult<Option<Unit>> {
         let (Some(rocksdb), Some(queue)) = (&self.rocksdb, self.queues.get(no)) else {
             return Ok(None);
         };
         let from = self.virtual_file_start(number);
         let Some(file) = rocksdb.files.get(&(no, from)) else {
-            return stored_unit(&rocksdb.database, &queue.key, number);
+            return read_original_queue_entry(&rocksdb.database, &queue.key, number);
         };
         let at = number.wrapping_mul(i64::from(UNIT)).wrapping_sub(from);
         let mut bytes = [0; 20];
         self.disk
             .reader(*file)
             .read_exact_at(pos_of(at), &mut bytes)?;
-        Ok(parse_written_unit(&bytes))
+        Ok(parse_nonempty_queue_entry(&bytes))
     }
 
     /// Returns the view that presents a RocksDB queue's entries from byte offset `from` as a consume queue file. Creates the view if
@@ -220,10 +227,10 @@ impl StartupContext<'_> {
     /// Writes a message's entry at its queue offset and makes it the queue's last entry (`putMessagePosition0`).
     pub(crate) fn put_in_rocksdb(&mut self, record: &DispatchRecord<'_>) -> StartupResult {
         let request = record.request;
-        if !self.has_rule(&rules::ROCKSDB_PUT) {
+        if !self.is_rule_enabled(&rules::ROCKSDB_PUT) {
             return Ok(());
         }
-        let no = self.queue_of(record);
+        let no = self.find_or_create_record_queue(record);
         let unit = Unit {
             offset: request.commit_log_offset,
             size: request.msg_size,
@@ -300,7 +307,7 @@ impl StartupContext<'_> {
         log_end: i64,
     ) -> StartupResult {
         let (mut ends, log) = (self.queue_bounds(no), (self.log.min_offset(), log_end));
-        let cut = ends.plan_truncation(log, &|number| self.unit_in_rocksdb(no, number))?;
+        let cut = ends.plan_truncation(log, &|number| self.read_rocksdb_queue_entry(no, number))?;
         self.set_queue_bounds(no, ends);
         let label = self.queues.get(no).map(|queue| queue.key.label());
         let label = label.unwrap_or_default();
@@ -309,7 +316,7 @@ impl StartupContext<'_> {
             matches!(cut, TruncationResult::Throws),
         ) {
             let facts = facts! { queue = Fact::queue(label), offset = log_end };
-            return Err(self.refuse(&rules::ROCKSDB_CUT_FAILS, None, facts));
+            return Err(self.record_startup_failure(&rules::ROCKSDB_CUT_FAILS, None, facts));
         }
         if self.rule_applies(
             &rules::ROCKSDB_NOT_CUT,
@@ -323,7 +330,7 @@ impl StartupContext<'_> {
             self.record_step(&rules::ROCKSDB_NOT_CUT, None, facts, Vec::new());
             return Ok(());
         }
-        if !self.has_rule(&rules::ROCKSDB_CUT) {
+        if !self.is_rule_enabled(&rules::ROCKSDB_CUT) {
             return Ok(());
         }
         let last = match cut {
@@ -338,7 +345,7 @@ impl StartupContext<'_> {
         if let Some(queue) = self.queues.get_mut(no) {
             queue.cut = queue.cut.saturating_add(pos_of(lost));
         }
-        let changes = self.set_last_unit(no, Some(last), LaneMove::Cut)?;
+        let changes = self.set_last_rocksdb_entry(no, Some(last), LaneMove::Cut)?;
         let facts = facts! {
             queue = Fact::queue(label),
             cut = lost,
@@ -362,10 +369,11 @@ impl StartupContext<'_> {
 
     /// Computes each RocksDB queue's minimum offset, as a client request would, and attaches views that let the analysis read its entries
     /// as consume queue files.
-    pub(crate) fn expose_rocksdb_queues(&mut self) -> StartupResult {
+    pub(crate) fn present_rocksdb_queues_as_files(&mut self) -> StartupResult {
         for no in self.queues.indices_in_broker_order() {
             let (mut ends, log_min) = (self.queue_bounds(no), self.log.min_offset());
-            let min = ends.min_cq_offset(log_min, &|number| self.unit_in_rocksdb(no, number))?;
+            let min =
+                ends.min_cq_offset(log_min, &|number| self.read_rocksdb_queue_entry(no, number))?;
             self.set_queue_bounds(no, ends);
             let Some(queue) = self.queues.get_mut(no) else {
                 continue;
@@ -406,7 +414,7 @@ impl StartupContext<'_> {
         files.push(last);
         let queue = self.queues.get(no).map(|queue| queue.key.clone());
         let from = queue.map(|queue| (queue, min));
-        visit_virtual_files(&rocksdb.database, from, size, &mut |queue, number| {
+        visit_first_entry_per_file(&rocksdb.database, from, size, &mut |queue, number| {
             let is_in_range =
                 number < next && self.queues.get(no).is_some_and(|this| this.key == *queue);
             if is_in_range {
@@ -481,7 +489,7 @@ pub(super) fn verify_max_offset_readable(database: Database) -> Result<Database,
 
 /// Returns a finding for a damaged SST file that RocksDB's background compaction will hit during or after startup. Only each queue's last
 /// entry is probed, because the files with those entries are compacted next.
-pub(super) fn find_damaged_table(
+pub(super) fn damaged_sst_file_finding(
     store: &Store,
     database: &Database,
     queues: &BTreeMap<QueueKey, QueueBounds>,
@@ -507,7 +515,7 @@ pub(super) fn find_damaged_table(
 }
 
 /// Reads a queue entry from the unmodified database.
-pub(super) fn stored_unit(
+pub(super) fn read_original_queue_entry(
     database: &Database,
     queue: &QueueKey,
     number: i64,
@@ -516,11 +524,13 @@ pub(super) fn stored_unit(
         return Ok(None);
     };
     let value = damaged_as_missing(family.get(&format::unit_key(queue, number)))?;
-    Ok(value.flatten().and_then(|value| parse_written_unit(&value)))
+    Ok(value
+        .flatten()
+        .and_then(|value| parse_nonempty_queue_entry(&value)))
 }
 
-fn parse_written_unit(bytes: &[u8]) -> Option<Unit> {
-    let unit = consume_queue::parse_unit(&mut Cursor::whole(bytes), &mut ()).ok();
+fn parse_nonempty_queue_entry(bytes: &[u8]) -> Option<Unit> {
+    let unit = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok();
     unit.filter(|unit| unit.size != 0)
 }
 
@@ -535,7 +545,7 @@ pub(crate) fn database_file_location(store: &Store, file: &StorePath) -> Locatio
 
 /// Visits the first RocksDB entry in each range of queue offsets that would form one consume queue file of `size` bytes. Goes queue by
 /// queue until `visit` returns false.
-fn visit_virtual_files(
+fn visit_first_entry_per_file(
     database: &Database,
     from: Option<(QueueKey, i64)>,
     size: i64,
@@ -551,7 +561,8 @@ fn visit_virtual_files(
             return Ok(());
         };
         let unit = damaged_as_missing(entries.next_entry())?.flatten();
-        let Some((queue, number)) = unit.and_then(|(key, _)| format::parse_unit_key(&key)) else {
+        let Some((queue, number)) = unit.and_then(|(key, _)| format::parse_queue_entry_key(&key))
+        else {
             return Ok(());
         };
         if !visit(&queue, number) {
@@ -569,19 +580,19 @@ fn queue_file_start(number: i64, size: i64) -> i64 {
 }
 
 /// The path and content of a view that presents RocksDB queue entries as a consume queue file.
-pub(crate) type NamedFile = (StorePath, Rc<dyn ReadAt>);
+pub(crate) type PathAndContent = (StorePath, Rc<dyn ReadAt>);
 
 /// Presents the store's RocksDB queues as consume queue files, for the loss analysis.
 pub(crate) fn virtual_queue_files(
     store: &Store,
     options: &Options,
-) -> Result<Vec<NamedFile>, ReadError> {
-    let mut files: Vec<NamedFile> = Vec::new();
+) -> Result<Vec<PathAndContent>, ReadError> {
+    let mut files: Vec<PathAndContent> = Vec::new();
     let Some(database) = damaged_as_missing(open_database(store))? else {
         return Ok(files);
     };
     let (database, size) = (Rc::new(database), options.mapped_file_size_consume_queue);
-    visit_virtual_files(&database, None, i64::from(size), &mut |queue, number| {
+    visit_first_entry_per_file(&database, None, i64::from(size), &mut |queue, number| {
         let from = queue_file_start(number, i64::from(size));
         let units = VirtualQueueFile {
             database: database.clone(),

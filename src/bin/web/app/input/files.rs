@@ -90,7 +90,7 @@ pub(super) fn files_from_picker(list: &[File]) -> InputFiles {
 
 /// Returns the stores that the `storescope open` command serves, in order. Each store is represented by an empty placeholder file, whose
 /// name tells the worker which store to read.
-pub fn served_stores() -> impl Iterator<Item = InputFiles> {
+pub fn stores_served_by_cli() -> impl Iterator<Item = InputFiles> {
     let window = web_sys::window();
     let nodes = window.and_then(|window| Reflect::get(&window, &"storescope-nodes".into()).ok());
     let nodes = nodes.and_then(|nodes| nodes.dyn_into::<Array>().ok());

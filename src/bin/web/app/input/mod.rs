@@ -5,6 +5,6 @@ mod fs_handles;
 mod samples;
 mod walk;
 
-pub use files::{InputFiles, served_stores};
-pub use samples::{load_capsule, load_sample};
-pub use walk::{WalkProgress, collect_files};
+pub use files::{InputFiles, stores_served_by_cli};
+pub use samples::{load_exported_analysis, load_sample};
+pub use walk::{FolderWalkProgress, collect_files};

@@ -21,14 +21,14 @@ use web_sys::{Blob, RequestInit, RequestRedirect, Response, Url};
 
 /// One file in the header of a bundle.
 #[derive(Deserialize)]
-struct BundleEntry {
+struct SampleBundleFile {
     path: String,
     size: u64,
 }
 
 #[derive(Deserialize)]
-struct BundleHeader {
-    files: Vec<BundleEntry>,
+struct SampleBundleHeader {
+    files: Vec<SampleBundleFile>,
     #[serde(default)]
     dirs: Vec<String>,
 }
@@ -44,7 +44,7 @@ pub async fn load_sample(id: &str) -> Result<InputFiles, String> {
         .map_err(|_| "the sample file is empty".to_owned())?;
     let start = 4 + u64::from(u32::from_be_bytes(length));
     let header = read_blob(&slice_blob(&bundle, 4, start)?).await?;
-    let header: BundleHeader =
+    let header: SampleBundleHeader =
         serde_json::from_slice(&header).map_err(|error| error.to_string())?;
     let mut files = InputFiles::default();
     id.clone_into(&mut files.names.name);
@@ -59,7 +59,7 @@ pub async fn load_sample(id: &str) -> Result<InputFiles, String> {
 
 /// Loads a capsule (an exported analysis) that is embedded in the link or stored on the page's own origin. Other origins are refused, so
 /// that a link cannot make the page contact another host.
-pub async fn load_capsule(address: &str) -> Result<InputFiles, String> {
+pub async fn load_exported_analysis(address: &str) -> Result<InputFiles, String> {
     let capsule: Blob = match address.strip_prefix(INLINE_PREFIX) {
         Some(inline) => {
             let bytes = BASE64_URL_SAFE_NO_PAD.decode(inline);

@@ -17,7 +17,7 @@ use yew::Callback;
 
 /// The progress of reading a dropped folder: the number of files listed, and the number that the browser has opened.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct WalkProgress {
+pub struct FolderWalkProgress {
     pub listed: usize,
     pub opened: usize,
 }
@@ -26,12 +26,12 @@ pub struct WalkProgress {
 /// a preview of the result can be shown. Files that the preview does not need have `null` handles in that listing.
 pub async fn collect_files(
     input: DropEntries,
-    on_progress: Callback<WalkProgress>,
+    on_progress: Callback<FolderWalkProgress>,
     on_listed: Callback<InputFiles>,
 ) -> Result<InputFiles, String> {
-    let entries = captured_array(&input, 0);
+    let entries = dropped_items_at(&input, 0);
     if entries.is_empty() {
-        return Ok(files_from_picker(&captured_array(&input, 1)));
+        return Ok(files_from_picker(&dropped_items_at(&input, 1)));
     }
     let mut slicer = TimeSlicer {
         on_progress,
@@ -48,7 +48,7 @@ pub async fn collect_files(
         }
         let on_progress = slicer
             .on_progress
-            .reform(move |opened| WalkProgress { listed, opened });
+            .reform(move |opened| FolderWalkProgress { listed, opened });
         let found = fs_handles::open_files(&input.0.get(2), on_progress).await;
         by_path = found.unwrap_or_default();
     }
@@ -56,7 +56,7 @@ pub async fn collect_files(
     files.names.dirs = names.dirs;
     for chunk in entries.chunks(CONCURRENT_REQUESTS) {
         let file = |entry: &FileSystemEntry| match by_path.get(&entry.full_path().into()) {
-            none if none.is_undefined() => open_entry(entry.unchecked_ref()).into(),
+            none if none.is_undefined() => request_file_for_entry(entry.unchecked_ref()).into(),
             file => file,
         };
         for (handle, path) in await_all(chunk.iter().map(file))
@@ -67,7 +67,9 @@ pub async fn collect_files(
             files.push(path, &handle);
         }
         let opened = files.handles.len().max(by_path.size() as usize);
-        slicer.yield_if_due(WalkProgress { listed, opened }).await;
+        slicer
+            .yield_if_due(FolderWalkProgress { listed, opened })
+            .await;
     }
     Ok(files.strip_root_folder())
 }
@@ -85,7 +87,7 @@ async fn files_for_preview(names: &InputPaths, entries: &[FileSystemEntry]) -> O
     for chunk in needed.chunks(CONCURRENT_REQUESTS) {
         let files = chunk
             .iter()
-            .map(|at| open_entry(entries[*at].unchecked_ref()));
+            .map(|at| request_file_for_entry(entries[*at].unchecked_ref()));
         for (at, file) in chunk.iter().zip(await_all(files).await.ok()?) {
             handles[*at] = file;
         }
@@ -107,12 +109,12 @@ const TIME_SLICE_MS: f64 = 25.0;
 
 /// Reports progress and yields to the browser once per time slice.
 struct TimeSlicer {
-    on_progress: Callback<WalkProgress>,
+    on_progress: Callback<FolderWalkProgress>,
     slice_start_ms: f64,
 }
 
 impl TimeSlicer {
-    async fn yield_if_due(&mut self, progress: WalkProgress) {
+    async fn yield_if_due(&mut self, progress: FolderWalkProgress) {
         if js_sys::Date::now() - self.slice_start_ms > TIME_SLICE_MS {
             self.on_progress.emit(progress);
             yield_to_browser().await;
@@ -152,7 +154,7 @@ async fn list_recursively(
         }
         let listed = files.len();
         slicer
-            .yield_if_due(WalkProgress { listed, opened: 0 })
+            .yield_if_due(FolderWalkProgress { listed, opened: 0 })
             .await;
     }
 }
@@ -169,7 +171,7 @@ fn entry_path(entry: &FileSystemEntry) -> String {
     entry.full_path().trim_start_matches('/').to_owned()
 }
 
-fn open_entry(entry: &FileSystemFileEntry) -> Promise {
+fn request_file_for_entry(entry: &FileSystemFileEntry) -> Promise {
     Promise::new(&mut |found, failed| {
         entry.file_with_callback_and_callback(found.unchecked_ref(), failed.unchecked_ref());
     })
@@ -199,7 +201,7 @@ async fn yield_to_browser() {
 }
 
 /// Returns one of the arrays that were captured from a drop or a file picker.
-fn captured_array<T: JsCast>(input: &DropEntries, at: u32) -> Vec<T> {
+fn dropped_items_at<T: JsCast>(input: &DropEntries, at: u32) -> Vec<T> {
     let list = Array::from(&input.0.get(at));
     list.iter().map(JsCast::unchecked_into).collect()
 }

@@ -13,15 +13,15 @@ mod timeline;
 pub mod widgets;
 
 use crate::app::query::Query;
-use crate::app::query_sender::{CompareSender, QuerySender};
-use crate::app::state::{LoadedStore, Shared};
+use crate::app::query_sender::{ComparisonWorkerHandle, QuerySender};
+use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::landing::sentence;
-use compare::background_runs::BackgroundRuns;
+use compare::background_runs::BackgroundSimulationQueue;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::language::Language;
-use storescope::recovery::replay::map::MapState;
+use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::recovery::result::plan::Plan;
 use storescope::view_model::browse::message_filter::{self, FilterFields};
 use storescope::view_model::common::broker_terms;
@@ -33,10 +33,10 @@ use yew::{Callback, Component, Context, MouseEvent, Properties};
 /// The properties that every view of an open store receives.
 #[derive(Clone, PartialEq, Properties)]
 pub struct ViewProps {
-    pub loaded: Shared<LoadedStore>,
+    pub loaded: PtrEqRc<LoadedStore>,
     /// The recovery of the unmodified store, if an edited copy is shown and that recovery has run.
     #[prop_or_default]
-    pub unmodified: Option<Shared<LoadedStore>>,
+    pub unmodified: Option<PtrEqRc<LoadedStore>>,
     pub language: Language,
     /// The current view, step, selection and filters.
     pub route: Route,
@@ -45,12 +45,12 @@ pub struct ViewProps {
     /// Navigates to another route.
     pub go: Callback<Navigation>,
     /// Controls the comparison worker.
-    pub compare: CompareSender,
+    pub compare: ComparisonWorkerHandle,
     #[prop_or_default]
-    pub background: BackgroundRuns,
+    pub background: BackgroundSimulationQueue,
     /// The consumer offsets, once a view has requested them and the worker has replied.
     #[prop_or_default]
-    pub consumer_offsets: Option<Result<Shared<ConsumerOffsets>, String>>,
+    pub consumer_offsets: Option<Result<PtrEqRc<ConsumerOffsets>, String>>,
     #[prop_or_default]
     pub request_offsets: Callback<()>,
     /// Copies a text to the clipboard and shows a confirmation.
@@ -76,12 +76,12 @@ impl ViewProps {
     }
 
     /// Returns the repair plans, best first, once they have been simulated.
-    pub fn plans(&self) -> Option<&[Plan]> {
+    pub fn repair_plans(&self) -> Option<&[Plan]> {
         Some(self.background.plans.as_ref()?.as_ref().ok()?.as_slice())
     }
 
     /// Returns a click handler that navigates to a route.
-    pub fn go_to(&self, route: Route) -> Callback<MouseEvent> {
+    pub fn navigate_on_click(&self, route: Route) -> Callback<MouseEvent> {
         self.go
             .reform(move |_| Navigation::To(Box::new(route.clone())))
     }
@@ -93,17 +93,17 @@ impl ViewProps {
     }
 
     /// Returns the glossary of this broker's terms.
-    pub fn terms(&self) -> Rc<Glossary> {
-        self.loaded.terms(self.language)
+    pub fn broker_glossary(&self) -> Rc<Glossary> {
+        self.loaded.broker_glossary(self.language)
     }
 
     /// Returns the text for a key, in this broker's terminology.
-    pub fn broker_text(&self, key: &str) -> &'static str {
+    pub fn broker_specific_text(&self, key: &str) -> &'static str {
         broker_terms::broker_text(&self.loaded.outcome, key, self.language)
     }
 
     /// Returns the field names that a message filter accepts for this broker.
-    pub fn filter_fields(&self) -> FilterFields {
+    pub fn message_filter_fields(&self) -> FilterFields {
         message_filter::fields_for_broker(&self.loaded.outcome)
     }
 }
@@ -125,21 +125,21 @@ where
 
 /// The state of the store at the selected step, which all the parts of the timeline draw.
 #[derive(Clone, Copy)]
-pub struct StepContext<'s> {
+pub struct StepRenderContext<'s> {
     pub loaded: &'s LoadedStore,
     /// The state of the log and queues before the selected step. For a step in a collapsed group, it is the state before the whole group.
-    pub before: &'s MapState,
-    pub now: &'s MapState,
+    pub before: &'s StoreStateAtStep,
+    pub now: &'s StoreStateAtStep,
     pub selected: u32,
     /// The width of the drawings in pixels.
     pub width: f64,
     pub language: Language,
 }
 
-impl StepContext<'_> {
+impl StepRenderContext<'_> {
     /// Returns the glossary of this broker's terms.
-    pub fn terms(&self) -> Rc<Glossary> {
-        self.loaded.terms(self.language)
+    pub fn broker_glossary(&self) -> Rc<Glossary> {
+        self.loaded.broker_glossary(self.language)
     }
 
     /// Returns the total number of steps.

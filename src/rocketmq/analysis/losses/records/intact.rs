@@ -8,7 +8,7 @@ use crate::decode::num::{long_of, u64_of, usize_of};
 use crate::recovery::Location;
 use crate::rocketmq::format::message::{self, MessageVersion};
 use crate::store::StorePath;
-use crate::store::stripes::{ScanBuffer, ScanProgress, StripeScanner, VerifiedRun};
+use crate::store::stripes::{ScanBuffer, ScanProgress, StripeScanner, VerifiedRecordRange};
 use bytemuck::{Pod, Zeroable};
 
 /// Scans one part of a log file on a worker thread, and stops at the first record that is not fully intact.
@@ -57,7 +57,7 @@ impl StripeScanner for IntactRecordScanner {
 /// Appends the summary of a record to `notes`. Returns `None` if the record is not intact.
 fn summarize_record(record: &[u8], notes: &mut Vec<u8>) -> Option<()> {
     let size = u64_of(record.len());
-    let frame = message::parse_frame(&mut Cursor::whole(record), &mut ()).ok()?;
+    let frame = message::parse_size_and_magic(&mut Cursor::whole(record), &mut ()).ok()?;
     let parts = decode_parts(record, size, MessageVersion::from_magic(frame.magic)?).ok()?;
     let (head, tail) = parts.head.zip(parts.tail)?;
     let note = RecordSummary {
@@ -80,7 +80,7 @@ fn summarize_record(record: &[u8], notes: &mut Vec<u8>) -> Option<()> {
 
 /// Turns the record summaries that a worker thread produced back into records. `start` is the log offset of the file.
 pub(super) fn decode_summaries<'n>(
-    run: &'n VerifiedRun,
+    run: &'n VerifiedRecordRange,
     path: &StorePath,
     start: i64,
 ) -> impl Iterator<Item = Record<'n>> {

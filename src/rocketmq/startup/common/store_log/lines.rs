@@ -9,9 +9,9 @@ use crate::recovery::server_log;
 use crate::rocketmq::release::SupportedRelease;
 
 /// A log statement of the broker, with its wordings in all releases.
-pub type LineTemplate = server_log::LogEvent<SupportedRelease>;
+pub type BrokerLogStatement = server_log::LogEvent<SupportedRelease>;
 /// The wording of a log statement in a range of releases.
-pub type Wording = server_log::LogTemplate<SupportedRelease>;
+pub type ReleaseLogWording = server_log::LogTemplate<SupportedRelease>;
 
 /// The log file that a line is written to.
 #[derive(Clone, Copy)]

@@ -12,14 +12,14 @@ use crate::decode::calendar::{self, DAY_MS};
 use crate::facts;
 use crate::recovery::Facts;
 use crate::recovery::replay::trace::LogLine;
-use crate::recovery::server_log::{PendingLines, fill_template};
+use crate::recovery::server_log::{PendingLogLines, fill_template};
 use crate::rocketmq::release::SupportedRelease;
-use lines::{LineTemplate, Wording};
+use lines::{BrokerLogStatement, ReleaseLogWording};
 
 /// Collects the simulated broker's log lines until they are attached to a recovery step. Optionally also keeps a transcript of all lines.
-pub(crate) struct StoreLog {
+pub(crate) struct SimulatedBrokerLog {
     release: SupportedRelease,
-    waiting: PendingLines<SupportedRelease>,
+    waiting: PendingLogLines<SupportedRelease>,
     transcript: Option<Vec<String>>,
     /// The phase (`load` or `start`) and the thread name. They prefix each transcript line, to match the logs recorded from real brokers.
     phase_and_thread: (&'static str, &'static str),
@@ -27,12 +27,12 @@ pub(crate) struct StoreLog {
     state: &'static str,
 }
 
-impl StoreLog {
+impl SimulatedBrokerLog {
     /// Creates an empty log for a release. The flag enables the full transcript.
     pub fn new(release: SupportedRelease, keep_transcript: bool) -> Self {
         Self {
             release,
-            waiting: PendingLines::default(),
+            waiting: PendingLogLines::default(),
             transcript: keep_transcript.then(Vec::new),
             phase_and_thread: ("load", "main"),
             state: "INIT",
@@ -40,14 +40,14 @@ impl StoreLog {
     }
 
     /// Sets the phase and thread name for the following lines.
-    pub fn set_thread(&mut self, phase: &'static str, thread: &'static str) {
+    pub fn set_phase_and_thread(&mut self, phase: &'static str, thread: &'static str) {
         self.phase_and_thread = (phase, thread);
     }
 
     /// Adds a line to the simulated broker log, unless the simulated release has no such line. `values` is called only for a line that is
     /// kept, because a scan may print a line for every message.
     #[inline]
-    pub fn print(&mut self, line: &'static LineTemplate, values: impl FnOnce() -> Facts) {
+    pub fn print(&mut self, line: &'static BrokerLogStatement, values: impl FnOnce() -> Facts) {
         let Some(row) = line.row(self.release) else {
             return;
         };
@@ -58,11 +58,11 @@ impl StoreLog {
     }
 
     /// Prints a line that has no values.
-    pub fn print_plain(&mut self, line: &'static LineTemplate) {
+    pub fn print_without_values(&mut self, line: &'static BrokerLogStatement) {
         self.print(line, Facts::new);
     }
 
-    fn add_to_transcript(&mut self, row: &'static Wording, values: Facts) {
+    fn add_to_transcript(&mut self, row: &'static ReleaseLogWording, values: Facts) {
         let (phase, thread) = self.phase_and_thread;
         let logger = match row.file {
             "store.log" => "RocketmqStore",
@@ -78,7 +78,7 @@ impl StoreLog {
     }
 
     /// Prints a successful or failed state transition (`MessageStoreStateMachine#transitTo`).
-    pub fn transition_to(&mut self, state: &'static str, reached: bool) {
+    pub fn log_state_transition(&mut self, state: &'static str, reached: bool) {
         let from = self.state;
         let line = if reached {
             self.state = state;
@@ -133,7 +133,7 @@ mod tests {
 
     #[test]
     fn repeated_line_is_kept_three_times_and_then_counted() {
-        let mut log = StoreLog::new(SupportedRelease::R4_9_3, false);
+        let mut log = SimulatedBrokerLog::new(SupportedRelease::R4_9_3, false);
         for offset in 0..1000i64 {
             log.print(
                 &lines::REPEATED,
@@ -149,7 +149,7 @@ mod tests {
 
     #[test]
     fn release_without_a_wording_prints_nothing() {
-        let mut log = StoreLog::new(SupportedRelease::R5_5_1, true);
+        let mut log = SimulatedBrokerLog::new(SupportedRelease::R5_5_1, true);
         log.print(&lines::REPEATED, || facts! { max = 1i64, offset = 2i64 });
         assert!(log.take().is_empty() && log.take_transcript().is_empty());
     }

@@ -49,7 +49,7 @@ impl StartupContext<'_> {
                 );
             }
             RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
-                let names = self.message_identity_facts(path, at);
+                let names = self.topic_and_queue_arguments(path, at);
                 self.store_log.print(&lines::PROPERTY_CRC_MISSING, || names);
             }
             RejectReason::Lengths {

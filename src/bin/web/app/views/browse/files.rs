@@ -2,14 +2,14 @@
 //! the effect of deleting it.
 
 use crate::app::query;
-use crate::app::views::widgets::view_links::render_view_links;
+use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, sentence};
 use std::collections::HashMap;
 use std::mem::discriminant;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::edit::Edit;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::recovery::result::outcome::{Fate, FileFate};
 use storescope::recovery::{Location, Step};
 use storescope::store::StorePath;
@@ -71,7 +71,7 @@ pub fn FilesView(props: &ViewProps) -> Html {
         let place = match (file.before, file.after) {
             (Some(size), _) => Location::whole(&file.path, size),
             (None, Some(size)) => {
-                Location::whole(&file.path, size).in_snapshot(Snapshot::AfterReput)
+                Location::whole(&file.path, size).in_snapshot(StoreSnapshotPoint::AfterReput)
             }
             (None, None) => Location::missing(&file.path),
         };
@@ -91,7 +91,7 @@ pub fn FilesView(props: &ViewProps) -> Html {
                 <td class="number">{ format_size(file.after) }</td>
                 <td class="number">{ format_size(file.written) }</td>
                 <td class="fate">
-                    { language.find(&fate_text_key(file.fate)).unwrap_or("") }
+                    { language.find(&file_outcome_text_key(file.fate)).unwrap_or("") }
                     if let Some(goes) = file.goes { <small class="goes">{ file_rows::retention_reason(goes, language) }</small> }
                 </td>
             </tr>
@@ -139,8 +139,9 @@ fn matching_files(files: &[FileFate], words: &str, language: Language) -> (Vec<F
     let mut labels = HashMap::new();
     let mut all = files.iter().filter(|file| {
         let text = |key: &str| language.find(key).unwrap_or("").to_lowercase();
-        let build_label =
-            || text(&format!("file.{}", file.role)) + " " + &text(&fate_text_key(file.fate));
+        let build_label = || {
+            text(&format!("file.{}", file.role)) + " " + &text(&file_outcome_text_key(file.fate))
+        };
         words.iter().all(|word| {
             let kind = (file.role.as_str(), discriminant(&file.fate));
             labels
@@ -167,7 +168,7 @@ pub fn render_file_options(
     name: fn(&StorePath) -> String,
     language: Language,
 ) -> Html {
-    let offered = file_rows::menu_window(files, chosen);
+    let offered = file_rows::files_listed_in_menu(files, chosen);
     let more = files.len() - offered.len();
     html! {
         <>
@@ -180,14 +181,14 @@ pub fn render_file_options(
 }
 
 #[derive(PartialEq, Properties)]
-struct DeletionWhatIfProps {
+struct SimulateDeletionButtonProps {
     files: Vec<StorePath>,
     view: ViewProps,
 }
 
 /// A button that simulates recovery without the given files, and then shows how the result changes.
 #[component]
-fn DeletionWhatIf(props: &DeletionWhatIfProps) -> Html {
+fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
     let ViewProps {
         loaded,
         language,
@@ -231,7 +232,7 @@ fn DeletionWhatIf(props: &DeletionWhatIfProps) -> Html {
     html! { <p data-without={n.to_string()} data-known={summary.is_some().to_string()}><b>{ label }</b>{ " " }{ description }</p> }
 }
 
-fn fate_text_key(fate: Fate) -> String {
+fn file_outcome_text_key(fate: Fate) -> String {
     format!("fate.{}", map_table::fate_id(fate))
 }
 
@@ -254,27 +255,27 @@ fn render_file_detail(detail: &FileDetail<'_>, place: &Location, props: &ViewPro
         language, loaded, ..
     } = props;
     let about = format!("file.{}.about", detail.fate.role);
-    let about = broker_terms::broker_key(&loaded.outcome, &about, *language);
+    let about = broker_terms::broker_specific_text_key(&loaded.outcome, &about, *language);
     html! {
         <div class="file-detail" id="file-detail">
             <h2 class="mono">{ place.file.as_str() }</h2>
             if let Some(about) = language.find(&about) { <p class="quiet">{ about }</p> }
             <dl class="facts">
                 <dt>{ language.text("files.fate") }</dt>
-                <dd class={format!("tone-{}", detail.tone.id())}>{ language.find(&fate_text_key(detail.fate.fate)).unwrap_or("") }</dd>
+                <dd class={format!("tone-{}", detail.tone.id())}>{ language.find(&file_outcome_text_key(detail.fate.fate)).unwrap_or("") }</dd>
                 if let Some(change) = file_rows::length_change(detail.fate) {
                     <dt>{ language.text("files.change") }</dt><dd class="mono">{ format!("{change:+}") }</dd>
                 }
             </dl>
-            { render_view_links(place, props) }
+            { render_show_in_view_buttons(place, props) }
             <h3>{ language.text("files.why") }</h3>
-            <FileSteps key={place.file.as_str()} file={place.file.clone()} view={props.clone()} />
+            <FileRecoveryStepList key={place.file.as_str()} file={place.file.clone()} view={props.clone()} />
             <h3>{ language.text("files.delete") }</h3>
             if let Some(delete) = &detail.delete {
                 <p id="file-delete">{ sentence::render_sentence(&language.sentence(delete, &facts! {})) }</p>
             }
             { for detail.without.iter().map(|files| html! {
-                <DeletionWhatIf key={format!("{}+{}", place.file, files.len())} files={files.clone()} view={props.clone()} />
+                <SimulateDeletionButton key={format!("{}+{}", place.file, files.len())} files={files.clone()} view={props.clone()} />
             }) }
             if detail.delete.is_none() && detail.without.is_empty() {
                 <p id="file-delete">{ language.text("file.delete.unknown") }</p>
@@ -284,14 +285,14 @@ fn render_file_detail(detail: &FileDetail<'_>, place: &Location, props: &ViewPro
 }
 
 #[derive(PartialEq, Properties)]
-struct FileStepsProps {
+struct FileRecoveryStepListProps {
     file: StorePath,
     view: ViewProps,
 }
 
 /// Lists the recovery steps that affect a file. If there are too many steps to search within one frame, a worker searches them.
 #[component]
-fn FileSteps(props: &FileStepsProps) -> Html {
+fn FileRecoveryStepList(props: &FileRecoveryStepListProps) -> Html {
     let ViewProps {
         language,
         route,

@@ -5,14 +5,14 @@
 use super::message_panel;
 use crate::app::query;
 use crate::app::views::widgets::clipboard;
-use crate::app::views::widgets::view_links::render_view_links;
+use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, send_query};
 use storescope::capsule::describe_read_error;
 use storescope::contents::InspectedBytes;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::Location;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::store::find::{self, SearchResult};
 use storescope::store::{ReadError, StorePath};
 use storescope::view_model::Tone;
@@ -35,7 +35,7 @@ pub enum Msg {
     From(u64),
     Jump(String),
     Choose(u64),
-    Image(Snapshot),
+    Image(StoreSnapshotPoint),
     File(String),
     Typed(String),
     Search,
@@ -198,7 +198,7 @@ impl Component for HexView {
         html! {
             <div class={classes!("byte-view", is_full_page.then_some("view"))} id="byte-view" data-offset={place.offset.to_string()}>
                 if is_full_page {
-                    <div class="toolbar"><b class="mono">{ place.file.as_str() }</b>{ render_view_links(place, ctx.props()) }</div>
+                    <div class="toolbar"><b class="mono">{ place.file.as_str() }</b>{ render_show_in_view_buttons(place, ctx.props()) }</div>
                 }
                 { self.render_toolbar(place, ctx) }
                 { content }
@@ -278,7 +278,7 @@ impl HexView {
         let typed = link.callback(move |event: InputEvent| Msg::Typed(value(&event)));
         let entered = link
             .batch_callback(|event: KeyboardEvent| (event.key() == "Enter").then_some(Msg::Search));
-        let image = |image: Snapshot, key: &'static str| {
+        let image = |image: StoreSnapshotPoint, key: &'static str| {
             let on = place.image == image;
             html! {
                 <button class="small" aria-pressed={on.to_string()} data-image={key.trim_start_matches("image.").to_owned()}
@@ -297,9 +297,9 @@ impl HexView {
                     { language.text(if self.is_searching { "bytes.find.running" } else { "bytes.find.next" }) }</button>
                 if let Some(error_key) = self.search_error { <span class="problem-inline" role="status">{ language.text(error_key) }</span> }
                 <span class="images" role="group" aria-label={language.text("image.label")}>
-                    { image(Snapshot::Before, "image.before") }
-                    { image(Snapshot::AfterLoad, "image.load") }
-                    { image(Snapshot::AfterReput, "image.reput") }
+                    { image(StoreSnapshotPoint::Before, "image.before") }
+                    { image(StoreSnapshotPoint::AfterLoad, "image.load") }
+                    { image(StoreSnapshotPoint::AfterReput, "image.reput") }
                 </span>
             </div>
         }
@@ -458,7 +458,7 @@ impl HexView {
             <table class="fields wide" id="byte-fields" aria-label={language.text("bytes.fields")}>
                 { for field_gaps::fields_and_gaps(&inspected.fields).into_iter().map(row) }
             </table>
-            { message_panel::render_omitted_rows(inspected.fields.more, language) }
+            { message_panel::render_omitted_row_count(inspected.fields.more, language) }
             if let Some(why) = &inspected.fields.stopped {
                 <p class="stopped">{ language.plain("bytes.stopped", &facts! { why = why }) }</p>
             }

@@ -87,7 +87,7 @@ fn render_fields(message: &MessageDetails, language: Language) -> Html {
                 }
             }) }
         </table>
-        { render_omitted_rows(message.fields.more, language) }
+        { render_omitted_row_count(message.fields.more, language) }
         if let Some(why) = &message.fields.stopped {
             <p class="stopped">{ language.plain("bytes.stopped", &facts! { why = why }) }</p>
         }
@@ -97,7 +97,7 @@ fn render_fields(message: &MessageDetails, language: Language) -> Html {
 
 fn render_properties(message: &MessageDetails, props: &ViewProps) -> Html {
     if message.properties.is_empty() {
-        return html! { <p class="quiet say">{ props.broker_text("message.no-properties") }</p> };
+        return html! { <p class="quiet say">{ props.broker_specific_text("message.no-properties") }</p> };
     }
     html! {
         <>
@@ -106,13 +106,13 @@ fn render_properties(message: &MessageDetails, props: &ViewProps) -> Html {
                 <tr data-property={name.clone()}><th scope="row">{ name }</th><td>{ value }</td></tr>
             }) }
         </table>
-        { render_omitted_rows(message.more_properties, props.language) }
+        { render_omitted_row_count(message.more_properties, props.language) }
         </>
     }
 }
 
 /// Renders the number of omitted rows, if there are any.
-pub fn render_omitted_rows(rows: u64, language: Language) -> Html {
+pub fn render_omitted_row_count(rows: u64, language: Language) -> Html {
     if rows == 0 {
         return html! {};
     }
@@ -145,7 +145,9 @@ fn render_payload(tab: MessageTab, part: &PayloadPart, props: &ViewProps) -> Htm
     let say = |text: &str| html! { <p class="quiet say" id={id.clone()}>{ text.to_owned() }</p> };
     let bytes = match &part.bytes {
         None => return say(language.text("message.null")),
-        Some(bytes) if bytes.is_empty() => return say(props.broker_text("message.no-body")),
+        Some(bytes) if bytes.is_empty() => {
+            return say(props.broker_specific_text("message.no-body"));
+        }
         Some(bytes) => bytes,
     };
     let rest = part.size.saturating_sub(bytes.len() as u64);
@@ -156,8 +158,11 @@ fn render_payload(tab: MessageTab, part: &PayloadPart, props: &ViewProps) -> Htm
         MessageTab::Json => match payload::pretty_json(bytes) {
             Ok(json) => html! { <pre class="carried" {id}>{ json }</pre> },
             Err(why) => {
-                let key =
-                    broker_terms::broker_key(&props.loaded.outcome, "message.no-json", language);
+                let key = broker_terms::broker_specific_text_key(
+                    &props.loaded.outcome,
+                    "message.no-json",
+                    language,
+                );
                 say(&language.plain(&key, &facts! { why = why }))
             }
         },

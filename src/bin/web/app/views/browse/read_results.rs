@@ -19,7 +19,7 @@ pub fn render_message_link(
     go: Callback<Box<Route>>,
 ) -> Html {
     let place = Location {
-        image: storescope::recovery::replay::trace::Snapshot::Before,
+        image: storescope::recovery::replay::trace::StoreSnapshotPoint::Before,
         ..target.place.clone()
     };
     let to = props.route.at(View::Messages, place);

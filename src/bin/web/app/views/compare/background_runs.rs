@@ -2,15 +2,15 @@
 //! repair scripts. They run one at a time in workers, so that the page stays responsive.
 
 use crate::app::query;
-use crate::app::query_sender::CompareEvent;
-use crate::app::state::{LoadedStore, Shared};
+use crate::app::query_sender::ComparisonWorkerEvent;
+use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::ViewProps;
 use std::collections::{BTreeMap, VecDeque};
 use storescope::recovery::result::outcome::EndKind;
 use storescope::recovery::result::plan::{Plan, Repair};
 use storescope::report::script::Script;
 use storescope::view_model::compare::release_chips::{self, ReleaseDifferences};
-use storescope::view_model::compare::side_by_side::Comparison;
+use storescope::view_model::compare::side_by_side::RecoveryComparison;
 use storescope::what_if::WhatIf;
 use yew::Callback;
 
@@ -34,37 +34,37 @@ pub enum BackgroundRunMsg {
     Repairs,
     /// Simulates the user's own edits.
     WhatIf(Box<WhatIf>),
-    Worker(CompareEvent<JobResult>),
+    Worker(ComparisonWorkerEvent<BackgroundJobResult>),
     Stop,
 }
 
 /// The comparison with another recovery, or the reason why that recovery failed.
-pub type ComparisonResult = Result<Shared<Comparison>, String>;
+pub type ComparisonResult = Result<PtrEqRc<RecoveryComparison>, String>;
 
 /// The queue of background simulations (other releases, repair plans and the user's edits), and their results.
 #[derive(Clone, Default, PartialEq)]
-pub struct BackgroundRuns {
+pub struct BackgroundSimulationQueue {
     /// The releases, oldest first, in groups that recover identically. It is empty until the worker has replied.
     pub release_groups: Vec<Vec<String>>,
     /// The finished comparisons, by full release name.
     pub by_release: BTreeMap<String, ComparisonResult>,
-    pub plans: Option<Result<Shared<Vec<Plan>>, String>>,
+    pub plans: Option<Result<PtrEqRc<Vec<Plan>>, String>>,
     /// The generated scripts and their download URLs, by plan index.
-    pub scripts: BTreeMap<usize, Result<Shared<(Script, String)>, String>>,
+    pub scripts: BTreeMap<usize, Result<PtrEqRc<(Script, String)>, String>>,
     /// The download URLs of repaired stores, by plan index. They become invalid when the worker ends.
     pub archives: BTreeMap<usize, Result<String, String>>,
-    pub repairs: Option<Result<Shared<Vec<Repair>>, String>>,
+    pub repairs: Option<Result<PtrEqRc<Vec<Repair>>, String>>,
     /// The edits that the user simulated most recently, and the result of that simulation.
     pub tried: Option<(WhatIf, ComparisonResult)>,
-    pub running: Option<Job>,
-    waiting: VecDeque<Job>,
+    pub running: Option<BackgroundJob>,
+    waiting: VecDeque<BackgroundJob>,
     /// True if the user has cancelled the background simulations.
     pub is_stopped: bool,
 }
 
 /// One job for a worker.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Job {
+pub enum BackgroundJob {
     /// Finds the groups of releases that recover identically.
     ReleaseGroups,
     Release(String),
@@ -75,18 +75,18 @@ pub enum Job {
     WhatIf(Box<WhatIf>),
 }
 
-/// The result of the [`Job`] variant of the same name.
-pub enum JobResult {
+/// The result of the [`BackgroundJob`] variant of the same name.
+pub enum BackgroundJobResult {
     ReleaseGroups(Vec<Vec<String>>),
     Release(String, ComparisonResult),
-    Plans(Result<Shared<Vec<Plan>>, String>),
-    Script(usize, Result<Shared<(Script, String)>, String>),
+    Plans(Result<PtrEqRc<Vec<Plan>>, String>),
+    Script(usize, Result<PtrEqRc<(Script, String)>, String>),
     Archive(usize, Result<String, String>),
-    Repairs(Result<Shared<Vec<Repair>>, String>),
+    Repairs(Result<PtrEqRc<Vec<Repair>>, String>),
     WhatIf(Box<WhatIf>, ComparisonResult),
 }
 
-impl BackgroundRuns {
+impl BackgroundSimulationQueue {
     /// Creates the state with no jobs and no results.
     pub fn idle(is_stopped: bool) -> Self {
         Self {
@@ -96,8 +96,8 @@ impl BackgroundRuns {
     }
 
     /// Returns true if the store is small enough that its recovery is simulated for all other broker releases without the user asking.
-    pub fn compares_automatically(loaded: &LoadedStore) -> bool {
-        has_verdict(loaded)
+    pub fn should_auto_compare_releases(loaded: &LoadedStore) -> bool {
+        recovery_reached_verdict(loaded)
             && loaded.opened.bytes <= MAX_AUTOMATIC_BYTES
             && !loaded.outcome.has_many_files()
     }
@@ -107,16 +107,16 @@ impl BackgroundRuns {
         &mut self,
         msg: BackgroundRunMsg,
         props: &ViewProps,
-        on_event: Callback<CompareEvent<JobResult>>,
+        on_event: Callback<ComparisonWorkerEvent<BackgroundJobResult>>,
     ) -> bool {
         match msg {
-            BackgroundRunMsg::All => self.enqueue(Job::ReleaseGroups),
-            BackgroundRunMsg::One(release) => self.enqueue(Job::Release(release)),
-            BackgroundRunMsg::Plans => self.enqueue(Job::Plans),
-            BackgroundRunMsg::Script(plan) => self.enqueue(Job::Script(plan)),
-            BackgroundRunMsg::Archive(plan) => self.enqueue(Job::Archive(plan)),
-            BackgroundRunMsg::Repairs => self.enqueue(Job::Repairs),
-            BackgroundRunMsg::WhatIf(what_if) => self.enqueue(Job::WhatIf(what_if)),
+            BackgroundRunMsg::All => self.enqueue(BackgroundJob::ReleaseGroups),
+            BackgroundRunMsg::One(release) => self.enqueue(BackgroundJob::Release(release)),
+            BackgroundRunMsg::Plans => self.enqueue(BackgroundJob::Plans),
+            BackgroundRunMsg::Script(plan) => self.enqueue(BackgroundJob::Script(plan)),
+            BackgroundRunMsg::Archive(plan) => self.enqueue(BackgroundJob::Archive(plan)),
+            BackgroundRunMsg::Repairs => self.enqueue(BackgroundJob::Repairs),
+            BackgroundRunMsg::WhatIf(what_if) => self.enqueue(BackgroundJob::WhatIf(what_if)),
             BackgroundRunMsg::Stop => {
                 props.compare.stop();
                 return false;
@@ -124,16 +124,16 @@ impl BackgroundRuns {
             BackgroundRunMsg::Worker(event) => {
                 let ran = self.running.take();
                 match event {
-                    CompareEvent::Progress { .. } => {
+                    ComparisonWorkerEvent::Progress { .. } => {
                         self.running = ran;
                         return false;
                     }
-                    CompareEvent::Finished(Some(result)) => {
+                    ComparisonWorkerEvent::Finished(Some(result)) => {
                         self.record_job_result(result, &props.loaded)
                     }
-                    CompareEvent::Finished(None) => {}
-                    CompareEvent::Failed(why) => self.record_job_error(ran, why),
-                    CompareEvent::Stopped => {
+                    ComparisonWorkerEvent::Finished(None) => {}
+                    ComparisonWorkerEvent::Failed(why) => self.record_job_error(ran, why),
+                    ComparisonWorkerEvent::Stopped => {
                         self.waiting.clear();
                         self.archives.clear();
                         self.is_stopped = true;
@@ -145,7 +145,7 @@ impl BackgroundRuns {
         true
     }
 
-    fn enqueue(&mut self, run: Job) {
+    fn enqueue(&mut self, run: BackgroundJob) {
         self.is_stopped = false;
         if !self.is_pending(&run) {
             self.waiting.push_back(run);
@@ -153,54 +153,60 @@ impl BackgroundRuns {
     }
 
     /// Returns true if the job is running or queued.
-    pub fn is_pending(&self, run: &Job) -> bool {
+    pub fn is_pending(&self, run: &BackgroundJob) -> bool {
         self.running.as_ref() == Some(run) || self.waiting.contains(run)
     }
 
-    fn record_job_result(&mut self, result: JobResult, loaded: &LoadedStore) {
+    fn record_job_result(&mut self, result: BackgroundJobResult, loaded: &LoadedStore) {
         match result {
-            JobResult::ReleaseGroups(groups) => {
+            BackgroundJobResult::ReleaseGroups(groups) => {
                 self.release_groups = groups;
                 for release in self.releases_to_run(loaded) {
                     if !matches!(self.by_release.get(&release), Some(Ok(_))) {
-                        self.enqueue(Job::Release(release));
+                        self.enqueue(BackgroundJob::Release(release));
                     }
                 }
             }
-            JobResult::Release(release, comparison) => {
+            BackgroundJobResult::Release(release, comparison) => {
                 self.by_release.insert(release, comparison);
             }
-            JobResult::Plans(plans) => self.plans = Some(plans),
-            JobResult::Script(plan, script) => {
+            BackgroundJobResult::Plans(plans) => self.plans = Some(plans),
+            BackgroundJobResult::Script(plan, script) => {
                 self.scripts.insert(plan, script);
             }
-            JobResult::Archive(plan, address) => {
+            BackgroundJobResult::Archive(plan, address) => {
                 self.archives.insert(plan, address);
             }
-            JobResult::Repairs(repairs) => self.repairs = Some(repairs),
-            JobResult::WhatIf(what_if, comparison) => self.tried = Some((*what_if, comparison)),
+            BackgroundJobResult::Repairs(repairs) => self.repairs = Some(repairs),
+            BackgroundJobResult::WhatIf(what_if, comparison) => {
+                self.tried = Some((*what_if, comparison))
+            }
         }
     }
 
-    fn record_job_error(&mut self, ran: Option<Job>, why: String) {
+    fn record_job_error(&mut self, ran: Option<BackgroundJob>, why: String) {
         match ran {
-            Some(Job::Release(release)) => {
+            Some(BackgroundJob::Release(release)) => {
                 self.by_release.insert(release, Err(why));
             }
-            Some(Job::Plans) => self.plans = Some(Err(why)),
-            Some(Job::Archive(plan)) => {
+            Some(BackgroundJob::Plans) => self.plans = Some(Err(why)),
+            Some(BackgroundJob::Archive(plan)) => {
                 self.archives.insert(plan, Err(why));
             }
-            Some(Job::Repairs) => self.repairs = Some(Err(why)),
-            Some(Job::WhatIf(what_if)) => self.tried = Some((*what_if, Err(why))),
-            Some(Job::Script(plan)) => {
+            Some(BackgroundJob::Repairs) => self.repairs = Some(Err(why)),
+            Some(BackgroundJob::WhatIf(what_if)) => self.tried = Some((*what_if, Err(why))),
+            Some(BackgroundJob::Script(plan)) => {
                 self.scripts.insert(plan, Err(why));
             }
-            Some(Job::ReleaseGroups) | None => self.is_stopped = true,
+            Some(BackgroundJob::ReleaseGroups) | None => self.is_stopped = true,
         }
     }
 
-    fn start_next_job(&mut self, props: &ViewProps, on_event: Callback<CompareEvent<JobResult>>) {
+    fn start_next_job(
+        &mut self,
+        props: &ViewProps,
+        on_event: Callback<ComparisonWorkerEvent<BackgroundJobResult>>,
+    ) {
         while self.running.is_none()
             && let Some(job) = self.waiting.pop_front()
         {
@@ -211,59 +217,67 @@ impl BackgroundRuns {
     /// Sends the query for a job. Returns `None` if the job refers to a plan that does not exist.
     fn send_job(
         &self,
-        job: Job,
+        job: BackgroundJob,
         props: &ViewProps,
-        on_event: &Callback<CompareEvent<JobResult>>,
+        on_event: &Callback<ComparisonWorkerEvent<BackgroundJobResult>>,
     ) -> Option<()> {
         let worker = &props.compare;
         let plans = self.plans.as_ref().and_then(|plans| plans.as_ref().ok());
         match job {
-            Job::ReleaseGroups => {
-                worker.send(query::ReleaseGroups, on_event, JobResult::ReleaseGroups)
-            }
-            Job::Release(release) => {
+            BackgroundJob::ReleaseGroups => worker.send(
+                query::ReleaseGroups,
+                on_event,
+                BackgroundJobResult::ReleaseGroups,
+            ),
+            BackgroundJob::Release(release) => {
                 let what_if = WhatIf::with_release(&props.loaded.request, release.clone());
                 worker.send(query::CompareWhatIf { what_if }, on_event, move |reply| {
-                    JobResult::Release(release.clone(), reply.map(|boxed| Shared::new(*boxed)))
+                    BackgroundJobResult::Release(
+                        release.clone(),
+                        reply.map(|boxed| PtrEqRc::new(*boxed)),
+                    )
                 });
             }
             // Send this query to the recovery worker, not the comparison worker. The recovery worker has already read the store, and it
             // keeps the repair plans for the exports.
-            Job::Plans => {
-                let is_about_to_start = props.loaded.is_about_to_start();
+            BackgroundJob::Plans => {
+                let is_about_to_start = props.loaded.is_users_live_store();
                 let on_event = on_event.clone();
                 props
                     .ask
                     .send(query::Plans { is_about_to_start }, move |reply| {
-                        let result = JobResult::Plans(reply.map(Shared::new));
-                        on_event.emit(CompareEvent::Finished(Some(result)));
+                        let result = BackgroundJobResult::Plans(reply.map(PtrEqRc::new));
+                        on_event.emit(ComparisonWorkerEvent::Finished(Some(result)));
                     });
             }
-            Job::Script(number) => {
+            BackgroundJob::Script(number) => {
                 let query = query::ExportScript {
                     plan: Box::new(plans?.get(number)?.clone()),
                     unrepaired: plans?.iter().find(|plan| plan.is_unrepaired())?.expect,
                     language: props.language,
                 };
                 worker.send(query, on_event, move |reply| {
-                    JobResult::Script(number, reply.map(Shared::new))
+                    BackgroundJobResult::Script(number, reply.map(PtrEqRc::new))
                 });
             }
-            Job::Archive(number) => {
+            BackgroundJob::Archive(number) => {
                 let steps = plans?.get(number)?.steps().cloned().collect();
                 worker.send(query::ExportArchive { steps }, on_event, move |reply| {
-                    JobResult::Archive(number, reply)
+                    BackgroundJobResult::Archive(number, reply)
                 });
             }
-            Job::Repairs => worker.send(query::Repairs, on_event, |reply| {
-                JobResult::Repairs(reply.map(Shared::new))
+            BackgroundJob::Repairs => worker.send(query::Repairs, on_event, |reply| {
+                BackgroundJobResult::Repairs(reply.map(PtrEqRc::new))
             }),
-            Job::WhatIf(what_if) => {
+            BackgroundJob::WhatIf(what_if) => {
                 let query = query::CompareWhatIf {
                     what_if: WhatIf::clone(&what_if),
                 };
                 worker.send(query, on_event, move |reply| {
-                    JobResult::WhatIf(what_if.clone(), reply.map(|boxed| Shared::new(*boxed)))
+                    BackgroundJobResult::WhatIf(
+                        what_if.clone(),
+                        reply.map(|boxed| PtrEqRc::new(*boxed)),
+                    )
                 });
             }
         }
@@ -275,7 +289,9 @@ impl BackgroundRuns {
         &'o self,
         loaded: &'o LoadedStore,
     ) -> impl Iterator<Item = &'o Vec<String>> {
-        let is_other = |group: &&Vec<String>| !release_chips::uses_rules_of(&loaded.outcome, group);
+        let is_other = |group: &&Vec<String>| {
+            !release_chips::is_simulated_with_any_release(&loaded.outcome, group)
+        };
         self.release_groups.iter().filter(is_other)
     }
 
@@ -324,6 +340,6 @@ impl BackgroundRuns {
 }
 
 /// Returns true unless the store is unreadable. An unreadable store gets no verdict, and simulating other releases would fail too.
-pub fn has_verdict(loaded: &LoadedStore) -> bool {
+pub fn recovery_reached_verdict(loaded: &LoadedStore) -> bool {
     loaded.outcome.end.kind != EndKind::Unreadable
 }

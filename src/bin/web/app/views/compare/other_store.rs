@@ -1,14 +1,14 @@
 //! Compares the shown recovery with that of another store, such as a replica or the same store after a repair. The other store may also be
 //! given as a capsule (an exported analysis).
 
-use super::second_store::SecondStore;
+use super::second_store::SecondStoreComparison;
 use super::side_by_side_table::{ComparedRecovery, render_side_by_side};
 use crate::app::query;
 use crate::app::views::ViewProps;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::protocol::StoreSummary;
-use storescope::view_model::compare::side_by_side::Comparison;
+use storescope::view_model::compare::side_by_side::RecoveryComparison;
 use storescope::what_if::WhatIf;
 use yew::prelude::*;
 
@@ -39,7 +39,7 @@ pub fn render_store_comparison(view: &ViewProps) -> Html {
     };
     let show = {
         let view = view.clone();
-        move |reply: Rc<Result<Box<Comparison>, String>>| match &*reply {
+        move |reply: Rc<Result<Box<RecoveryComparison>, String>>| match &*reply {
             Ok(comparison) => {
                 let other = ComparedRecovery {
                     name: language.text("beside.that-store").to_owned(),
@@ -52,5 +52,5 @@ pub fn render_store_comparison(view: &ViewProps) -> Html {
             Err(why) => Err(why.clone()),
         }
     };
-    html! { <SecondStore<query::CompareWhatIf> id="other-start" lead="beside.other-store" {language} shown={view.loaded.source.clone()} baseline={view.loaded.clone()} {query} {show} /> }
+    html! { <SecondStoreComparison<query::CompareWhatIf> id="other-start" lead="beside.other-store" {language} shown={view.loaded.source.clone()} baseline={view.loaded.clone()} {query} {show} /> }
 }

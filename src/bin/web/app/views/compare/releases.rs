@@ -1,6 +1,6 @@
 //! Compares the shown recovery with the recovery of the same store by another release.
 
-use super::background_runs::{BackgroundRunMsg, BackgroundRuns, ComparisonResult};
+use super::background_runs::{BackgroundRunMsg, BackgroundSimulationQueue, ComparisonResult};
 use super::other_store::render_store_comparison;
 use super::run_progress::{BackgroundRunProps, render_run_progress};
 use super::side_by_side_table::{ComparedRecovery, render_side_by_side};
@@ -10,7 +10,7 @@ use crate::app::views::sentence;
 use crate::app::views::widgets::release_picker::{self, selected_release};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
-use storescope::view_model::compare::side_by_side::{self, Comparison};
+use storescope::view_model::compare::side_by_side::{self, RecoveryComparison};
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use yew::prelude::*;
 
@@ -92,8 +92,11 @@ fn current_release_label(view: &ViewProps) -> String {
 }
 
 /// Returns the default release to compare with: the first whose result differs, or else the newest that has finished.
-fn default_release_to_compare(background: &BackgroundRuns, view: &ViewProps) -> Option<String> {
-    let known: Vec<(String, &Comparison)> = background
+fn default_release_to_compare(
+    background: &BackgroundSimulationQueue,
+    view: &ViewProps,
+) -> Option<String> {
+    let known: Vec<(String, &RecoveryComparison)> = background
         .release_group_results(&view.loaded)
         .filter_map(|(_, release, known)| Some((release, &**known?.as_ref().ok()?)))
         .collect();

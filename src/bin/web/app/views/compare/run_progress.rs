@@ -1,6 +1,6 @@
 //! Shows the progress of the current background simulation, with a button to stop it.
 
-use super::background_runs::{BackgroundRunMsg, Job};
+use super::background_runs::{BackgroundJob, BackgroundRunMsg};
 use crate::app::views::ViewProps;
 use storescope::facts;
 use yew::prelude::*;
@@ -26,25 +26,27 @@ pub fn render_run_progress(props: &BackgroundRunProps) -> Html {
         <progress max={of.map(|of| of.max(1).to_string())} value={done.map(|done| done.to_string())} />
         <span class="quiet" role="status">{ progress_text(run, props) }</span>
         // The search for repair plans needs no stop button here. It is an ordinary query, so it gets the cancel button for slow queries.
-        if *run != Job::Plans { <button class="small" id="beside-stop" onclick={stop}>{ props.view.language.text("beside.stop") }</button> }
+        if *run != BackgroundJob::Plans { <button class="small" id="beside-stop" onclick={stop}>{ props.view.language.text("beside.stop") }</button> }
         </>
     }
 }
 
-fn progress_text(run: &Job, props: &BackgroundRunProps) -> String {
+fn progress_text(run: &BackgroundJob, props: &BackgroundRunProps) -> String {
     let ViewProps {
         loaded, language, ..
     } = &props.view;
     let (without_bytes, with_bytes) = match run {
-        Job::ReleaseGroups => return language.text("beside.finding").to_owned(),
-        Job::Plans => ("plans.running", "plans.running-of"),
-        Job::Repairs | Job::WhatIf(_) => ("by-hand.running", "by-hand.running-of"),
-        Job::Script(_) => ("plans.script.making", "plans.script.making-of"),
-        Job::Archive(_) => ("plans.archive.making", "plans.archive.making-of"),
-        Job::Release(_) => ("beside.running", "beside.running-of"),
+        BackgroundJob::ReleaseGroups => return language.text("beside.finding").to_owned(),
+        BackgroundJob::Plans => ("plans.running", "plans.running-of"),
+        BackgroundJob::Repairs | BackgroundJob::WhatIf(_) => {
+            ("by-hand.running", "by-hand.running-of")
+        }
+        BackgroundJob::Script(_) => ("plans.script.making", "plans.script.making-of"),
+        BackgroundJob::Archive(_) => ("plans.archive.making", "plans.archive.making-of"),
+        BackgroundJob::Release(_) => ("beside.running", "beside.running-of"),
     };
     let release = match run {
-        Job::Release(release) => loaded.outcome.broker.display_name(release),
+        BackgroundJob::Release(release) => loaded.outcome.broker.display_name(release),
         _ => String::new(),
     };
     match props.progress {

@@ -3,10 +3,10 @@
 
 use crate::app::input::{self, InputFiles};
 use crate::app::query::Query;
-use crate::app::state::{FailureCause, LoadedStore, Shared};
+use crate::app::state::{FailureCause, LoadedStore, PtrEqRc};
 use crate::app::views::sentence;
 use crate::app::views::widgets::failure::failure_message;
-use crate::app::worker_link::{WorkerEvent, WorkerLink};
+use crate::app::worker_link::{WorkerConnection, WorkerEvent};
 use crate::landing::drag_drop::DropEntries;
 use crate::landing::picker::render_file_pickers;
 use std::rc::Rc;
@@ -20,7 +20,7 @@ use yew::prelude::*;
 
 /// The query to run on the second store, and how to render its reply.
 #[derive(PartialEq, Properties)]
-pub struct SecondStoreProps<Q: Query> {
+pub struct SecondStoreComparisonProps<Q: Query> {
     pub id: &'static str,
     /// The text key of the instruction above the drop zone.
     pub lead: &'static str,
@@ -29,7 +29,7 @@ pub struct SecondStoreProps<Q: Query> {
     pub shown: StoreSource,
     /// The open store's recovery, if the worker needs it to answer the query.
     #[prop_or_default]
-    pub baseline: Option<Shared<LoadedStore>>,
+    pub baseline: Option<PtrEqRc<LoadedStore>>,
     /// Builds the query for the second store. The argument is that store's summary if `baseline` is set, and `None` otherwise.
     pub query: Callback<Option<Box<StoreSummary>>, Q>,
     pub show: Callback<Rc<Q::Reply>, Result<Html, String>>,
@@ -44,21 +44,21 @@ pub enum Msg {
 }
 
 /// The component that selects the second store and shows the reply.
-pub struct SecondStore<Q: Query> {
+pub struct SecondStoreComparison<Q: Query> {
     /// The nodes that `storescope open` serves, except the open one.
     nodes: Vec<InputFiles>,
     chosen: Option<usize>,
-    worker: Option<WorkerLink>,
+    worker: Option<WorkerConnection>,
     result: Option<Result<Rc<Q::Reply>, String>>,
 }
 
-impl<Q: Query> Component for SecondStore<Q> {
+impl<Q: Query> Component for SecondStoreComparison<Q> {
     type Message = Msg;
-    type Properties = SecondStoreProps<Q>;
+    type Properties = SecondStoreComparisonProps<Q>;
 
     fn create(ctx: &Context<Self>) -> Self {
         let shown = ctx.props().shown.name();
-        let nodes = input::served_stores().filter(|node| node.names.name != shown);
+        let nodes = input::stores_served_by_cli().filter(|node| node.names.name != shown);
         let nodes: Vec<InputFiles> = nodes.collect();
         if !nodes.is_empty() {
             ctx.link().send_message(Msg::Chosen(0));
@@ -106,7 +106,7 @@ impl<Q: Query> Component for SecondStore<Q> {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let SecondStoreProps {
+        let SecondStoreComparisonProps {
             id,
             lead,
             language,
@@ -145,10 +145,10 @@ impl<Q: Query> Component for SecondStore<Q> {
     }
 }
 
-impl<Q: Query> SecondStore<Q> {
+impl<Q: Query> SecondStoreComparison<Q> {
     /// Renders a button for each served node, and a link that opens the selected one.
     fn render_node_buttons(&self, ctx: &Context<Self>) -> Html {
-        let SecondStoreProps {
+        let SecondStoreComparisonProps {
             language, shown, ..
         } = ctx.props();
         let name = |name: &str| {
@@ -177,7 +177,7 @@ impl<Q: Query> SecondStore<Q> {
     }
 
     fn start_worker(&mut self, ctx: &Context<Self>, files: InputFiles) -> Result<(), String> {
-        let worker = WorkerLink::start("second", ctx.link().callback(Msg::Worker))?;
+        let worker = WorkerConnection::start("second", ctx.link().callback(Msg::Worker))?;
         worker.open_store(&files.into());
         let worker = self.worker.insert(worker);
         let Some(ours) = &ctx.props().baseline else {

@@ -4,7 +4,7 @@ use crate::app::views::{ViewProps, sentence};
 use storescope::facts;
 use storescope::recovery::Step;
 use storescope::view_model::common::steps;
-use storescope::view_model::compare::side_by_side::{self, Comparison, DivergentStep};
+use storescope::view_model::compare::side_by_side::{self, DivergentStep, RecoveryComparison};
 use storescope::view_model::navigation::route::{Navigation, Route};
 use storescope::view_model::results::verdict;
 use yew::prelude::*;
@@ -12,7 +12,7 @@ use yew::prelude::*;
 /// The right column: its label, its comparison with the shown recovery, and the route that opens it, if there is one.
 pub struct ComparedRecovery<'b> {
     pub name: String,
-    pub comparison: &'b Comparison,
+    pub comparison: &'b RecoveryComparison,
     pub route: Option<Route>,
 }
 

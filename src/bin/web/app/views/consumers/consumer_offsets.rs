@@ -11,7 +11,9 @@ use storescope::contents::consumer_offsets::{
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, numbers};
-use storescope::view_model::results::consumer_offsets::{self, ConsumerIncident, OffsetRuler};
+use storescope::view_model::results::consumer_offsets::{
+    self, ConsumerFindingGroup, ConsumerOffsetDrawing,
+};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -45,7 +47,7 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
         Some(Ok(offsets)) => {
             let ours = offsets.clone();
             // A user who opened several nodes wants to compare them, so the comparison comes first.
-            let has_nodes = input::served_stores().nth(1).is_some();
+            let has_nodes = input::stores_served_by_cli().nth(1).is_some();
             let other_node = |ours| {
                 html! { <NodeComparison {ours} options={props.loaded.request.clone()} shown={props.loaded.source.clone()} {language} /> }
             };
@@ -57,13 +59,13 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
                 <>
                 if has_nodes { { other_node(ours.clone()) } }
                 { render_group_summary(offsets, language) }
-                { render_incidents(offsets, props) }
+                { render_findings_by_kind(offsets, props) }
                 <div class="toolbar">
                     <label>{ language.text("positions.filter") }
                         <input id="positions-filter" value={(*filter).clone()} spellcheck="false" {oninput} /></label>
                 </div>
                 { render_group_table(offsets, &filter, language) }
-                { render_end_offsets(offsets, language) }
+                { render_log_queue_index_ends(offsets, language) }
                 { render_queue_table(offsets, &filter, language) }
                 { render_offset_files(offsets, language) }
                 if !has_nodes { { other_node(ours) } }
@@ -104,15 +106,15 @@ fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
                 }) }</tr></thead>
                 <tbody>{ for groups.into_iter().map(row) }</tbody>
             </table>
-            { render_omitted_rows(hidden, language) }
+            { render_omitted_row_count(hidden, language) }
         </details>
     }
 }
 
 /// Renders the first finding of each kind, with the others of that kind collapsed under it.
-fn render_incidents(offsets: &Offsets, props: &ViewProps) -> Html {
+fn render_findings_by_kind(offsets: &Offsets, props: &ViewProps) -> Html {
     let (incidents, others) = consumer_offsets::incidents(offsets, props.language);
-    let incident = |incident: ConsumerIncident<'_>| {
+    let incident = |incident: ConsumerFindingGroup<'_>| {
         let (first, more) = incident.findings.split_first()?;
         let n = facts! { n = more.len() };
         Some(html! {
@@ -142,7 +144,7 @@ fn first_matching_rows<T>(rows: &[T], is_shown: impl Fn(&T) -> bool) -> (Vec<&T>
     (shown.into_iter().take(MAX_ROWS).collect(), more)
 }
 
-fn render_omitted_rows(hidden: usize, language: Language) -> Html {
+fn render_omitted_row_count(hidden: usize, language: Language) -> Html {
     html! {
         if hidden > 0 { <p class="quiet say">{ language.plain("positions.more", &facts! { n = hidden }) }</p> }
     }
@@ -161,7 +163,7 @@ fn render_group_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
     let (moved, others): (Vec<_>, Vec<_>) = offsets
         .groups
         .iter()
-        .partition(|group| consumer_offsets::resumes_elsewhere(group));
+        .partition(|group| consumer_offsets::resumes_off_committed_offset(group));
     let sorted = [moved, others].concat();
     let (rows, hidden) = first_matching_rows(&sorted, |row| {
         row.group.contains(filter) || row.topic.contains(filter)
@@ -172,7 +174,7 @@ fn render_group_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
         let next = language.sentence(&format!("next.{}", why.id), &why.facts);
         let number = |value: Option<i64>| value.map_or_else(|| "–".to_owned(), numbers::grouped);
         html! {
-            <tr class={consumer_offsets::resumes_elsewhere(group).then_some("moved")} data-group={group.group.clone()} data-next={group.next.offset.map(|offset| offset.to_string())}>
+            <tr class={consumer_offsets::resumes_off_committed_offset(group).then_some("moved")} data-group={group.group.clone()} data-next={group.next.offset.map(|offset| offset.to_string())}>
                 <th scope="row"><code>{ &group.group }</code></th>
                 <td><code>{ format!("{}/{}", group.topic, group.queue_id) }</code></td>
                 <td>{ for consumer_offsets::ruler(group, ends.copied()).map(render_queue_bar) }</td>
@@ -197,7 +199,7 @@ fn render_group_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
             </tr></thead>
             <tbody>{ for rows.into_iter().map(row) }</tbody>
         </table>
-        { render_omitted_rows(hidden, language) }
+        { render_omitted_row_count(hidden, language) }
         </>
     }
 }
@@ -220,7 +222,7 @@ fn render_legend(language: Language) -> Html {
 }
 
 /// Draws a queue as a bar with its redelivered and skipped ranges, a line at the committed offset and a triangle where the group resumes.
-fn render_queue_bar(ruler: OffsetRuler) -> Html {
+fn render_queue_bar(ruler: ConsumerOffsetDrawing) -> Html {
     let bar = |(from, to): (i64, i64), class: &'static str| {
         let width = to.saturating_sub(from).max(4);
         html! { <rect {class} x={from.to_string()} y="6" width={width.to_string()} height="8" /> }
@@ -237,7 +239,7 @@ fn render_queue_bar(ruler: OffsetRuler) -> Html {
 }
 
 /// Draws how far the log, the queues and the index extend, on one axis.
-fn render_end_offsets(offsets: &Offsets, language: Language) -> Html {
+fn render_log_queue_index_ends(offsets: &Offsets, language: Language) -> Html {
     let reaches = consumer_offsets::dispatch_progress(offsets);
     let row = |(key, end, place): (&'static str, i64, i64)| {
         html! {
@@ -287,7 +289,7 @@ fn render_queue_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
                 </tr></thead>
                 <tbody>{ for rows.into_iter().map(row) }</tbody>
             </table>
-            { render_omitted_rows(hidden, language) }
+            { render_omitted_row_count(hidden, language) }
         </details>
     }
 }

@@ -2,8 +2,8 @@
 //! The comparison shows what is lost if only one of the two nodes is kept.
 
 use crate::app::query;
-use crate::app::state::Shared;
-use crate::app::views::compare::second_store::SecondStore;
+use crate::app::state::PtrEqRc;
+use crate::app::views::compare::second_store::SecondStoreComparison;
 use crate::app::views::sentence;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
@@ -21,7 +21,7 @@ const MAX_ROWS: usize = 200;
 /// The open store's consumer offsets, recovery options and source.
 #[derive(Clone, PartialEq, Properties)]
 pub struct NodeComparisonProps {
-    pub ours: Shared<ConsumerOffsets>,
+    pub ours: PtrEqRc<ConsumerOffsets>,
     pub options: RecoveryOptions,
     pub shown: StoreSource,
     pub language: Language,
@@ -42,9 +42,9 @@ pub fn NodeComparison(props: &NodeComparisonProps) -> Html {
     };
     let show = move |reply: Rc<Result<Box<NodePairComparison>, Explanation>>| match &*reply {
         Ok(pair) => Ok(render_node_pair(pair, language)),
-        Err(why) => Err(nodes::describe_refusal(why, language)),
+        Err(why) => Err(nodes::explain_why_not_comparable(why, language)),
     };
-    html! { <SecondStore<query::CompareNode> id="other-node" lead="nodes.drop" {language} {shown} {query} {show} /> }
+    html! { <SecondStoreComparison<query::CompareNode> id="other-node" lead="nodes.drop" {language} {shown} {query} {show} /> }
 }
 
 fn render_node_pair(pair: &NodePairComparison, language: Language) -> Html {

@@ -5,25 +5,25 @@
 use super::write_messages::{WriteMessagesForm, route_with_pinned_release};
 use crate::app::query;
 use crate::app::views::browse::files::render_file_options;
-use crate::app::views::timeline::map::diagram::{MapOptions, render_map};
-use crate::app::views::timeline::map::magnifier::render_magnifier;
+use crate::app::views::timeline::map::diagram::{LogDiagramOptions, render_log_diagram};
+use crate::app::views::timeline::map::magnifier::render_nearby_records_strip;
 use crate::app::views::timeline::map::phase_strip::NAME_COLUMN_WIDTH;
 use crate::app::views::timeline::messages::RecordsRequest;
 use crate::app::views::widgets::width_observer::WidthObserver;
-use crate::app::views::{StepContext, ViewProps, send_query, sentence};
+use crate::app::views::{StepRenderContext, ViewProps, send_query, sentence};
 use storescope::broker::{LogRecordSpan, RecordKind, RecoveryOptions};
 use storescope::contents::InspectedBytes;
 use storescope::facts;
-use storescope::recovery::lab_action::{LabAction, PowerLossRisk};
+use storescope::recovery::lab_action::{PowerLossRisk, SimulatedWriteOrFault};
 use storescope::recovery::{Fact, Location};
 use storescope::store::StorePath;
 use storescope::view_model::browse::file_rows;
 use storescope::view_model::common::broker_terms;
 use storescope::view_model::common::scale::Scale;
-use storescope::view_model::compare::side_by_side::{ComparedValue, Comparison};
+use storescope::view_model::compare::side_by_side::{ComparedValue, RecoveryComparison};
 use storescope::view_model::layout::log_bars::short_name;
 use storescope::view_model::layout::timeline;
-use storescope::view_model::navigation::lab::{self, LabOffer};
+use storescope::view_model::navigation::lab::{self, SuggestedLabAction};
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use storescope::view_model::results::{plans, verdict};
 use storescope::what_if::WhatIf;
@@ -40,15 +40,15 @@ pub enum Msg {
     Records(RecordsRequest),
     Inspected(Location, Box<InspectedBytes>),
     AtRisk(Location, PowerLossRisk),
-    Baseline(Box<Comparison>),
+    Baseline(Box<RecoveryComparison>),
     Field(String),
     Value(String),
     With(String),
-    Apply(LabAction),
+    Apply(SimulatedWriteOrFault),
 }
 
 /// The crash lab: a view in which the user damages a copy of the store and sees how the recovery changes.
-pub struct CrashLab {
+pub struct DamageSimulatorView {
     width: f64,
     drawing: NodeRef,
     now: NodeRef,
@@ -59,7 +59,7 @@ pub struct CrashLab {
     /// The unflushed data that a power failure could lose from the selected location onwards. It is `None` outside the log.
     at_risk: Option<PowerLossRisk>,
     /// The recovery of the undamaged store, for comparison.
-    before: Option<Box<Comparison>>,
+    before: Option<Box<RecoveryComparison>>,
     field: Option<String>,
     value: Option<String>,
     swap_with: Option<String>,
@@ -68,7 +68,7 @@ pub struct CrashLab {
 /// The number of bytes on each side of a location in which records are fetched.
 const CONTEXT_BYTES: u64 = 2048;
 
-impl Component for CrashLab {
+impl Component for DamageSimulatorView {
     type Message = Msg;
     type Properties = ViewProps;
 
@@ -86,11 +86,11 @@ impl Component for CrashLab {
             value: None,
             swap_with: None,
         };
-        lab.load_baseline(ctx);
+        lab.load_undamaged_recovery(ctx);
         let last = ctx.props().route.asked.actions.last();
-        let is_written = matches!(last, Some(LabAction::Live { .. }));
+        let is_written = matches!(last, Some(SimulatedWriteOrFault::Live { .. }));
         match selected_location(ctx.props()) {
-            Some(_) if !is_written => lab.inspect_selection(ctx),
+            Some(_) if !is_written => lab.request_selected_location_details(ctx),
             _ => select_last_record(ctx),
         }
         lab
@@ -99,7 +99,7 @@ impl Component for CrashLab {
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
         if first && let Some(element) = self.drawing.cast::<Element>() {
             self.measure = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
-            let is_changed = !ctx.props().loaded.request.is_unmodified();
+            let is_changed = !ctx.props().loaded.request.has_no_store_edits();
             if is_changed && let Some(now) = self.now.cast::<HtmlElement>() {
                 // Applying damage recreates this view and removes the button that had the focus, so move the focus to the new verdict.
                 let _ = now.focus();
@@ -110,7 +110,7 @@ impl Component for CrashLab {
     fn changed(&mut self, ctx: &Context<Self>, old: &ViewProps) -> bool {
         if old.route.place != ctx.props().route.place {
             (self.field, self.value) = (None, None);
-            self.inspect_selection(ctx);
+            self.request_selected_location_details(ctx);
         }
         true
     }
@@ -152,7 +152,7 @@ impl Component for CrashLab {
             Msg::With(file) => self.swap_with = Some(file),
             Msg::Apply(action) => {
                 go.emit(Navigation::To(Box::new(
-                    route_with_pinned_release(ctx.props()).with_action(action),
+                    route_with_pinned_release(ctx.props()).with_lab_action(action),
                 )));
                 return false;
             }
@@ -166,7 +166,7 @@ impl Component for CrashLab {
                 <div class="lab-main">
                     { self.render_verdict(ctx.props()) }
                     <section class="card lab-map" aria-label={ctx.props().language.text("timeline.label")}>
-                        <div ref={self.drawing.clone()}>{ self.render_map(ctx) }</div>
+                        <div ref={self.drawing.clone()}>{ self.render_log_diagram(ctx) }</div>
                     </section>
                     { self.render_damage_buttons(ctx) }
                     { self.render_location_form(ctx) }
@@ -186,7 +186,7 @@ fn selected_location(props: &ViewProps) -> Option<&Location> {
 }
 
 /// Selects the last record that the broker keeps, as the default location.
-fn select_last_record(ctx: &Context<CrashLab>) {
+fn select_last_record(ctx: &Context<DamageSimulatorView>) {
     let loaded = &ctx.props().loaded;
     let end = timeline::process_offset(&loaded.replay.last).unwrap_or(loaded.layout.to);
     let last = end.saturating_sub(1).max(loaded.layout.from);
@@ -194,7 +194,7 @@ fn select_last_record(ctx: &Context<CrashLab>) {
 }
 
 fn request_records_around(
-    ctx: &Context<CrashLab>,
+    ctx: &Context<DamageSimulatorView>,
     around: i64,
     to_message: impl Fn(Vec<LogRecordSpan>) -> Msg + 'static,
 ) {
@@ -204,10 +204,10 @@ fn request_records_around(
     });
 }
 
-impl CrashLab {
+impl DamageSimulatorView {
     /// Requests the fields at the selected location, the records around it, and the unflushed data after it that a
     /// power failure could lose.
-    fn inspect_selection(&mut self, ctx: &Context<Self>) {
+    fn request_selected_location_details(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
         (self.inspected, self.at_risk) = (None, None);
         let Some(chosen) = selected_location(props).cloned() else {
@@ -244,14 +244,14 @@ impl CrashLab {
 
     /// Gets the recovery of the undamaged store, for comparison. The page usually has that result already. If a link opened the damaged
     /// copy directly, a worker simulates the undamaged store.
-    fn load_baseline(&mut self, ctx: &Context<Self>) {
+    fn load_undamaged_recovery(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
         let loaded = &props.loaded;
-        if loaded.request.is_unmodified() {
+        if loaded.request.has_no_store_edits() {
             return;
         }
         if let Some(plain) = &props.unmodified {
-            let before = Comparison::new(&loaded.outcome, plain.outcome.clone());
+            let before = RecoveryComparison::new(&loaded.outcome, plain.outcome.clone());
             self.before = Some(Box::new(before));
             return;
         }
@@ -307,10 +307,10 @@ impl CrashLab {
         }
     }
 
-    fn render_map(&self, ctx: &Context<Self>) -> Html {
+    fn render_log_diagram(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let loaded = &props.loaded;
-        let shown = StepContext {
+        let shown = StepRenderContext {
             loaded,
             before: &loaded.replay.last,
             now: &loaded.replay.last,
@@ -326,14 +326,14 @@ impl CrashLab {
             };
             marks.iter().map(mark).collect::<Html>()
         };
-        let options = MapOptions {
+        let options = LogDiagramOptions {
             overlay: &over,
-            ..MapOptions::compact("lab-map")
+            ..LogDiagramOptions::compact("lab-map")
         };
         html! {
             <>
-            <div class="map-area" onclick={ctx.link().callback(Msg::Point)}>{ render_map(&shown, selected_location(props), &options) }</div>
-            { render_magnifier(&shown, self.records.as_ref(), selected_location(props), &ctx.link().callback(Msg::Choose)) }
+            <div class="map-area" onclick={ctx.link().callback(Msg::Point)}>{ render_log_diagram(&shown, selected_location(props), &options) }</div>
+            { render_nearby_records_strip(&shown, self.records.as_ref(), selected_location(props), &ctx.link().callback(Msg::Choose)) }
             </>
         }
     }
@@ -366,7 +366,7 @@ impl CrashLab {
                 <label>{ language.text("lab.bytes") }
                     <input id="lab-byte" class="short" inputmode="numeric" value={chosen.map(|place| place.offset.to_string())} onchange={to_byte} /></label>
                 { self.render_field_editor(ctx) }
-                { self.render_swap_form(&files, ctx) }
+                { self.render_file_swap_form(&files, ctx) }
             </div>
         }
     }
@@ -391,7 +391,7 @@ impl CrashLab {
             return html! {};
         };
         let value = self.value.clone().unwrap_or_else(|| was.clone());
-        let set = LabAction::Set {
+        let set = SimulatedWriteOrFault::Set {
             file: place.file.clone(),
             at: place.offset,
             field: field.clone(),
@@ -411,12 +411,12 @@ impl CrashLab {
     }
 
     /// Renders the controls that swap the selected file with another one in its folder.
-    fn render_swap_form(&self, files: &[&StorePath], ctx: &Context<Self>) -> Html {
+    fn render_file_swap_form(&self, files: &[&StorePath], ctx: &Context<Self>) -> Html {
         let (props, link) = (ctx.props(), ctx.link());
         let Some(file) = selected_location(props).map(|place| place.file.clone()) else {
             return html! {};
         };
-        let others: Vec<&str> = file_rows::menu_window(files, Some(&file))
+        let others: Vec<&str> = file_rows::files_listed_in_menu(files, Some(&file))
             .iter()
             .filter(|other| other.parent() == file.parent() && ***other != file)
             .map(|other| other.as_str())
@@ -426,7 +426,7 @@ impl CrashLab {
         let Some(with) = chosen.or(others.first().copied()) else {
             return html! {};
         };
-        let swap = LabAction::Swap {
+        let swap = SimulatedWriteOrFault::Swap {
             file,
             with: StorePath::new(with),
         };
@@ -451,10 +451,10 @@ impl CrashLab {
             return html! { <p class="quiet say">{ language.text("lab.choose") }</p> };
         };
         let fields = self.inspected.as_ref().map(|inspected| &inspected.fields);
-        let damage = lab::offers_at(&props.loaded.outcome, place, fields);
+        let damage = lab::lab_actions_at_location(&props.loaded.outcome, place, fields);
         let power = self
             .at_risk
-            .map(|at_risk| lab::power_loss_offers(place, at_risk));
+            .map(|at_risk| lab::power_loss_actions(place, at_risk));
         let records = self.records.as_ref();
         let records = records.and_then(|fetched| fetched.records.as_ref()?.as_ref().ok());
         let records = records.map_or(&[][..], Vec::as_slice);
@@ -494,12 +494,12 @@ impl CrashLab {
         let route_button = |id: &'static str, key: &'static str, there: Option<Route>| {
             html! { <button class="small" {id} disabled={there.is_none()} onclick={there.map(to)}>{ language.text(key) }</button> }
         };
-        let one = |(number, action): (usize, &LabAction)| {
+        let one = |(number, action): (usize, &SimulatedWriteOrFault)| {
             let label = language.text("lab.take-out");
             html! {
                 <li data-action={number.to_string()}>
-                    <span>{ sentence::render_sentence(&lab::describe_action(&props.loaded.outcome, action, language)) }</span>
-                    <button class="small" title={label} aria-label={label} onclick={to(route.without_action(number))}>{ "×" }</button>
+                    <span>{ sentence::render_sentence(&lab::describe_lab_action(&props.loaded.outcome, action, language)) }</span>
+                    <button class="small" title={label} aria-label={label} onclick={to(route.without_lab_action(number))}>{ "×" }</button>
                 </li>
             }
         };
@@ -529,7 +529,7 @@ impl CrashLab {
                 if actions.is_empty() && changed.is_none() { <p class="quiet">{ language.text("lab.nothing-yet") }</p> }
                 <ol id="lab-actions">{ for changed }{ for actions.iter().enumerate().map(one) }</ol>
                 <div class="row">{ route_button("lab-undo", "lab.undo", route.undone()) }{ route_button("lab-redo", "lab.redo", route.redone()) }</div>
-                { for lab::shutdown_marker_offer(&props.loaded.outcome).map(|offer| render_damage_button(offer, ctx)) }
+                { for lab::toggle_shutdown_marker_action(&props.loaded.outcome).map(|offer| render_damage_button(offer, ctx)) }
                 <WriteMessagesForm ..props.clone() />
                 { route_button("lab-steps", "lab.see-steps", Some(Route { place: None, ..route.in_view(View::Recovery) })) }
             </aside>
@@ -545,14 +545,14 @@ fn shorten_path(path: &StorePath) -> String {
     }
 }
 
-fn render_damage_button(offer: LabOffer, ctx: &Context<CrashLab>) -> Html {
+fn render_damage_button(offer: SuggestedLabAction, ctx: &Context<DamageSimulatorView>) -> Html {
     let language = ctx.props().language;
-    let LabOffer { id, action } = offer;
+    let SuggestedLabAction { id, action } = offer;
     let path = action.file().map_or("", StorePath::as_str);
     let facts = facts! { path = Fact::path(path) };
     let label = language.sentence(&format!("lab.do.{id}"), &facts);
     let why = format!("lab.do.{id}.why");
-    let why = language.find(&broker_terms::broker_key(
+    let why = language.find(&broker_terms::broker_specific_text_key(
         &ctx.props().loaded.outcome,
         &why,
         language,

@@ -3,19 +3,19 @@
 //! Until the user has answered, it shows only the store before recovery.
 
 use crate::app::query;
-use crate::app::views::timeline::map::diagram::{MapOptions, render_map};
+use crate::app::views::timeline::map::diagram::{LogDiagramOptions, render_log_diagram};
 use crate::app::views::widgets::legend::render_step_legend;
-use crate::app::views::widgets::term_tooltips::render_with_terms;
+use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::widgets::width_observer::WidthObserver;
-use crate::app::views::{StepContext, ViewProps, send_query, sentence};
+use crate::app::views::{StepRenderContext, ViewProps, send_query, sentence};
 use crate::landing::preferences;
 use serde_json::Value;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Sentence, sentence as template};
-use storescope::lesson::{Experiment, Lesson as LessonContent, LocalizedText};
+use storescope::lesson::{Lesson as LessonContent, LocalizedText, SuggestedStoreEdits};
 use storescope::recovery::Facts;
-use storescope::recovery::replay::map::MapState;
+use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::view_model::navigation::route::{Navigation, View};
 use web_sys::Element;
 use yew::prelude::*;
@@ -36,7 +36,7 @@ pub struct LessonView {
     width: f64,
     _width_observer: Option<WidthObserver>,
     /// The state of the log, queues and index before recovery, for the diagram.
-    initial_map: MapState,
+    initial_map: StoreStateAtStep,
     /// The outcome as JSON, in which the lesson looks up the correct answer. It is `None` until the worker replies.
     outcome: Option<Value>,
     consumer_offsets: Value,
@@ -130,7 +130,7 @@ impl Component for LessonView {
 
 impl LessonView {
     fn render_lesson(&self, lesson: &LessonContent, ctx: &Context<Self>) -> Html {
-        let (language, terms) = (ctx.props().language, ctx.props().terms());
+        let (language, terms) = (ctx.props().language, ctx.props().broker_glossary());
         let answered = selected_answer(ctx);
         let choice = |(at, choice): (usize, &storescope::lesson::AnswerChoice)| {
             let chosen = answered == Some(at);
@@ -145,8 +145,8 @@ impl LessonView {
             <div class="lesson" id="lesson">
                 <section class="card">
                     <h2>{ lesson.title.in_language(language).to_owned() }</h2>
-                    <p>{ render_with_terms(&lesson_sentence(&lesson.happened, &Facts::new(), ctx), &terms) }</p>
-                    <div ref={self.node.clone()}>{ self.render_map(ctx) }</div>
+                    <p>{ render_with_glossary_tooltips(&lesson_sentence(&lesson.happened, &Facts::new(), ctx), &terms) }</p>
+                    <div ref={self.node.clone()}>{ self.render_log_diagram(ctx) }</div>
                     { render_step_legend(language) }
                 </section>
                 <section class="card" aria-labelledby="lesson-ask">
@@ -161,7 +161,7 @@ impl LessonView {
     }
 
     /// Renders the log, queues and index: before recovery until the user answers, and after recovery from then on.
-    fn render_map(&self, ctx: &Context<Self>) -> Html {
+    fn render_log_diagram(&self, ctx: &Context<Self>) -> Html {
         let ViewProps {
             loaded, language, ..
         } = ctx.props();
@@ -169,7 +169,7 @@ impl LessonView {
             None => &self.initial_map,
             Some(_) => &loaded.replay.last,
         };
-        let shown = StepContext {
+        let shown = StepRenderContext {
             loaded,
             before: now,
             now,
@@ -177,11 +177,11 @@ impl LessonView {
             width: self.width,
             language: *language,
         };
-        let options = MapOptions {
+        let options = LogDiagramOptions {
             previews_process_offset: false,
-            ..MapOptions::compact("lesson-map")
+            ..LogDiagramOptions::compact("lesson-map")
         };
-        render_map(&shown, None, &options)
+        render_log_diagram(&shown, None, &options)
     }
 
     /// Renders whether the answer was right, and the explanation.
@@ -198,7 +198,7 @@ impl LessonView {
             go,
             ..
         } = ctx.props();
-        let (language, terms) = (*language, ctx.props().terms());
+        let (language, terms) = (*language, ctx.props().broker_glossary());
         let Some(outcome) = &self.outcome else {
             return html! {};
         };
@@ -245,9 +245,9 @@ impl LessonView {
             <>
             <p id="lesson-verdict" data-right={is(answered).to_string()}>
                 { sentence::render_sentence(&verdict) }</p>
-            <p>{ render_with_terms(&lesson_sentence(&lesson.why, &Facts::new(), ctx), &terms) }{ " " }{ source.as_ref().map(sentence::render_sentence) }</p>
+            <p>{ render_with_glossary_tooltips(&lesson_sentence(&lesson.why, &Facts::new(), ctx), &terms) }{ " " }{ source.as_ref().map(sentence::render_sentence) }</p>
             { lesson.claim.as_ref().map(|claim| html! {
-                <p class="claim"><b>{ language.text("lesson.claim") }</b>{ " " }{ render_with_terms(&lesson_sentence(claim, &Facts::new(), ctx), &terms) }</p>
+                <p class="claim"><b>{ language.text("lesson.claim") }</b>{ " " }{ render_with_glossary_tooltips(&lesson_sentence(claim, &Facts::new(), ctx), &terms) }</p>
             }) }
             <p class="row">{ see }<button class="small" id="lesson-again" onclick={again}>{ language.text("lesson.again") }</button></p>
             if !lesson.tries.is_empty() {
@@ -260,7 +260,7 @@ impl LessonView {
 }
 
 /// Renders a button that opens the timeline of an edited copy, next to the unmodified recovery.
-fn render_experiment_button(then: &Experiment, ctx: &Context<LessonView>) -> Html {
+fn render_experiment_button(then: &SuggestedStoreEdits, ctx: &Context<LessonView>) -> Html {
     let ViewProps { route, go, .. } = ctx.props();
     let asked = RecoveryOptions {
         edits: then.edits.clone(),

@@ -2,14 +2,14 @@
 
 use crate::app::views::ViewProps;
 use storescope::broker::RecoveryOptions;
-use storescope::recovery::lab_action::{LabAction, LabMessage, WriteStage};
+use storescope::recovery::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
 use storescope::view_model::navigation::lab;
 use storescope::view_model::navigation::route::{Navigation, Route};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// A form field: its id, its current value, and the function that applies typed text to the message.
-type FormField = (&'static str, String, fn(&mut LabMessage, String));
+type FormField = (&'static str, String, fn(&mut SimulatedMessageSpec, String));
 
 /// The component of the form.
 #[component]
@@ -26,13 +26,13 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
     let message = use_state(|| {
         let last = route.asked.actions.iter().rev();
         let written = last.filter_map(|action| match action {
-            LabAction::Live { message, .. } => Some(message.clone()),
+            SimulatedWriteOrFault::Live { message, .. } => Some(message.clone()),
             _ => None,
         });
         let mut written = written;
         written
             .next()
-            .unwrap_or_else(|| lab::default_message(&loaded.outcome))
+            .unwrap_or_else(|| lab::default_message_to_write(&loaded.outcome))
     });
     let outcome = &loaded.outcome;
     let mut fields: Vec<FormField> = vec![
@@ -76,20 +76,20 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
         let message = message.clone();
         move |_: Event| {
             let half = !message.half;
-            message.set(LabMessage {
+            message.set(SimulatedMessageSpec {
                 half,
                 ..(*message).clone()
             });
         }
     };
     let run = |(word, until): (&'static str, WriteStage)| {
-        let action = LabAction::Live {
+        let action = SimulatedWriteOrFault::Live {
             message: (*message).clone(),
             until,
         };
         let (go, to) = (
             go.clone(),
-            route_with_pinned_release(props).with_action(action),
+            route_with_pinned_release(props).with_lab_action(action),
         );
         let onclick = move |_: MouseEvent| go.emit(Navigation::To(Box::new(to.clone())));
         html! { <button type="button" class="small" data-until={word} {onclick}>{ lab::write_form_label(outcome, word, language) }</button> }

@@ -1,7 +1,7 @@
 //! The banner at the top of the Result and Timeline sections. It shows the recommended action, the cause of the problem and the fix.
 
 use super::plans::SCRIPT_FILTER;
-use crate::app::views::compare::background_runs::has_verdict;
+use crate::app::views::compare::background_runs::recovery_reached_verdict;
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
@@ -16,15 +16,16 @@ use yew::prelude::*;
 
 /// Returns the summary of the result with the recommended action. Returns `None` while the repair plans are being simulated, and for an
 /// edited copy of the store, which gets no recommendation.
-pub fn current_summary(view: &ViewProps) -> Option<Summary> {
+pub fn summary_with_recommendation(view: &ViewProps) -> Option<Summary> {
     let ViewProps {
         loaded, background, ..
     } = view;
-    let is_known = background.plans.is_some() || background.is_stopped || !has_verdict(loaded);
-    (is_known && loaded.request.is_unmodified()).then(|| {
+    let is_known =
+        background.plans.is_some() || background.is_stopped || !recovery_reached_verdict(loaded);
+    (is_known && loaded.request.has_no_store_edits()).then(|| {
         summary::summary(
             &loaded.outcome,
-            view.plans(),
+            view.repair_plans(),
             &loaded.first_hour,
             view.language,
         )
@@ -55,11 +56,11 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
 
 /// Renders a short banner with only the recommended action, and a button that opens the Result view for the details.
 pub fn render_compact_banner(view: &ViewProps) -> Html {
-    let Some(summary) = current_summary(view) else {
+    let Some(summary) = summary_with_recommendation(view) else {
         return render_banner_without_advice(view);
     };
     let button = html! {
-        <button id="to-result" onclick={view.go_to(view.route.in_view(View::Result))}>{ view.language.text("banner.to-result") }</button>
+        <button id="to-result" onclick={view.navigate_on_click(view.route.in_view(View::Result))}>{ view.language.text("banner.to-result") }</button>
     };
     render_banner_frame(&summary, html! {}, button)
 }
@@ -84,14 +85,14 @@ fn render_banner_without_advice(view: &ViewProps) -> Html {
     let ViewProps {
         loaded, language, ..
     } = view;
-    let headline = match loaded.request.is_unmodified() {
+    let headline = match loaded.request.has_no_store_edits() {
         true => Sentence::plain(language.text("advice.working")),
         false => verdict::headline(&loaded.outcome, &loaded.basis.amounts, *language),
     };
     html! {
         <section class={banner_classes(Tone::Plain)} aria-labelledby="verdict">
             <div class="words"><h1 id="verdict">{ sentence::render_sentence(&headline) }</h1></div>
-            if loaded.request.is_unmodified() { <progress aria-labelledby="verdict" /> }
+            if loaded.request.has_no_store_edits() { <progress aria-labelledby="verdict" /> }
         </section>
     }
 }
@@ -99,7 +100,7 @@ fn render_banner_without_advice(view: &ViewProps) -> Html {
 /// Renders a button that opens the best repair plan, and its script if it has one.
 fn render_plan_button(view: &ViewProps) -> Html {
     let Some(best) = view
-        .plans()
+        .repair_plans()
         .and_then(<[_]>::first)
         .filter(|best| !best.is_unrepaired())
     else {
@@ -113,7 +114,7 @@ fn render_plan_button(view: &ViewProps) -> Html {
             "banner.script",
         ),
     };
-    html! { <button id="to-plans" class="primary" onclick={view.go_to(route)}>{ view.language.text(label) }</button> }
+    html! { <button id="to-plans" class="primary" onclick={view.navigate_on_click(route)}>{ view.language.text(label) }</button> }
 }
 
 /// Asks the user for the broker version, if the version was guessed and another version would give a different result.

@@ -7,7 +7,7 @@ use storescope::language::numbers;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::results::consumer_offsets;
-use storescope::view_model::summary::{OptionRow, Summary, Warning};
+use storescope::view_model::summary::{PlanComparisonRow, Summary, Warning};
 use yew::prelude::*;
 
 /// The number of repair plans shown next to the option of starting the broker without repairs. The Plans view lists all plans.
@@ -18,10 +18,10 @@ const WARNING_WORDS: usize = 16;
 const MAX_WARNINGS: usize = 2;
 
 /// Renders the cards that have content.
-pub fn render_cards(view: &ViewProps, summary: &Summary) -> Html {
+pub fn render_result_summary_cards(view: &ViewProps, summary: &Summary) -> Html {
     html! {
         <>
-            { render_options_card(view, summary) }
+            { render_startup_options_card(view, summary) }
             { render_impact_card(view, summary) }
             { render_warnings_card(view, summary) }
         </>
@@ -35,17 +35,17 @@ fn format_count(value: Option<u64>, view: &ViewProps) -> String {
     )
 }
 
-fn render_options_card(view: &ViewProps, summary: &Summary) -> Html {
+fn render_startup_options_card(view: &ViewProps, summary: &Summary) -> Html {
     if summary.options.is_empty() {
         return html! {};
     }
     let text = |key| view.language.text(key);
-    let is_unrepaired = |option: &OptionRow| {
-        view.plans()
+    let is_unrepaired = |option: &PlanComparisonRow| {
+        view.repair_plans()
             .and_then(|plans| plans.get(option.plan))
             .is_some_and(|plan| plan.is_unrepaired())
     };
-    let is_relevant = |rank: usize, option: &OptionRow| {
+    let is_relevant = |rank: usize, option: &PlanComparisonRow| {
         rank < MAX_REPAIRS && (option.lost.is_some() || summary.action == AdvisedAction::Restore)
     };
     let options = summary.options.iter().enumerate();
@@ -113,7 +113,7 @@ fn render_warnings_card(view: &ViewProps, summary: &Summary) -> Html {
                 <details><summary>{ language.plain("result.more-warnings", &facts! { n = more.len() }) }</summary>{ for more.iter().map(in_full) }</details>
             }
             if groups > 0 {
-                <button id="to-positions" class="plain link" onclick={view.go_to(view.route.in_view(View::Positions))}>
+                <button id="to-positions" class="plain link" onclick={view.navigate_on_click(view.route.in_view(View::Positions))}>
                     { language.text("result.consumers") }
                 </button>
             }

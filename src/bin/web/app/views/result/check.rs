@@ -2,7 +2,7 @@
 
 use super::server_log::ServerLogComparison;
 use crate::app::query;
-use crate::app::views::widgets::view_links::render_view_links;
+use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, send_query, sentence};
 use storescope::facts;
 use storescope::recovery::result::check_report::CheckReport;
@@ -19,11 +19,11 @@ pub enum Msg {
 }
 
 /// The component of the Check view.
-pub struct CheckView {
+pub struct IntegrityCheckView {
     checked: Option<CheckReport>,
 }
 
-impl Component for CheckView {
+impl Component for IntegrityCheckView {
     type Message = Msg;
     type Properties = ViewProps;
 
@@ -103,7 +103,7 @@ pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProp
                     }
                     if let Some(place) = &finding.place { { " · " }<code>{ format!("{} @ {}+{}", place.file, place.offset, place.length) }</code> }
                 </p>
-                if let Some(place) = &finding.place { { render_view_links(place, props) } }
+                if let Some(place) = &finding.place { { render_show_in_view_buttons(place, props) } }
                 if let Some(hazard) = &finding.hazard { { render_affected_messages(hazard, props) } }
             </div>
         </li>
@@ -122,7 +122,7 @@ fn render_affected_messages(hazard: &Hazard, props: &ViewProps) -> Html {
         <details class="concerned">
             <summary>{ props.language.plain("check.concerned", &facts) }</summary>
             { for others.iter().map(|place| html! {
-                <p class="quiet"><code>{ format!("{} @ {}+{}", place.file, place.offset, place.length) }</code>{ render_view_links(place, props) }</p>
+                <p class="quiet"><code>{ format!("{} @ {}+{}", place.file, place.offset, place.length) }</code>{ render_show_in_view_buttons(place, props) }</p>
             }) }
         </details>
     }

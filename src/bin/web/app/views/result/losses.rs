@@ -3,8 +3,8 @@
 
 use crate::app::query;
 use crate::app::views::widgets::download;
-use crate::app::views::widgets::term_tooltips::render_with_terms;
-use crate::app::views::widgets::view_links::render_view_links;
+use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
+use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{
     self, ScrollState, VirtualTable, render_virtual_table,
 };
@@ -184,7 +184,7 @@ impl Component for LossesView {
         html! {
             <div class="view losses-view" id="losses-view" data-lost={count.lost().to_string()}>
                 <p class="say" id="losses-sum">{ sentence::render_sentence(&losses::describe_totals(Some(count), &loaded.outcome.broker, *language)) }</p>
-                { render_other_hazards(ctx.props()) }
+                { render_other_startup_side_effects(ctx.props()) }
                 { self.render_losses_by_topic(ctx) }
                 { self.render_toolbar(ctx) }
                 if let Some(error) = &self.read_error { <p class="say problem-inline" role="alert">{ describe_read_error(error, *language) }</p> }
@@ -249,7 +249,7 @@ impl LossesView {
     fn request_visible_rows(&mut self, ctx: &Context<Self>) {
         if let Some((from, count)) = self
             .cached_rows
-            .next_request(self.scroll.visible_rows(self.total))
+            .next_range_to_request(self.scroll.visible_rows(self.total))
         {
             self.request_rows(ctx, from, count);
         }
@@ -277,12 +277,12 @@ impl LossesView {
         let count = ctx.props().loaded.outcome.losses.unwrap_or_default();
         let fates = LossFate::ALL
             .into_iter()
-            .filter(|fate| count.with_fate(*fate) > 0);
+            .filter(|fate| count.count_for_fate(*fate) > 0);
         html! {
             <div class="toolbar">
                 <input id="losses-filter" type="search" value={text.clone()} {onchange} spellcheck="false"
                     placeholder={language.text("losses.filter.example")} aria-label={language.text("messages.filter")} />
-                { for fates.map(|fate| only(format!("fate:{}", fate.as_str()), losses::fate_label(fate, language))) }
+                { for fates.map(|fate| only(format!("fate:{}", fate.as_str()), losses::loss_kind_label(fate, language))) }
                 if count.readable > 0 { { only("is:readable".to_owned(), language.text("losses.whole")) } }
                 <span id="losses-count" class="quiet" aria-live="polite" data-rows={self.total.to_string()}>
                     { language.plain("messages.found", &facts! { n = self.total }) }
@@ -307,7 +307,7 @@ impl LossesView {
                 render_filter_toggle(&[word.clone(), loss_filter::hour_term(*hour)], &label, ctx)
             });
             let counted = facts! { lost = topic.lost, readable = topic.readable };
-            let rest = losses::describe_remaining_times(topic, MAX_HOURS, language);
+            let rest = losses::describe_losses_in_unlisted_hours(topic, MAX_HOURS, language);
             html! {
                 <tr>
                     <th scope="row">{ render_filter_toggle(std::slice::from_ref(&word), &topic.topic, ctx) }</th>
@@ -395,7 +395,7 @@ impl LossesView {
                 data-fate={loss.fate.as_str()} data-loss={losses::message_label(loss)} onclick={ctx.link().callback(move |_| Msg::Choose(number))}>
                 <td class="c-topic" title={loss.topic.clone()}>{ &loss.topic }</td>
                 <td class="c-queue">{ loss.slot.queue_number() }<span class="quiet">{ " # " }</span>{ numbers::grouped(loss.slot.offset()) }</td>
-                <td class="c-fate"><span class={classes!("badge", format!("loss-{}", loss.fate.as_str()))}>{ losses::fate_label(loss.fate, language) }</span></td>
+                <td class="c-fate"><span class={classes!("badge", format!("loss-{}", loss.fate.as_str()))}>{ losses::loss_kind_label(loss.fate, language) }</span></td>
                 <td class="c-readable">{ language.text(readable_key) }</td>
                 <td class="c-time">{ time.trim_end_matches(" UTC") }</td>
                 <td class="c-tag" title={loss.tag.clone()}>{ loss.tag.as_deref().unwrap_or("") }</td>
@@ -412,19 +412,19 @@ impl LossesView {
         html! {
             <div class="chosen" id="loss" data-loss={losses::message_label(loss)}>
                 <p><b>{ losses::message_label(loss) }</b>{ " " }{ losses::explain_loss(loss, &ctx.props().loaded.outcome.broker, ctx.props().language) }</p>
-                if let Some(place) = &loss.place { { render_view_links(place, ctx.props()) } }
+                if let Some(place) = &loss.place { { render_show_in_view_buttons(place, ctx.props()) } }
             </div>
         }
     }
 }
 
 /// Lists the harmful side effects of startup that the broker does not report, other than the messages counted as lost.
-fn render_other_hazards(view: &ViewProps) -> Html {
-    let (language, terms) = (view.language, view.terms());
+fn render_other_startup_side_effects(view: &ViewProps) -> Html {
+    let (language, terms) = (view.language, view.broker_glossary());
     let costs = view.loaded.outcome.hazards();
     let costs = costs.filter(|hazard| !hazard.blocks_startup());
     let items = costs.map(|hazard| {
-        html! { <li data-finding={hazard.id.clone()}>{ render_with_terms(&language.finding(hazard), &terms) }</li> }
+        html! { <li data-finding={hazard.id.clone()}>{ render_with_glossary_tooltips(&language.finding(hazard), &terms) }</li> }
     });
     html! { <ul id="besides" class="say">{ for items }</ul> }
 }

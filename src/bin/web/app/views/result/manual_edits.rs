@@ -2,7 +2,7 @@
 //! result is shown next to the recovery of the unmodified store.
 
 use crate::app::views::ViewProps;
-use crate::app::views::compare::background_runs::{BackgroundRunMsg, Job};
+use crate::app::views::compare::background_runs::{BackgroundJob, BackgroundRunMsg};
 use crate::app::views::compare::run_progress::{BackgroundRunProps, render_run_progress};
 use crate::app::views::compare::side_by_side_table::{ComparedRecovery, render_side_by_side};
 use crate::app::views::widgets::release_picker::ReleasePicker;
@@ -60,7 +60,7 @@ impl Component for ManualEditsForm {
             Msg::Release(release) => self.release = release,
             Msg::Settings(settings) => self.settings = settings,
             Msg::Run => {
-                let what_if = self.build_what_if(&ctx.props().view);
+                let what_if = self.build_simulation_request(&ctx.props().view);
                 ctx.props()
                     .run
                     .emit(BackgroundRunMsg::WhatIf(Box::new(what_if)));
@@ -80,7 +80,7 @@ impl Component for ManualEditsForm {
         let content = match &background.repairs {
             Some(Ok(remedies)) => self.render_form(remedies, ctx),
             Some(Err(why)) => html! { <p class="problem-inline" role="alert">{ why }</p> },
-            None if background.is_pending(&Job::Repairs) => {
+            None if background.is_pending(&BackgroundJob::Repairs) => {
                 html! { <div class="toolbar">{ render_run_progress(props) }</div> }
             }
             None => {
@@ -98,7 +98,7 @@ impl Component for ManualEditsForm {
 }
 
 impl ManualEditsForm {
-    fn build_what_if(&self, view: &ViewProps) -> WhatIf {
+    fn build_simulation_request(&self, view: &ViewProps) -> WhatIf {
         let remedies = view.background.repairs.iter().flatten();
         let remedies = remedies.flat_map(|remedies| remedies.iter());
         let chosen = remedies.filter(|remedy| self.chosen.contains(&remedy.id));
@@ -149,7 +149,7 @@ impl ManualEditsForm {
         let is_running = background
             .running
             .as_ref()
-            .is_some_and(|run| matches!(run, Job::WhatIf(_)));
+            .is_some_and(|run| matches!(run, BackgroundJob::WhatIf(_)));
         html! {
             <>
             <form {onsubmit}>

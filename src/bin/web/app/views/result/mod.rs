@@ -14,7 +14,7 @@ use super::widgets::legend;
 use super::widgets::svg::{self, DiagramInteraction};
 use super::widgets::width_observer::WidthObserver;
 use storescope::facts;
-use storescope::view_model::diagram::{self, Command, DiagramInput, OpenFolds};
+use storescope::view_model::diagram::{self, DiagramClickAction, DiagramInput, ExpandedRowGroups};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -24,13 +24,13 @@ const MAX_TABLE_ROWS: usize = 500;
 /// The component of the Result view.
 #[component]
 pub fn ResultScreen(view: &ViewProps) -> Html {
-    let summary = banner::current_summary(view);
+    let summary = banner::summary_with_recommendation(view);
     html! {
         <div class="result" id="result">
             if view.loaded.opened.stores.len() > 1 { <replicas::ReplicaComparisonCard ..view.clone() /> }
             { banner::render_full_banner(view, summary.as_ref()) }
             <ResultDiagram ..view.clone() />
-            <div class="result-cards">{ summary.map(|summary| cards::render_cards(view, &summary)) }</div>
+            <div class="result-cards">{ summary.map(|summary| cards::render_result_summary_cards(view, &summary)) }</div>
         </div>
     }
 }
@@ -40,7 +40,7 @@ fn ResultDiagram(view: &ViewProps) -> Html {
     let language = view.language;
     let area = use_node_ref();
     let width = use_state_eq(|| 0.0);
-    let folds = use_state(OpenFolds::default);
+    let folds = use_state(ExpandedRowGroups::default);
     let shows_table = use_state(|| false);
     use_effect_with((area.clone(), width.setter()), |(area, width)| {
         let width = width.clone();
@@ -53,11 +53,11 @@ fn ResultDiagram(view: &ViewProps) -> Html {
     let drawn =
         (*width > 0.0 && !*shows_table).then(|| diagram::draw_result(&subject, *folds, *width));
     let on_command = Callback::from(move |command| {
-        if let Command::Toggle(fold) = command {
+        if let DiagramClickAction::Toggle(fold) = command {
             folds.set(folds.toggled(fold));
         }
     });
-    let terms = view.terms();
+    let terms = view.broker_glossary();
     let interaction = DiagramInteraction {
         on_command: Some(&on_command),
         terms: Some(&terms),
@@ -75,7 +75,7 @@ fn ResultDiagram(view: &ViewProps) -> Html {
                 if let Some(drawn) = &drawn { { svg::render_diagram("result-map", drawn, interaction, html! {}) } }
                 if is_table { { render_diagram_table(&subject) } }
             </div>
-            if let Some(drawn) = &drawn { { legend::render_paint_legend(&drawn.paints(), language) } }
+            if let Some(drawn) = &drawn { { legend::render_fill_style_legend(&drawn.fills_needing_legend(), language) } }
         </section>
     }
 }

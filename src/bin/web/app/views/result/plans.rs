@@ -1,14 +1,14 @@
 //! The Plans view lists the ways to start the broker, best first, each with its steps, its losses, its cost and a repair script.
 
 use super::manual_edits::ManualEditsForm;
-use crate::app::state::Shared;
-use crate::app::views::compare::background_runs::{BackgroundRunMsg, Job};
+use crate::app::state::PtrEqRc;
+use crate::app::views::compare::background_runs::{BackgroundJob, BackgroundRunMsg};
 use crate::app::views::compare::run_progress::{BackgroundRunProps, render_run_progress};
-use crate::app::views::widgets::term_tooltips::render_with_terms;
+use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::{ViewProps, sentence};
 use storescope::facts;
 use storescope::language::Sentence;
-use storescope::recovery::result::plan::{ExpectedResult, Plan};
+use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::report::script::{FILE, Script};
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::results::plans as plan_text;
@@ -29,7 +29,7 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
     } = &props.view;
     // The index of the plan whose repair script is expanded, if there is one.
     let open_script = use_state(|| None::<usize>);
-    let best = props.view.plans().and_then(<[_]>::first);
+    let best = props.view.repair_plans().and_then(<[_]>::first);
     let has_script = best.is_some_and(|best| !best.is_unrepaired() && !best.needs_a_backup());
     let opens_script = has_script && props.view.route.filter(View::Plans) == SCRIPT_FILTER;
     let (run, setter, is_made) = (
@@ -66,7 +66,7 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
             html! { <ol id="plans" data-plans={plans.len().to_string()}>{ for plans.iter().enumerate().filter_map(card) }</ol> }
         }
         Some(Err(why)) => html! { <p class="problem-inline" role="alert">{ why }</p> },
-        None if background.is_pending(&Job::Plans) => {
+        None if background.is_pending(&BackgroundJob::Plans) => {
             html! { <div class="toolbar">{ render_run_progress(props) }</div> }
         }
         None => {
@@ -88,8 +88,8 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
 struct PlanCard<'p> {
     number: usize,
     plan: &'p Plan,
-    unrepaired: &'p ExpectedResult,
-    plans: &'p Shared<Vec<Plan>>,
+    unrepaired: &'p ExpectedPlanResult,
+    plans: &'p PtrEqRc<Vec<Plan>>,
     speed: u64,
 }
 
@@ -129,15 +129,15 @@ impl PlanCard<'_> {
         let language = props.view.language;
         let plan = self.plan;
         let (result, tone) = plan_text::result_label(plan, language);
-        let terms = props.view.terms();
+        let terms = props.view.broker_glossary();
         let mut reasons = plan_text::describe_result(plan, self.unrepaired, language);
         reasons.extend(plan_text::describe_faster_startup(
             plan, self.plans, language,
         ));
-        let mut costs = plan_text::describe_costs(plan, language);
+        let mut costs = plan_text::describe_caveats_and_side_effects(plan, language);
         if !plan.needs_a_backup() && plan.expect.starts {
             let (read, rebuilt) = (plan.expect.bytes_read, plan.expect.rebuilt);
-            costs.push(startup_time::describe_work(
+            costs.push(startup_time::describe_startup_work_and_time(
                 read, rebuilt, self.speed, language,
             ));
         }
@@ -152,7 +152,7 @@ impl PlanCard<'_> {
             <li class={classes!("card", "plan", is_best.then_some("best"))} data-plan={self.number.to_string()} data-lost={lost}
                 data-remedies={ids.join(" ")}>
                 <div class="plan-head">
-                    <h2>{ for plan_text::instructions(plan, language).iter().map(|line| html! { <span>{ render_with_terms(line, &terms) }</span> }) }</h2>
+                    <h2>{ for plan_text::instructions(plan, language).iter().map(|line| html! { <span>{ render_with_glossary_tooltips(line, &terms) }</span> }) }</h2>
                     <b class={format!("tone-{}", tone.id())}>{ sentence::render_sentence(&result) }</b>
                 </div>
                 if let Some(percent) = plan_text::percent_lost(plan, self.plans) {
@@ -161,8 +161,8 @@ impl PlanCard<'_> {
                         <rect class="fill-lost" x={format!("{}%", 100u64.saturating_sub(percent))} width={format!("{percent}%")} height="8" />
                     </svg>
                 }
-                <p>{ render_with_terms(&join_sentences(&reasons), &terms) }</p>
-                if !costs.is_empty() { <p class="quiet">{ render_with_terms(&join_sentences(&costs), &terms) }</p> }
+                <p>{ render_with_glossary_tooltips(&join_sentences(&reasons), &terms) }</p>
+                if !costs.is_empty() { <p class="quiet">{ render_with_glossary_tooltips(&join_sentences(&costs), &terms) }</p> }
                 if !plan.log.is_empty() {
                     <details>
                         <summary>{ language.text("plans.expect-log") }</summary>
@@ -213,7 +213,9 @@ impl PlanCard<'_> {
                 </>
             },
             Some(Err(why)) => html! { <span class="problem-inline" role="alert">{ why }</span> },
-            None if background.is_pending(&Job::Archive(number)) => render_run_progress(props),
+            None if background.is_pending(&BackgroundJob::Archive(number)) => {
+                render_run_progress(props)
+            }
             None => html! {
                 <button class="small" data-archive={number.to_string()} onclick={make}>{ language.text("plans.archive") }</button>
             },
@@ -254,7 +256,7 @@ impl PlanCard<'_> {
                 let why = language.plain("plans.script.failed", &facts! { why = why });
                 html! { <p class="problem-inline" role="alert">{ why }</p> }
             }
-            None if background.is_pending(&Job::Script(self.number)) => {
+            None if background.is_pending(&BackgroundJob::Script(self.number)) => {
                 html! { <div class="script">{ render_script_usage(&props.view) }<div class="toolbar">{ render_run_progress(props) }</div></div> }
             }
             None => html! { <p class="quiet">{ language.text("beside.stopped") }</p> },

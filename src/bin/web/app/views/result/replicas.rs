@@ -35,7 +35,7 @@ pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
         };
         let is_shown = view.route.asked.store.as_ref() == Some(store);
         html! {
-            <button class="small" data-store={store.clone()} aria-pressed={is_shown.to_string()} onclick={view.go_to(view.route.with_options(request))}>{ store }</button>
+            <button class="small" data-store={store.clone()} aria-pressed={is_shown.to_string()} onclick={view.navigate_on_click(view.route.with_options(request))}>{ store }</button>
         }
     };
     let stores = html! {
@@ -44,7 +44,7 @@ pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
     match &*comparison {
         Some(Ok(comparison)) => render_comparison_card(comparison, stores, view),
         Some(Err(why)) => {
-            html! { <section class="card replicas"><p>{ nodes::describe_refusal(why, language) }</p>{ stores }</section> }
+            html! { <section class="card replicas"><p>{ nodes::explain_why_not_comparable(why, language) }</p>{ stores }</section> }
         }
         None => {
             html! { <section class="card replicas"><p role="status">{ language.text("replicas.working") }</p>{ stores }</section> }
@@ -54,7 +54,7 @@ pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
 
 fn render_comparison_card(comparison: &ReplicaComparison, stores: Html, view: &ViewProps) -> Html {
     let language = view.language;
-    let advice = replicas::advice(comparison, language);
+    let advice = replicas::replica_advice(comparison, language);
     let (headings, rows) = replicas::table(comparison, language);
     let more = rows.len().saturating_sub(MAX_ROWS);
     let leader = advice

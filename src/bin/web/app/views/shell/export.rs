@@ -1,9 +1,9 @@
 //! The Export dialog. It offers the report, the capsule (a small export of the analysis that can be reopened), a link and the JSON.
 
 use super::author_notes::render_author_notes;
-use super::export_messages::ExportMessages;
+use super::export_messages::MessageExportForm;
 use super::notices;
-use crate::app::outcome_json;
+use crate::app::fetch_outcome_json;
 use crate::app::query;
 use crate::app::views::widgets::{clipboard, download};
 use crate::app::views::{ViewProps, sentence};
@@ -85,7 +85,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         let (status, ask) = (status.clone(), view.ask.clone());
         move |_: MouseEvent| {
             if let ExportStatus::PressAgain(CopyButton::Link, link) = &*status {
-                return copy_export(CopyButton::Link, link.clone(), status.clone());
+                return copy_and_set_export_status(CopyButton::Link, link.clone(), status.clone());
             }
             status.set(ExportStatus::Waiting);
             let status = status.clone();
@@ -93,9 +93,11 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                 Ok(capsule) if capsule.len() > MAX_INLINE_CAPSULE => {
                     status.set(ExportStatus::TooLong(capsule.len()));
                 }
-                Ok(capsule) => {
-                    copy_export(CopyButton::Link, capsule_link(&capsule), status.clone())
-                }
+                Ok(capsule) => copy_and_set_export_status(
+                    CopyButton::Link,
+                    link_with_embedded_analysis(&capsule),
+                    status.clone(),
+                ),
                 Err(why) => status.set(ExportStatus::Failed(why)),
             });
         }
@@ -106,13 +108,17 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
             if let ExportStatus::PressAgain(CopyButton::Report, text) = &*status
                 && format == Format::Markdown
             {
-                return copy_export(CopyButton::Report, text.clone(), status.clone());
+                return copy_and_set_export_status(
+                    CopyButton::Report,
+                    text.clone(),
+                    status.clone(),
+                );
             }
             status.set(ExportStatus::Waiting);
             let status = status.clone();
             let options = report_options(format, language, with_names, &notes);
             ask.send(query::ExportReport { options }, move |report| {
-                deliver_report(report, format, &status)
+                copy_or_download_report(report, format, &status)
             });
         })
     };
@@ -129,7 +135,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                 match page {
                     Ok(page) => {
                         ask.send(query::ExportCapsule { with_names, page }, move |capsule| {
-                            status.set(save_capsule(capsule, name));
+                            status.set(download_exported_analysis(capsule, name));
                         })
                     }
                     Err(why) => status.set(ExportStatus::Failed(why)),
@@ -163,16 +169,16 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                         <button id="capsule-save" disabled={waiting} onclick={export_capsule(CAPSULE_ZIP_FILE)}>{ text("capsule.save") }</button>
                         <button id="capsule-page" disabled={waiting} onclick={export_capsule(CAPSULE_HTML_FILE)}>{ text("capsule.page") }</button>
                         if is_page_shareable() && !with_names { <button id="capsule-link" disabled={waiting} onclick={link}>{ text("capsule.link") }</button> }
-                        { render_alias_table_button(&status, language) }
+                        { render_save_name_mapping_button(&status, language) }
                     </div>
                 </section>
-                if view.loaded.opened.capsule.as_ref().is_none_or(|capsule| capsule.is_whole) { <ExportMessages ..view.clone() /> }
+                if view.loaded.opened.capsule.as_ref().is_none_or(|capsule| capsule.is_whole) { <MessageExportForm ..view.clone() /> }
                 <section>
                     <h3>{ text("export.raw") }</h3>
                     <p>{ text("export.raw.holds") }</p>
                     <div class="row">
-                        <button id="copy-link" onclick={with_view(copy_link)}>{ text("action.copy-link") }</button>
-                        <button id="copy-json" onclick={with_view(copy_json)}>{ text("action.copy-json") }</button>
+                        <button id="copy-link" onclick={with_view(copy_current_page_link)}>{ text("action.copy-link") }</button>
+                        <button id="copy-json" onclick={with_view(copy_outcome_json)}>{ text("action.copy-json") }</button>
                     </div>
                 </section>
                 <div class="dialog-buttons">
@@ -185,13 +191,13 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
 }
 
 /// Copies the link to the current route.
-pub fn copy_link(view: &ViewProps) {
+pub fn copy_current_page_link(view: &ViewProps) {
     view.copy.emit(absolute_link(&view.route));
 }
 
 /// Fetches the outcome's JSON and copies it.
-pub fn copy_json(view: &ViewProps) {
-    let (json, copy) = (outcome_json(view.ask.clone()), view.copy.clone());
+pub fn copy_outcome_json(view: &ViewProps) {
+    let (json, copy) = (fetch_outcome_json(view.ask.clone()), view.copy.clone());
     wasm_bindgen_futures::spawn_local(async move {
         if let Some(json) = json.await {
             copy.emit(json);
@@ -215,7 +221,10 @@ fn report_options(
     }
 }
 
-fn save_capsule(capsule: Result<(String, Option<String>), String>, name: &str) -> ExportStatus {
+fn download_exported_analysis(
+    capsule: Result<(String, Option<String>), String>,
+    name: &str,
+) -> ExportStatus {
     let saved = capsule.and_then(|(address, names)| {
         let saved = download::download_url(&address, name);
         saved.map_err(|error| js::error_message(&error))?;
@@ -229,7 +238,7 @@ fn save_capsule(capsule: Result<(String, Option<String>), String>, name: &str) -
 
 /// Renders the button that saves the table from replacement names to real names. The table is for the author and is never part of the
 /// redacted export.
-fn render_alias_table_button(status: &ExportStatus, language: Language) -> Html {
+fn render_save_name_mapping_button(status: &ExportStatus, language: Language) -> Html {
     let ExportStatus::Capsule(Some(names)) = status else {
         return html! {};
     };
@@ -266,7 +275,7 @@ fn is_page_shareable() -> bool {
 }
 
 /// Returns a link to this page with the encoded capsule (an exported analysis) embedded in it.
-fn capsule_link(capsule: &str) -> String {
+fn link_with_embedded_analysis(capsule: &str) -> String {
     absolute_link(
         &Route::new(StoreSource::Capsule(format!("{INLINE_PREFIX}{capsule}")))
             .in_view(View::Result),
@@ -280,9 +289,9 @@ fn absolute_link(route: &Route) -> String {
     format!("{page}#{}", route.fragment())
 }
 
-fn deliver_report(report: String, format: Format, status: &UseStateHandle<ExportStatus>) {
+fn copy_or_download_report(report: String, format: Format, status: &UseStateHandle<ExportStatus>) {
     if format == Format::Markdown {
-        return copy_export(CopyButton::Report, report, status.clone());
+        return copy_and_set_export_status(CopyButton::Report, report, status.clone());
     }
     status.set(match download::download_text(&report, REPORT_FILE) {
         Ok(()) => ExportStatus::Saved,
@@ -290,7 +299,11 @@ fn deliver_report(report: String, format: Format, status: &UseStateHandle<Export
     });
 }
 
-fn copy_export(button: CopyButton, text: String, status: UseStateHandle<ExportStatus>) {
+fn copy_and_set_export_status(
+    button: CopyButton,
+    text: String,
+    status: UseStateHandle<ExportStatus>,
+) {
     wasm_bindgen_futures::spawn_local(async move {
         status.set(if clipboard::copy_to_clipboard(&text).await {
             ExportStatus::Copied

@@ -22,7 +22,7 @@ enum MessageExportStatus {
 
 /// Saves the lost messages, or all messages, that match an optional filter.
 #[component]
-pub fn ExportMessages(view: &ViewProps) -> Html {
+pub fn MessageExportForm(view: &ViewProps) -> Html {
     let status = use_state(|| MessageExportStatus::Idle);
     let filter_input = use_node_ref();
     let language = view.language;
@@ -32,7 +32,8 @@ pub fn ExportMessages(view: &ViewProps) -> Html {
             let text = filter_input
                 .cast::<HtmlInputElement>()
                 .map(|input| input.value());
-            let parsed = message_filter::parse(&text.unwrap_or_default(), view.filter_fields());
+            let parsed =
+                message_filter::parse(&text.unwrap_or_default(), view.message_filter_fields());
             if let Some(word) = parsed.unknown.first() {
                 return status.set(MessageExportStatus::Failed(
                     language.plain("exported.bad-filter", &facts! { word = word }),

@@ -1,7 +1,7 @@
 //! The bar at the top: the store, the sections, the broker version, Export, and the page's own settings.
 
 use super::workbench::Dialog;
-use crate::app::state::{LoadedStore, Shared};
+use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::widgets::focus::focus_by_id;
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use crate::app::{App, AppMsg};
@@ -18,7 +18,7 @@ use yew::prelude::*;
 
 /// Renders the header. The controls for a store appear only when one is open.
 pub fn render_header(
-    loaded: Option<&Shared<LoadedStore>>,
+    loaded: Option<&PtrEqRc<LoadedStore>>,
     route: &Route,
     theme: Theme,
     language: Language,
@@ -76,9 +76,9 @@ fn render_section_tabs(
     language: Language,
     link: &Scope<App>,
 ) -> Html {
-    let current = PageSection::containing(loaded.shown_view(route.view));
+    let current = PageSection::containing(loaded.requested_view_or_fallback(route.view));
     let tab = |section: PageSection| {
-        let view = loaded.views(section).next()?;
+        let view = loaded.available_views_in_section(section).next()?;
         Some(html! {
             <button data-section={section.id()} aria-current={(current == Some(section)).then_some("page")} onclick={view_click_handler(route, view, link)}>
                 { language.text(section.title()) }
@@ -89,7 +89,7 @@ fn render_section_tabs(
 }
 
 fn render_version_picker(
-    loaded: &Shared<LoadedStore>,
+    loaded: &PtrEqRc<LoadedStore>,
     route: &Route,
     language: Language,
     link: &Scope<App>,

@@ -1,15 +1,15 @@
 //! The example on the landing page: a small animated diagram of a real recovery, with the current step as its caption. It plays until the
 //! user's first input, unless the system prefers reduced motion. A button and a slider control it.
 
-use crate::app::state::{LoadedStore, Shared};
-use crate::app::views::timeline::map::diagram::{MapOptions, render_map};
+use crate::app::state::{LoadedStore, PtrEqRc};
+use crate::app::views::timeline::map::diagram::{LogDiagramOptions, render_log_diagram};
 use crate::app::views::widgets::width_observer::WidthObserver;
-use crate::app::views::{StepContext, icons, sentence};
+use crate::app::views::{StepRenderContext, icons, sentence};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use std::collections::BTreeSet;
 use storescope::language::Language;
-use storescope::recovery::replay::map::MapState;
+use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::view_model::common::steps;
 use storescope::view_model::common::steps::StepRow;
 use storescope::view_model::layout::selection;
@@ -19,7 +19,7 @@ use yew::prelude::*;
 /// The recovered sample, and the callback that opens it in full.
 #[derive(Clone, PartialEq, Properties)]
 pub struct LandingExampleProps {
-    pub loaded: Shared<LoadedStore>,
+    pub loaded: PtrEqRc<LoadedStore>,
     pub language: Language,
     pub on_open: Callback<()>,
 }
@@ -35,13 +35,13 @@ pub enum Msg {
 }
 
 /// The component of the example.
-pub struct LandingExample {
+pub struct LandingPageRecoveryDemo {
     node: NodeRef,
     width: f64,
     _width_observer: Option<WidthObserver>,
     /// The shown recovery step. `None` shows the final state, with the caption of the step that decides the verdict.
     step: Option<u32>,
-    now: MapState,
+    now: StoreStateAtStep,
     rows: Vec<StepRow>,
     playing: Option<Timeout>,
     _input_listeners: Vec<EventListener>,
@@ -51,7 +51,7 @@ const STEP_MS: u32 = 420;
 /// The pause on the last step before playback starts again.
 const END_PAUSE_MS: u32 = 3200;
 
-impl Component for LandingExample {
+impl Component for LandingPageRecoveryDemo {
     type Message = Msg;
     type Properties = LandingExampleProps;
 
@@ -139,7 +139,7 @@ impl Component for LandingExample {
         let caption = steps::step(&loaded.outcome.trace, caption_step)
             .map(|step| steps::sentence(step, language))
             .unwrap_or_default();
-        let shown = StepContext {
+        let shown = StepRenderContext {
             loaded,
             before: &self.now,
             now: &self.now,
@@ -147,7 +147,7 @@ impl Component for LandingExample {
             width: self.width,
             language,
         };
-        let options = MapOptions::compact("map");
+        let options = LogDiagramOptions::compact("map");
         let oninput = ctx.link().batch_callback(|event: InputEvent| {
             let input: HtmlInputElement = event.target_unchecked_into();
             input.value().parse().ok().map(Msg::Step)
@@ -162,7 +162,7 @@ impl Component for LandingExample {
                 </button>
                 <input type="range" min="1" max={last.to_string()} value={step.to_string()} aria-label={language.text("strip.label")} {oninput} />
                 </div>
-                <div ref={self.node.clone()}>{ render_map(&shown, selection::step_location(&loaded.outcome, caption_step), &options) }</div>
+                <div ref={self.node.clone()}>{ render_log_diagram(&shown, selection::step_location(&loaded.outcome, caption_step), &options) }</div>
                 <p class="caption">{ sentence::render_sentence(&caption) }</p>
                 <button id="open-picture" onclick={on_open.reform(|_| ())}>{ language.text("first.picture.open") }</button>
             </section>
@@ -170,7 +170,7 @@ impl Component for LandingExample {
     }
 }
 
-impl LandingExample {
+impl LandingPageRecoveryDemo {
     fn show_step(&mut self, ctx: &Context<Self>, step: u32) {
         let outcome = &ctx.props().loaded.outcome;
         self.step = Some(step);

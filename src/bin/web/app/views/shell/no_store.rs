@@ -1,6 +1,6 @@
 //! The screen for an input that contains no store. It says what was expected, what was found, and what to drop instead.
 
-use crate::app::state::NoStoreInput;
+use crate::app::state::InputWithoutStore;
 use crate::app::views::sentence;
 use crate::app::{App, AppMsg};
 use crate::landing::picker::render_file_pickers;
@@ -14,7 +14,11 @@ use yew::prelude::*;
 const MAX_LISTED_FILES: usize = 60;
 
 /// Renders the findings, the file pickers and the first files of the input.
-pub fn render_no_store_screen(input: &NoStoreInput, language: Language, link: &Scope<App>) -> Html {
+pub fn render_no_store_screen(
+    input: &InputWithoutStore,
+    language: Language,
+    link: &Scope<App>,
+) -> Html {
     let files = &input.files;
     let more = facts! { n = files.len().saturating_sub(MAX_LISTED_FILES) };
     // Show the most severe findings first, because there may be thousands about unknown files.

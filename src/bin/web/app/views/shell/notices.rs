@@ -15,7 +15,7 @@ pub fn render_notices(view: &ViewProps, verifying: Option<(u64, u64)>) -> Html {
     html! {
         <>
             { render_edited_notice(view) }
-            { render_capsule_notice(view) }
+            { render_exported_analysis_notice(view) }
             if let Some((bytes, of)) = verifying {
                 <div class="notice" id="provisional">
                     <p id="provisional-text" role="status">{ sentence::render_sentence(&view.language.sentence("notice.provisional", &facts! {})) }</p>
@@ -31,7 +31,7 @@ pub fn describe_edits(view: &ViewProps) -> Option<Sentence> {
     let ViewProps {
         loaded, language, ..
     } = view;
-    (!loaded.request.is_unmodified()).then(|| match loaded.request.actions.len() {
+    (!loaded.request.has_no_store_edits()).then(|| match loaded.request.actions.len() {
         0 => language.sentence(
             "start.changed.says",
             &facts! { files = plans::changed_files(&loaded.request.edits).join(", ") },
@@ -61,12 +61,12 @@ fn render_edited_notice(view: &ViewProps) -> Html {
     html! {
         <div class="notice edited" id="changed-copy" role="note">
             <p>{ sentence::render_sentence(&edits) }</p>
-            <button class="small" id="start-as-it-is" onclick={view.go_to(back)}>{ view.language.text("notice.original") }</button>
+            <button class="small" id="start-as-it-is" onclick={view.navigate_on_click(back)}>{ view.language.text("notice.original") }</button>
         </div>
     }
 }
 
-fn render_capsule_notice(view: &ViewProps) -> Html {
+fn render_exported_analysis_notice(view: &ViewProps) -> Html {
     let Some(capsule) = &view.loaded.opened.capsule else {
         return html! {};
     };

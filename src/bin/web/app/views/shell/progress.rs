@@ -1,6 +1,6 @@
 //! Shows the progress of a long load or query, with a button to cancel it.
 
-use crate::app::input::WalkProgress;
+use crate::app::input::FolderWalkProgress;
 use crate::app::state::{LoadJob, LoadStage};
 use crate::app::views::sentence;
 use crate::app::{App, AppMsg};
@@ -18,7 +18,7 @@ const SLOW_DROP_FILES: usize = 4000;
 pub fn render_load_progress(work: &LoadJob, language: Language, link: &Scope<App>) -> Html {
     let title = language.plain("work.finding", &facts! { name = &work.name });
     let (line, of, done) = match work.stage {
-        LoadStage::Walking(WalkProgress {
+        LoadStage::Walking(FolderWalkProgress {
             listed,
             opened: handed,
         }) => (

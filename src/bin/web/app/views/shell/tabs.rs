@@ -11,15 +11,15 @@ use yew::prelude::*;
 pub fn render_view_tabs(props: &ViewProps, shown: View) -> Html {
     let views: Vec<View> = PageSection::containing(shown)
         .into_iter()
-        .flat_map(|section| props.loaded.views(section))
+        .flat_map(|section| props.loaded.available_views_in_section(section))
         .collect();
     if views.len() < 2 {
         return html! {};
     }
     let tab = |view: View| {
         html! {
-            <button data-view={view.id()} aria-current={(view == shown).then_some("page")} onclick={props.go_to(props.route.in_view(view))}>
-                { props.broker_text(view.title()) }
+            <button data-view={view.id()} aria-current={(view == shown).then_some("page")} onclick={props.navigate_on_click(props.route.in_view(view))}>
+                { props.broker_specific_text(view.title()) }
                 { item_count(view, props).map(|count| html! { <span>{ numbers::grouped(count) }</span> }) }
             </button>
         }
@@ -31,8 +31,8 @@ pub fn render_view_tabs(props: &ViewProps, shown: View) -> Html {
 fn item_count(view: View, props: &ViewProps) -> Option<i64> {
     let outcome = &props.loaded.outcome;
     Some(match view {
-        View::Losses => long_of(outcome.losses?.user()),
-        View::Plans => long_len(props.plans()?.len()),
+        View::Losses => long_of(outcome.losses?.lost_user_messages()),
+        View::Plans => long_len(props.repair_plans()?.len()),
         View::Partitions => long_len(outcome.partitions.len()),
         View::Files => long_len(outcome.files.len()),
         View::Queues => long_len(props.loaded.layout.queues.len()),

@@ -7,22 +7,24 @@ use super::palette::{self, CommandPalette};
 use super::settings::SettingsDialog;
 use super::tabs::render_view_tabs;
 use crate::app::query;
-use crate::app::query_sender::CompareEvent;
-use crate::app::state::Shared;
+use crate::app::query_sender::ComparisonWorkerEvent;
+use crate::app::state::PtrEqRc;
 use crate::app::views::ViewProps;
 use crate::app::views::browse::files::FilesView;
 use crate::app::views::browse::hex_view::HexView;
-use crate::app::views::browse::lists::EntryListView;
+use crate::app::views::browse::lists::QueueOrIndexView;
 use crate::app::views::browse::messages::MessagesView;
 use crate::app::views::browse::partitions::PartitionsView;
-use crate::app::views::compare::background_runs::{self, BackgroundRunMsg, BackgroundRuns};
+use crate::app::views::compare::background_runs::{
+    self, BackgroundRunMsg, BackgroundSimulationQueue,
+};
 use crate::app::views::compare::releases::ReleaseComparison;
 use crate::app::views::compare::run_progress::BackgroundRunProps;
 use crate::app::views::consumers::consumer_offsets::ConsumerOffsetsView;
-use crate::app::views::lab::crash_lab::CrashLab;
+use crate::app::views::lab::crash_lab::DamageSimulatorView;
 use crate::app::views::lab::lesson::LessonView;
 use crate::app::views::result::ResultScreen;
-use crate::app::views::result::check::CheckView;
+use crate::app::views::result::check::IntegrityCheckView;
 use crate::app::views::result::losses::LossesView;
 use crate::app::views::result::plans::PlansView;
 use crate::app::views::timeline::TimelineView;
@@ -44,7 +46,7 @@ use yew::prelude::*;
 
 /// The properties of the screen that frames all views of an open store.
 #[derive(PartialEq, Properties)]
-pub struct WorkbenchProps {
+pub struct OpenStoreScreenProps {
     pub view: ViewProps,
     /// The checked and total bytes, while a worker checks that the files' unused space holds only zeros. The result
     /// is provisional until then.
@@ -69,7 +71,7 @@ pub enum Msg {
     Key(KeyboardEvent),
     Background(BackgroundRunMsg),
     RequestOffsets,
-    OffsetsLoaded(Result<Shared<ConsumerOffsets>, String>),
+    OffsetsLoaded(Result<PtrEqRc<ConsumerOffsets>, String>),
 }
 
 /// A modal dialog.
@@ -94,43 +96,46 @@ impl Dialog {
 }
 
 /// The component that owns the state which the views of one store share.
-pub struct Workbench {
+pub struct OpenStoreScreen {
     /// True if a dialog has just opened and must take the focus.
     dialog_needs_focus: bool,
     focus_before_dialog: Option<HtmlElement>,
     /// The toast at the bottom of the page, and the timer that hides it.
     toast: Option<(String, Timeout)>,
-    background: BackgroundRuns,
+    background: BackgroundSimulationQueue,
     /// The bytes that the running background simulation has read so far, and the total to read.
     progress: Option<(u64, u64)>,
     /// True once the consumer offsets have been requested, so that the worker is asked only once, however many views need them.
     has_requested_offsets: bool,
-    consumer_offsets: Option<Result<Shared<ConsumerOffsets>, String>>,
+    consumer_offsets: Option<Result<PtrEqRc<ConsumerOffsets>, String>>,
     /// The timer that starts the background simulations (repair plans and other releases) after the first render.
     _background_timer: Option<Timeout>,
     copy: Callback<String>,
     _keys: Option<EventListener>,
 }
 
-impl Component for Workbench {
+impl Component for OpenStoreScreen {
     type Message = Msg;
-    type Properties = WorkbenchProps;
+    type Properties = OpenStoreScreenProps;
 
     fn create(ctx: &Context<Self>) -> Self {
         Self {
             dialog_needs_focus: false,
             focus_before_dialog: None,
             toast: None,
-            background: BackgroundRuns::idle(ctx.props().is_cancelled),
+            background: BackgroundSimulationQueue::idle(ctx.props().is_cancelled),
             progress: None,
             has_requested_offsets: false,
             consumer_offsets: None,
-            _background_timer: (background_runs::has_verdict(&ctx.props().view.loaded)
-                && !ctx.props().is_cancelled)
+            _background_timer: (background_runs::recovery_reached_verdict(
+                &ctx.props().view.loaded,
+            ) && !ctx.props().is_cancelled)
                 .then(|| {
                     let link = ctx.link().clone();
-                    let is_unmodified = ctx.props().view.loaded.request.is_unmodified();
-                    let is_small = BackgroundRuns::compares_automatically(&ctx.props().view.loaded);
+                    let is_unmodified = ctx.props().view.loaded.request.has_no_store_edits();
+                    let is_small = BackgroundSimulationQueue::should_auto_compare_releases(
+                        &ctx.props().view.loaded,
+                    );
                     Timeout::new(BACKGROUND_DELAY_MS, move || {
                         if is_small {
                             link.send_message(Msg::RequestOffsets);
@@ -149,7 +154,7 @@ impl Component for Workbench {
         }
     }
 
-    fn changed(&mut self, ctx: &Context<Self>, old: &WorkbenchProps) -> bool {
+    fn changed(&mut self, ctx: &Context<Self>, old: &OpenStoreScreenProps) -> bool {
         match (old.dialog, ctx.props().dialog) {
             (None, Some(_)) => self.focus_before_dialog = focused_element(),
             (Some(_), None) => {
@@ -216,7 +221,7 @@ impl Component for Workbench {
             },
             Msg::Background(msg) => {
                 self.progress = match &msg {
-                    BackgroundRunMsg::Worker(CompareEvent::Progress { bytes, of }) => {
+                    BackgroundRunMsg::Worker(ComparisonWorkerEvent::Progress { bytes, of }) => {
                         Some((*bytes, *of))
                     }
                     BackgroundRunMsg::Worker(_) => None,
@@ -233,7 +238,7 @@ impl Component for Workbench {
                     let link = ctx.link().clone();
                     ctx.props().view.ask.send(query::Offsets, move |offsets| {
                         link.send_message(Msg::OffsetsLoaded(
-                            offsets.map(|offsets| Shared(offsets.into())),
+                            offsets.map(|offsets| PtrEqRc(offsets.into())),
                         ));
                     });
                 }
@@ -256,7 +261,7 @@ impl Component for Workbench {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = self.view_props(ctx);
-        let shown = props.loaded.shown_view(props.route.view);
+        let shown = props.loaded.requested_view_or_fallback(props.route.view);
         html! {
             <>
             <main class="workbench" data-shown={shown.id()}>
@@ -278,11 +283,11 @@ impl Component for Workbench {
 fn all_views(props: &ViewProps) -> Vec<View> {
     let views = PageSection::ALL
         .into_iter()
-        .flat_map(|section| props.loaded.views(section));
+        .flat_map(|section| props.loaded.available_views_in_section(section));
     views.chain([View::Releases]).collect()
 }
 
-impl Workbench {
+impl OpenStoreScreen {
     fn view_props(&self, ctx: &Context<Self>) -> ViewProps {
         ViewProps {
             copy: self.copy.clone(),
@@ -301,20 +306,20 @@ impl Workbench {
         };
         // Add a heading for screen readers, except in the Timeline and Result views, whose banner serves as the heading.
         let heading = (!matches!(view, View::Recovery | View::Result))
-            .then(|| props.broker_text(view.title()));
+            .then(|| props.broker_specific_text(view.title()));
         let content = match view {
             View::Recovery | View::Report => html! { <TimelineView ..props /> },
             View::Result => html! { <ResultScreen ..props /> },
             View::Lesson => html! { <LessonView ..props /> },
-            View::Lab => html! { <CrashLab ..props /> },
+            View::Lab => html! { <DamageSimulatorView ..props /> },
             View::Partitions => html! { <PartitionsView ..props /> },
             View::Files => html! { <FilesView ..props /> },
             View::Losses => html! { <LossesView ..props /> },
             View::Messages => html! { <MessagesView ..props /> },
-            View::Queues => html! { <EntryListView key="queues" ..props /> },
-            View::Index => html! { <EntryListView key="index" ..props /> },
+            View::Queues => html! { <QueueOrIndexView key="queues" ..props /> },
+            View::Index => html! { <QueueOrIndexView key="index" ..props /> },
             View::Bytes => html! { <HexView ..props /> },
-            View::Check => html! { <CheckView ..props /> },
+            View::Check => html! { <IntegrityCheckView ..props /> },
             View::Positions => html! { <ConsumerOffsetsView ..props /> },
             View::Plans => html! { <PlansView ..run_props() /> },
             View::Releases => html! { <ReleaseComparison ..run_props() /> },
@@ -335,7 +340,7 @@ impl Workbench {
     }
 }
 
-fn render_dialog(ctx: &Context<Workbench>, props: &ViewProps) -> Html {
+fn render_dialog(ctx: &Context<OpenStoreScreen>, props: &ViewProps) -> Html {
     let link = ctx.link();
     match ctx.props().dialog {
         Some(Dialog::Help) => {
@@ -353,7 +358,7 @@ fn render_dialog(ctx: &Context<Workbench>, props: &ViewProps) -> Html {
 }
 
 /// Handles the keys that work in every view. While a dialog is open, only those that close it work.
-fn action_for_key(event: &KeyboardEvent, props: &WorkbenchProps) -> Option<Msg> {
+fn action_for_key(event: &KeyboardEvent, props: &OpenStoreScreenProps) -> Option<Msg> {
     let key = event.key();
     if key == "Escape" && props.dialog.is_some() {
         return Some(Msg::Close);
@@ -374,7 +379,12 @@ fn action_for_key(event: &KeyboardEvent, props: &WorkbenchProps) -> Option<Msg> 
         "s" => Some(Msg::Toggle(Dialog::Settings)),
         digit => {
             let section = PageSection::ALL.get(digit.parse::<usize>().ok()?.checked_sub(1)?)?;
-            props.view.loaded.views(*section).next().map(Msg::Show)
+            props
+                .view
+                .loaded
+                .available_views_in_section(*section)
+                .next()
+                .map(Msg::Show)
         }
     }
 }
@@ -395,10 +405,10 @@ fn run_palette_action(props: &ViewProps, act: PaletteAction) {
         PaletteAction::View(view) => to(route.in_view(view)),
         PaletteAction::Key(key) => {
             // Shortcuts are disabled while the palette is open, so send the key press after the palette has closed.
-            Timeout::new(0, move || dispatch_key(key)).forget();
+            Timeout::new(0, move || dispatch_synthetic_key_press(key)).forget();
         }
-        PaletteAction::Button("copy-json") => export::copy_json(props),
-        PaletteAction::Button("copy-link") => export::copy_link(props),
+        PaletteAction::Button("copy-json") => export::copy_outcome_json(props),
+        PaletteAction::Button("copy-link") => export::copy_current_page_link(props),
         PaletteAction::Button(id) => {
             if let Some(button) = element_by_id(id) {
                 button.click();
@@ -426,7 +436,7 @@ const TOAST_MS: u32 = 2600;
 const BACKGROUND_DELAY_MS: u32 = 300;
 
 /// Dispatches a synthetic key press, which triggers the shortcut for that key.
-fn dispatch_key(key: &str) {
+fn dispatch_synthetic_key_press(key: &str) {
     let init = KeyboardEventInit::new();
     init.set_key(key);
     init.set_bubbles(true);

@@ -9,7 +9,7 @@ use storescope::contents::InspectedBytes;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::Location;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::Tone;
 use storescope::view_model::browse::byte_rows;
 use storescope::view_model::layout::log_bars;
@@ -28,7 +28,7 @@ pub fn render_byte_panel(
     let waiting = || say(language.text("bytes.waiting").to_owned());
     let content = match (place, request) {
         (None, _) => say(language.text("bytes.none").to_owned()),
-        (Some(place), _) if place.image == Snapshot::Missing => {
+        (Some(place), _) if place.image == StoreSnapshotPoint::Missing => {
             render_missing_file(place, language)
         }
         (Some(place), Some(request)) if request.place == *place => match &request.inspected {
@@ -70,9 +70,9 @@ fn render_bytes(
     let offset = i64::try_from(inspected.fields.start.max(inspected.from)).unwrap_or(i64::MAX);
     let head = facts! { file = log_bars::short_name(inspected.place.file.name()), offset = offset };
     let image = match inspected.place.image {
-        Snapshot::AfterLoad => "bytes.after-load",
-        Snapshot::AfterReput => "bytes.after-reput",
-        Snapshot::Before | Snapshot::Missing => "bytes.before",
+        StoreSnapshotPoint::AfterLoad => "bytes.after-load",
+        StoreSnapshotPoint::AfterReput => "bytes.after-reput",
+        StoreSnapshotPoint::Before | StoreSnapshotPoint::Missing => "bytes.before",
     };
     let tree = Some(&inspected.fields).filter(|tree| !tree.rows.is_empty());
     let rows = byte_rows::rows(inspected.from, &inspected.bytes, tree);
@@ -84,8 +84,8 @@ fn render_bytes(
             <span title={inspected.place.file.as_str().to_owned()}>{ language.plain("bytes.of-file", &head) }</span>
             <span class="quiet">{ language.text(image) }</span>
             { clipboard::render_copy_buttons(chosen, &link.callback(TimelineMsg::Copy), language) }
-            { render_page_button("bytes.earlier", icons::back(), (inspected.from > 0).then(|| inspected.from.saturating_sub(PAGE_BYTES)), language, link) }
-            { render_page_button("bytes.later", icons::forward(), (end < inspected.file_size).then_some(end), language, link) }
+            { render_page_button("bytes.earlier", icons::step_back_icon(), (inspected.from > 0).then(|| inspected.from.saturating_sub(PAGE_BYTES)), language, link) }
+            { render_page_button("bytes.later", icons::step_forward_icon(), (end < inspected.file_size).then_some(end), language, link) }
         </div>
         if inspected.bytes.is_empty() { <p class="quiet say">{ language.text("bytes.empty") }</p> }
         else {

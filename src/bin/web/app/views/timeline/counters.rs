@@ -1,6 +1,6 @@
 //! Shows how much the broker has read, written and removed up to the current step, and how much in that step.
 
-use crate::app::views::StepContext;
+use crate::app::views::StepRenderContext;
 use storescope::facts;
 use storescope::language::numbers;
 use storescope::view_model::common::broker_terms::broker_text;
@@ -8,7 +8,7 @@ use storescope::view_model::layout::step_changes::{self, Counter};
 use yew::prelude::*;
 
 /// Renders the counters that apply to this broker.
-pub fn render_counters(shown: &StepContext<'_>) -> Html {
+pub fn render_recovery_io_counters(shown: &StepRenderContext<'_>) -> Html {
     let outcome = &shown.loaded.outcome;
     let counters = step_changes::counters(shown.before, shown.now);
     let counters = counters
@@ -22,7 +22,7 @@ pub fn render_counters(shown: &StepContext<'_>) -> Html {
     }
 }
 
-fn render_counter(counter: &Counter, shown: &StepContext<'_>) -> Html {
+fn render_counter(counter: &Counter, shown: &StepRenderContext<'_>) -> Html {
     let language = shown.language;
     let number = |value: i64| {
         if counter.is_bytes {

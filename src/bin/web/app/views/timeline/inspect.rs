@@ -5,7 +5,7 @@ use super::messages::{BytesRequest, PAGE_BYTES, RecordsRequest, SidePanel, Timel
 use crate::app::query;
 use crate::app::views::send_query;
 use storescope::recovery::Location;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::layout::selection;
 use yew::prelude::*;
 
@@ -24,17 +24,17 @@ impl TimelineView {
     /// Switches the side panel. Bytes are fetched only while the byte panel is visible.
     pub(super) fn show_panel(&mut self, ctx: &Context<Self>, panel: SidePanel) {
         if std::mem::replace(&mut self.panel, panel) != panel {
-            self.inspect_selection(ctx);
+            self.request_selected_location_bytes(ctx);
         }
     }
 
     /// Fetches the bytes of the selected location, if the byte panel is visible.
-    pub(super) fn inspect_selection(&mut self, ctx: &Context<Self>) {
+    pub(super) fn request_selected_location_bytes(&mut self, ctx: &Context<Self>) {
         self.field = None;
         let place = self
             .selected_location(ctx)
             .filter(|_| self.panel == SidePanel::Bytes);
-        if let Some(place) = place.filter(|place| place.image != Snapshot::Missing) {
+        if let Some(place) = place.filter(|place| place.image != StoreSnapshotPoint::Missing) {
             self.request_bytes(ctx, place.clone(), None);
         }
     }

@@ -2,18 +2,18 @@
 
 use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::Playback;
-use crate::app::views::StepContext;
+use crate::app::views::StepRenderContext;
 use storescope::facts;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// Renders the slider, or nothing if the selected step reads at most one message.
 pub fn render_message_slider(
-    shown: &StepContext<'_>,
+    shown: &StepRenderContext<'_>,
     playback: &Playback,
     link: &TimelineSender,
 ) -> Html {
-    let Some(run) = playback.message_run(shown.loaded) else {
+    let Some(run) = playback.messages_in_selected_step(shown.loaded) else {
         return html! {};
     };
     let language = shown.language;

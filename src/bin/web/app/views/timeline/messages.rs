@@ -7,8 +7,8 @@ use storescope::contents::InspectedBytes;
 use storescope::recovery::Location;
 use storescope::recovery::replay::sub_steps::{SubStepRange, SubSteps};
 use storescope::store::ReadError;
-use storescope::view_model::diagram::Command;
-use storescope::view_model::layout::lane_filter::LaneFilter;
+use storescope::view_model::diagram::DiagramClickAction;
+use storescope::view_model::layout::lane_filter::QueueRowFilter;
 use storescope::view_model::layout::selection::StepMove;
 use web_sys::{KeyboardEvent, PointerEvent, WheelEvent};
 use yew::Callback;
@@ -71,15 +71,15 @@ pub enum TimelineMsg {
     Wheel(WheelEvent),
     Drag(PointerEvent),
     Drop,
-    Lanes(LaneFilter),
-    Map(Command),
-    Partitions(Command),
+    Lanes(QueueRowFilter),
+    Map(DiagramClickAction),
+    Partitions(DiagramClickAction),
     /// The worker's reply with the records in this zoomed-in range of the log.
     CloseUpRecords((i64, i64), Result<Vec<LogRecordSpan>, ReadError>),
     /// The worker's reply with the bytes in this zoomed-in range of the log.
     CloseUpBytes((i64, i64), Result<InspectedBytes, ReadError>),
     Table,
-    SkippedCheck(skipped_check::SkippedCheckMsg),
+    SkippedCheck(skipped_check::SkippedValidationMsg),
     /// Shows or hides the offsets at which consumer groups resume.
     ToggleConsumers,
     Show(SidePanel),
@@ -124,7 +124,7 @@ pub const PAGE_BYTES: u64 = 256;
 
 /// The records and bytes that have been fetched for a closely zoomed range of the log.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct CloseUpData {
+pub struct ZoomedRecordsAndBytes {
     pub window: Option<(i64, i64)>,
     pub records: Option<Result<Vec<LogRecordSpan>, ReadError>>,
     pub bytes: Option<Result<InspectedBytes, ReadError>>,

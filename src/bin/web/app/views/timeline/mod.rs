@@ -22,27 +22,29 @@ mod zoom;
 use super::result::banner;
 use super::widgets::keyboard::listen_to_keys;
 use super::widgets::svg::{self, DiagramInteraction};
-use super::widgets::view_links::render_view_links;
+use super::widgets::view_links::render_show_in_view_buttons;
 use super::widgets::width_observer::WidthObserver;
-use super::{StepContext, ViewProps, send_query};
+use super::{StepRenderContext, ViewProps, send_query};
 use crate::app::query;
 use byte_panel::render_byte_panel;
-use counters::render_counters;
+use counters::render_recovery_io_counters;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
-use map::close_up::render_close_up;
-use map::diagram::{MapControls, MapOptions, render_map};
-use map::magnifier::render_magnifier;
-use map::phase_strip::{self, render_phase_strip};
-use map::table::render_map_table;
-use map::toolbar::render_map_toolbar;
+use map::close_up::render_zoomed_records_and_bytes;
+use map::diagram::{InteractiveDiagramSettings, LogDiagramOptions, render_log_diagram};
+use map::magnifier::render_nearby_records_strip;
+use map::phase_strip::{self, render_startup_phase_slider};
+use map::table::render_log_diagram_as_table;
+use map::toolbar::render_log_diagram_toolbar;
 use message_slider::render_message_slider;
-use messages::{BytesRequest, CloseUpData, RecordsRequest, SidePanel, TimelineMsg, TimelineSender};
+use messages::{
+    BytesRequest, RecordsRequest, SidePanel, TimelineMsg, TimelineSender, ZoomedRecordsAndBytes,
+};
 use partition_summary::render_partition_summary;
 use playback::{Playback, SPEEDS, SubStepRequester};
 use player::render_player_controls;
 use rule_panel::render_rule_panel;
-use skipped_check::SkippedCheckCard;
+use skipped_check::SkippedValidationCard;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use step_list::render_step_list;
@@ -51,14 +53,14 @@ use storescope::recovery::replay::sub_steps::SubStepRange;
 use storescope::view_model::browse::partitions;
 use storescope::view_model::common::scale::Scale;
 use storescope::view_model::common::steps::{self, StepGroup, StepRow};
-use storescope::view_model::diagram::{self, Command, OpenFolds};
-use storescope::view_model::layout::lane_filter::LaneFilter;
+use storescope::view_model::diagram::{self, DiagramClickAction, ExpandedRowGroups};
+use storescope::view_model::layout::lane_filter::QueueRowFilter;
 use storescope::view_model::layout::selection::{self, StepMove};
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use storescope::view_model::navigation::stories;
 use storescope::view_model::results::consumer_offsets::{self, ResumePoints};
 use storescope::view_model::results::verdict::Verdict;
-use story::render_story_panel;
+use story::render_sample_description_panel;
 use unmodified::UnmodifiedRecovery;
 use verdict_details::render_verdict_details;
 use web_sys::{Element, PointerEvent};
@@ -76,15 +78,15 @@ pub struct TimelineView {
     scroll_timer: Option<Timeout>,
     bytes_request: Option<BytesRequest>,
     records: Option<RecordsRequest>,
-    close_up: CloseUpData,
-    choice: LaneFilter,
+    close_up: ZoomedRecordsAndBytes,
+    choice: QueueRowFilter,
     /// The queues that pass the user's filter and may be drawn in the diagram.
     queues: Vec<(usize, String)>,
     /// The pointer's x position and the visible log range at the start of a drag.
     drag: Option<(f64, (i64, i64))>,
     field: Option<usize>,
-    folds: OpenFolds,
-    partition_folds: OpenFolds,
+    folds: ExpandedRowGroups,
+    partition_folds: ExpandedRowGroups,
     /// The name of the partition that the selected step concerns, and the range of its segments. The log diagram
     /// shows this range until the user zooms.
     partition: Option<(String, (i64, i64))>,
@@ -92,7 +94,7 @@ pub struct TimelineView {
     shows_consumers: bool,
     consumers: Option<ResumePoints>,
     table: bool,
-    skipped_check: SkippedCheckCard,
+    skipped_check: SkippedValidationCard,
     /// The recovery of the unmodified store, if an edited copy is open. It is drawn below the copy's recovery for comparison.
     unmodified: Option<UnmodifiedRecovery>,
     panel: SidePanel,
@@ -131,23 +133,23 @@ impl Component for TimelineView {
             scroll_timer: None,
             bytes_request: None,
             records: None,
-            close_up: CloseUpData::default(),
-            choice: LaneFilter::default(),
+            close_up: ZoomedRecordsAndBytes::default(),
+            choice: QueueRowFilter::default(),
             queues: Vec::new(),
             drag: None,
             field: None,
-            folds: OpenFolds::default(),
-            partition_folds: OpenFolds::default(),
+            folds: ExpandedRowGroups::default(),
+            partition_folds: ExpandedRowGroups::default(),
             partition: None,
             shows_consumers: false,
             consumers: None,
             table: false,
-            skipped_check: SkippedCheckCard::new(
+            skipped_check: SkippedValidationCard::new(
                 ctx.props(),
                 &ctx.link().callback(TimelineMsg::SkippedCheck),
             ),
             unmodified: UnmodifiedRecovery::from_props(ctx.props()),
-            panel: if stories::has_story(&loaded.source) {
+            panel: if stories::is_sample_with_explanation(&loaded.source) {
                 SidePanel::Story
             } else {
                 SidePanel::Rule
@@ -161,7 +163,7 @@ impl Component for TimelineView {
         };
         view.update_queue_rows(ctx);
         view.sync_with_route(ctx);
-        view.request_close_up(ctx);
+        view.request_zoomed_records_and_bytes(ctx);
         view
     }
 
@@ -174,19 +176,19 @@ impl Component for TimelineView {
             self.verdict = loaded.basis.verdict(&loaded.outcome, *language);
         }
         if old.consumer_offsets != ctx.props().consumer_offsets {
-            self.update_resume_points(ctx);
+            self.update_consumer_resume_offsets(ctx);
         }
         let Route { inside, zoom, .. } = ctx.props().route;
         if old.route.filter(View::Recovery) != ctx.props().route.filter(View::Recovery) {
             self.update_queue_rows(ctx);
         }
         if old.route.zoom != zoom {
-            self.request_close_up(ctx);
+            self.request_zoomed_records_and_bytes(ctx);
         }
         if ctx.props().selected_step() != self.playback.selected || old.route.inside != inside {
             self.sync_with_route(ctx);
         } else if old.route.place != ctx.props().route.place {
-            self.inspect_selection(ctx);
+            self.request_selected_location_bytes(ctx);
         }
         true
     }
@@ -253,17 +255,21 @@ impl Component for TimelineView {
                 return false;
             }
             TimelineMsg::ShiftSteps(by) => {
-                self.window = steps::extend_window(&self.window, by, self.rows.len());
+                self.window = steps::extend_rendered_rows(&self.window, by, self.rows.len());
             }
             TimelineMsg::CatchUp => self.reveal_selected_step(),
             TimelineMsg::Play if self.playback.is_playing() => self.playback.stop(),
             TimelineMsg::Play => {
-                if self.playback.next_frame(loaded, &self.rows).is_none() {
+                if self
+                    .playback
+                    .next_frame_navigation(loaded, &self.rows)
+                    .is_none()
+                {
                     self.move_selection(ctx, StepMove::First);
                 }
                 self.schedule_tick(ctx);
             }
-            TimelineMsg::Tick => match self.playback.next_frame(loaded, &self.rows) {
+            TimelineMsg::Tick => match self.playback.next_frame_navigation(loaded, &self.rows) {
                 Some(go) => {
                     ctx.props().go.emit(go);
                     self.schedule_tick(ctx);
@@ -281,16 +287,18 @@ impl Component for TimelineView {
                 };
             }
             TimelineMsg::Message(number) => {
-                if let Some(run) = self.playback.message_run(loaded) {
+                if let Some(run) = self.playback.messages_in_selected_step(loaded) {
                     ctx.props()
                         .go
-                        .emit(self.playback.go_to_message(&run, number));
+                        .emit(self.playback.navigation_to_message(&run, number));
                 }
                 return false;
             }
             TimelineMsg::ByMessage { forward } => {
-                let run = self.playback.message_run(loaded);
-                if let Some(go) = run.and_then(|run| self.playback.step_by_message(&run, forward)) {
+                let run = self.playback.messages_in_selected_step(loaded);
+                if let Some(go) =
+                    run.and_then(|run| self.playback.navigation_to_adjacent_message(&run, forward))
+                {
                     ctx.props().go.emit(go);
                 }
                 return false;
@@ -323,23 +331,27 @@ impl Component for TimelineView {
                     .emit(Navigation::Filter(View::Recovery, line));
                 return false;
             }
-            TimelineMsg::Map(Command::Toggle(fold)) => self.folds = self.folds.toggled(fold),
-            TimelineMsg::Map(Command::Pin(name)) => {
+            TimelineMsg::Map(DiagramClickAction::Toggle(fold)) => {
+                self.folds = self.folds.toggled(fold)
+            }
+            TimelineMsg::Map(DiagramClickAction::Pin(name)) => {
                 let mut choice = self.choice.clone();
                 choice.toggle_pin(&name);
                 ctx.link().send_message(TimelineMsg::Lanes(choice));
                 return false;
             }
-            TimelineMsg::Map(Command::Open(topic)) => {
+            TimelineMsg::Map(DiagramClickAction::Open(topic)) => {
                 ctx.props()
                     .go
                     .emit(Navigation::Filter(View::Recovery, format!("{topic}/")));
                 return false;
             }
-            TimelineMsg::Partitions(Command::Toggle(fold)) => {
+            TimelineMsg::Partitions(DiagramClickAction::Toggle(fold)) => {
                 self.partition_folds = self.partition_folds.toggled(fold)
             }
-            TimelineMsg::Partitions(Command::Open(name) | Command::Pin(name)) => {
+            TimelineMsg::Partitions(
+                DiagramClickAction::Open(name) | DiagramClickAction::Pin(name),
+            ) => {
                 let mut all = loaded.outcome.partitions.iter();
                 if let Some(partition) = all.find(|partition| partition.name == name) {
                     ctx.props().go.emit(Navigation::To(Box::new(
@@ -363,7 +375,7 @@ impl Component for TimelineView {
             TimelineMsg::ToggleConsumers => {
                 self.shows_consumers = !self.shows_consumers;
                 ctx.props().request_offsets.emit(());
-                self.update_resume_points(ctx);
+                self.update_consumer_resume_offsets(ctx);
             }
             TimelineMsg::Show(panel) => self.show_panel(ctx, panel),
             TimelineMsg::Record(place) => {
@@ -417,7 +429,7 @@ impl Component for TimelineView {
         let window = self.zoom_range(ctx);
         let over = |scale: &Scale, row| {
             if self.close_up.window == window {
-                render_close_up(&shown, &self.close_up, scale, row, link)
+                render_zoomed_records_and_bytes(&shown, &self.close_up, scale, row, link)
             } else {
                 html! {}
             }
@@ -425,12 +437,12 @@ impl Component for TimelineView {
         let of_partition = self
             .partition
             .as_ref()
-            .filter(|_| zoom.is_none() && self.choice == LaneFilter::default());
+            .filter(|_| zoom.is_none() && self.choice == QueueRowFilter::default());
         let own_lane =
             of_partition.and_then(|(name, _)| self.queues.iter().find(|(_, lane)| lane == name));
-        let map_options = MapOptions {
+        let map_options = LogDiagramOptions {
             window,
-            controls: Some(MapControls {
+            controls: Some(InteractiveDiagramSettings {
                 queues: own_lane.map_or(&self.queues, std::slice::from_ref),
                 choice: &self.choice,
                 folds: self.folds,
@@ -438,12 +450,15 @@ impl Component for TimelineView {
                 on_command: link.callback(TimelineMsg::Map),
             }),
             overlay: &over,
-            ..MapOptions::compact("map")
+            ..LogDiagramOptions::compact("map")
         };
         let partition = self.partition.as_ref().map(|(name, _)| name.as_str());
         let dragging = self.drag.is_some().then_some("dragging");
-        let links =
-            || place.map_or_else(Html::default, |place| render_view_links(place, ctx.props()));
+        let links = || {
+            place.map_or_else(Html::default, |place| {
+                render_show_in_view_buttons(place, ctx.props())
+            })
+        };
         html! {
             <div class="recovery">
                 <div class="center">
@@ -452,22 +467,22 @@ impl Component for TimelineView {
                     <section class="card timeline" aria-label={language.text("timeline.label")}>
                         { render_player_controls(&shown, &self.playback, link) }
                         <div ref={self.drawings.clone()}>
-                            if self.is_laid_out() { { render_phase_strip(&shown, link) } }
+                            if self.is_laid_out() { { render_startup_phase_slider(&shown, link) } }
                             { render_message_slider(&shown, &self.playback, link) }
-                            { render_counters(&shown) }
+                            { render_recovery_io_counters(&shown) }
                             if self.is_laid_out() && !self.table { { self.render_partition_diagram(&shown, link) } }
-                            { render_map_toolbar(&shown, (zoom, partition), &self.choice, self.table, self.shows_consumers, link) }
+                            { render_log_diagram_toolbar(&shown, (zoom, partition), &self.choice, self.table, self.shows_consumers, link) }
                             <div hidden={self.table}>
                                 <div class={classes!("map-area", dragging)} onpointerdown={link.callback(TimelineMsg::Drag)}
                                     onpointermove={link.batch_callback(|event: PointerEvent| (event.buttons() == 1).then_some(TimelineMsg::Drag(event)))}
                                     onpointerup={link.callback(|_| TimelineMsg::Drop)} onpointercancel={link.callback(|_| TimelineMsg::Drop)}>
-                                    if self.is_laid_out() { { render_map(&shown, place, &map_options) } }
+                                    if self.is_laid_out() { { render_log_diagram(&shown, place, &map_options) } }
                                 </div>
                                 { for self.unmodified.as_ref().map(|plain| plain.render(&shown, window)) }
-                                { render_magnifier(&shown, self.records.as_ref(), picked, &link.callback(TimelineMsg::Record)) }
+                                { render_nearby_records_strip(&shown, self.records.as_ref(), picked, &link.callback(TimelineMsg::Record)) }
                             </div>
                         </div>
-                        { render_map_table(&shown, self.table) }
+                        { render_log_diagram_as_table(&shown, self.table) }
                     </section>
                     { render_verdict_details(&shown, &self.verdict, ctx.props(), link) }
                     { render_partition_summary(ctx.props()) }
@@ -476,7 +491,7 @@ impl Component for TimelineView {
                     { render_step_list(&shown, &ctx.props().loaded, &self.rows, &self.window, link) }
                     <section class="below">
                         <div role="tablist" class="tabs">
-                            if stories::has_story(&ctx.props().loaded.source) {
+                            if stories::is_sample_with_explanation(&ctx.props().loaded.source) {
                                 { self.render_tab(SidePanel::Story, "story.label", "tab-story", language, link) }
                             }
                             { self.render_tab(SidePanel::Rule, "why.head", "tab-why", language, link) }
@@ -484,7 +499,7 @@ impl Component for TimelineView {
                         </div>
                         <div role="tabpanel" id="side-panel">
                             { match self.panel {
-                                SidePanel::Story => render_story_panel(&shown, link),
+                                SidePanel::Story => render_sample_description_panel(&shown, link),
                                 SidePanel::Rule => render_rule_panel(&shown),
                                 SidePanel::Bytes => render_byte_panel(place, self.bytes_request.as_ref(), self.field, language, link, links()),
                             } }
@@ -503,11 +518,11 @@ impl TimelineView {
         self.width > 0.0
     }
 
-    fn step_context<'s>(&'s self, ctx: &'s Context<Self>) -> StepContext<'s> {
+    fn step_context<'s>(&'s self, ctx: &'s Context<Self>) -> StepRenderContext<'s> {
         let ViewProps {
             loaded, language, ..
         } = ctx.props();
-        StepContext {
+        StepRenderContext {
             loaded,
             before: &self.playback.before,
             now: &self.playback.now,
@@ -518,7 +533,11 @@ impl TimelineView {
     }
 
     /// Draws one row per partition, if the store has several.
-    fn render_partition_diagram(&self, shown: &StepContext<'_>, link: &TimelineSender) -> Html {
+    fn render_partition_diagram(
+        &self,
+        shown: &StepRenderContext<'_>,
+        link: &TimelineSender,
+    ) -> Html {
         if shown.loaded.outcome.partitions.len() < 2 {
             return html! {};
         }
@@ -552,7 +571,7 @@ impl TimelineView {
         self.partition = partition.and_then(|partition| {
             Some((
                 partition.name.clone(),
-                partitions::map_range(outcome, partition)?,
+                partitions::partition_range_on_byte_axis(outcome, partition)?,
             ))
         });
     }
@@ -582,17 +601,22 @@ impl TimelineView {
         if moved {
             self.scroll_list_to_selected_step(ctx);
             self.update_shown_partition(ctx);
-            self.inspect_selection(ctx);
+            self.request_selected_location_bytes(ctx);
         }
         let interest = self.playback.inside.or_else(|| {
-            selection::focus_offset(&loaded.outcome, &loaded.replay, step, loaded.basis.deciding)
+            selection::log_offset_to_magnify(
+                &loaded.outcome,
+                &loaded.replay,
+                step,
+                loaded.basis.deciding,
+            )
         });
         if let Some(around) = interest {
             self.request_records(ctx, around);
         }
     }
 
-    fn update_resume_points(&mut self, ctx: &Context<Self>) {
+    fn update_consumer_resume_offsets(&mut self, ctx: &Context<Self>) {
         let offsets = ctx.props().loaded_consumer_offsets();
         let offsets = offsets.filter(|_| self.shows_consumers);
         self.consumers = offsets.map(consumer_offsets::resume_points);
@@ -601,7 +625,7 @@ impl TimelineView {
 
     fn update_queue_rows(&mut self, ctx: &Context<Self>) {
         let ViewProps { loaded, route, .. } = ctx.props();
-        self.choice = LaneFilter::parse(route.filter(View::Recovery));
+        self.choice = QueueRowFilter::parse(route.filter(View::Recovery));
         self.queues = self
             .choice
             .apply(&loaded.layout.queues, &loaded.replay.last);

@@ -5,7 +5,7 @@ use storescope::language::numbers;
 use storescope::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use storescope::view_model::browse::partitions::{self, PartitionFilter};
 use storescope::view_model::common::scale;
-use storescope::view_model::layout::lane_filter::LaneFilter;
+use storescope::view_model::layout::lane_filter::QueueRowFilter;
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use yew::prelude::*;
 
@@ -84,10 +84,10 @@ pub fn partition_route(props: &ViewProps, partition: &PartitionFate) -> Route {
     let step = partitions::deciding_step(&loaded.outcome, partition);
     let to = step.map_or_else(|| route.in_view(View::Recovery), |step| route.at_step(step));
     let full_range = (loaded.layout.from, loaded.layout.to);
-    let range = partitions::map_range(&loaded.outcome, partition);
-    let pinned = LaneFilter {
+    let range = partitions::partition_range_on_byte_axis(&loaded.outcome, partition);
+    let pinned = QueueRowFilter {
         pins: vec![partition.name.clone()],
-        ..LaneFilter::default()
+        ..QueueRowFilter::default()
     };
     to.navigate(Navigation::Zoom(
         range.and_then(|range| scale::window_around(full_range, range)),

@@ -5,7 +5,7 @@
 
 use crate::app::state::LoadedStore;
 use gloo::timers::callback::Timeout;
-use storescope::recovery::replay::map::MapState;
+use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::recovery::replay::sub_steps::{RunOfMessages, SubStepRange, SubSteps};
 use storescope::view_model::common::steps::{self, StepRow};
 use storescope::view_model::layout::selection::{self, StepMove};
@@ -16,15 +16,15 @@ pub struct Playback {
     pub selected: u32,
     /// The log offset up to which the selected step has read, if the player is inside that step.
     pub inside: Option<i64>,
-    pub before: MapState,
-    pub now: MapState,
-    sub_steps: SubStepState,
+    pub before: StoreStateAtStep,
+    pub now: StoreStateAtStep,
+    sub_steps: SubStepRequestState,
     pub speed: usize,
     playing: Option<Timeout>,
 }
 
 /// The state of the request for the sub-steps (the states after single messages) in one range of the log.
-enum SubStepState {
+enum SubStepRequestState {
     Nothing,
     Waiting(SubStepRange),
     Loaded(SubSteps),
@@ -55,9 +55,9 @@ impl Playback {
         Self {
             selected: 0,
             inside: None,
-            before: MapState::default(),
-            now: MapState::default(),
-            sub_steps: SubStepState::Nothing,
+            before: StoreStateAtStep::default(),
+            now: StoreStateAtStep::default(),
+            sub_steps: SubStepRequestState::Nothing,
             speed: 1,
             playing: None,
         }
@@ -74,7 +74,7 @@ impl Playback {
         ask: &SubStepRequester,
     ) {
         self.selected = step;
-        let run = self.message_run(loaded);
+        let run = self.messages_in_selected_step(loaded);
         self.inside = inside.filter(|_| run.is_some());
         let after = |step| loaded.replay.at(&loaded.outcome.trace, step);
         let earlier = match steps::row_index_of(rows, step).and_then(|at| rows.get(at)) {
@@ -95,10 +95,10 @@ impl Playback {
         loaded: &LoadedStore,
         offset: i64,
         run: &RunOfMessages,
-    ) -> MapState {
+    ) -> StoreStateAtStep {
         let after = |step| loaded.replay.at(&loaded.outcome.trace, step);
         match &self.sub_steps {
-            SubStepState::Loaded(sub_steps) if sub_steps.stretch == run.stretch => {
+            SubStepRequestState::Loaded(sub_steps) if sub_steps.stretch == run.stretch => {
                 let Some(sub_step) = sub_steps.at(offset) else {
                     return self.before.clone();
                 };
@@ -107,33 +107,33 @@ impl Playback {
                 }
                 sub_steps.map(after, sub_step)
             }
-            SubStepState::Failed(_) => after(self.selected),
+            SubStepRequestState::Failed(_) => after(self.selected),
             _ => self.before.clone(),
         }
     }
 
     /// Returns the messages that the selected step reads, if there are several.
-    pub fn message_run(&self, loaded: &LoadedStore) -> Option<RunOfMessages> {
-        message_run_of_step(loaded, self.selected)
+    pub fn messages_in_selected_step(&self, loaded: &LoadedStore) -> Option<RunOfMessages> {
+        messages_read_in_step(loaded, self.selected)
     }
 
     fn loaded_sub_steps(&self, range: SubStepRange) -> Option<&SubSteps> {
         match &self.sub_steps {
-            SubStepState::Loaded(sub_steps) if sub_steps.stretch == range => Some(sub_steps),
+            SubStepRequestState::Loaded(sub_steps) if sub_steps.stretch == range => Some(sub_steps),
             _ => None,
         }
     }
 
     fn request_sub_steps(&mut self, range: SubStepRange, ask: &SubStepRequester) {
         let is_requested = match &self.sub_steps {
-            SubStepState::Nothing => false,
-            SubStepState::Waiting(requested) | SubStepState::Failed(requested) => {
+            SubStepRequestState::Nothing => false,
+            SubStepRequestState::Waiting(requested) | SubStepRequestState::Failed(requested) => {
                 *requested == range
             }
-            SubStepState::Loaded(sub_steps) => sub_steps.stretch == range,
+            SubStepRequestState::Loaded(sub_steps) => sub_steps.stretch == range,
         };
         if !is_requested {
-            self.sub_steps = SubStepState::Waiting(range);
+            self.sub_steps = SubStepRequestState::Waiting(range);
             (ask.0)(range);
         }
     }
@@ -144,12 +144,11 @@ impl Playback {
         range: SubStepRange,
         sub_steps: Result<SubSteps, String>,
     ) -> bool {
-        let is_awaited =
-            matches!(&self.sub_steps, SubStepState::Waiting(requested) if *requested == range);
+        let is_awaited = matches!(&self.sub_steps, SubStepRequestState::Waiting(requested) if *requested == range);
         if is_awaited {
             self.sub_steps = match sub_steps {
-                Ok(sub_steps) => SubStepState::Loaded(sub_steps),
-                Err(_) => SubStepState::Failed(range),
+                Ok(sub_steps) => SubStepRequestState::Loaded(sub_steps),
+                Err(_) => SubStepRequestState::Failed(range),
             };
         }
         is_awaited
@@ -174,7 +173,7 @@ impl Playback {
 
     /// Returns the navigation to the point in the selected step at which `number` messages have been read. If that is all of the step's
     /// messages, the target is the end of the step.
-    pub fn go_to_message(&self, run: &RunOfMessages, number: i64) -> Navigation {
+    pub fn navigation_to_message(&self, run: &RunOfMessages, number: i64) -> Navigation {
         let step = self.selected;
         if number >= run.messages {
             return Navigation::Step(step);
@@ -205,7 +204,11 @@ impl Playback {
     }
 
     /// Returns the navigation to the next or previous message at which playback can stop inside the selected step.
-    pub fn step_by_message(&self, run: &RunOfMessages, forward: bool) -> Option<Navigation> {
+    pub fn navigation_to_adjacent_message(
+        &self,
+        run: &RunOfMessages,
+        forward: bool,
+    ) -> Option<Navigation> {
         let step = self.selected;
         let SubStepRange { from, to, .. } = run.stretch;
         let Some(sub_steps) = self.loaded_sub_steps(run.stretch) else {
@@ -255,11 +258,15 @@ impl Playback {
     }
 
     /// Returns the navigation for the next frame, or `None` at the end.
-    pub fn next_frame(&self, loaded: &LoadedStore, rows: &[StepRow]) -> Option<Navigation> {
-        if let (Some(offset), Some(run)) = (self.inside, self.message_run(loaded)) {
+    pub fn next_frame_navigation(
+        &self,
+        loaded: &LoadedStore,
+        rows: &[StepRow],
+    ) -> Option<Navigation> {
+        if let (Some(offset), Some(run)) = (self.inside, self.messages_in_selected_step(loaded)) {
             let Some(sub_steps) = self.loaded_sub_steps(run.stretch) else {
                 // Stay at this position while the per-message states are loading. If loading failed, skip to the end of the step.
-                return matches!(self.sub_steps, SubStepState::Waiting(_))
+                return matches!(self.sub_steps, SubStepRequestState::Waiting(_))
                     .then_some(Navigation::Inside(self.selected, offset))
                     .or(Some(Navigation::Step(self.selected)));
             };
@@ -276,7 +283,7 @@ impl Playback {
         let step = selection::step_after_move(trace, rows, self.selected, StepMove::Next)?;
         let row = steps::row_index_of(rows, step).and_then(|at| rows.get(at));
         let is_single_step = matches!(row, Some(StepRow::Step { .. }));
-        let run = message_run_of_step(loaded, step).filter(|run| {
+        let run = messages_read_in_step(loaded, step).filter(|run| {
             is_single_step
                 && run.messages >= MIN_MESSAGES_TO_ENTER
                 && loaded.opened.bytes <= MAX_AUTO_SUB_STEP_BYTES
@@ -288,7 +295,7 @@ impl Playback {
     }
 }
 
-fn message_run_of_step(loaded: &LoadedStore, step: u32) -> Option<RunOfMessages> {
+fn messages_read_in_step(loaded: &LoadedStore, step: u32) -> Option<RunOfMessages> {
     let step = steps::step(&loaded.outcome.trace, step)?;
     RunOfMessages::of(step).filter(|run| run.messages > 1)
 }

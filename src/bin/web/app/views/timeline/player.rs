@@ -3,7 +3,7 @@
 use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::{Playback, SPEEDS};
 use crate::app::views::widgets::legend::render_step_legend;
-use crate::app::views::{StepContext, icons};
+use crate::app::views::{StepRenderContext, icons};
 use storescope::facts;
 use storescope::view_model::layout::selection::StepMove;
 use web_sys::HtmlSelectElement;
@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 /// Renders the buttons, the speed selector, the position and the legend.
 pub fn render_player_controls(
-    shown: &StepContext<'_>,
+    shown: &StepRenderContext<'_>,
     playback: &Playback,
     link: &TimelineSender,
 ) -> Html {
@@ -48,12 +48,12 @@ pub fn render_player_controls(
         <div class="player">
             <div class="buttons">
                 { button("first-step", "palette.first", icons::skip_to_start(), to(StepMove::First), None) }
-                { button("previous-step", "player.back", icons::back(), to(StepMove::Previous), None) }
+                { button("previous-step", "player.back", icons::step_back_icon(), to(StepMove::Previous), None) }
                 { button("play", play.0, play.1, link.callback(|_| TimelineMsg::Play), Some(playing)) }
-                { button("next-step", "player.forward", icons::forward(), to(StepMove::Next), None) }
+                { button("next-step", "player.forward", icons::step_forward_icon(), to(StepMove::Next), None) }
                 { button("last-step", "palette.last", icons::skip_to_end(), to(StepMove::Last), None) }
-                { button("next-decision", "palette.next-decision", icons::next_decision(), to(StepMove::NextDecision), None) }
-                { button("deciding-step", "player.decide", icons::target(), link.callback(|_| TimelineMsg::SelectDeciding), Some(decided)) }
+                { button("next-decision", "palette.next-decision", icons::next_decision_icon(), to(StepMove::NextDecision), None) }
+                { button("deciding-step", "player.decide", icons::deciding_step_icon(), link.callback(|_| TimelineMsg::SelectDeciding), Some(decided)) }
             </div>
             <select id="speed" aria-label={language.text("player.speed")} title={language.text("player.speed")} onchange={speed}>
                 { for SPEEDS.iter().enumerate().map(|(at, (_, label))| html! {

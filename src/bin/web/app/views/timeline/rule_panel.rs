@@ -1,14 +1,14 @@
 //! Explains the selected step with the recovery rule that it applies, and a reference to the broker's source code.
 
-use crate::app::views::widgets::term_tooltips::render_with_terms;
-use crate::app::views::{StepContext, sentence};
+use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
+use crate::app::views::{StepRenderContext, sentence};
 use storescope::language::numbers;
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side;
 use yew::prelude::*;
 
 /// Explains the broker logic behind the selected step: its condition, its effect, its Java source and the releases that have it.
-pub fn render_rule_panel(shown: &StepContext<'_>) -> Html {
+pub fn render_rule_panel(shown: &StepRenderContext<'_>) -> Html {
     let language = shown.language;
     let outcome = &shown.loaded.outcome;
     let Some(step) = steps::step(&outcome.trace, shown.selected) else {
@@ -17,12 +17,12 @@ pub fn render_rule_panel(shown: &StepContext<'_>) -> Html {
     let Some(rule) = outcome.rules.get(&step.rule) else {
         return html! {};
     };
-    let terms = shown.terms();
+    let terms = shown.broker_glossary();
     let part = |name: &str| {
         let key = format!("rule.{}.{name}", step.rule);
         language
             .find(&key)
-            .map(|_| render_with_terms(&language.sentence(&key, &step.facts), &terms))
+            .map(|_| render_with_glossary_tooltips(&language.sentence(&key, &step.facts), &terms))
     };
     let family = outcome.broker.family.as_str();
     let releases = side_by_side::describe_rule_releases(rule, family, language);

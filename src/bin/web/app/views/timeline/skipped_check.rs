@@ -17,7 +17,7 @@ use yew::prelude::*;
 const MAX_FINDINGS: usize = 3;
 
 /// A button press or a worker reply for the card.
-pub enum SkippedCheckMsg {
+pub enum SkippedValidationMsg {
     Check,
     Checked(Box<CheckReport>),
     WhatIf,
@@ -27,16 +27,16 @@ pub enum SkippedCheckMsg {
 
 /// The state of the card that warns when startup skips validation. The timeline component owns this state and forwards its messages.
 #[derive(Default)]
-pub struct SkippedCheckCard {
+pub struct SkippedValidationCard {
     checking: bool,
     checked: Option<Box<CheckReport>>,
     is_what_if_requested: bool,
     summaries: Vec<Option<Result<Box<OutcomeSummary>, String>>>,
 }
 
-impl SkippedCheckCard {
+impl SkippedValidationCard {
     /// Creates the card, and starts the full check at once if the store is small.
-    pub fn new(props: &ViewProps, link: &Callback<SkippedCheckMsg>) -> Self {
+    pub fn new(props: &ViewProps, link: &Callback<SkippedValidationMsg>) -> Self {
         let mut card = Self::default();
         let outcome = &props.loaded.outcome;
         let skips_validation = !outcome.spared.is_empty();
@@ -49,15 +49,15 @@ impl SkippedCheckCard {
     /// Handles a button press or a worker reply.
     pub fn update(
         &mut self,
-        msg: SkippedCheckMsg,
+        msg: SkippedValidationMsg,
         props: &ViewProps,
-        link: &Callback<SkippedCheckMsg>,
+        link: &Callback<SkippedValidationMsg>,
     ) {
         match msg {
-            SkippedCheckMsg::Check => self.start_full_check(props, link),
-            SkippedCheckMsg::Checked(checked) => self.checked = Some(checked),
-            SkippedCheckMsg::WhatIf => self.simulate_deletions(props, link),
-            SkippedCheckMsg::WhatIfResult(number, summary) => {
+            SkippedValidationMsg::Check => self.start_full_check(props, link),
+            SkippedValidationMsg::Checked(checked) => self.checked = Some(checked),
+            SkippedValidationMsg::WhatIf => self.simulate_deletions(props, link),
+            SkippedValidationMsg::WhatIfResult(number, summary) => {
                 if let Some(slot) = self.summaries.get_mut(number) {
                     *slot = Some(summary);
                 }
@@ -66,7 +66,7 @@ impl SkippedCheckCard {
     }
 
     /// Renders the card, or nothing if startup does not skip its validation.
-    pub fn render(&self, props: &ViewProps, link: &Callback<SkippedCheckMsg>) -> Html {
+    pub fn render(&self, props: &ViewProps, link: &Callback<SkippedValidationMsg>) -> Html {
         if props.loaded.outcome.spared.is_empty() {
             return html! {};
         }
@@ -84,29 +84,29 @@ impl SkippedCheckCard {
                         { match &self.checked {
                             Some(checked) => render_check_result(checked, props),
                             None if self.checking => html! { <p class="quiet" role="status">{ language.text("check.running") }</p> },
-                            None => html! { <p><button class="small" id="check-all" onclick={link.reform(|_| SkippedCheckMsg::Check)}>
+                            None => html! { <p><button class="small" id="check-all" onclick={link.reform(|_| SkippedValidationMsg::Check)}>
                                 { language.plain("self-check.check", &facts! { bytes = bytes }) }</button></p> },
                         } }
                     </div>
                 </div>
                 <p class="quiet" id="no-file-checksum">{ sentence::render_sentence(&language.sentence("self-check.no-file-checksum", &Facts::new())) }</p>
                 if self.is_what_if_requested { { self.render_what_if_table(props) } }
-                else { <p><button class="small" id="what-if-no-flag" onclick={link.reform(|_| SkippedCheckMsg::WhatIf)}>{ language.text("self-check.what-if") }</button></p> }
+                else { <p><button class="small" id="what-if-no-flag" onclick={link.reform(|_| SkippedValidationMsg::WhatIf)}>{ language.text("self-check.what-if") }</button></p> }
             </section>
         }
     }
 
-    fn start_full_check(&mut self, props: &ViewProps, link: &Callback<SkippedCheckMsg>) {
+    fn start_full_check(&mut self, props: &ViewProps, link: &Callback<SkippedValidationMsg>) {
         self.checking = true;
         let link = link.clone();
         props.ask.send(query::Check, move |report| {
-            link.emit(SkippedCheckMsg::Checked(report))
+            link.emit(SkippedValidationMsg::Checked(report))
         });
     }
 
     /// Simulates startup once for each set of files that lets the broker skip validation (such as a clean-shutdown marker), with that set
     /// deleted.
-    fn simulate_deletions(&mut self, props: &ViewProps, link: &Callback<SkippedCheckMsg>) {
+    fn simulate_deletions(&mut self, props: &ViewProps, link: &Callback<SkippedValidationMsg>) {
         self.is_what_if_requested = true;
         let loaded = &props.loaded;
         let sets = &loaded.outcome.spared;
@@ -120,7 +120,7 @@ impl SkippedCheckCard {
             props
                 .ask
                 .send(query::SummarizeWhatIf { what_if }, move |summary| {
-                    link.emit(SkippedCheckMsg::WhatIfResult(number, summary));
+                    link.emit(SkippedValidationMsg::WhatIfResult(number, summary));
                 });
         }
     }
@@ -208,7 +208,7 @@ fn render_check_result(checked: &CheckReport, props: &ViewProps) -> Html {
         ..
     } = props;
     // Count the problems that startup itself encounters and handles. The others stay in the files, and consumers will run into them.
-    let handled = checked.decisive_problem_count();
+    let handled = checked.startup_affecting_problem_count();
     let wrong = checked.problem_count().saturating_sub(handled);
     let mut verdict = Sentence::default();
     if wrong > 0 || handled == 0 {

@@ -1,10 +1,10 @@
 //! The list of recovery steps, in which consecutive similar steps are collapsed into one row.
 
 use super::messages::{TimelineMsg, TimelineSender};
-use crate::app::state::{LoadedStore, Shared};
+use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::widgets::scroll::scroll_within_container;
-use crate::app::views::widgets::term_tooltips::render_with_terms_in_button;
-use crate::app::views::{StepContext, icons};
+use crate::app::views::widgets::term_tooltips::render_button_text_with_tooltips;
+use crate::app::views::{StepRenderContext, icons};
 use std::ops::Range;
 use storescope::facts;
 use storescope::language::{Language, Sentence};
@@ -18,8 +18,8 @@ const ROWS_PER_SHIFT: isize = 80;
 
 /// Renders the rows in `window`, with buttons for those before and after it.
 pub fn render_step_list(
-    shown: &StepContext<'_>,
-    loaded: &Shared<LoadedStore>,
+    shown: &StepRenderContext<'_>,
+    loaded: &PtrEqRc<LoadedStore>,
     rows: &[StepRow],
     window: &Range<usize>,
     link: &TimelineSender,
@@ -60,7 +60,7 @@ struct StepRowProps {
     row: StepRow,
     current: bool,
     later: bool,
-    loaded: Shared<LoadedStore>,
+    loaded: PtrEqRc<LoadedStore>,
     language: Language,
     link: TimelineSender,
 }
@@ -139,7 +139,8 @@ impl StepRowProps {
     }
 
     fn render_label(&self, number: String, sentence: &Sentence) -> Html {
-        let content = render_with_terms_in_button(sentence, &self.loaded.terms(self.language));
+        let content =
+            render_button_text_with_tooltips(sentence, &self.loaded.broker_glossary(self.language));
         html! { <><span class="no">{ number }</span><span class="says">{ content }</span></> }
     }
 }

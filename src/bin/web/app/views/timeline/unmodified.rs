@@ -1,9 +1,9 @@
 //! Shows the recovery of the unmodified store below the recovery of an edited copy, at the corresponding step.
 
-use super::map::diagram::{MapOptions, render_map};
-use crate::app::state::{LoadedStore, Shared};
-use crate::app::views::{StepContext, ViewProps, sentence};
-use storescope::recovery::replay::map::MapState;
+use super::map::diagram::{LogDiagramOptions, render_log_diagram};
+use crate::app::state::{LoadedStore, PtrEqRc};
+use crate::app::views::{StepRenderContext, ViewProps, sentence};
+use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::recovery::result::difference::{OutcomeDifference, difference};
 use storescope::view_model::layout::selection;
 use storescope::view_model::results::verdict;
@@ -11,11 +11,11 @@ use yew::prelude::*;
 
 /// The recovery of the unmodified store, at the step that corresponds to the selected one.
 pub struct UnmodifiedRecovery {
-    loaded: Shared<LoadedStore>,
+    loaded: PtrEqRc<LoadedStore>,
     difference: OutcomeDifference,
     amounts: verdict::Amounts,
     step: u32,
-    now: MapState,
+    now: StoreStateAtStep,
 }
 
 impl UnmodifiedRecovery {
@@ -26,7 +26,7 @@ impl UnmodifiedRecovery {
             difference: difference(&loaded.outcome, &props.loaded.outcome),
             amounts: loaded.basis.amounts,
             step: 0,
-            now: MapState::default(),
+            now: StoreStateAtStep::default(),
             loaded,
         })
     }
@@ -39,19 +39,19 @@ impl UnmodifiedRecovery {
     }
 
     /// Renders the diagram of the unmodified store, with the same range of the log as the main diagram.
-    pub fn render(&self, shown: &StepContext<'_>, window: Option<(i64, i64)>) -> Html {
+    pub fn render(&self, shown: &StepRenderContext<'_>, window: Option<(i64, i64)>) -> Html {
         let loaded = &self.loaded;
         let language = shown.language;
-        let plain = StepContext {
+        let plain = StepRenderContext {
             loaded,
             before: &self.now,
             now: &self.now,
             selected: self.step,
             ..*shown
         };
-        let options = MapOptions {
+        let options = LogDiagramOptions {
             window,
-            ..MapOptions::compact("map-as-it-is")
+            ..LogDiagramOptions::compact("map-as-it-is")
         };
         let place = selection::step_location(&loaded.outcome, self.step);
         let headline = verdict::headline(&loaded.outcome, &self.amounts, language);
@@ -59,7 +59,7 @@ impl UnmodifiedRecovery {
             <section class="as-it-is" id="as-it-is" data-step={self.step.to_string()} aria-labelledby="as-it-is-head">
                 <h2 id="as-it-is-head">{ language.text("start.as-it-is") }</h2>
                 <p class="quiet">{ sentence::render_sentence(&headline) }</p>
-                { render_map(&plain, place, &options) }
+                { render_log_diagram(&plain, place, &options) }
             </section>
         }
     }

@@ -1,9 +1,11 @@
 //! The details below the timeline: how the startup ends, its numbers, its reasons and its findings.
 
 use super::messages::{TimelineMsg, TimelineSender};
-use crate::app::views::compare::background_runs::{BackgroundRuns, has_verdict};
-use crate::app::views::widgets::term_tooltips::render_with_terms;
-use crate::app::views::{StepContext, ViewProps, sentence};
+use crate::app::views::compare::background_runs::{
+    BackgroundSimulationQueue, recovery_reached_verdict,
+};
+use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
+use crate::app::views::{StepRenderContext, ViewProps, sentence};
 use storescope::facts;
 use storescope::language::{Language, Sentence};
 use storescope::recovery::{Finding, Severity};
@@ -15,7 +17,7 @@ use yew::prelude::*;
 
 /// Renders the card with the verdict's headline, key numbers, reasons and findings.
 pub fn render_verdict_details(
-    shown: &StepContext<'_>,
+    shown: &StepRenderContext<'_>,
     verdict: &Verdict,
     view: &ViewProps,
     link: &TimelineSender,
@@ -28,11 +30,11 @@ pub fn render_verdict_details(
         .fold(Sentence::default(), Sentence::then);
     html! {
         <section class="card verdict" id="grounds" aria-labelledby="startup">
-            <h2 id="startup">{ render_with_terms(&verdict.headline, &view.terms()) }</h2>
-            <div class="tiles">{ for verdict.tiles.iter().map(render_tile) }</div>
-            <p><b>{ language.text("verdict.why") }</b>{ " " }{ render_with_terms(&because, &view.terms()) }</p>
+            <h2 id="startup">{ render_with_glossary_tooltips(&verdict.headline, &view.broker_glossary()) }</h2>
+            <div class="tiles">{ for verdict.tiles.iter().map(render_statistic_tile) }</div>
+            <p><b>{ language.text("verdict.why") }</b>{ " " }{ render_with_glossary_tooltips(&because, &view.broker_glossary()) }</p>
             <div class="chips">
-                { for verdict.chips.iter().map(|chip| render_chip(chip, link)) }
+                { for verdict.chips.iter().map(|chip| render_verdict_reason_chip(chip, link)) }
                 { render_process_offset_chip(shown) }
                 { render_release_chips(view) }
             </div>
@@ -41,7 +43,7 @@ pub fn render_verdict_details(
     }
 }
 
-fn render_tile(tile: &StatTile) -> Html {
+fn render_statistic_tile(tile: &StatTile) -> Html {
     html! {
         <div class="tile" data-tile={tile.id} data-value={tile.value.to_string()}>
             <div class={classes!("n", format!("tone-{}", tile.tone.id()))} title={tile.exact.clone()}>{ &tile.shown }</div>
@@ -50,7 +52,7 @@ fn render_tile(tile: &StatTile) -> Html {
     }
 }
 
-fn render_chip(chip: &ReasonChip, link: &TimelineSender) -> Html {
+fn render_verdict_reason_chip(chip: &ReasonChip, link: &TimelineSender) -> Html {
     let class = classes!("chip", format!("chip-{}", chip.tone.id()));
     let text = sentence::render_sentence(&chip.text);
     match chip.step {
@@ -61,7 +63,7 @@ fn render_chip(chip: &ReasonChip, link: &TimelineSender) -> Html {
     }
 }
 
-fn render_process_offset_chip(shown: &StepContext<'_>) -> Html {
+fn render_process_offset_chip(shown: &StepRenderContext<'_>) -> Html {
     let Some(offset) = timeline::process_offset(&shown.loaded.replay.last) else {
         return html! {};
     };
@@ -81,7 +83,7 @@ fn render_release_chips(view: &ViewProps) -> Html {
         background,
         ..
     } = view;
-    if !has_verdict(loaded) {
+    if !recovery_reached_verdict(loaded) {
         return html! {};
     }
     let click_handler = |to: Route| {
@@ -90,8 +92,8 @@ fn render_release_chips(view: &ViewProps) -> Html {
     };
     let Some(all) = background.all_release_differences(loaded) else {
         let runs = background.running.is_some()
-            || (BackgroundRuns::compares_automatically(loaded)
-                && *background == BackgroundRuns::default());
+            || (BackgroundSimulationQueue::should_auto_compare_releases(loaded)
+                && *background == BackgroundSimulationQueue::default());
         let key = if runs {
             "chip.releases-running"
         } else {

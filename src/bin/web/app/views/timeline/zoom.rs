@@ -28,7 +28,9 @@ impl TimelineView {
     pub(super) fn full_and_visible_range(&self, ctx: &Context<Self>) -> ((i64, i64), (i64, i64)) {
         let loaded = &ctx.props().loaded;
         let full_range = (loaded.layout.from, loaded.layout.to);
-        let window = self.zoom_range(ctx).or(loaded.diagram.active_range());
+        let window = self
+            .zoom_range(ctx)
+            .or(loaded.diagram.range_affected_by_recovery());
         (full_range, window.unwrap_or(full_range))
     }
 
@@ -41,7 +43,7 @@ impl TimelineView {
         let loaded = &ctx.props().loaded;
         let (full_range, window) = self.full_and_visible_range(ctx);
         let interest = self.playback.inside.or_else(|| {
-            selection::focus_offset(
+            selection::log_offset_to_magnify(
                 &loaded.outcome,
                 &loaded.replay,
                 self.playback.selected,
@@ -71,7 +73,11 @@ impl TimelineView {
             ZoomCommand::At { x, factor } => {
                 let at = loaded
                     .diagram
-                    .scale(&loaded.layout, self.zoom_range(ctx), self.map_width())
+                    .scale(
+                        &loaded.layout,
+                        self.zoom_range(ctx),
+                        self.log_diagram_width(),
+                    )
                     .offset(x);
                 scale::zoom_window(full_range, window, factor, at)
             }
@@ -79,7 +85,7 @@ impl TimelineView {
     }
 
     /// Returns the width of the log diagram in pixels, without the column of row names at its left.
-    pub(super) fn map_width(&self) -> f64 {
+    pub(super) fn log_diagram_width(&self) -> f64 {
         (self.width - NAME_COLUMN_WIDTH).max(1.0)
     }
 
@@ -101,7 +107,7 @@ impl TimelineView {
         } else {
             event.delta_x()
         };
-        (sidewards != 0.0).then(|| ZoomCommand::Pan(sidewards / self.map_width()))
+        (sidewards != 0.0).then(|| ZoomCommand::Pan(sidewards / self.log_diagram_width()))
     }
 
     /// Starts or continues panning the log diagram with the pointer. Returns true if the view must be rendered again.
@@ -132,14 +138,14 @@ impl TimelineView {
         let Some((start, start_range)) = self.drag else {
             return false;
         };
-        let by = (start - x) / self.map_width() * (start_range.1 - start_range.0) as f64;
+        let by = (start - x) / self.log_diagram_width() * (start_range.1 - start_range.0) as f64;
         let next = scale::pan_window(full_range, start_range, by as i64);
         ctx.props().go.emit(Navigation::Zoom(Some(next)));
         false
     }
 
     /// Fetches the records of the visible range if the range is small enough, and also its bytes if it is smaller still.
-    pub(super) fn request_close_up(&mut self, ctx: &Context<Self>) {
+    pub(super) fn request_zoomed_records_and_bytes(&mut self, ctx: &Context<Self>) {
         let loaded = &ctx.props().loaded;
         let window = ctx.props().route.zoom;
         let old = std::mem::take(&mut self.close_up);

@@ -24,7 +24,7 @@ pub fn render_copy_buttons(bytes: &[u8], copy: &Callback<String>, language: Lang
 
 /// Returns the exact number, or else the text, under the pointer or the keyboard focus.
 pub fn value_to_copy() -> Option<String> {
-    let element = target_element()?;
+    let element = hovered_or_focused_element()?;
     let exact = element
         .closest("[data-copy], [data-value]")
         .ok()
@@ -34,12 +34,12 @@ pub fn value_to_copy() -> Option<String> {
             copy.or_else(|| holder.get_attribute("data-value"))
         });
     let text = exact.or_else(|| element_text(&element))?;
-    Some(normalize_text(&text)).filter(|text| !text.is_empty())
+    Some(strip_digit_separators_and_newlines(&text)).filter(|text| !text.is_empty())
 }
 
 /// Returns the table or list row under the pointer or the keyboard focus, with tabs between its cells.
 pub fn row_to_copy() -> Option<String> {
-    let element = target_element()?;
+    let element = hovered_or_focused_element()?;
     let row = element
         .closest("tr, li, [role=row], .counter, .tile")
         .ok()
@@ -50,10 +50,10 @@ pub fn row_to_copy() -> Option<String> {
     let cells: Vec<String> = (0..cells.length())
         .filter_map(|at| cells.get(at)?.dyn_into::<Element>().ok())
         .filter_map(|cell| element_text(&cell))
-        .map(|text| normalize_text(&text))
+        .map(|text| strip_digit_separators_and_newlines(&text))
         .collect();
     let text = if cells.is_empty() {
-        normalize_text(&element_text(&row)?)
+        strip_digit_separators_and_newlines(&element_text(&row)?)
     } else {
         cells.join("\t")
     };
@@ -65,7 +65,7 @@ fn document() -> Option<Document> {
 }
 
 /// Returns the innermost element under the pointer, or the focused element if the pointer is only over a layout container.
-fn target_element() -> Option<Element> {
+fn hovered_or_focused_element() -> Option<Element> {
     let document = document()?;
     let focused = document
         .active_element()
@@ -96,7 +96,7 @@ fn element_text(element: &Element) -> Option<String> {
 }
 
 /// Removes digit group separators and joins the lines.
-fn normalize_text(text: &str) -> String {
+fn strip_digit_separators_and_newlines(text: &str) -> String {
     let letters: Vec<char> = text.trim().chars().collect();
     let is_digit = |at: Option<usize>| {
         let letter = at.and_then(|at| letters.get(at));

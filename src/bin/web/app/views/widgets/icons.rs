@@ -9,12 +9,12 @@ pub fn skip_to_start() -> Html {
 }
 
 /// Draws the icon for going back.
-pub fn back() -> Html {
+pub fn step_back_icon() -> Html {
     icon("M11 3v10L5 8z")
 }
 
 /// Draws the icon for going forward.
-pub fn forward() -> Html {
+pub fn step_forward_icon() -> Html {
     icon("M5 3v10l6-5z")
 }
 
@@ -34,7 +34,7 @@ pub fn pause() -> Html {
 }
 
 /// Draws a target, the icon for going to the step that decides the verdict.
-pub fn target() -> Html {
+pub fn deciding_step_icon() -> Html {
     icon(
         "M8 1a7 7 0 1 0 0 14A7 7 0 0 0 8 1zm0 1.6a5.4 5.4 0 1 1 0 10.8A5.4 5.4 0 0 1 8 2.6zM8 5.4a2.6 2.6 0 1 0 0 5.2 2.6 2.6 0 0 0 0-5.2z",
     )
@@ -46,12 +46,12 @@ pub fn chevron() -> Html {
 }
 
 /// Draws the icon for zooming in.
-pub fn plus() -> Html {
+pub fn zoom_in_icon() -> Html {
     icon("M7.2 3h1.6v4.200H13v1.600H8.800V13H7.200V8.800H3V7.200h4.200z")
 }
 
 /// Draws the icon for zooming out.
-pub fn minus() -> Html {
+pub fn zoom_out_icon() -> Html {
     icon("M3 7.200h10v1.600H3z")
 }
 
@@ -61,6 +61,6 @@ pub fn zoom_to_fit() -> Html {
 }
 
 /// Draws the icon for going to the next step at which the broker makes a decision.
-pub fn next_decision() -> Html {
+pub fn next_decision_icon() -> Html {
     icon("M2 3v10l5-5zM11 4.500a3.500 3.500 0 1 0 0 7 3.500 3.500 0 0 0 0-7z")
 }

@@ -22,18 +22,18 @@ pub fn fill_for_tone(tone: Tone) -> String {
 
 /// Renders the SVG definitions of the fill patterns, which all diagrams of the page share.
 pub fn render_pattern_defs() -> Html {
-    html! { <svg class="patterns" width="0" height="0" aria-hidden="true">{ svg::render_static_element(&paint::patterns()) }</svg> }
+    html! { <svg class="patterns" width="0" height="0" aria-hidden="true">{ svg::render_static_element(&paint::fill_pattern_definitions()) }</svg> }
 }
 
 /// Returns the legend of the step diagram. It is the same at every step, so that the layout does not jump.
 pub fn render_step_legend(language: Language) -> Html {
-    render_paint_legend(&STEP_TONES.map(Paint::from_tone), language)
+    render_fill_style_legend(&STEP_TONES.map(Paint::from_tone), language)
 }
 
 /// Renders a legend with one entry for each of the given fill styles.
-pub fn render_paint_legend(paints: &[Paint], language: Language) -> Html {
+pub fn render_fill_style_legend(paints: &[Paint], language: Language) -> Html {
     render_legend_entries(
-        paints.iter().map(|paint| (*paint, paint.legend())),
+        paints.iter().map(|paint| (*paint, paint.legend_text_key())),
         language,
     )
 }

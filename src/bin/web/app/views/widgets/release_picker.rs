@@ -1,6 +1,6 @@
 //! The drop-down list of broker releases, which the header, the Settings dialog and the form for manual edits share.
 
-use crate::app::state::{LoadedStore, Shared};
+use crate::app::state::{LoadedStore, PtrEqRc};
 use storescope::facts;
 use storescope::language::Language;
 use web_sys::HtmlSelectElement;
@@ -10,7 +10,7 @@ use yew::prelude::*;
 #[derive(PartialEq, Properties)]
 pub struct ReleasePickerProps {
     pub id: &'static str,
-    pub loaded: Shared<LoadedStore>,
+    pub loaded: PtrEqRc<LoadedStore>,
     /// The full name of the selected release, or `None` for the detected one.
     pub chosen: Option<String>,
     pub choose: Callback<Option<String>>,

@@ -2,7 +2,7 @@
 
 use storescope::view_model::common::glossary::Glossary;
 use storescope::view_model::diagram::svg::Element;
-use storescope::view_model::diagram::{Command, Diagram};
+use storescope::view_model::diagram::{Diagram, DiagramClickAction};
 use yew::prelude::*;
 use yew::virtual_dom::VTag;
 
@@ -10,7 +10,7 @@ use yew::virtual_dom::VTag;
 #[derive(Clone, Copy, Default)]
 pub struct DiagramInteraction<'i> {
     /// Receives the command of a diagram button when it is pressed. With `None`, the buttons are drawn as plain text.
-    pub on_command: Option<&'i Callback<Command>>,
+    pub on_command: Option<&'i Callback<DiagramClickAction>>,
     /// The glossary of broker terms. A label that contains one of these terms shows its definition as a tooltip.
     pub terms: Option<&'i Glossary>,
 }

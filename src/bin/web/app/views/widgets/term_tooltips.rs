@@ -9,16 +9,16 @@ use web_sys::{Element, Event, HtmlElement};
 use yew::prelude::*;
 
 /// Renders a sentence in which each glossary term can take the keyboard focus and shows its definition as a tooltip.
-pub fn render_with_terms(sentence: &Sentence, terms: &Glossary) -> Html {
-    render_marked_sentence(sentence, terms, Some("0"))
+pub fn render_with_glossary_tooltips(sentence: &Sentence, terms: &Glossary) -> Html {
+    render_sentence_with_marked_terms(sentence, terms, Some("0"))
 }
 
 /// Renders a sentence with glossary tooltips for use inside a button. The terms cannot take the focus, which belongs to the button.
-pub fn render_with_terms_in_button(sentence: &Sentence, terms: &Glossary) -> Html {
-    render_marked_sentence(sentence, terms, None)
+pub fn render_button_text_with_tooltips(sentence: &Sentence, terms: &Glossary) -> Html {
+    render_sentence_with_marked_terms(sentence, terms, None)
 }
 
-fn render_marked_sentence(
+fn render_sentence_with_marked_terms(
     sentence: &Sentence,
     terms: &Glossary,
     tabindex: Option<&'static str>,

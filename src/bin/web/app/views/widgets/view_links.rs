@@ -3,13 +3,13 @@
 use crate::app::views::ViewProps;
 use storescope::recovery::Location;
 use storescope::recovery::replay::map::LaneKind;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::browse::file_rows;
 use storescope::view_model::navigation::route::{Navigation, View};
 use yew::prelude::*;
 
 /// Renders a button for every other view that can show the location.
-pub fn render_view_links(place: &Location, props: &ViewProps) -> Html {
+pub fn render_show_in_view_buttons(place: &Location, props: &ViewProps) -> Html {
     let ViewProps {
         loaded,
         language,
@@ -26,7 +26,7 @@ pub fn render_view_links(place: &Location, props: &ViewProps) -> Html {
         Some(LaneKind::Index) => &[View::Index],
         None => &[],
     };
-    let file_exists = place.image != Snapshot::Missing;
+    let file_exists = place.image != StoreSnapshotPoint::Missing;
     let always = [Some(View::Files), file_exists.then_some(View::Bytes)];
     let views = content_views.iter().copied().filter(|_| file_exists);
     let views = views.chain(always.into_iter().flatten());
@@ -39,7 +39,7 @@ pub fn render_view_links(place: &Location, props: &ViewProps) -> Html {
                 let go = go.clone();
                 html! {
                     <button class="small" data-door={view.id()} onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>
-                        { props.broker_text(view.title()) }
+                        { props.broker_specific_text(view.title()) }
                     </button>
                 }
             }) }

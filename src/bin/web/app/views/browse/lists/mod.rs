@@ -7,15 +7,15 @@ use crate::app::query;
 use crate::app::views::widgets::virtual_table::{self, ScrollState};
 use crate::app::views::{ViewProps, send_query};
 use storescope::contents::rows::{
-    EntryList, EntryRow, FetchFrom, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult,
-    PullRequest, PullResponse,
+    EntryRow, FetchFrom, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, PullRequest,
+    PullResponse, QueueOrIndexEntryList,
 };
 use storescope::recovery::Location;
 use storescope::recovery::replay::map::LaneKind;
-use storescope::recovery::replay::trace::Snapshot;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::store::ReadError;
 use storescope::store::StorePath;
-use storescope::view_model::browse::list_names::{self, BrowsableList};
+use storescope::view_model::browse::list_names::{self, QueueOrIndexSummary};
 use storescope::view_model::browse::list_route::ListRoute;
 use storescope::view_model::browse::time_range;
 use storescope::view_model::common::scroll::RowCache;
@@ -29,8 +29,8 @@ const ENTRIES_PER_QUERY: u64 = 20_000;
 pub enum Msg {
     Lane(String),
     Named(String),
-    Image(Snapshot),
-    Listed(u32, Result<EntryList, ReadError>),
+    Image(StoreSnapshotPoint),
+    Listed(u32, Result<QueueOrIndexEntryList, ReadError>),
     ListOf(Option<String>),
     Rows(u32, u64, Result<Vec<EntryRow>, ReadError>),
     Scrolled(ScrollState),
@@ -51,13 +51,13 @@ pub enum Msg {
 }
 
 /// The component of both the Queues and the Index view.
-pub struct EntryListView {
+pub struct QueueOrIndexView {
     settings: ListRoute,
     /// The text that filters the list names.
     name_filter: String,
     /// A counter that is incremented whenever a list is loaded. Replies that carry an earlier value are stale and ignored.
     generation: u32,
-    list: Option<EntryList>,
+    list: Option<QueueOrIndexEntryList>,
     cached_rows: RowCache<EntryRow>,
     scroll: ScrollState,
     at: Option<u64>,
@@ -73,7 +73,7 @@ pub struct EntryListView {
     node: NodeRef,
 }
 
-impl Component for EntryListView {
+impl Component for QueueOrIndexView {
     type Message = Msg;
     type Properties = ViewProps;
 
@@ -97,7 +97,7 @@ impl Component for EntryListView {
             node: NodeRef::default(),
         };
         view.reload_list(ctx);
-        view.run_read_query(ctx);
+        view.run_key_lookup_or_read(ctx);
         view
     }
 
@@ -203,7 +203,7 @@ impl Component for EntryListView {
             Msg::Tags(text) => self.settings.tags = text,
             Msg::Read => {
                 self.update_route(ctx, false);
-                self.run_read_query(ctx);
+                self.run_key_lookup_or_read(ctx);
             }
             Msg::LookedUp(Ok(found)) => self.looked_up = Some(*found),
             Msg::Pulled(Ok(pull)) => self.pulled = Some(*pull),
@@ -230,7 +230,7 @@ impl Component for EntryListView {
                 </section>
                 <aside class="pane detail" aria-label={ctx.props().language.text("lists.detail")}>
                     { self.render_selected_entry(ctx) }
-                    { self.render_read_form(ctx) }
+                    { self.render_lookup_or_consume_form(ctx) }
                 </aside>
             </div>
         }
@@ -238,7 +238,7 @@ impl Component for EntryListView {
 }
 
 /// Returns whether this view shows queues or indexes.
-fn list_kind(props: &ViewProps) -> LaneKind {
+fn queue_or_index_kind(props: &ViewProps) -> LaneKind {
     if props.route.view == View::Index {
         LaneKind::Index
     } else {
@@ -247,14 +247,18 @@ fn list_kind(props: &ViewProps) -> LaneKind {
 }
 
 /// Returns the store's queues or its index files, depending on which of the two views is shown.
-fn available_lists(props: &ViewProps) -> Vec<BrowsableList<'_>> {
+fn available_queues_or_indexes(props: &ViewProps) -> Vec<QueueOrIndexSummary<'_>> {
     let loaded = &props.loaded;
-    list_names::browsable_lists(&loaded.outcome, &loaded.replay.last, list_kind(props))
+    list_names::queue_or_index_summaries(
+        &loaded.outcome,
+        &loaded.replay.last,
+        queue_or_index_kind(props),
+    )
 }
 
-impl EntryListView {
+impl QueueOrIndexView {
     fn row_count(&self) -> u64 {
-        self.list.as_ref().map_or(0, EntryList::rows)
+        self.list.as_ref().map_or(0, QueueOrIndexEntryList::rows)
     }
 
     /// Writes the current settings to the route, and reloads the list if requested.
@@ -264,7 +268,7 @@ impl EntryListView {
         props.go.emit(Navigation::Filter(props.route.view, text));
         if reload {
             self.reload_list(ctx);
-            self.run_read_query(ctx);
+            self.run_key_lookup_or_read(ctx);
         }
         true
     }
@@ -275,12 +279,12 @@ impl EntryListView {
         (self.at, self.error, self.seeking, self.has_no_invalid_entry) = (None, None, None, false);
         self.scroll.top = 0.0;
         let props = ctx.props();
-        let kind = list_kind(props);
+        let kind = queue_or_index_kind(props);
         if self.settings.list.is_none() {
             if let Some(place) = props.route.place.clone() {
-                self.request_containing_list(ctx, place);
+                self.request_list_containing_location(ctx, place);
             }
-            self.settings.list = available_lists(props)
+            self.settings.list = available_queues_or_indexes(props)
                 .first()
                 .map(|list| list.name.to_owned());
         }
@@ -300,8 +304,8 @@ impl EntryListView {
     }
 
     /// Asks the worker which queue or index file contains a location.
-    fn request_containing_list(&self, ctx: &Context<Self>, place: Location) {
-        let kind = list_kind(ctx.props());
+    fn request_list_containing_location(&self, ctx: &Context<Self>, place: Location) {
+        let kind = queue_or_index_kind(ctx.props());
         send_query(ctx, query::ListOf { kind, place }, Msg::ListOf);
     }
 
@@ -317,7 +321,7 @@ impl EntryListView {
                 }
                 self.at = Some(row);
             }
-            None => self.request_containing_list(ctx, place),
+            None => self.request_list_containing_location(ctx, place),
         }
     }
 
@@ -327,7 +331,7 @@ impl EntryListView {
         };
         let Some((from, count)) = self
             .cached_rows
-            .next_request(self.scroll.visible_rows(list.rows()))
+            .next_range_to_request(self.scroll.visible_rows(list.rows()))
         else {
             return;
         };
@@ -366,13 +370,13 @@ impl EntryListView {
     }
 
     /// Runs the key lookup or the consumer read that the form describes, if the form is filled in.
-    fn run_read_query(&mut self, ctx: &Context<Self>) {
+    fn run_key_lookup_or_read(&mut self, ctx: &Context<Self>) {
         if ctx.props().loaded.outcome.broker.has_records() {
             self.fetch_from_partition(ctx);
             return;
         }
         let (settings, snapshot) = (&self.settings, self.settings.image());
-        match list_kind(ctx.props()) {
+        match queue_or_index_kind(ctx.props()) {
             LaneKind::Index if !settings.key.is_empty() => {
                 // If the typed time range is invalid, search all times. The form shows an error in that case.
                 let time = time_range::parse_time_range(&settings.time).unwrap_or(0..=i64::MAX);
@@ -405,7 +409,7 @@ impl EntryListView {
     /// Fetches from a Kafka partition: by offset in the Queues view, and by time in the Index view.
     fn fetch_from_partition(&mut self, ctx: &Context<Self>) {
         let (settings, snapshot) = (&self.settings, self.settings.image());
-        let (partition, from) = match list_kind(ctx.props()) {
+        let (partition, from) = match queue_or_index_kind(ctx.props()) {
             LaneKind::Index => {
                 let index = settings.list.as_deref().map(StorePath::new);
                 let time = time_range::parse_time_range(&settings.time);

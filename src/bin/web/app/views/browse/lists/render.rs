@@ -1,17 +1,17 @@
 //! Renders the Queues and Index views: the list selector, the toolbar, the entries, the selected entry and the read form.
 
-use super::{EntryListView, Msg, available_lists, list_kind};
+use super::{Msg, QueueOrIndexView, available_queues_or_indexes, queue_or_index_kind};
 use crate::app::views::browse::read_results;
 use crate::app::views::sentence;
-use crate::app::views::widgets::view_links::render_view_links;
+use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{VirtualTable, render_virtual_table};
 use storescope::capsule::describe_read_error;
 use storescope::contents::rows::EntryRow;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::replay::map::LaneKind;
-use storescope::recovery::replay::trace::Snapshot;
-use storescope::view_model::browse::list_names::BrowsableList;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
+use storescope::view_model::browse::list_names::QueueOrIndexSummary;
 use storescope::view_model::browse::list_route::SNAPSHOT_IDS;
 use storescope::view_model::browse::{byte_rows, time_range};
 use web_sys::HtmlInputElement;
@@ -20,15 +20,15 @@ use yew::prelude::*;
 /// The maximum number of queues or index files in the selector. The user filters by name to reach the rest.
 const MAX_LISTS: usize = 150;
 
-impl EntryListView {
+impl QueueOrIndexView {
     /// Renders the selector of queues or index files, with the numbers of truncated and rebuilt entries.
     pub(super) fn render_list_selector(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         let link = ctx.link();
-        let kind = list_kind(ctx.props());
-        let lists = available_lists(ctx.props());
+        let kind = queue_or_index_kind(ctx.props());
+        let lists = available_queues_or_indexes(ctx.props());
         let named = self.name_filter.to_lowercase();
-        let is_named = |list: &&BrowsableList<'_>| {
+        let is_named = |list: &&QueueOrIndexSummary<'_>| {
             named.is_empty() || list.name.to_lowercase().contains(&named)
         };
         let lanes: Vec<_> = lists.iter().filter(is_named).collect();
@@ -37,7 +37,7 @@ impl EntryListView {
             let input: HtmlInputElement = event.target_unchecked_into();
             Msg::Named(input.value())
         });
-        let one = |lane: &BrowsableList<'_>| {
+        let one = |lane: &QueueOrIndexSummary<'_>| {
             let name = lane.name.to_owned();
             let on = self.settings.list.as_ref() == Some(&name);
             let choose = name.clone();
@@ -60,7 +60,7 @@ impl EntryListView {
             }
         };
         html! {
-            <section class="pane lane-list" aria-label={ctx.props().broker_text(if kind == LaneKind::Index { "nav.index" } else { "nav.queues" })}>
+            <section class="pane lane-list" aria-label={ctx.props().broker_specific_text(if kind == LaneKind::Index { "nav.index" } else { "nav.queues" })}>
                 <div class="toolbar"><input type="search" {oninput} value={self.name_filter.clone()} placeholder={language.text("lists.named")}
                     aria-label={language.text("lists.named")} /></div>
                 <ul tabindex="0" data-own-keys="true">{ for lanes.into_iter().take(MAX_LISTS).map(one) }</ul>
@@ -78,8 +78,8 @@ impl EntryListView {
         let has_records = ctx.props().loaded.outcome.broker.has_records();
         let images = SNAPSHOT_IDS
             .into_iter()
-            .filter(|(_, image)| !has_records || *image != Snapshot::AfterReput);
-        let image = |(word, image): (&'static str, Snapshot)| {
+            .filter(|(_, image)| !has_records || *image != StoreSnapshotPoint::AfterReput);
+        let image = |(word, image): (&'static str, StoreSnapshotPoint)| {
             let on = self.settings.image() == image;
             let key = format!("image.{word}");
             html! {
@@ -121,7 +121,7 @@ impl EntryListView {
         columns.extend(fields.into_iter().map(|name| (column_class(&name), name)));
         columns.push((
             "c-message",
-            ctx.props().broker_text("lists.message").to_owned(),
+            ctx.props().broker_specific_text("lists.message").to_owned(),
         ));
         let rows: Html = (slice.first..slice.first + slice.count)
             .map(|number| self.render_row(number, columns.len(), ctx))
@@ -195,13 +195,13 @@ impl EntryListView {
                     <p class="quiet">{ sentence::render_sentence(&language.sentence(&format!("row.{}", why.id), &why.facts)) }</p>
                 }
                 if let Some(target) = &row.target { { read_results::render_message_link(target, props, ctx.link().callback(Msg::Go)) } }
-                { render_view_links(&row.place, props) }
+                { render_show_in_view_buttons(&row.place, props) }
             </div>
         }
     }
 
     /// Renders the form and the result of a key lookup or a consumer read.
-    pub(super) fn render_read_form(&self, ctx: &Context<Self>) -> Html {
+    pub(super) fn render_lookup_or_consume_form(&self, ctx: &Context<Self>) -> Html {
         let (props, link) = (ctx.props(), ctx.link());
         let language = props.language;
         let value = |event: &InputEvent| {
@@ -220,7 +220,7 @@ impl EntryListView {
         let no_time = !self.settings.time.is_empty()
             && time_range::parse_time_range(&self.settings.time).is_none();
         if props.loaded.outcome.broker.has_records() {
-            let (id, head, about, field) = if list_kind(props) == LaneKind::Index {
+            let (id, head, about, field) = if queue_or_index_kind(props) == LaneKind::Index {
                 let time = input(
                     "fetch-time",
                     "fetch.time",
@@ -252,7 +252,7 @@ impl EntryListView {
                 </section>
             };
         }
-        if list_kind(props) == LaneKind::Index {
+        if queue_or_index_kind(props) == LaneKind::Index {
             return html! {
                 <section class="reader" id="look-up">
                     <h3>{ language.text("look.head") }</h3>

@@ -7,7 +7,7 @@ mod table;
 use super::hex_view::HexView;
 use super::message_panel::{self, MessageTab};
 use crate::app::query;
-use crate::app::views::widgets::view_links::render_view_links;
+use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{self, ScrollState};
 use crate::app::views::{ViewProps, send_query, sentence};
 use gloo::timers::callback::Timeout;
@@ -204,7 +204,7 @@ impl Component for MessagesView {
                     { self.render_toolbar(ctx) }
                     { self.render_table(ctx) }
                 </section>
-                <aside class="pane detail" aria-label={ctx.props().broker_text("messages.detail")}>{ self.render_selected_message(ctx) }</aside>
+                <aside class="pane detail" aria-label={ctx.props().broker_specific_text("messages.detail")}>{ self.render_selected_message(ctx) }</aside>
             </div>
         }
     }
@@ -212,7 +212,7 @@ impl Component for MessagesView {
 
 impl MessagesView {
     fn restart_search(&mut self, ctx: &Context<Self>) {
-        let names = ctx.props().filter_fields();
+        let names = ctx.props().message_filter_fields();
         self.parsed = message_filter::parse(ctx.props().route.filter(View::Messages), names);
         self.search = self.search.wrapping_add(1);
         self.rows = 0;
@@ -258,7 +258,7 @@ impl MessagesView {
     fn request_visible_rows(&mut self, ctx: &Context<Self>) {
         let Some((from, count)) = self
             .cached_rows
-            .next_request(self.scroll.visible_rows(self.rows))
+            .next_range_to_request(self.scroll.visible_rows(self.rows))
         else {
             return;
         };
@@ -335,14 +335,14 @@ impl MessagesView {
             <>
             <div class="toolbar">
                 <input id="messages-filter" type="search" value={self.typed.clone()} {oninput} {onchange} spellcheck="false"
-                    placeholder={ctx.props().broker_text("messages.filter.example")} aria-label={language.text("messages.filter")}
+                    placeholder={ctx.props().broker_specific_text("messages.filter.example")} aria-label={language.text("messages.filter")}
                     aria-describedby="messages-help" />
                 { only("cut", "messages.only.cut") }
                 { only("wrong", "messages.only.wrong") }
                 <details class="filter-help"><summary>{ language.text("messages.filter.help") }</summary>
-                    <dl class="card" id="messages-help">{ for ctx.props().filter_fields().iter().map(|name| html! {
+                    <dl class="card" id="messages-help">{ for ctx.props().message_filter_fields().iter().map(|name| html! {
                         <><dt><code>{ format!("{name}:") }</code></dt>
-                        <dd>{ ctx.props().broker_text(&format!("messages.filter.{name}")) }</dd></>
+                        <dd>{ ctx.props().broker_specific_text(&format!("messages.filter.{name}")) }</dd></>
                     }) }</dl>
                 </details>
             </div>
@@ -370,7 +370,7 @@ impl MessagesView {
         let language = props.language;
         let say = |text: &str| html! { <p class="quiet say">{ text.to_owned() }</p> };
         let Some(place) = &props.route.place else {
-            return say(props.broker_text("messages.choose"));
+            return say(props.broker_specific_text("messages.choose"));
         };
         let opened = match &self.opened {
             Some((of, opened)) if of == place => opened,
@@ -390,7 +390,7 @@ impl MessagesView {
             let on = self.tab == tab;
             html! {
                 <button role="tab" aria-selected={on.to_string()} data-tab={tab.id()}
-                    onclick={ctx.link().callback(move |_| Msg::Show(tab))}>{ props.broker_text(tab.title_key()) }</button>
+                    onclick={ctx.link().callback(move |_| Msg::Show(tab))}>{ props.broker_specific_text(tab.title_key()) }</button>
             }
         };
         html! {
@@ -398,13 +398,13 @@ impl MessagesView {
                 <h2>{ message.heading.clone().unwrap_or_else(|| format!("{} @ {}", place.file, place.offset)) }</h2>
                 if let Some(row) = row {
                     <p class="marks-line">
-                        <span class={format!("badge fate-{}", table::fate_id(row.fate))}>{ language.text(table::fate_text_key(row.fate)) }</span>
+                        <span class={format!("badge fate-{}", table::kept_or_truncated_id(row.fate))}>{ language.text(table::kept_or_truncated_text_key(row.fate)) }</span>
                         { for row.wrong.iter().map(|why| html! {
                             <span class="badge wrong">{ sentence::render_sentence(&language.sentence(&format!("row.{}", why.id), &why.facts)) }</span>
                         }) }
                     </p>
                 }
-                { render_view_links(place, props) }
+                { render_show_in_view_buttons(place, props) }
                 <div role="tablist" class="tabs">{ for MessageTab::ALL.map(tab) }</div>
                 <div class="tab-body" role="tabpanel" tabindex="0">
                     if self.tab == MessageTab::Bytes { <HexView ..props.clone() /> }

@@ -67,7 +67,7 @@ const MESSAGE_COLUMNS: &[Column<Message>] = &[
         class: "c-fate",
         head: "messages.fate",
         width: 122,
-        cell: |_, row, language| render_fate_badges(row, language).into(),
+        cell: |_, row, language| render_truncated_and_invalid_badges(row, language).into(),
     },
     Column {
         class: "c-time",
@@ -128,7 +128,7 @@ const RECORD_COLUMNS: &[Column<BatchRecord>] = &[
         class: "c-fate",
         head: "messages.fate",
         width: 92,
-        cell: |_, row, language| render_fate_badges(row, language).into(),
+        cell: |_, row, language| render_truncated_and_invalid_badges(row, language).into(),
     },
     Column {
         class: "c-batch",
@@ -190,7 +190,7 @@ impl MessagesView {
         render_virtual_table(
             &VirtualTable {
                 id: "messages",
-                label: ctx.props().broker_text("messages.label"),
+                label: ctx.props().broker_specific_text("messages.label"),
                 columns: heads
                     .iter()
                     .map(|(class, key, _)| (*class, language.text(key).to_owned()))
@@ -221,7 +221,7 @@ impl MessagesView {
             .callback(move |_: MouseEvent| Msg::Choose(number, place.clone()));
         let class = classes!(
             on.then_some("on"),
-            format!("row-{}", fate_id(row.fate)),
+            format!("row-{}", kept_or_truncated_id(row.fate)),
             (!row.wrong.is_empty()).then_some("wrong"),
             matches!(row.what, RowContent::End(_)).then_some("end"),
         );
@@ -248,7 +248,7 @@ impl MessagesView {
         };
         html! {
             <tr key={self.cached_rows.key(number)} {class} aria-rowindex={index} aria-selected={on.to_string()} {onclick}
-                data-offset={data_offset.map(|offset| offset.to_string())} data-fate={fate_id(row.fate)}>
+                data-offset={data_offset.map(|offset| offset.to_string())} data-fate={kept_or_truncated_id(row.fate)}>
                 <td class={OFFSET_COLUMN.0} title={place}>{ offset }</td>{ cells }
             </tr>
         }
@@ -329,7 +329,7 @@ fn key_and_value_text(record: &BatchRecord) -> (String, String) {
 }
 
 /// Returns the id of what recovery does to a row, for CSS classes and data attributes.
-pub(super) fn fate_id(fate: RowFate) -> &'static str {
+pub(super) fn kept_or_truncated_id(fate: RowFate) -> &'static str {
     match fate {
         RowFate::Kept => "kept",
         RowFate::Cut => "cut",
@@ -338,7 +338,7 @@ pub(super) fn fate_id(fate: RowFate) -> &'static str {
 }
 
 /// Returns the key of the localized text that says whether recovery keeps or truncates a row.
-pub(super) fn fate_text_key(fate: RowFate) -> &'static str {
+pub(super) fn kept_or_truncated_text_key(fate: RowFate) -> &'static str {
     match fate {
         RowFate::Kept => "row.fate.kept",
         RowFate::Cut => "row.fate.cut",
@@ -347,7 +347,7 @@ pub(super) fn fate_text_key(fate: RowFate) -> &'static str {
 }
 
 /// Renders the badges that mark a row as truncated or invalid, so that colour is not the only cue.
-fn render_fate_badges(row: &MessageRow, language: Language) -> Html {
+fn render_truncated_and_invalid_badges(row: &MessageRow, language: Language) -> Html {
     let wrong = row.wrong.first();
     let why = wrong.map(|why| language.plain(&format!("row.{}", why.id), &why.facts));
     html! {

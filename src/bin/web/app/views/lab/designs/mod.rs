@@ -19,7 +19,7 @@ use storescope::language::Language;
 use storescope::recovery::Facts;
 use storescope::view_model::Tone;
 use storescope::view_model::compare::designs::{
-    DesignQuestion, DesignRecovery, FaultScenario, RELEASES,
+    DesignComparisonColumn, DesignQuestion, FaultScenario, RELEASES,
 };
 use storescope::view_model::navigation::route::{Navigation, Route, StoreSource};
 use web_sys::KeyboardEvent;
@@ -46,7 +46,7 @@ pub enum Msg {
 }
 
 /// The screen that shows side by side how RocketMQ and Kafka recover from the same crash.
-pub struct DesignComparison {
+pub struct BrokerDesignComparisonView {
     recoveries: [SampleRecovery; 2],
     playing: Option<Timeout>,
     _keys: Option<EventListener>,
@@ -63,7 +63,7 @@ const LEGEND: [(Tone, &str); 4] = [
 ];
 const LAST_QUESTION: u32 = DesignQuestion::ALL.len() as u32;
 
-impl Component for DesignComparison {
+impl Component for BrokerDesignComparisonView {
     type Message = Msg;
     type Properties = DesignComparisonProps;
 
@@ -166,8 +166,8 @@ impl Component for DesignComparison {
             <main class="designs" id="designs" data-scene={scene.id()} data-step={step.map(|step| step.to_string())}>
                 <div class="designs-head">
                     <h1>{ language.text("designs.head") }</h1>
-                    <nav aria-label={language.text("designs.scenes")}>{ for FaultScenario::ALL.map(|to| render_scene_link(to, to == *scene, language)) }</nav>
-                    { self.render_player(ctx) }
+                    <nav aria-label={language.text("designs.scenes")}>{ for FaultScenario::ALL.map(|to| render_crash_scenario_link(to, to == *scene, language)) }</nav>
+                    { self.render_question_playback_controls(ctx) }
                 </div>
                 <p class="designs-story">{ sentence::render_sentence(&language.sentence(&format!("designs.{}.happened", scene.id()), &facts! { n = left.sent() })) }</p>
                 <table>
@@ -177,7 +177,7 @@ impl Component for DesignComparison {
                         html! {
                             <tr class={classes!(is_now.then_some("now"), (question > by).then_some("later"))} data-question={question.id()}
                                 aria-current={is_now.then_some("step")}>
-                                <th scope="row">{ comparison_text(language, question.id()) }</th>
+                                <th scope="row">{ localized_design_text(language, question.id()) }</th>
                                 { for RELEASES.iter().zip([left, right]).map(|(release, side)| {
                                     let there = sample_route(*scene, release);
                                     html! { <td data-broker={side.outcome.broker.family.clone()}>
@@ -194,8 +194,8 @@ impl Component for DesignComparison {
     }
 }
 
-impl DesignComparison {
-    fn render_player(&self, ctx: &Context<Self>) -> Html {
+impl BrokerDesignComparisonView {
+    fn render_question_playback_controls(&self, ctx: &Context<Self>) -> Html {
         let DesignComparisonProps { step, language, .. } = ctx.props();
         let step = *step;
         let playing = self.playing.is_some();
@@ -220,12 +220,12 @@ impl DesignComparison {
         html! {
             <div class="player">
                 <div class="buttons">
-                    { button("previous-step", "player.back", icons::back(), previous_question(step)) }
+                    { button("previous-step", "player.back", icons::step_back_icon(), previous_question(step)) }
                     <button id="play" class="icon-button" title={play} aria-label={play} aria-pressed={playing.to_string()}
                         onclick={ctx.link().callback(|_| Msg::Play)}>
                         if playing { { icons::pause() } } else { { icons::play() } }
                     </button>
-                    { button("next-step", "player.forward", icons::forward(), next_question(step)) }
+                    { button("next-step", "player.forward", icons::step_forward_icon(), next_question(step)) }
                 </div>
                 <span class="position">{ position }</span>
             </div>
@@ -254,26 +254,30 @@ fn question_for_key(event: &KeyboardEvent, step: Option<u32>) -> Option<u32> {
     }
 }
 
-fn comparison_text(language: Language, word: &str) -> String {
+fn localized_design_text(language: Language, word: &str) -> String {
     language.plain(&format!("designs.{word}"), &Facts::new())
 }
 
-fn render_scene_link(scene: FaultScenario, is_here: bool, language: Language) -> Html {
+fn render_crash_scenario_link(scene: FaultScenario, is_here: bool, language: Language) -> Html {
     let to = Route {
         designs: Some(scene),
         ..Route::default()
     };
     html! {
         <a class="button" id={format!("scene-{}", scene.id())} href={format!("#{}", to.fragment())} aria-current={is_here.then_some("page")}>
-            { comparison_text(language, scene.id()) }</a>
+            { localized_design_text(language, scene.id()) }</a>
     }
 }
 
 /// Renders a column header with the broker's name, the number of messages (purchase orders) that survive, and a bar
 /// that shows what happens to each.
-fn render_broker_header(side: &DesignRecovery, by: DesignQuestion, language: Language) -> Html {
+fn render_broker_header(
+    side: &DesignComparisonColumn,
+    by: DesignQuestion,
+    language: Language,
+) -> Html {
     let broker = &side.outcome.broker;
-    let (sent, left) = (side.sent(), side.surviving(by));
+    let (sent, left) = (side.sent(), side.surviving_order_count(by));
     let mut from = 0;
     let part = |orders: u32| format!("{:.3}%", f64::from(orders) * 100.0 / sent as f64);
     let bars = side.row(by).into_iter().map(|(tone, count)| {
@@ -292,7 +296,7 @@ fn render_broker_header(side: &DesignRecovery, by: DesignQuestion, language: Lan
 }
 
 fn render_answer(
-    side: &DesignRecovery,
+    side: &DesignComparisonColumn,
     question: DesignQuestion,
     there: &Route,
     language: Language,

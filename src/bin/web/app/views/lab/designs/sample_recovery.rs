@@ -4,23 +4,23 @@ use crate::app::crash_reason::CrashReason;
 use crate::app::input::{self, InputFiles};
 use crate::app::query::{self, Query};
 use crate::app::state::FailureCause;
-use crate::app::worker_link::{WorkerEvent, WorkerLink};
+use crate::app::worker_link::{WorkerConnection, WorkerEvent};
 use crate::landing::fetch;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
 use storescope::protocol::{Request, Response};
 use storescope::recovery::Outcome;
-use storescope::view_model::compare::designs::DesignRecovery;
+use storescope::view_model::compare::designs::DesignComparisonColumn;
 use yew::Callback;
 
 /// The recovery of one broker's sample, from fetching its files to the finished result.
 pub struct SampleRecovery {
     request: RecoveryOptions,
     /// `None` before the files arrive, and again once the result is complete.
-    worker: Option<WorkerLink>,
+    worker: Option<WorkerConnection>,
     outcome: Option<Outcome>,
-    pub side: Option<Result<Rc<DesignRecovery>, FailureCause>>,
+    pub side: Option<Result<Rc<DesignComparisonColumn>, FailureCause>>,
 }
 
 /// The number of lost messages to fetch. No crash scenario of the comparison loses more.
@@ -67,7 +67,7 @@ impl SampleRecovery {
         files: InputFiles,
         on_event: Callback<WorkerEvent>,
     ) -> Result<(), String> {
-        let worker = WorkerLink::start("recover", on_event)?;
+        let worker = WorkerConnection::start("recover", on_event)?;
         worker.open_store(&files.into());
         let asked = self.request.clone();
         worker.send(Request::Recover { asked });
@@ -96,7 +96,7 @@ impl SampleRecovery {
                     let side = self
                         .outcome
                         .take()
-                        .map(|outcome| DesignRecovery::new(outcome, &lost.rows));
+                        .map(|outcome| DesignComparisonColumn::new(outcome, &lost.rows));
                     self.side = side.map(|side| Ok(Rc::new(side)));
                     self.worker = None;
                 }

@@ -1,8 +1,8 @@
 //! Draws the log row of the timeline's diagram at high zoom. It shows labelled records and, at the highest zoom, single bytes by field.
 
 use super::phase_strip::NAME_COLUMN_WIDTH;
-use crate::app::views::StepContext;
-use crate::app::views::timeline::messages::{CloseUpData, TimelineMsg, TimelineSender};
+use crate::app::views::StepRenderContext;
+use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender, ZoomedRecordsAndBytes};
 use crate::app::views::widgets::legend::fill_for_tone;
 use storescope::broker::RecordKind;
 use storescope::view_model::common::scale::Scale;
@@ -15,9 +15,9 @@ use yew::prelude::*;
 const MIN_HEX_WIDTH: f64 = 15.0;
 
 /// Draws the records and bytes that have been fetched for the visible range.
-pub fn render_close_up(
-    shown: &StepContext<'_>,
-    near: &CloseUpData,
+pub fn render_zoomed_records_and_bytes(
+    shown: &StepRenderContext<'_>,
+    near: &ZoomedRecordsAndBytes,
     scale: &Scale,
     (y, height): (f64, f64),
     link: &TimelineSender,
@@ -31,8 +31,8 @@ pub fn render_close_up(
 }
 
 fn render_records(
-    shown: &StepContext<'_>,
-    near: &CloseUpData,
+    shown: &StepRenderContext<'_>,
+    near: &ZoomedRecordsAndBytes,
     scale: &Scale,
     (y, height): (f64, f64),
     link: &TimelineSender,
@@ -62,15 +62,15 @@ fn render_records(
                 <g class={classes!("record", format!("record-{}", one.tone.id()))} data-offset={record.log_offset.to_string()}
                     onclick={link.callback(move |_: MouseEvent| TimelineMsg::Record(place.clone()))}>
                     <title>{ title }</title>
-                    <rect fill={fill_for_tone(one.tone)} x={px(x)} y={px(y)} width={px(one.width - 1.0)} height={px(height)} />
-                    if let Some(label) = label { <text x={px(x + 6.0)} y={px(y + 19.0)}>{ label.to_owned() }</text> }
+                    <rect fill={fill_for_tone(one.tone)} x={format_svg_coordinate(x)} y={format_svg_coordinate(y)} width={format_svg_coordinate(one.width - 1.0)} height={format_svg_coordinate(height)} />
+                    if let Some(label) = label { <text x={format_svg_coordinate(x + 6.0)} y={format_svg_coordinate(y + 19.0)}>{ label.to_owned() }</text> }
                 </g>
             })
         })
         .collect()
 }
 
-fn render_bytes(near: &CloseUpData, scale: &Scale, y: f64) -> Html {
+fn render_bytes(near: &ZoomedRecordsAndBytes, scale: &Scale, y: f64) -> Html {
     let Some(Ok(seen)) = &near.bytes else {
         return html! {};
     };
@@ -88,15 +88,15 @@ fn render_bytes(near: &CloseUpData, scale: &Scale, y: f64) -> Html {
                 <g {class}>
                     <title>{ &byte.name }</title>
                     if byte.width >= MIN_HEX_WIDTH {
-                        <text class="mono" x={px(x + byte.width / 2.0)} y={px(y + 10.0)} text-anchor="middle">{ &byte.hex }</text>
+                        <text class="mono" x={format_svg_coordinate(x + byte.width / 2.0)} y={format_svg_coordinate(y + 10.0)} text-anchor="middle">{ &byte.hex }</text>
                     }
-                    if is_first { <path d={format!("M{} {}v12", px(x), px(y))} /> }
+                    if is_first { <path d={format!("M{} {}v12", format_svg_coordinate(x), format_svg_coordinate(y))} /> }
                 </g>
             }
         })
         .collect()
 }
 
-fn px(number: f64) -> String {
+fn format_svg_coordinate(number: f64) -> String {
     format!("{number:.1}")
 }

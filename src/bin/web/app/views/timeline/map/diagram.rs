@@ -1,43 +1,43 @@
 //! The diagram of the log and its queues at one step of recovery.
 
-use crate::app::views::StepContext;
+use crate::app::views::StepRenderContext;
 use crate::app::views::widgets::svg::{self, DiagramInteraction};
 use storescope::recovery::Location;
 use storescope::view_model::common::scale::Scale;
-use storescope::view_model::diagram::steps::{self, LOG_ROW, StepView};
-use storescope::view_model::diagram::{Command, OpenFolds};
-use storescope::view_model::layout::lane_filter::LaneFilter;
+use storescope::view_model::diagram::steps::{self, LOG_ROW, StepDiagramOptions};
+use storescope::view_model::diagram::{DiagramClickAction, ExpandedRowGroups};
+use storescope::view_model::layout::lane_filter::QueueRowFilter;
 use storescope::view_model::layout::timeline::MapSelection;
 use storescope::view_model::results::consumer_offsets::ResumePoints;
 use yew::prelude::*;
 
 /// A function that draws on top of the diagram's log row. It receives the horizontal scale, and the top and height of that row.
-pub type MapOverlay<'o> = &'o dyn Fn(&Scale, (f64, f64)) -> Html;
+pub type LogDiagramOverlay<'o> = &'o dyn Fn(&Scale, (f64, f64)) -> Html;
 
 /// The options for drawing the diagram of the log and its queues.
-pub struct MapOptions<'m> {
+pub struct LogDiagramOptions<'m> {
     /// The id of the SVG element.
     pub id: &'static str,
     /// The range of log offsets. `None` shows the whole log.
     pub window: Option<(i64, i64)>,
     /// The settings for an interactive diagram. With `None`, the diagram is compact and shows the most affected queues.
-    pub controls: Option<MapControls<'m>>,
+    pub controls: Option<InteractiveDiagramSettings<'m>>,
     /// True to draw `processOffset`, the end of the log that recovery keeps, even before the step that determines it.
     pub previews_process_offset: bool,
-    pub overlay: MapOverlay<'m>,
+    pub overlay: LogDiagramOverlay<'m>,
 }
 
 /// The user's settings for an interactive diagram of the log and its queues.
-pub struct MapControls<'m> {
+pub struct InteractiveDiagramSettings<'m> {
     /// The queues that may get a row, in order.
     pub queues: &'m [(usize, String)],
-    pub choice: &'m LaneFilter,
-    pub folds: OpenFolds,
+    pub choice: &'m QueueRowFilter,
+    pub folds: ExpandedRowGroups,
     pub readers: Option<&'m ResumePoints>,
-    pub on_command: Callback<Command>,
+    pub on_command: Callback<DiagramClickAction>,
 }
 
-impl MapOptions<'_> {
+impl LogDiagramOptions<'_> {
     /// Returns the options for a compact diagram of the entire log, without controls.
     pub fn compact(id: &'static str) -> Self {
         Self {
@@ -51,14 +51,14 @@ impl MapOptions<'_> {
 }
 
 /// Renders the diagram of the log and its queues at the selected step, and highlights `place`.
-pub fn render_map(
-    shown: &StepContext<'_>,
+pub fn render_log_diagram(
+    shown: &StepRenderContext<'_>,
     place: Option<&Location>,
-    options: &MapOptions<'_>,
+    options: &LogDiagramOptions<'_>,
 ) -> Html {
     let subject = shown.loaded.diagram_input(shown.language);
     let controls = options.controls.as_ref();
-    let view = StepView {
+    let view = StepDiagramOptions {
         before: shown.before,
         now: shown.now,
         step: shown.selected,
@@ -70,13 +70,13 @@ pub fn render_map(
         readers: controls.and_then(|controls| controls.readers),
         previews_process_offset: options.previews_process_offset,
     };
-    let terms = shown.terms();
+    let terms = shown.broker_glossary();
     let interaction = DiagramInteraction {
         on_command: controls.map(|controls| &controls.on_command),
         terms: Some(&terms),
     };
     let overlay = (options.overlay)(
-        &steps::scale(&subject, options.window, shown.width),
+        &steps::step_diagram_scale(&subject, options.window, shown.width),
         LOG_ROW,
     );
     svg::render_diagram(

@@ -1,7 +1,7 @@
 //! Draws one box for each record around the log offset of the selected step. A click shows the record's bytes.
 
 use super::phase_strip::NAME_COLUMN_WIDTH;
-use crate::app::views::StepContext;
+use crate::app::views::StepRenderContext;
 use crate::app::views::timeline::messages::RecordsRequest;
 use crate::app::views::widgets::legend::fill_for_tone;
 use storescope::broker::{LogRecordSpan, RecordKind};
@@ -14,8 +14,8 @@ use storescope::view_model::layout::timeline;
 use yew::prelude::*;
 
 /// Renders the records, or a message while they are loading or missing.
-pub fn render_magnifier(
-    shown: &StepContext<'_>,
+pub fn render_nearby_records_strip(
+    shown: &StepRenderContext<'_>,
     fetched: Option<&RecordsRequest>,
     chosen: Option<&Location>,
     choose: &Callback<Location>,
@@ -36,7 +36,7 @@ pub fn render_magnifier(
                 read: &shown.now.log,
                 end: timeline::process_offset(shown.now),
             };
-            let boxes = magnifier::magnified_boxes(
+            let boxes = magnifier::lay_out_magnified_records(
                 records,
                 around,
                 &read_log,

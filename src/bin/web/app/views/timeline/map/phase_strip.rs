@@ -1,6 +1,6 @@
 //! The strip above the log diagram shows the phases of startup and the selected step. Clicking or dragging on it selects a step.
 
-use crate::app::views::StepContext;
+use crate::app::views::StepRenderContext;
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender};
 use std::rc::Rc;
 use storescope::facts;
@@ -29,14 +29,14 @@ pub fn closest_target_ancestor(event: &PointerEvent, css: &str) -> Option<Elemen
 }
 
 /// Returns the step under the pointer.
-pub fn step_at_pointer(shown: &StepContext<'_>, event: &PointerEvent) -> Option<u32> {
+pub fn step_at_pointer(shown: &StepRenderContext<'_>, event: &PointerEvent) -> Option<u32> {
     let element = closest_target_ancestor(event, "#strip")?;
     let x =
         f64::from(event.client_x()) - element.get_bounding_client_rect().left() - NAME_COLUMN_WIDTH;
     phase_strip::step_at(&layout_phases(shown), x)
 }
 
-fn layout_phases(shown: &StepContext<'_>) -> Vec<phase_strip::PhaseSection> {
+fn layout_phases(shown: &StepRenderContext<'_>) -> Vec<phase_strip::PhaseSection> {
     phase_strip::lay_out_sections(
         &shown.loaded.phases,
         (shown.width - NAME_COLUMN_WIDTH).max(1.0),
@@ -44,7 +44,7 @@ fn layout_phases(shown: &StepContext<'_>) -> Vec<phase_strip::PhaseSection> {
 }
 
 /// Renders the bar of startup phases above the log diagram. The bar is also a slider that selects a recovery step.
-pub fn render_phase_strip(shown: &StepContext<'_>, link: &TimelineSender) -> Html {
+pub fn render_startup_phase_slider(shown: &StepRenderContext<'_>, link: &TimelineSender) -> Html {
     let language = shown.language;
     let sections = layout_phases(shown);
     let x = NAME_COLUMN_WIDTH + phase_strip::step_x(&sections, shown.selected);
@@ -81,7 +81,7 @@ pub fn render_phase_strip(shown: &StepContext<'_>, link: &TimelineSender) -> Htm
             data-own-keys="true" {onpointerdown} {onpointermove} {onkeydown}>
             <svg width={shown.width.to_string()} height="34" aria-hidden="true">
                 <text class="name" x="0" y="20">{ language.text("strip.steps") }</text>
-                <PhaseBars {sections} {language} terms={shown.terms()} />
+                <PhaseBars {sections} {language} terms={shown.broker_glossary()} />
                 <path class="position-line" d={format!("M{x:.1} 3V30")} />
                 <circle class="position-knob" cx={format!("{x:.1}")} cy="5" r="4" />
             </svg>

@@ -1,6 +1,6 @@
 //! The data of the log diagram as a table. It is always in the document for screen readers and tests, and is made visible on request.
 
-use crate::app::views::StepContext;
+use crate::app::views::StepRenderContext;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::replay::map::LaneKind;
@@ -13,8 +13,8 @@ const MAX_HIDDEN_ROWS: usize = 120;
 const SHORTENED_ROWS: usize = 8;
 
 /// Renders the offsets, files and queues at the selected step.
-pub fn render_map_table(shown: &StepContext<'_>, visible: bool) -> Html {
-    let StepContext {
+pub fn render_log_diagram_as_table(shown: &StepRenderContext<'_>, visible: bool) -> Html {
+    let StepRenderContext {
         loaded, language, ..
     } = *shown;
     let last = &loaded.replay.last;
@@ -65,7 +65,7 @@ pub fn render_map_table(shown: &StepContext<'_>, visible: bool) -> Html {
                 <tbody>
                     { group("table.lanes", 7) }
                     <tr>{ heads(&["table.lane", "table.end", "table.log-offset", "table.rebuilt", "table.cut"]) }</tr>
-                    <>{ for table.lanes.into_iter().map(|line| html! { <LaneRow {line} {language} /> }) }</>
+                    <>{ for table.lanes.into_iter().map(|line| html! { <QueueOrIndexRow {line} {language} /> }) }</>
                     { more(table.all_lanes, 7) }
                 </tbody>
             </table>
@@ -117,7 +117,7 @@ fn FileRow(RowProps { line, language }: &RowProps<FileLine>) -> Html {
 }
 
 #[component]
-fn LaneRow(RowProps { line, language }: &RowProps<LaneLine>) -> Html {
+fn QueueOrIndexRow(RowProps { line, language }: &RowProps<LaneLine>) -> Html {
     let kind = if line.kind == LaneKind::Index {
         "index"
     } else {

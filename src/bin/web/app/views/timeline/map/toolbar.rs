@@ -1,19 +1,19 @@
 //! The toolbar above the log diagram, which controls the zoom and selects the queues.
 
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender, ZoomCommand};
-use crate::app::views::{StepContext, icons};
+use crate::app::views::{StepRenderContext, icons};
 use storescope::facts;
 use storescope::language::numbers;
-use storescope::view_model::common::broker_terms::{broker_key, broker_text};
-use storescope::view_model::layout::lane_filter::{LaneFilter, LaneSort};
+use storescope::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
+use storescope::view_model::layout::lane_filter::{QueueRowFilter, QueueSortOrder};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 /// Renders the toolbar. `window` is the zoomed range of the log. If it is `None`, the diagram shows `partition`, or else the entire log.
-pub fn render_map_toolbar(
-    shown: &StepContext<'_>,
+pub fn render_log_diagram_toolbar(
+    shown: &StepRenderContext<'_>,
     (window, partition): (Option<(i64, i64)>, Option<&str>),
-    choice: &LaneFilter,
+    choice: &QueueRowFilter,
     table: bool,
     groups: bool,
     link: &TimelineSender,
@@ -34,7 +34,7 @@ pub fn render_map_toolbar(
             &facts! { from = from, to = to, bytes = to.saturating_sub(from) },
         ),
     };
-    let choice_of = |words: Vec<String>| LaneFilter {
+    let choice_of = |words: Vec<String>| QueueRowFilter {
         words,
         ..choice.clone()
     };
@@ -44,7 +44,7 @@ pub fn render_map_toolbar(
         link.callback(move |event: InputEvent| {
             let input: HtmlInputElement = event.target_unchecked_into();
             let words = input.value();
-            TimelineMsg::Lanes(LaneFilter {
+            TimelineMsg::Lanes(QueueRowFilter {
                 words: words.split_whitespace().map(str::to_owned).collect(),
                 ..choice_of.clone()
             })
@@ -54,8 +54,8 @@ pub fn render_map_toolbar(
         let choice = choice.clone();
         link.callback(move |event: Event| {
             let select: HtmlSelectElement = event.target_unchecked_into();
-            TimelineMsg::Lanes(LaneFilter {
-                sort: LaneSort::from_id(&select.value()).unwrap_or_default(),
+            TimelineMsg::Lanes(QueueRowFilter {
+                sort: QueueSortOrder::from_id(&select.value()).unwrap_or_default(),
                 ..choice.clone()
             })
         })
@@ -65,9 +65,9 @@ pub fn render_map_toolbar(
     html! {
         <div class="map-tools" role="toolbar" aria-label={text("zoom.label")}>
             if !table {
-            { button("zoom-in", "zoom.in", icons::plus(), ZoomCommand::In, false) }
-            { button("zoom-out", "zoom.out", icons::minus(), ZoomCommand::Out, window.is_none()) }
-            { button("zoom-step", "zoom.step", icons::target(), ZoomCommand::Step, false) }
+            { button("zoom-in", "zoom.in", icons::zoom_in_icon(), ZoomCommand::In, false) }
+            { button("zoom-out", "zoom.out", icons::zoom_out_icon(), ZoomCommand::Out, window.is_none()) }
+            { button("zoom-step", "zoom.step", icons::deciding_step_icon(), ZoomCommand::Step, false) }
             { button("zoom-fit", "zoom.fit", icons::zoom_to_fit(), ZoomCommand::Fit, window.is_none()) }
             <span id="window" class="quiet" data-from={window.map(|window| window.0.to_string())} data-to={window.map(|window| window.1.to_string())}>
                 { range_label }
@@ -75,10 +75,10 @@ pub fn render_map_toolbar(
             }
             <div class="grow"></div>
             if !table && shown.loaded.layout.queues.len() > 1 {
-            <input id="lane-filter" type="search" value={shown_words} placeholder={language.plain(&broker_key(outcome, "lanes.filter", language), &facts! { n = queues })}
+            <input id="lane-filter" type="search" value={shown_words} placeholder={language.plain(&broker_specific_text_key(outcome, "lanes.filter", language), &facts! { n = queues })}
                 aria-label={broker_text(outcome, "lanes.filter.label", language)} oninput={filter} />
             <select id="lane-sort" aria-label={broker_text(outcome, "lanes.sort", language)} onchange={sort}>
-                { for LaneSort::ALL.iter().map(|sort| html! {
+                { for QueueSortOrder::ALL.iter().map(|sort| html! {
                     <option value={sort.id()} selected={*sort == choice.sort}>
                         { language.find(&format!("sort.{}", sort.id())).unwrap_or("") }
                     </option>
