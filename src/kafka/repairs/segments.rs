@@ -462,7 +462,8 @@ pub(super) fn replace_batch_with_filler(
         return Ok(Vec::new());
     };
     let mut batches =
-        BatchReader::with_small_buffer(&*segment.file, path, position, segment.file.size());
+        BatchReader::with_small_buffer(&*segment.file, path, position, segment.file.size())
+            .with_read_mode(read_mode);
     let Some(found) = intact_batch_at(&mut batches, path, position)? else {
         return Ok(Vec::new());
     };
