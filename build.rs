@@ -70,5 +70,8 @@ fn write_text_tables(out: &Path) -> Result<()> {
 
 fn table_source(name: &str, sentences: &Sentences) -> String {
     let rows = sentences.iter().map(|row| format!("    {row:?},\n"));
-    format!("const {name}: Texts = &[\n{}];\n", rows.collect::<String>())
+    format!(
+        "const {name}: TextTable = &[\n{}];\n",
+        rows.collect::<String>()
+    )
 }

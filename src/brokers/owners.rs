@@ -66,10 +66,7 @@ pub(super) fn check_file_permissions(
     if named.is_none() && !written.clone().any(|path| permissions.may_write(path)) {
         return Some(read_only());
     }
-    let paths: BTreeSet<StorePath> = files
-        .iter()
-        .flat_map(|file| path_and_ancestors(file))
-        .collect();
+    let paths: BTreeSet<StorePath> = files.iter().flat_map(path_and_ancestors).collect();
     let report = |id, denied: Vec<&StorePath>| {
         let first = *denied.first()?;
         let word = |id: u32| Fact::word(id.to_string());

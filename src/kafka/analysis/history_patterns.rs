@@ -8,7 +8,7 @@ use crate::recovery::server_log::PastEventLogPattern;
 macro_rules! history_patterns {
     ($($id:literal $($wording:literal)+;)*) => {
         /// Every history pattern, with the id of the event that it matches.
-        pub static ALL: &[HistoryPattern] = &[$($(HistoryPattern { id: $id, wording: $wording }),+),*];
+        pub static ALL: &[PastEventLogPattern] = &[$($(PastEventLogPattern { id: $id, wording: $wording }),+),*];
     };
 }
 

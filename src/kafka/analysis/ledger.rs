@@ -171,7 +171,7 @@ impl PartitionByteTotals {
         bytes_with_unknown_message_count(self.unreadable)
     }
 
-    fn to_ledger(&self) -> Ledger {
+    fn to_ledger(self) -> Ledger {
         let mut ledger = Ledger {
             kept: self.kept,
             cut_readable: self.readable,

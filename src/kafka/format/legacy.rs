@@ -133,7 +133,7 @@ impl<'a> LegacyMessage<'a> {
         self.length_prefixed_bytes_at(at.checked_add(4)?.checked_add(key)?)
     }
 
-    fn to_record(&self, offset: i64, append_time: Option<i64>) -> Option<Record> {
+    fn to_record(self, offset: i64, append_time: Option<i64>) -> Option<Record> {
         let timestamp = match append_time {
             Some(time) if self.has_timestamp()? => time,
             _ => self.timestamp()?,

@@ -23,7 +23,7 @@ type ServerLogLineTemplates = server_log::LogEvent<SupportedRelease>;
 
 macro_rules! rows {
     ($($level:ident $since:ident $(to $until:ident)? $text:literal;)+) => {
-        LogLine { rows: &[$(LogTemplate {
+        ServerLogLineTemplates { rows: &[$(LogTemplate {
             level: LogLevel::$level,
             file: NAME,
             since: SupportedRelease::$since,
@@ -37,7 +37,7 @@ macro_rules! rows {
 /// several lines is listed once per line.
 macro_rules! by_rule {
     ($($rule:ident { $($rows:tt)+ })*) => {
-        static LINES_BY_RULE: &[(&Rule, LogLine)] = &[$((&rules::$rule, rows! { $($rows)+ })),*];
+        static LINES_BY_RULE: &[(&Rule, ServerLogLineTemplates)] = &[$((&rules::$rule, rows! { $($rows)+ })),*];
     };
 }
 

@@ -189,8 +189,8 @@ macro_rules! rules {
             until: [$(Some($until),)? None][0],
             fault: $crate::rules!(@fault $($issue $mended)?),
             releases: (
-                $crate::recovery::replay::rule::first_version_of($since),
-                [$($crate::recovery::replay::rule::last_version_of($until),)? $crate::recovery::replay::rule::VersionNumber::MAX][0],
+                $crate::recovery::replay::rule::first_version_in_line($since),
+                [$($crate::recovery::replay::rule::last_version_in_line($until),)? $crate::recovery::replay::rule::VersionNumber::MAX][0],
             ),
         };)*
         /// All rules, in the order in which a startup reaches them.

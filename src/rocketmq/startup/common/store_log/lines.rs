@@ -32,8 +32,8 @@ impl LogFile {
 /// Defines one static per log statement. The syntax is `NAME { Level File Since [to Until] "text"; … }`
 macro_rules! lines {
     ($($name:ident { $($level:ident $file:ident $since:ident $(to $until:ident)? $text:literal;)+ })*) => {
-        $(pub static $name: LineTemplate = LineTemplate {
-            rows: &[$(Wording {
+        $(pub static $name: BrokerLogStatement = BrokerLogStatement {
+            rows: &[$(ReleaseLogWording {
                 level: LogLevel::$level,
                 file: LogFile::$file.name(),
                 since: SupportedRelease::$since,
@@ -42,7 +42,7 @@ macro_rules! lines {
             }),+],
         };)*
         #[cfg(test)]
-        pub static ALL: &[(&str, &LineTemplate)] = &[$((stringify!($name), &$name)),*];
+        pub static ALL: &[(&str, &BrokerLogStatement)] = &[$((stringify!($name), &$name)),*];
     };
 }
 
