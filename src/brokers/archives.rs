@@ -17,7 +17,8 @@ const MAX_NESTED: usize = 8;
 const MAX_PAGE_BYTES: u64 = 64 << 20;
 
 /// Expands the archives at the top level of the input. If an archive is the only file, its contents replace it; otherwise each archive
-/// becomes a folder. Archives in subfolders are expanded only if `has_store` finds no store without them. `progress` reports progress in bytes.
+/// becomes a folder. Archives in subfolders are expanded only if `has_store` finds no store without them. `progress` reports progress in
+/// bytes.
 pub(super) fn expand_archives(
     input: Store,
     has_store: &dyn Fn(&Store) -> bool,

@@ -30,7 +30,8 @@ const NUMBER_PREFIX: &str = "number-";
 /// Maps each placeholder in a redacted report, such as `topic-1`, to the real name. The table is needed to undo a redaction.
 pub type AliasTable = BTreeMap<String, String>;
 
-/// Redacts a report by replacing real names with aliases such as `topic-1`. An instance from [`Aliases::for_restoring_real_names`] does the reverse.
+/// Redacts a report by replacing real names with aliases such as `topic-1`. An instance from [`Aliases::for_restoring_real_names`] does the
+/// reverse.
 #[derive(Default)]
 pub struct Aliases {
     /// The replacement for each name.
@@ -137,7 +138,7 @@ impl Aliases {
         *marks = std::mem::take(marks)
             .into_iter()
             .map(|(mut mark, moved)| {
-                aliases.replace_partition_in_offset_name(&mut mark);
+                aliases.replace_partition_in_mark_label(&mut mark);
                 (mark, moved)
             })
             .collect();
@@ -154,7 +155,7 @@ impl Aliases {
             aliases.replace_in_end(end);
             for differs in differs {
                 if let ComparedVerdictField::Mark { mark, .. } = differs {
-                    aliases.replace_partition_in_offset_name(mark);
+                    aliases.replace_partition_in_mark_label(mark);
                 }
             }
         }
@@ -239,7 +240,7 @@ impl Aliases {
 
     /// Redacts or restores the partition in the name of an offset, such as `Pay-0 logEndOffset`. A name without a partition, such as
     /// `processOffset`, is unchanged.
-    fn replace_partition_in_offset_name(&mut self, mark: &mut Mark) {
+    fn replace_partition_in_mark_label(&mut self, mark: &mut Mark) {
         let (of, word) = mark.0.rsplit_once(' ').unwrap_or(("", &mark.0));
         let is_word = word.bytes().all(|byte| byte.is_ascii_alphabetic());
         if of.is_empty() && is_word {
@@ -298,7 +299,7 @@ impl Aliases {
         for change in changes {
             match change {
                 Change::Created { path, .. } => self.replace_in_path(path),
-                Change::Mark { mark, .. } => self.replace_partition_in_offset_name(mark),
+                Change::Mark { mark, .. } => self.replace_partition_in_mark_label(mark),
                 Change::NewLane { lane } => self.replace_queue_or_file_name(lane),
                 Change::Wrote { .. }
                 | Change::Deleted { .. }
@@ -528,7 +529,7 @@ mod tests {
         let mut aliases = Aliases::default();
         let mut marked = |name: &'static str| {
             let mut mark = Mark::new(name);
-            aliases.replace_partition_in_offset_name(&mut mark);
+            aliases.replace_partition_in_mark_label(&mut mark);
             mark.0.into_owned()
         };
         assert_eq!(marked("processOffset"), "processOffset");

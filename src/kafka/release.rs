@@ -896,7 +896,7 @@ impl SegmentReadMode {
     }
 }
 
-/// Kafka's name and the few traits that code shared with RocketMQ needs, such as the name of the clean shutdown file.
+/// Describes Kafka to the broker-independent code, for example by its name and the name of its clean shutdown file.
 pub static BROKER_INFO: BrokerInfo = BrokerInfo {
     name: "Kafka",
     log: LogEntryKind::Records,

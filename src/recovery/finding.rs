@@ -66,7 +66,7 @@ pub struct Hazard {
     pub later: bool,
 }
 
-/// Identifies the recovery step that a finding affects, or in which the harm that it reports occurs.
+/// The recovery step that a finding links to: the step that the problem affects, or the step in which the harm occurs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepReference {
     pub step: u32,

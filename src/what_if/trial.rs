@@ -38,7 +38,7 @@ pub(super) struct SimulatedPlan {
 
 /// What a crash directly after a startup would cost.
 #[derive(Default)]
-pub(super) struct SecondCrashCost {
+pub(super) struct CrashAfterStartupCost {
     /// The number of bytes that the second recovery truncates. Truncated zeros count too, because new messages would be stored after them
     /// and be lost.
     pub truncated: u64,
@@ -213,13 +213,13 @@ impl PlanSimulator<'_> {
         &mut self,
         plan: &Plan,
         started: &RecoveryResult,
-    ) -> Result<SecondCrashCost, SimulationError> {
+    ) -> Result<CrashAfterStartupCost, SimulationError> {
         let running = started
             .stages
             .iter()
             .rfind(|stage| stage.name != StageName::Shutdown);
         let Some(running) = running.filter(|_| plan.is_served()) else {
-            return Ok(SecondCrashCost::default());
+            return Ok(CrashAfterStartupCost::default());
         };
         let steps: Vec<Edit> = plan.steps().cloned().collect();
         let request = options_with_setting_edits(&self.options, &steps);
@@ -229,7 +229,7 @@ impl PlanSimulator<'_> {
             .unwrap_or(0);
         let ledger = again.outcome.ledger;
         let truncated = [ledger.cut_readable, ledger.cut_unreadable, ledger.unwritten];
-        Ok(SecondCrashCost {
+        Ok(CrashAfterStartupCost {
             truncated: truncated.iter().map(|part| part.bytes).sum(),
             lost: lost.saturating_sub(plan.expect.permanently_lost().unwrap_or(0)),
         })

@@ -50,8 +50,8 @@ pub trait Host: 'static {
     fn now(&self) -> i64;
     /// Returns the memory that this program uses, in bytes.
     fn memory(&self) -> f64;
-    /// Returns true if the host calls [`RequestHandler::verify_next_trailing_zeros_chunk`] between requests. The handler may then send an early result that
-    /// assumes zeros in preallocated file space, and verify the zeros later.
+    /// Returns true if the host calls [`RequestHandler::verify_next_trailing_zeros_chunk`] between requests. The handler may then send an
+    /// early result that assumes zeros in preallocated file space, and verify the zeros later.
     fn has_idle_time(&self) -> bool {
         false
     }
@@ -356,7 +356,8 @@ impl<H: Host> RequestHandler<H> {
         if is_small {
             self.count_losses();
         } else {
-            let (losses, sentence) = open.count_losses_in_affected_files(&mut report_progress);
+            let (losses, sentence) =
+                open.count_losses_skipping_unaffected_files(&mut report_progress);
             self.report_verification();
             self.send_losses(losses, sentence);
         }

@@ -106,7 +106,7 @@ impl StoreSession {
 
     /// Counts the lost messages only in the files that startup affects. The rest of a large log is read when the user opens the list of
     /// losses.
-    pub fn count_losses_in_affected_files(
+    pub fn count_losses_skipping_unaffected_files(
         &mut self,
         progress: &mut dyn FnMut(Progress),
     ) -> (Option<LossCount>, String) {

@@ -19,8 +19,8 @@ pub(super) struct TrailingZerosCheckProgress {
 }
 
 impl<H: Host> RequestHandler<H> {
-    /// Returns true while the result assumes zeros in file space that has not been read. The host then calls [`Self::verify_next_trailing_zeros_chunk`]
-    /// whenever no request is waiting.
+    /// Returns true while the result assumes zeros in file space that has not been read. The host then calls
+    /// [`Self::verify_next_trailing_zeros_chunk`] whenever no request is waiting.
     pub fn is_provisional(&self) -> bool {
         let open = self.open.as_ref();
         open.is_some_and(|open| open.verification.is_some())

@@ -2,8 +2,8 @@
 //! runs this same program.
 //!
 //! Stripes are assigned round-robin to a few parallel streams, called [`Lane`]s, because a browser delivers several streams nearly twice as
-//! fast as one. Each lane sends its results to the recovery worker through a [`SharedMemoryPipe`], which needs a cross-origin isolated page. On any
-//! other page, or after a lane has failed, the recovery worker reads the file itself.
+//! fast as one. Each lane sends its results to the recovery worker through a [`SharedMemoryPipe`], which needs a cross-origin isolated
+//! page. On any other page, or after a lane has failed, the recovery worker reads the file itself.
 
 use super::pass_through_scanner::PassThroughScanner;
 use super::pipe::{self, SharedMemoryPipe};

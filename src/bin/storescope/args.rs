@@ -83,7 +83,7 @@ impl Args {
     }
 
     /// Starts writing the result, to standard output or to the file that `-o` names.
-    pub fn begin_output(&self, status: u8) -> ResultWriter<'_> {
+    pub fn result_writer(&self, status: u8) -> ResultWriter<'_> {
         ResultWriter::new(self.output_file.as_ref(), status)
     }
 
@@ -93,7 +93,7 @@ impl Args {
         lines: impl IntoIterator<Item = L>,
         status: u8,
     ) -> ExitCode {
-        self.begin_output(status).write_all_lines(lines)
+        self.result_writer(status).write_all_lines(lines)
     }
 
     /// Prints a text result. Lines are wrapped on a terminal. In a pipe or file, each sentence stays on one line for `grep`.

@@ -81,7 +81,7 @@ fn repair_between_batches(
         while let Some(found) = readable.next_if(|found| found.path == segment.path) {
             let following = readable.peek().map(|found| found.first);
             let following = following.or(later.map(|later| later.base));
-            if !found.has_ordered_offsets(repairer.next, following) {
+            if !found.fits_between_neighbours(repairer.next, following) {
                 continue;
             }
             repairer.repair_range(segment, at..found.position, Some(found.first))?;
@@ -141,7 +141,7 @@ impl ReadableBatch {
         })
     }
 
-    fn has_ordered_offsets(&self, next: i64, following: Option<i64>) -> bool {
+    fn fits_between_neighbours(&self, next: i64, following: Option<i64>) -> bool {
         let is_before = || following.is_none_or(|following| following > self.last);
         self.first == next || self.first > next && is_before()
     }

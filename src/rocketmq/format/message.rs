@@ -23,8 +23,8 @@
 //! | … | 2 | propertiesLength | a negative length means 0 |
 //! | … | … | properties | name, byte 01, value; pairs are separated by byte 02, and a trailing separator is optional |
 //!
-//! Parsing has three stages, because the broker validates between them: [`parse_size_and_magic`] (size and magic), [`parse_header_and_body`] (up to and
-//! including the body) and [`parse_topic_and_properties`] (topic and properties).
+//! Parsing has three stages, because the broker validates between them: [`parse_size_and_magic`] (size and magic),
+//! [`parse_header_and_body`] (up to and including the body) and [`parse_topic_and_properties`] (topic and properties).
 //!
 //! Source: `CommitLog.MessageExtEncoder`, `MessageDecoder`; since 5.0 `MessageExtEncoder`, `MessageVersion`.
 

@@ -2,8 +2,8 @@
 //! files, a DLedger log next to a commit log, the messages of compacted topics, and tiered storage.
 //!
 //! Each is recognised by its path and reported in a [`Finding`]. If the verdict depends on the store, the finding is marked as a limit of
-//! the analysis. Dispatch still takes these stores into account: `RocksDbAndBatchQueues` keeps it from creating queue files for queues that are
-//! stored in another form.
+//! the analysis. Dispatch still takes these stores into account: `RocksDbAndBatchQueues` keeps it from creating queue files for queues that
+//! are stored in another form.
 //!
 //! Their byte formats are in `format`, and their display is in `inspect`.
 

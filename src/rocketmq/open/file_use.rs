@@ -1,6 +1,7 @@
 //! Determines which access the broker needs to each file and folder of its store, so that permission problems can be reported.
 //!
-//! Source: `MappedFile#init`, `MappedFileQueue#load`, `IndexService#load`, `ConfigManager#load` and `#persist`, `DefaultMessageStore#createTempFile`.
+//! Source: `MappedFile#init`, `MappedFileQueue#load`, `IndexService#load`, `ConfigManager#load` and `#persist`,
+//! `DefaultMessageStore#createTempFile`.
 
 use crate::broker::RequiredFileAccess;
 use crate::rocketmq::format::layout;

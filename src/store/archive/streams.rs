@@ -1,4 +1,5 @@
-//! Decodes Zstandard, xz and Deflate64. Their decoders cannot be cloned to resume later, so each stream is decoded once into a [`RandomAccessStreamBuffer`].
+//! Decodes Zstandard, xz and Deflate64. Their decoders cannot be cloned to resume later, so each stream is decoded once into a
+//! [`RandomAccessStreamBuffer`].
 
 use super::sequential::BufferedReader;
 use super::spool::{PageStorage, RandomAccessStreamBuffer};

@@ -116,8 +116,8 @@ impl Cache {
             .collect()
     }
 
-    /// Imports the start offsets of trailing zeros that another cache found for the same files ([`Self::trailing_zero_offsets`]). The offsets are
-    /// trusted without reading the files.
+    /// Imports the start offsets of trailing zeros that another cache found for the same files ([`Self::trailing_zero_offsets`]). The
+    /// offsets are trusted without reading the files.
     pub fn import_trailing_zero_offsets(&self, tails: &[(StorePath, u64)]) {
         for (path, start) in tails {
             let found = self.files.binary_search_by(|(other, _)| other.cmp(path));

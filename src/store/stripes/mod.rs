@@ -2,8 +2,8 @@
 //! file order.
 //!
 //! A stripe can start anywhere, so a worker must guess where its first record is, and a message body may look like a record. The main scan
-//! (the caller's own sequential scan) therefore accepts a [`VerifiedRecordRange`] only if it starts exactly at its current position. The main scan
-//! reads everything else itself, including every invalid record. The result is the same with any number of workers, or with none.
+//! (the caller's own sequential scan) therefore accepts a [`VerifiedRecordRange`] only if it starts exactly at its current position. The
+//! main scan reads everything else itself, including every invalid record. The result is the same with any number of workers, or with none.
 //!
 //! | module | responsibility |
 //! |---|---|

@@ -62,8 +62,8 @@ impl StripeScanState {
         (self.at < end.min(self.stripe.end) && from < self.task.size()).then_some(from)
     }
 
-    /// Returns the buffer for the next `len` bytes, which the caller fills before [`Self::scan_buffered_bytes`]. The buffer is page-aligned, because
-    /// some CPUs copy several times more slowly to an address just after a page boundary.
+    /// Returns the buffer for the next `len` bytes, which the caller fills before [`Self::scan_buffered_bytes`]. The buffer is
+    /// page-aligned, because some CPUs copy several times more slowly to an address just after a page boundary.
     pub fn input_buffer(&mut self, len: usize) -> &mut [u8] {
         let kept = self.pending.len();
         let capacity = kept.saturating_add(PAGE).saturating_add(len);

@@ -91,8 +91,8 @@ impl QueueRowFilter {
             .all(|word| name.contains(&word.to_lowercase()))
     }
 
-    /// Filters and sorts `queues`, which must be in the order [`QueueSortOrder::Most`]. The sort uses `last`, the state after the last recovery
-    /// step, so that rows do not move while the user steps through recovery.
+    /// Filters and sorts `queues`, which must be in the order [`QueueSortOrder::Most`]. The sort uses `last`, the state after the last
+    /// recovery step, so that rows do not move while the user steps through recovery.
     pub fn apply(
         &self,
         queues: &[(usize, String)],

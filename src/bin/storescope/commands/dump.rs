@@ -14,7 +14,7 @@ use storescope::store::{Store, StorePath};
 /// Prints every message of the store as one line of JSON.
 pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
     report_unreadable(&opened);
-    let mut output = args.begin_output(0);
+    let mut output = args.result_writer(0);
     let broker = brokers::broker_for(&opened.store, &args.request);
     let mut stops = SkippedDataReporter {
         store: &opened.store,

@@ -27,7 +27,7 @@ pub fn run(args: &Args, opened: &OpenedStore, started: &RecoveryResult) -> ExitC
         only_lost: args.only_lost,
         filter: parsed.filter,
     };
-    let mut answer = args.begin_output(0);
+    let mut answer = args.result_writer(0);
     let summary = with_read_progress(|progress| {
         // The progress line would overwrite the messages on a terminal.
         let silent = &mut |_| {};

@@ -22,7 +22,7 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
         (false, false) => None,
         (true, true) => return usage_error("give either --json or --csv"),
     };
-    let mut output = args.begin_output(0);
+    let mut output = args.result_writer(0);
     if args.excel {
         output.write_byte_order_mark();
     }

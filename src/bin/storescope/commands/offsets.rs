@@ -28,7 +28,7 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
     text::fill_finding_sentences(&mut positions.findings);
     let mut findings = positions.findings.iter();
     let needs_attention = findings.any(|finding| finding.severity != Severity::Info);
-    let mut output = args.begin_output(0);
+    let mut output = args.result_writer(0);
     if args.json {
         output.write_line(&positions.to_json());
     } else {

@@ -7,7 +7,7 @@ use super::state::{FailureCause, LoadFailure, LoadJob, LoadStage, LoadedStore, P
 use super::worker_link::{WorkerConnection, WorkerEvent};
 use super::workers::WorkerRole;
 use super::{App, AppMsg, PROGRESS_DELAY_MS};
-use crate::landing::drag_drop::DropEntries;
+use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::fetch;
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
@@ -59,7 +59,11 @@ impl App {
     }
 
     /// Loads the files and folders that the user dropped or picked.
-    pub(super) fn load_dropped_files(&mut self, ctx: &Context<Self>, entries: DropEntries) {
+    pub(super) fn load_dropped_files(
+        &mut self,
+        ctx: &Context<Self>,
+        entries: DroppedOrPickedFiles,
+    ) {
         let token = self.begin_load(
             ctx,
             StoreSource::Own(String::new()),
@@ -92,7 +96,7 @@ impl App {
                 && let Response::Foreseen(preview) = *response
             {
                 link.send_future(async move {
-                    let has_texts = fetch::load_texts(Language::English).await.is_ok();
+                    let has_texts = fetch::load_localized_texts(Language::English).await.is_ok();
                     AppMsg::PreviewReady(token, has_texts.then_some(preview))
                 });
             }
@@ -128,7 +132,7 @@ impl App {
     ) {
         ctx.link().send_future(async move {
             let files = match files.await {
-                Ok(files) => fetch::load_texts(Language::English)
+                Ok(files) => fetch::load_localized_texts(Language::English)
                     .await
                     .map(|()| files.into())
                     .map_err(FailureCause::Fetch),

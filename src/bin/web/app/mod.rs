@@ -16,10 +16,10 @@ mod worker_events;
 mod worker_link;
 mod workers;
 
-use crate::landing::drag_drop::{self, DropEntries, DropEvent};
+use crate::landing::drag_drop::{self, DropEvent, DroppedOrPickedFiles};
 use crate::landing::preferences::Theme;
 use crate::landing::samples::Sample;
-use crate::landing::{self, RootProps, load_language, preferences, samples};
+use crate::landing::{self, RootProps, load_language_or_english, preferences, samples};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use input::{FolderWalkProgress, InputFiles};
@@ -45,14 +45,14 @@ use yew::prelude::*;
 
 /// Mounts the application in the `#app` element.
 pub fn mount_app() {
-    landing::mount::<App>("app");
+    landing::mount_root_component::<App>("app");
 }
 
 /// An event that changes the application's state.
 pub enum AppMsg {
     // User actions.
     Dragged(DropEvent),
-    FilesPicked(DropEntries),
+    FilesPicked(DroppedOrPickedFiles),
     Open(StoreSource, RecoveryOptions),
     /// Opens the sample with this id.
     OpenSample(String),
@@ -281,7 +281,7 @@ impl Component for App {
             }
             AppMsg::SetLanguage(language) => {
                 ctx.link().send_future(async move {
-                    AppMsg::LanguageLoaded(load_language(language).await)
+                    AppMsg::LanguageLoaded(load_language_or_english(language).await)
                 });
             }
             AppMsg::LanguageLoaded(language) => {

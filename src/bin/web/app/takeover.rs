@@ -1,8 +1,8 @@
 //! Takes over from the small program that shows the landing page while this application loads. It receives the files that the user has
 //! already chosen, and removes that program's screen.
 
-use crate::landing::drag_drop::DropEntries;
-use crate::landing::handoff::{HANDOFF_KEY, handoff_queue};
+use crate::landing::drag_drop::DroppedOrPickedFiles;
+use crate::landing::handoff::{HANDOFF_KEY, queued_files_for_main_app};
 use gloo::events::EventListener;
 use js_sys::Array;
 use wasm_bindgen::JsCast;
@@ -10,14 +10,16 @@ use web_sys::HtmlElement;
 use yew::Callback;
 
 /// Calls `on_files` for the files that the landing program has already queued, and for all that it queues later.
-pub fn listen_for_landing_page_files(on_files: Callback<DropEntries>) -> Option<EventListener> {
+pub fn listen_for_landing_page_files(
+    on_files: Callback<DroppedOrPickedFiles>,
+) -> Option<EventListener> {
     let window = web_sys::window()?;
     let take = {
         let window = window.clone();
         move || {
-            let queue = handoff_queue(&window);
+            let queue = queued_files_for_main_app(&window);
             for _ in 0..queue.length() {
-                on_files.emit(DropEntries(Array::from(&queue.shift())));
+                on_files.emit(DroppedOrPickedFiles(Array::from(&queue.shift())));
             }
         }
     };

@@ -7,7 +7,7 @@ use super::query::Query;
 use super::state::LoadedStore;
 use crate::js;
 use crate::landing::fetch;
-use crate::wire::{self, Attachments};
+use crate::wire::{self, WorkerMessageAttachments};
 use gloo::timers::callback::Timeout;
 use js_sys::Array;
 use std::rc::Rc;
@@ -93,7 +93,7 @@ impl WorkerConnection {
                     files: all.names.files[some.clone()].to_vec(),
                 };
                 let files = &all.handles[some];
-                wire::encode_message(&add, Attachments { text: None, files })
+                wire::encode_message(&add, WorkerMessageAttachments { text: None, files })
             });
         }
     }
@@ -116,7 +116,10 @@ impl WorkerConnection {
             let json = json.clone();
             self.outbox.send(move || {
                 let text = Some(&json);
-                wire::encode_message(&Request::Hear, Attachments { text, files: &[] })
+                wire::encode_message(
+                    &Request::Hear,
+                    WorkerMessageAttachments { text, files: &[] },
+                )
             });
         }
         self.outcome_detail = needed;
@@ -153,7 +156,7 @@ impl WorkerConnection {
     /// Queues a request for the worker.
     pub fn send(&self, request: Request) {
         self.outbox
-            .send(move || wire::encode_message(&request, Attachments::default()));
+            .send(move || wire::encode_message(&request, WorkerMessageAttachments::default()));
     }
 }
 

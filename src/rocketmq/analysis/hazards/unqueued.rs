@@ -380,7 +380,7 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         self.read_queue_entry(no, java_div(last.from, i64::from(UNIT)))
     }
 
-    /// Returns the number of a queue's first entry, and the number after its last.
+    /// Returns the queue offsets that the queue `no` holds, as the first one and the exclusive end.
     fn entry_range(&self, no: usize) -> (i64, i64) {
         self.broker.queues.get(no).map_or((0, 0), |queue| {
             let first = java_div(queue.files.min_offset().max(0), i64::from(UNIT));

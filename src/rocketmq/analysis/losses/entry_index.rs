@@ -127,7 +127,7 @@ impl<'s> QueueEntryLookup<'s> {
     }
 
     /// Returns the numbers of the indexed queue entries, split into ranges within which the entries' log offsets ascend.
-    pub fn runs(&self) -> impl Iterator<Item = Range<i64>> {
+    pub fn ascending_entry_ranges(&self) -> impl Iterator<Item = Range<i64>> {
         self.ascending_runs.iter().map(|run| run.numbers.clone())
     }
 

@@ -277,7 +277,7 @@ fn open_queues_before_and_after<'s>(
             units.add_file(&path, start, &**data, data.size(), i64::MAX)?;
         }
     }
-    queues.mark_end_of_input_queues();
+    queues.mark_existing_queues_as_input();
     for (path, key, start) in left {
         if let (Some(data), Some(queue)) = (ready.get(&path), queues.get_or_create(&key)) {
             let written = written.get(&path).copied().unwrap_or(0);
@@ -469,7 +469,11 @@ impl<'s> LossFinder<'_, 's> {
         let mut last = before.map_or(-1, |before| before.last);
         // A damaged file name can imply a huge range of entry numbers, so visit only the entries that exist.
         let inside = |run: Range<i64>| run.start.max(numbers.start)..run.end.min(numbers.end);
-        let runs: Vec<Range<i64>> = queue.original.runs().map(inside).collect();
+        let runs: Vec<Range<i64>> = queue
+            .original
+            .ascending_entry_ranges()
+            .map(inside)
+            .collect();
         for number in runs.into_iter().flatten() {
             let Some(unit) = queue.original.entry(number)? else {
                 continue;

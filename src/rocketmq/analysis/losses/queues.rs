@@ -80,7 +80,7 @@ impl<'s> RecordQueueResolver<'s> {
     }
 
     /// Marks the queues added so far as those of the input store. Must be called before any other queue is added.
-    pub fn mark_end_of_input_queues(&mut self) {
+    pub fn mark_existing_queues_as_input(&mut self) {
         self.input_queues = self.queues.len();
     }
 
@@ -337,7 +337,7 @@ impl QueueBeforeAndAfterRecovery<'_> {
     pub fn unverified_entries(&mut self) -> Vec<Range<i64>> {
         self.verified.sort_unstable_by_key(|run| run.start);
         let mut others = Vec::new();
-        for numbers in self.ready.runs() {
+        for numbers in self.ready.ascending_entry_ranges() {
             let mut next = numbers.start;
             let first = self.verified.partition_point(|run| run.end <= next);
             let inside = self.verified.iter().skip(first);

@@ -5,7 +5,7 @@
 use super::files::{InputFiles, InputPaths, files_from_picker};
 use super::fs_handles;
 use crate::js;
-use crate::landing::drag_drop::DropEntries;
+use crate::landing::drag_drop::DroppedOrPickedFiles;
 use js_sys::{Array, Function, Map, Promise};
 use storescope::recovery::result::preview;
 use wasm_bindgen::prelude::*;
@@ -25,7 +25,7 @@ pub struct FolderWalkProgress {
 /// Collects all dropped or picked files, including those in subfolders. For a large folder, `on_listed` receives the listing early, so that
 /// a preview of the result can be shown. Files that the preview does not need have `null` handles in that listing.
 pub async fn collect_files(
-    input: DropEntries,
+    input: DroppedOrPickedFiles,
     on_progress: Callback<FolderWalkProgress>,
     on_listed: Callback<InputFiles>,
 ) -> Result<InputFiles, String> {
@@ -201,7 +201,7 @@ async fn yield_to_browser() {
 }
 
 /// Returns one of the arrays that were captured from a drop or a file picker.
-fn dropped_items_at<T: JsCast>(input: &DropEntries, at: u32) -> Vec<T> {
+fn dropped_items_at<T: JsCast>(input: &DroppedOrPickedFiles, at: u32) -> Vec<T> {
     let list = Array::from(&input.0.get(at));
     list.iter().map(JsCast::unchecked_into).collect()
 }

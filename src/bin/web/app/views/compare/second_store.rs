@@ -7,7 +7,7 @@ use crate::app::state::{FailureCause, LoadedStore, PtrEqRc};
 use crate::app::views::sentence;
 use crate::app::views::widgets::failure::failure_message;
 use crate::app::worker_link::{WorkerConnection, WorkerEvent};
-use crate::landing::drag_drop::DropEntries;
+use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::picker::render_file_pickers;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
@@ -122,7 +122,7 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
                 // Mark the drop as handled, so that the window's listener does not open the files as the main store.
                 event.prevent_default();
                 if let Some(transfer) = event.data_transfer() {
-                    on_files.emit(DropEntries::from_drop(&transfer));
+                    on_files.emit(DroppedOrPickedFiles::from_drop(&transfer));
                 }
             }
         };

@@ -100,7 +100,7 @@ impl Component for LessonView {
                 self.is_answered_now = answered.is_some();
                 if answered.is_some() {
                     preferences::write_setting(
-                        &preferences::lesson_key(ctx.props().loaded.source.name()),
+                        &preferences::lesson_answered_storage_key(ctx.props().loaded.source.name()),
                         "taken",
                     );
                 }

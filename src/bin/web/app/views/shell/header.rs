@@ -6,7 +6,7 @@ use crate::app::views::widgets::focus::focus_by_id;
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use crate::app::{App, AppMsg};
 use crate::landing::preferences::Theme;
-use crate::landing::{icons, render_language_and_theme};
+use crate::landing::{icons, render_language_and_theme_buttons};
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, numbers};
@@ -26,7 +26,7 @@ pub fn render_header(
 ) -> Html {
     let text = |key| language.text(key);
     let home = link.callback(|_: MouseEvent| AppMsg::StartOver);
-    let switches = render_language_and_theme(
+    let switches = render_language_and_theme_buttons(
         language,
         theme,
         &link.callback(AppMsg::SetLanguage),

@@ -22,7 +22,7 @@ pub fn render_copy_buttons(bytes: &[u8], copy: &Callback<String>, language: Lang
     }
 }
 
-/// Returns the exact number, or else the text, under the pointer or the keyboard focus.
+/// Returns what to copy from the hovered or focused element: the unformatted value behind a displayed number, or else its text.
 pub fn value_to_copy() -> Option<String> {
     let element = hovered_or_focused_element()?;
     let exact = element

@@ -146,7 +146,7 @@ impl Component for MessagesView {
                 }
                 self.request_visible_rows(ctx);
                 if self.at.is_none() {
-                    self.request_selected_row(ctx);
+                    self.request_row_number_of_selection(ctx);
                 }
             }
             Msg::Found(_, Err(error)) | Msg::Rows(_, _, Err(error)) => self.error = Some(error),
@@ -245,7 +245,7 @@ impl MessagesView {
     }
 
     /// Asks for the row number of the selected location, which may have come from a link.
-    fn request_selected_row(&self, ctx: &Context<Self>) {
+    fn request_row_number_of_selection(&self, ctx: &Context<Self>) {
         let Some(place) = ctx.props().route.place.clone() else {
             return;
         };
@@ -292,7 +292,7 @@ impl MessagesView {
         let cached = self.at.and_then(|at| self.cached_rows.row(at));
         if cached.is_none_or(|row| row.place != place) {
             self.at = None;
-            self.request_selected_row(ctx);
+            self.request_row_number_of_selection(ctx);
         }
         let requested = place.clone();
         send_query(ctx, query::OpenMessage { place }, move |opened| {

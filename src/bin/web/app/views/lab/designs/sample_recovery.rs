@@ -28,7 +28,7 @@ const MAX_LOST: u64 = 1000;
 
 /// Fetches a sample's files, and the English texts for describing a recovery, which are not compiled into the page.
 pub async fn fetch_sample_files(sample: String) -> Result<InputFiles, String> {
-    fetch::load_texts(Language::English).await?;
+    fetch::load_localized_texts(Language::English).await?;
     input::load_sample(&sample).await
 }
 
