@@ -91,7 +91,7 @@ fn render_release_chips(view: &ViewProps) -> Html {
         Callback::from(move |_: MouseEvent| go.emit(Navigation::To(Box::new(to.clone()))))
     };
     let Some(all) = background.all_release_differences(loaded) else {
-        let runs = background.running.is_some()
+        let runs = background.is_comparing_releases()
             || (BackgroundSimulationQueue::should_auto_compare_releases(loaded)
                 && *background == BackgroundSimulationQueue::default());
         let key = if runs {
