@@ -26,6 +26,10 @@ use storescope::broker::{RecoveryOptions, RecoveryResult};
 use storescope::brokers;
 use storescope::store::{Store, StorePath};
 
+/// The tests use the program's allocator, with which their thousands of recoveries take less time.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// Returns the repository root.
 pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
