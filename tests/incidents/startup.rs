@@ -26,6 +26,19 @@ fn torn_timer_metrics_stop_the_startup_until_they_are_removed() {
     assert_eq!(assert_starts(&store)["losses"]["cut"], 0);
 }
 
+/// With half of `timerwheel` missing, 5.3.3 exited with "Timer wheel length:19284752 != expected:38707200".
+#[test]
+fn a_timer_file_of_the_wrong_size_stops_the_startup_if_the_timer_is_enabled() {
+    for name in ["timerwheel", "timerlog/00000000000000000000"] {
+        let store =
+            incident("rocketmq-5.3.3-killed").with("--set mappedFileSizeTimerLog=104857600");
+        let file = File::options().write(true).open(store.store.join(name));
+        file.unwrap().set_len(19_284_752).unwrap();
+        assert_refused(&store, name);
+        assert_starts(&store.with("--set timerWheelEnable=false"));
+    }
+}
+
 /// The file says 25477 for a queue that ends at 12. 4.5.2 delivered nothing more of that level, and 4.9.7 skipped 7 messages.
 #[test]
 fn a_delay_offset_after_its_queue_is_set_to_the_last_delivery() {

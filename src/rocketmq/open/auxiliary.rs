@@ -74,7 +74,9 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
     findings.extend(unsimulated_double_write_finding(options));
     for auxiliary in &kinds {
         // Read errors are ignored here, because they only make the counts in a finding too low.
-        findings.extend(auxiliary_store_findings(store, auxiliary, both_forms));
+        findings.extend(auxiliary_store_findings(
+            store, auxiliary, options, both_forms,
+        ));
     }
     findings
 }
@@ -100,6 +102,7 @@ fn top_level_folder(path: &StorePath) -> StorePath {
 fn auxiliary_store_findings(
     store: &Store,
     auxiliary: &AuxiliaryFiles,
+    options: &Options,
     both_forms: bool,
 ) -> Vec<Finding> {
     let place = auxiliary
@@ -136,7 +139,7 @@ fn auxiliary_store_findings(
             limiting_finding("beside-dledger", Severity::Warning, facts)
         }
         AuxiliaryStore::TimerWheel => {
-            let mut findings = wrong_wheel_size_findings(auxiliary);
+            let mut findings = wrong_wheel_size_findings(auxiliary, options);
             let unsupported = timer_unsupported_reason(store);
             findings.extend(unsupported.into_iter().flat_map(|id| {
                 let facts = facts.clone();
@@ -178,15 +181,26 @@ pub fn timer_unsupported_reason(store: &Store) -> Option<&'static str> {
 
 /// Reports a timer wheel file of the wrong size. The broker fails to start with that file, because `TimerWheel` throws after the store is
 /// loaded.
-fn wrong_wheel_size_findings(auxiliary: &AuxiliaryFiles) -> Vec<Finding> {
+fn wrong_wheel_size_findings(auxiliary: &AuxiliaryFiles, options: &Options) -> Vec<Finding> {
+    const ID: &str = "timer-wheel-length";
+    // With snapshots, the broker may open another file than `timerwheel`.
+    let is_opened = options.release.policy().has_timer_wheel
+        && options.timer.wheel_enable
+        && auxiliary
+            .files
+            .iter()
+            .all(|(path, _)| path.as_str() == "timerwheel");
     let wrong = |(path, size): &(StorePath, u64)| {
         (*size != 0 && *size != timer::WHEEL_LENGTH).then(|| {
-            Finding::new(
-                "timer-wheel-length",
-                Severity::Error,
-                Some(Location::whole(path, *size)),
-                facts! { path = path, found = *size, expected = timer::WHEEL_LENGTH },
-            )
+            let place = Some(Location::whole(path, *size));
+            let facts = facts! { path = path, found = *size, expected = timer::WHEEL_LENGTH };
+            match is_opened {
+                true => Finding {
+                    severity: Severity::Error,
+                    ..Finding::startup_blocker(ID, place, facts)
+                },
+                false => Finding::new(ID, Severity::Error, place, facts),
+            }
         })
     };
     auxiliary.files.iter().filter_map(wrong).collect()

@@ -76,7 +76,10 @@ pub fn wrong_log_size_finding(disk: &Overlay, path: &StorePath, size: i32) -> Fi
     let found = disk.find(path).map_or(0, |file| disk.size(file));
     let facts = facts! { path = path, found = found, expected = size };
     let place = Some(Location::whole(path, found));
-    Finding::new("timer-log-length", Severity::Error, place, facts)
+    Finding {
+        severity: Severity::Error,
+        ..Finding::startup_blocker("timer-log-length", place, facts)
+    }
 }
 
 /// Builds all findings about the timer. `now` is the startup time, if the user gave one.
