@@ -34,7 +34,7 @@ fn a_timer_file_of_the_wrong_size_stops_the_startup_if_the_timer_is_enabled() {
             incident("rocketmq-5.3.3-killed").with("--set mappedFileSizeTimerLog=104857600");
         let file = File::options().write(true).open(store.store.join(name));
         file.unwrap().set_len(19_284_752).unwrap();
-        assert_refused(&store, name);
+        assert_refused(&store, &format!("Cause     {name} has"));
         assert_starts(&store.with("--set timerWheelEnable=false"));
     }
 }
