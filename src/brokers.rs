@@ -3,6 +3,7 @@
 //! Call [`open`], then [`recover`], then any of [`losses`], [`consumer_offsets`] and [`check_store_with_outcome`].
 
 mod archives;
+mod failed_reads;
 pub mod message_search;
 mod missing;
 mod nodes;
@@ -11,6 +12,8 @@ mod owners;
 mod scanners;
 mod server_log;
 
+pub(crate) use failed_reads::add_failed_read_findings;
+pub use failed_reads::failed_read_findings;
 pub use operations::{
     add_retention_forecast, check, check_store_with_outcome, consumer_offsets, count_losses,
     first_hour_retention, losses, parse_consumer_offsets, preview_from_listing, preview_startup,
@@ -137,11 +140,12 @@ impl Brokers {
         let has_store = |store: &Store| !self.store_folders(store).is_empty();
         let (mut input, mut findings) =
             archives::expand_archives(input, &has_store, &mut report_progress);
+        input.record_failed_reads();
+        let failed_reads = input.failed_reads.clone();
         if let Some(capsule) = capsule::open::open(&input) {
-            return Ok((
-                opened_store_from_capsule(capsule, &input, findings),
-                Cache::default(),
-            ));
+            let mut opened = opened_store_from_capsule(capsule, &input, findings);
+            opened.store.failed_reads = failed_reads;
+            return Ok((opened, Cache::default()));
         }
         let folders = self.store_folders(&input);
         let conf = self.nearest_conf(&input, &folders, request);
@@ -184,6 +188,7 @@ impl Brokers {
         {
             opened.findings.extend(salvager.logged_truncations(log));
         }
+        opened.store.failed_reads = failed_reads;
         let cache = Cache::wrap_store_files(&mut opened.store);
         let opened = OpenedStore {
             conf,

@@ -1,6 +1,6 @@
 //! The top-level operations on an opened store. Each one selects the broker, or answers from a capsule that has no files.
 
-use super::{ALL, Brokers, broker_for, missing};
+use super::{ALL, Brokers, broker_for, failed_reads, missing};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::evidence::Evidence;
@@ -49,6 +49,7 @@ pub fn recover(
     if let (Some(finding), EndKind::Started) = (in_the_way, outcome.end.kind) {
         outcome.end = StartupEnd::refused_by(finding);
     }
+    failed_reads::limit_outcome(store, outcome);
     Ok(recovered)
 }
 
@@ -124,9 +125,9 @@ impl Brokers {
             count.add(&loss);
             visit(loss);
         };
-        count.blocking = self
-            .of(original, request)
-            .losses(original, started, request, visit, progress)?;
+        let broker = self.of(original, request);
+        let search = || broker.losses(original, started, request, visit, progress);
+        count.blocking = original.failed_reads.require_none_during(search)?;
         Ok(Some(count))
     }
 
@@ -197,6 +198,7 @@ pub fn consumer_offsets(
         return Ok(result);
     }
     let mut positions = broker_for(original, request).positions(original, started, request)?;
+    failed_reads::add_failed_read_findings(original, &mut positions.findings);
     positions.findings.sort_by_key(|finding| finding.severity);
     Ok(ConsumerOffsets {
         schema: SCHEMA.to_owned(),
@@ -253,7 +255,8 @@ pub fn check_store_with_outcome(
             .unwrap_or_default();
         findings.retain(|finding| !checked.findings.iter().any(|known| known.id == finding.id));
         checked.findings.splice(0..0, findings);
-        checked.findings.sort_by_key(|finding| finding.severity);
     }
+    failed_reads::add_failed_read_findings(store, &mut checked.findings);
+    checked.findings.sort_by_key(|finding| finding.severity);
     Ok(checked)
 }

@@ -27,7 +27,7 @@ pub(super) fn read_server_log(input: &Store, name: &str) -> Option<String> {
         if left == 0 {
             break;
         }
-        // Skip a file that cannot be read. The server log is optional, and only serves to confirm the simulated result.
+        // Skip a file that cannot be read, because the server log is optional. The store records the failure.
         if let Some(file) = decompress_if_gzip(path, file) {
             texts.extend(read_tail(&*file, left));
             left = left.saturating_sub(file.size());
@@ -35,6 +35,11 @@ pub(super) fn read_server_log(input: &Store, name: &str) -> Option<String> {
     }
     texts.reverse();
     (!texts.is_empty()).then(|| texts.join("\n"))
+}
+
+/// Returns true if `file` is the name of the log file `name`, or of one of its rotated predecessors.
+pub(super) fn is_log_file(file: &str, name: &str) -> bool {
+    rotation_age(file, name).is_some()
 }
 
 /// The position of a log file in the rotation. The newest file sorts first.

@@ -10,6 +10,7 @@ pub(crate) mod cache;
 mod compressed_page;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod disk;
+pub(crate) mod failed_reads;
 pub mod find;
 pub mod in_page;
 pub mod overlay;
@@ -147,6 +148,8 @@ pub struct Store {
     pub(crate) replicas: Rc<[Store]>,
     /// If this store combines several directories, the input path and the files of each one. Empty for a store in a single directory.
     pub(crate) directories: Rc<[(StorePath, Store)]>,
+    /// The reads that have failed since the input was opened.
+    pub(crate) failed_reads: failed_reads::FailedReads,
 }
 
 /// The usage of the disk that holds a store, in bytes.
@@ -271,13 +274,14 @@ impl Store {
         self.unlisted.remove(path);
     }
 
-    /// Returns an empty store with the same name, disk usage and listing errors. Callers use it to insert the files again under other
-    /// paths.
+    /// Returns an empty store with the same name, disk usage, listing errors and failed reads. Callers use it to insert the files again
+    /// under other paths.
     pub fn emptied(&self) -> Self {
         Self {
             name: self.name.clone(),
             unlisted: self.unlisted.clone(),
             disk: self.disk,
+            failed_reads: self.failed_reads.clone(),
             ..Self::default()
         }
     }
@@ -371,6 +375,7 @@ impl Store {
         }
         let mut store = Store::new(dir.name());
         store.disk = self.disk;
+        store.failed_reads = self.failed_reads.clone();
         let files = self.files();
         store.extend(
             files.filter_map(|(path, file)| Some((StorePath::new(path.below(dir)?), file.clone()))),

@@ -294,6 +294,7 @@ pub struct Overlay {
     present: BTreeMap<StorePath, FileNo>,
     dirs: Vec<StorePath>,
     disk: Option<DiskUsage>,
+    failed_reads: super::failed_reads::FailedReads,
 }
 
 impl Overlay {
@@ -309,6 +310,7 @@ impl Overlay {
             present: paths.zip((0..).map(FileNo)).collect(),
             dirs: store.dirs().cloned().collect(),
             disk: store.disk(),
+            failed_reads: store.failed_reads.clone(),
         }
     }
 
@@ -522,6 +524,7 @@ impl Overlay {
     pub fn to_store(&self) -> Store {
         let mut store = Store::new(&self.name);
         store.set_disk_usage(self.disk);
+        store.failed_reads = self.failed_reads.clone();
         for dir in &self.dirs {
             store.insert_dir(dir.clone());
         }

@@ -188,6 +188,7 @@ pub fn assess_and_record_advice(
         EndKind::Unreadable => Ok(Vec::new()),
         _ => evaluate_repair_plans(store, started, request, scope, visit, progress),
     };
+    brokers::add_failed_read_findings(store, &mut started.outcome.findings);
     record_assessment(&mut started.outcome, plans.as_deref());
     plans
 }

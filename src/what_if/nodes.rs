@@ -30,10 +30,17 @@ pub fn read_node_offsets(
     let request = request.with_config(opened.conf.as_ref());
     let started = brokers::recover(&opened.store, &request, false, progress);
     let started = started.map_err(|bad| failed(bad.to_string()))?;
-    if started.outcome.end.kind == EndKind::Unreadable {
-        return Err(Explanation::new("no-store", facts! { path = name }));
+    let offsets = match started.outcome.end.kind {
+        EndKind::Unreadable => Err(Explanation::new("no-store", facts! { path = name })),
+        _ => {
+            brokers::consumer_offsets(&opened.store, &started, &request).map_err(read_error_reason)
+        }
+    };
+    // A comparison of nodes has no place for findings, so any failed read prevents it.
+    match opened.store.failed_reads.by_file().into_iter().next() {
+        Some((_, error)) => Err(read_error_reason(error)),
+        None => offsets,
     }
-    brokers::consumer_offsets(&opened.store, &started, &request).map_err(read_error_reason)
 }
 
 fn read_error_reason(error: ReadError) -> Explanation {

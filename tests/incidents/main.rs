@@ -3,6 +3,8 @@
 #[cfg(unix)]
 mod advice;
 #[cfg(unix)]
+mod failed_reads;
+#[cfg(unix)]
 mod live;
 #[cfg(unix)]
 mod reads;

@@ -1,6 +1,7 @@
 //! Opens the store that the arguments name, and reports problems with that input.
 
 use super::args::Args;
+use super::failed_reads;
 use super::progress::{with_listing_progress, with_read_progress};
 use super::stream;
 use super::terminal::{print_error, queue_note};
@@ -74,6 +75,7 @@ pub fn open_store(path: &Path, request: &mut RecoveryOptions) -> Result<OpenedSt
     let input = read(path)?;
     let opened = with_read_progress(|progress| brokers::ALL.open(input, request, progress));
     let opened = opened.map_err(|bad| bad.to_string())?;
+    failed_reads::watch(&opened.store);
     *request = request.with_config(opened.conf.as_ref());
     if let Some(about) = &opened.capsule {
         queue_note(&Language::English.plain("capsule.of", &about.facts()));

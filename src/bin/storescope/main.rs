@@ -12,6 +12,7 @@ mod args;
 mod clock;
 pub mod commands;
 mod exit;
+mod failed_reads;
 mod grammar;
 mod input;
 mod open;
@@ -34,7 +35,10 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     let status = match args::parse_args() {
-        Ok(ParseResult::Call(args)) => run_command(*args),
+        Ok(ParseResult::Call(args)) => {
+            let language = args.language;
+            failed_reads::report(run_command(*args), language)
+        }
         Ok(ParseResult::Text(text)) => terminal::print_lines(text.lines(), 0),
         Ok(ParseResult::Usage(error)) => {
             error.lines().for_each(terminal::print_stderr_line);

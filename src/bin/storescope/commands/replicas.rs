@@ -45,7 +45,8 @@ pub fn open_nodes(args: &Args) -> Result<Vec<Node>, String> {
         let nodes = with_read_progress(|progress| {
             storescope::brokers::ALL.open_nodes(files, &args.request, progress)
         })
-        .into_iter();
+        .into_iter()
+        .inspect(|(_, opened)| crate::failed_reads::watch(&opened.store));
         let name = |folder: String| {
             if args.path.is_dir() {
                 args.path.join(folder).display().to_string()

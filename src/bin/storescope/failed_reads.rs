@@ -1,0 +1,31 @@
+//! Reports failed reads after any command, so that a command cannot hide one or exit with 0 after one.
+
+use super::terminal::queue_note;
+use std::cell::RefCell;
+use std::process::ExitCode;
+use storescope::brokers::failed_read_findings;
+use storescope::language::Language;
+use storescope::store::Store;
+
+thread_local! {
+    /// Each store that was opened, without its files.
+    static OPENED: RefCell<Vec<Store>> = RefCell::default();
+}
+
+/// Includes the past and future failed reads of `store` in [`report`].
+pub fn watch(store: &Store) {
+    OPENED.with_borrow_mut(|opened| opened.push(store.emptied()));
+}
+
+/// Queues a note for the failed reads, and returns the exit status. After a failed read, it is 1 in place of 0.
+pub fn report(status: ExitCode, language: Language) -> ExitCode {
+    let stores = OPENED.take();
+    let findings: Vec<_> = stores.iter().flat_map(failed_read_findings).collect();
+    for finding in &findings {
+        queue_note(&language.finding(finding).to_string());
+    }
+    if status == ExitCode::SUCCESS && !findings.is_empty() {
+        return ExitCode::from(1);
+    }
+    status
+}

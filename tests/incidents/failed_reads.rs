@@ -1,0 +1,215 @@
+//! A failed read is always named, and never leaves the advice to start or to repair.
+
+use crate::advice::{LOG, incident};
+use crate::scratch::cases;
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::ops::Range;
+use std::os::unix::fs::FileExt;
+use std::path::Path;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use storescope::broker::RecoveryOptions;
+use storescope::brokers;
+use storescope::language::Language;
+use storescope::recovery::Outcome;
+use storescope::recovery::result::advice::AdvisedAction;
+use storescope::recovery::result::outcome::EndKind;
+use storescope::store::as_zip::write_zip;
+use storescope::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
+use storescope::store::{ReadAt, ReadError, Store, StorePath, disk};
+use storescope::what_if::assessment::{AssessmentScope, assess_and_record_advice};
+
+const CAUSE: &str = "Input/output error";
+const EVERYWHERE: Range<u64> = 0..u64::MAX;
+
+/// A file with bad sectors, which is scanned on several threads.
+#[derive(Clone)]
+struct FailingFile {
+    file: Arc<File>,
+    bad: Range<u64>,
+    has_failed: Arc<AtomicBool>,
+}
+
+impl ReadAt for FailingFile {
+    fn size(&self) -> u64 {
+        self.file.metadata().unwrap().len()
+    }
+
+    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
+        ScanThreadPool::start_scan(self, task, 1)
+    }
+
+    fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        let len = buf.len() as u64;
+        if offset.max(self.bad.start) < (offset + len).min(self.bad.end) {
+            self.has_failed.store(true, Ordering::Relaxed);
+            let (file, why) = (String::new(), CAUSE.to_owned());
+            return Err(ReadError {
+                file,
+                offset,
+                len,
+                why,
+            });
+        }
+        self.file.read_exact_at(buf, offset).unwrap();
+        Ok(())
+    }
+}
+
+fn list(folder: &Path) -> Store {
+    disk::open(folder, &mut |_| {}).unwrap()
+}
+
+/// Assesses the store in `folder` while the bytes `bad` of one file are unreadable. Returns `None` if they were never read.
+fn assess_with_bad_sectors(folder: &Path, path: &str, bad: Range<u64>) -> Option<Outcome> {
+    let file = FailingFile {
+        file: File::open(folder.join(path)).unwrap().into(),
+        bad,
+        has_failed: Arc::default(),
+    };
+    let mut input = list(folder);
+    input.insert(StorePath::new(path), Rc::new(file.clone()));
+    let opened = brokers::open(input);
+    // Without room in the cache, logs are scanned on threads, as those of a large store are.
+    let files = opened.store.files();
+    files.for_each(|(_, file)| file.conserve_memory());
+    let request = RecoveryOptions::default().with_config(opened.conf.as_ref());
+    let mut started = brokers::recover(&opened.store, &request, false, &mut |_| {}).unwrap();
+    let scope = AssessmentScope::default();
+    let plans = assess_and_record_advice(
+        &opened.store,
+        &mut started,
+        &request,
+        scope,
+        &mut drop,
+        &mut |_| {},
+    );
+    if !file.has_failed.load(Ordering::Relaxed) {
+        return None;
+    }
+    let outcome = started.outcome;
+    let place = format!("{path} in {}", folder.display());
+    let mut limits = outcome
+        .limits()
+        .map(|limit| Language::English.finding(limit).to_string());
+    assert!(
+        limits.any(|text| text.contains(path) && text.contains(CAUSE)),
+        "{place} is not named"
+    );
+    drop(limits);
+    let action = AdvisedAction::of(&outcome, plans.as_deref().ok());
+    assert_eq!(action, AdvisedAction::Unknown, "{place}");
+    Some(outcome)
+}
+
+/// Returns what is left of a path without the names of topics and the numbers.
+fn kind_of(path: &StorePath) -> String {
+    let name = path.name().replace(|c: char| c.is_ascii_digit(), "");
+    let is_known = |part: &&str| part.starts_with("__") || !part.contains(['-', '%', '_']);
+    let folder = path.as_str().split('/').next().filter(is_known);
+    format!(
+        "{}/{name}",
+        folder
+            .unwrap_or("")
+            .replace(|c: char| c.is_ascii_digit(), "")
+    )
+}
+
+/// Each kind of file fails in the first store that has it. The first log file fails in every store.
+#[test]
+fn a_failed_read_is_named_in_every_recorded_store() {
+    const LARGE: [&str; 3] = ["three-gib", "128-mib", "disk-full-slow"];
+    let archives = fs::read_dir(cases().join("incidents")).unwrap();
+    let archives = archives.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    let names: BTreeSet<String> = archives
+        .filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned()))
+        .filter(|name| !LARGE.iter().any(|large| name.contains(large)))
+        .collect();
+    let (mut kinds, mut failed) = (BTreeSet::new(), 0);
+    for name in &names {
+        let store = incident(name);
+        let mut has_log = false;
+        for (path, _) in list(&store.store)
+            .files()
+            .filter(|(_, file)| file.size() > 0)
+        {
+            let is_log = path.name().ends_with("0.log") || path.parent().name() == "commitlog";
+            let is_first_log = is_log && !std::mem::replace(&mut has_log, true);
+            if kinds.insert(kind_of(path)) || is_first_log {
+                let outcome = assess_with_bad_sectors(&store.store, path.as_str(), EVERYWHERE);
+                failed += usize::from(outcome.is_some());
+            }
+        }
+    }
+    assert!(failed > names.len(), "only {failed} reads failed");
+}
+
+#[test]
+fn a_bad_sector_that_a_scanning_thread_meets_is_named() {
+    let store = incident("rocketmq-5.3.3-killed");
+    let sector = 12 << 20..(12 << 20) + 512;
+    let outcome = assess_with_bad_sectors(&store.store, LOG, sector).unwrap();
+    assert_eq!(outcome.losses, None);
+}
+
+#[test]
+fn an_unreadable_file_is_not_taken_for_a_corrupt_one() {
+    let store = incident("kafka-log-ends-below-high-watermark");
+    for name in ["meta.properties", "recovery-point-offset-checkpoint"] {
+        let path = format!("data/{name}");
+        let end = assess_with_bad_sectors(&store.store, &path, EVERYWHERE)
+            .unwrap()
+            .end;
+        assert_ne!(end.kind, EndKind::Refused, "{name}");
+    }
+}
+
+#[test]
+fn an_unreadable_settings_file_or_server_log_is_named() {
+    let store = incident("rocketmq-5.3.3-shared-ids");
+    for name in ["broker.conf", "store.log"] {
+        fs::write(store.store.join(name), "brokerName=broker-a\n").unwrap();
+        assert!(assess_with_bad_sectors(&store.store, name, EVERYWHERE).is_some());
+    }
+}
+
+/// The settings file has a wrong checksum in its archive. Recovery does not need it.
+#[test]
+fn no_command_hides_a_failed_read_or_exits_with_0() {
+    let mut store = incident("rocketmq-5.3.3-shared-ids");
+    let settings = b"brokerName=broker-a\n";
+    let listed = list(&store.store);
+    let read = |path: &StorePath| fs::read(store.store.join(path.as_str())).unwrap();
+    let files: Vec<_> = listed
+        .files()
+        .map(|(path, _)| (path.as_str(), read(path)))
+        .collect();
+    let files = files.iter().map(|(path, bytes)| (*path, &bytes[..]));
+    let files: Vec<_> = files.chain([("broker.conf", &settings[..])]).collect();
+    let mut zip = Vec::new();
+    write_zip(&files, &mut zip).unwrap();
+    let checksum = crc32fast::hash(settings).to_le_bytes();
+    while let Some(at) = zip.windows(4).position(|bytes| bytes == checksum) {
+        zip[at] ^= 1;
+    }
+    store.store.set_extension("zip");
+    fs::write(&store.store, zip).unwrap();
+    let report = format!("report -o {}", store.store.with_extension("md").display());
+    let simple = [
+        "recover", "check", "plan", "losses", "export", "offsets", "dump",
+    ];
+    for call in simple
+        .into_iter()
+        .chain([report.as_str(), "compare --with --delete abort"])
+    {
+        let output = store.run(call);
+        let notes = String::from_utf8_lossy(&output.stderr);
+        assert!(
+            notes.contains("broker.conf could not be read"),
+            "{call}: {notes}"
+        );
+        assert!(!output.status.success(), "{call}");
+    }
+}
