@@ -9,6 +9,7 @@ mod errors;
 mod file_use;
 mod options;
 mod recovered;
+pub mod repaired_copy;
 pub mod salvage;
 mod user;
 

@@ -23,6 +23,9 @@ pub struct BrokerConf {
     /// analysis), the other settings were given by the user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_settings: Option<BTreeSet<String>>,
+    /// See [`super::RecoveryOptions::host_settings`].
+    #[serde(skip)]
+    pub host_settings: BTreeMap<String, String>,
 }
 
 impl BrokerConf {
@@ -46,6 +49,7 @@ impl BrokerConf {
             topics: BTreeMap::new(),
             release: None,
             at: None,
+            host_settings: BTreeMap::new(),
         }
     }
 }

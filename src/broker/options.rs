@@ -35,6 +35,10 @@ pub struct RecoveryOptions {
     /// The user that runs the broker. Without it, the user is inferred from the owners of the files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<BrokerUnixUser>,
+    /// The settings of the broker's file that name its directories or the broker, such as `log.dirs` and `brokerName`. They identify the
+    /// host, so they are never saved.
+    #[serde(skip)]
+    pub host_settings: BTreeMap<String, String>,
 }
 
 impl RecoveryOptions {
@@ -76,6 +80,7 @@ impl RecoveryOptions {
         {
             let taken = keys.iter().filter(|key| !self.settings.contains_key(*key));
             asked.file_settings = Some(taken.cloned().collect());
+            asked.host_settings.clone_from(&conf.host_settings);
         }
         if asked.topics.is_empty() {
             asked.topics.clone_from(&conf.topics);

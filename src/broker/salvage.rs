@@ -1,8 +1,10 @@
 //! The interface through which messages are exported, earlier truncations are found, and replicas are compared.
 
+use super::repaired_copy::CopyLayout;
 use super::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
 use crate::recovery::edit::Edit;
+use crate::recovery::result::plan::Plan;
 use crate::recovery::{Finding, Location, Progress};
 use crate::store::{ReadError, Store};
 use serde::{Deserialize, Serialize};
@@ -36,6 +38,17 @@ pub trait Salvager {
 
     /// Returns the offset at which each log ends after a successful startup.
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64>;
+
+    /// Divides a plan among the store's directories. See [`crate::salvage::copy_layout`].
+    fn copy_layout<'s>(
+        &self,
+        store: &'s Store,
+        _request: &RecoveryOptions,
+        plan: &Plan,
+        _location: Option<&str>,
+    ) -> Result<CopyLayout<'s>, ReadError> {
+        Ok(CopyLayout::of_one_directory(store, plan))
+    }
 }
 
 /// Which messages to export.

@@ -58,30 +58,37 @@ fn split_key_value(line: &str) -> (&str, &str) {
     (key, rest.trim_start_matches(BLANKS))
 }
 
+/// Decodes the escapes. A `\u` escape is one UTF-16 code unit, so a character can take two.
 fn unescape(text: &str) -> String {
-    let mut decoded = String::new();
+    let mut decoded: Vec<u16> = Vec::new();
     let mut letters = text.chars();
     while let Some(letter) = letters.next() {
-        if letter != '\\' {
-            decoded.push(letter);
-            continue;
-        }
-        match letters.next() {
-            Some('t') => decoded.push('\t'),
-            Some('n') => decoded.push('\n'),
-            Some('r') => decoded.push('\r'),
-            Some('f') => decoded.push('\u{c}'),
-            Some('u') => {
-                let digits: String = letters.by_ref().take(4).collect();
-                let code = u32::from_str_radix(&digits, 16).ok();
-                let code = code.filter(|_| digits.len() == 4);
-                decoded.push(code.map_or(MALFORMED, |code| char::from_u32(code).unwrap_or('?')));
-            }
-            Some(other) => decoded.push(other),
-            None => {}
-        }
+        let letter = match letter {
+            '\\' => match letters.next() {
+                Some('t') => '\t',
+                Some('n') => '\n',
+                Some('r') => '\r',
+                Some('f') => '\u{c}',
+                Some('u') => {
+                    let digits: String = letters.by_ref().take(4).collect();
+                    let is_valid = digits.len() == 4 && !digits.starts_with('+');
+                    match u16::from_str_radix(&digits, 16) {
+                        Ok(code) if is_valid => {
+                            decoded.push(code);
+                            continue;
+                        }
+                        _ => MALFORMED,
+                    }
+                }
+                Some(other) => other,
+                None => break,
+            },
+            letter => letter,
+        };
+        decoded.extend_from_slice(letter.encode_utf16(&mut [0; 2]));
     }
-    decoded
+    let letters = char::decode_utf16(decoded);
+    letters.map(|letter| letter.unwrap_or('?')).collect()
 }
 
 #[cfg(test)]

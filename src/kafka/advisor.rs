@@ -240,7 +240,13 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
 
     fn path_settings(&self, store: &Store, _asked: &RecoveryOptions) -> Vec<(String, StorePath)> {
         let has_metadata = store.is_dir(&StorePath::new(layout::METADATA_DIR));
-        let names = ["log.dirs"]
+        let is_partition = |dir: &StorePath| {
+            dir.as_str() != layout::METADATA_DIR
+                && layout::parse_dir_name(dir.as_str(), &layout::DirSuffix::ALL).is_some()
+        };
+        // A directory with only the metadata log is not the one that holds the broker's partitions.
+        let names = (!has_metadata || store.dirs().any(is_partition))
+            .then_some("log.dirs")
             .into_iter()
             .chain(has_metadata.then_some("metadata.log.dir"));
         names

@@ -8,11 +8,13 @@ pub(crate) use compare::compare_nodes_in_input;
 pub use compare::{Node, compare};
 pub(crate) use repair::plan_repair_from_replicas;
 
+use crate::broker::repaired_copy::CopyLayout;
 use crate::broker::salvage::{ExportSelection, ExportSummary, Salvager};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::evidence::Evidence;
 use crate::recovery::Progress;
+use crate::recovery::result::plan::Plan;
 use crate::store::{ReadError, Store};
 
 /// Passes each selected intact message to `line` as one JSON object, in log order. `started` is the simulated startup on `store`.
@@ -25,6 +27,22 @@ pub fn export_intact_messages(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ExportSummary, ReadError> {
     salvager_for(store, request)?.export(store, started, request, selection, line, progress)
+}
+
+/// Returns the directories that a plan changes, and the settings that point the broker at their copies.
+///
+/// `location` is the path of the store on disk, if it is known. For a store of several directories, it is the path to which their folders
+/// are relative. It shows which entry of a setting names which directory.
+pub fn copy_layout<'s>(
+    store: &'s Store,
+    request: &RecoveryOptions,
+    plan: &Plan,
+    location: Option<&str>,
+) -> Result<CopyLayout<'s>, ReadError> {
+    match brokers::broker_for(store, request).salvager() {
+        Some(salvager) => salvager.copy_layout(store, request, plan, location),
+        None => Ok(CopyLayout::of_one_directory(store, plan)),
+    }
 }
 
 /// Returns the broker's [`Salvager`] for a store, or an error if the store's messages cannot be read.

@@ -190,6 +190,11 @@ impl Store {
         &self.name
     }
 
+    /// Returns true if the store was joined from several directories of one broker.
+    pub fn has_several_directories(&self) -> bool {
+        !self.directories.is_empty()
+    }
+
     /// Sets the stores of other nodes with the same logs. A repair plan may then replace damaged ranges with their data.
     pub fn set_replicas(&mut self, replicas: Vec<Store>) {
         self.replicas = replicas.into();

@@ -49,7 +49,7 @@ pub struct RepairScriptDirectory<'s> {
     pub plan: Plan,
 }
 
-/// Returns the directory that a plan changes. A script copies one directory, so it is an error if the plan changes several.
+/// Returns the directory that a plan changes. It is an error if the plan changes several; [`salvage::copy_layout`] covers that too.
 pub fn repair_script_directory<'s>(
     store: &'s Store,
     request: &RecoveryOptions,
@@ -85,8 +85,8 @@ pub fn repair_script_directory<'s>(
         several => {
             let folders: Vec<&str> = several.iter().map(|(folder, _)| folder.as_str()).collect();
             return Err(format!(
-                "this plan changes several log directories; write a script for each, with --store {}",
-                folders.join(" and --store ")
+                "this plan changes several log directories: {}",
+                folders.join(", ")
             ));
         }
     }

@@ -10,7 +10,7 @@ use crate::contents::InspectedBytes;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::loss_table::{LossFilter, LossTable, RereadLossesCallback};
 use crate::decode::num::usize_of;
-use crate::evidence::{Evidence, inputs};
+use crate::evidence::Evidence;
 use crate::language::{Language, Sentence};
 use crate::protocol::{Answer, Question};
 use crate::recovery::edit::{self, Edit};
@@ -408,25 +408,21 @@ impl StoreSession {
                 as_it_is,
                 language,
             } => {
-                let target =
-                    what_if::plans::repair_script_directory(&self.store, &self.options, &plan);
-                let files = target.and_then(|target| {
-                    Ok((
-                        inputs::checksum_files(target.files, progress)
-                            .map_err(|error| error.to_string())?,
-                        target.plan,
-                    ))
-                });
                 // The browser does not reveal the store's path on disk, so the repair script is generated without a path.
-                let zipped = files.and_then(|(files, plan)| {
-                    let script = script::script(&plan, &as_it_is, None, &files, language)
-                        .with_notice(self.edited_notice(language));
-                    let mut zip = F::default();
-                    script::write_script_zip(&script, &plan, &mut zip)
-                        .map_err(|error| error.to_string())?;
-                    *file = Some(zip);
-                    Ok((script, String::new()))
+                let layout = salvage::copy_layout(&self.store, &self.options, &plan, None);
+                let script = layout.and_then(|layout| {
+                    script::script_for_layout(&plan, &as_it_is, None, &layout, language, progress)
                 });
+                let zipped = script
+                    .map_err(|error| error.to_string())
+                    .and_then(|script| {
+                        let script = script.with_notice(self.edited_notice(language));
+                        let mut zip = F::default();
+                        script::write_script_zip(&script, &plan, &mut zip)
+                            .map_err(|error| error.to_string())?;
+                        *file = Some(zip);
+                        Ok((script, String::new()))
+                    });
                 Answer::Script(zipped)
             }
             Question::Archive { steps } => {

@@ -16,6 +16,8 @@ mod salvage;
 mod scratch;
 mod screen;
 #[cfg(unix)]
+mod script;
+#[cfg(unix)]
 mod settings;
 #[cfg(unix)]
 mod snapshots;

@@ -12,6 +12,9 @@ use crate::store::{ReadAt, Store, StorePath};
 /// Every broker configuration has at least one of these keys.
 const IDENTIFYING_KEYS: [&str; 4] = ["log.dirs", "log.dir", "process.roles", "zookeeper.connect"];
 
+/// The settings that name the broker's directories.
+const DIRECTORY_KEYS: [&str; 3] = ["log.dirs", "log.dir", "metadata.log.dir"];
+
 /// The locations of the file in Kafka distributions.
 const DISTRIBUTION_PATHS: [&str; 3] = [
     "config/server.properties",
@@ -53,6 +56,8 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     // The settings that only `constraints` checks include listeners, which contain host names. Kept settings end up in exported support
     // bundles, so keep these only if they stop the broker.
     let is_violated = constraints::first_violated_constraint(&all).is_some();
+    let mut host_settings = all.clone();
+    host_settings.retain(|key, _| DIRECTORY_KEYS.contains(&key.as_str()));
     let settings = all.into_iter();
     let settings = settings.filter(|(key, value)| {
         SETTINGS.contains(&key.as_str())
@@ -61,7 +66,10 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
             || has_malformed_unicode_escape(value)
             || is_violated && constraints::KEYS.contains(&key.as_str())
     });
-    is_brokers.then(|| BrokerConf::new(file, settings.collect()))
+    is_brokers.then(|| BrokerConf {
+        host_settings,
+        ..BrokerConf::new(file, settings.collect())
+    })
 }
 
 #[cfg(test)]

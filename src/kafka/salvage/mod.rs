@@ -2,14 +2,17 @@
 
 mod export;
 mod log_copy;
+mod repaired_copy;
 mod truncation;
 
 use super::analysis::consumer::LoadedBroker;
 use super::analysis::history_patterns;
+use crate::broker::repaired_copy::CopyLayout;
 use crate::broker::salvage::{ExportSelection, ExportSummary, LogCopies, Salvager};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::facts;
 use crate::recovery::history::{MAX_LISTED, PARTITION_LOGGED};
+use crate::recovery::result::plan::Plan;
 use crate::recovery::{Facts, Finding, Progress, Severity, server_log};
 use crate::store::{ReadError, Store};
 use std::collections::BTreeMap;
@@ -60,6 +63,16 @@ impl Salvager for KafkaSalvager {
 
     fn log_copies(&self, store: &Store, request: &RecoveryOptions) -> Result<LogCopies, ReadError> {
         log_copy::read_partition_replicas(store, request)
+    }
+
+    fn copy_layout<'s>(
+        &self,
+        store: &'s Store,
+        request: &RecoveryOptions,
+        plan: &Plan,
+        location: Option<&str>,
+    ) -> Result<CopyLayout<'s>, ReadError> {
+        repaired_copy::copy_layout(store, request, plan, location)
     }
 
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64> {

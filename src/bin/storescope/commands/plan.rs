@@ -8,8 +8,8 @@ use crate::terminal::queue_note;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use storescope::broker::RecoveryResult;
+use storescope::broker::repaired_copy::CopyLayout;
 use storescope::brokers::OpenedStore;
-use storescope::evidence::inputs;
 use storescope::facts;
 use storescope::language::{Language, Sentence};
 use storescope::recovery::result::advice::{Advice, AdvisedAction};
@@ -18,14 +18,14 @@ use storescope::recovery::result::losses::LossCount;
 use storescope::recovery::result::outcome::Outcome;
 use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::report::script;
-use storescope::store::Store;
+use storescope::salvage;
+use storescope::store::ReadError;
 use storescope::store::find::end_of_data;
 use storescope::view_model::advice;
 use storescope::view_model::results::{plans as words, startup_time};
 use storescope::view_model::summary::{edited_notice, plan_conditions, summary};
 use storescope::what_if::SimulationError;
 use storescope::what_if::assessment::{AssessmentScope, evaluate_repair_plans};
-use storescope::what_if::plans::{RepairScriptDirectory, repair_script_directory};
 
 /// Prints the repair plans as text or JSON, or one plan as a shell script.
 pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> ExitCode {
@@ -81,10 +81,15 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
     if args.sh {
         return print_repair_script(args, opened, &recovered.outcome, &plans, &as_it_is, &advice);
     }
-    let target = words::best_repair(&plans)
-        .and_then(|plan| repair_script_directory(&opened.store, &args.request, plan).ok());
-    let target = target.filter(|target| script_unavailable_reason(args, opened, target).is_none());
-    let copied = target.map(|target| sparse_copy_size(target.files));
+    let layout = words::best_repair(&plans).map(|plan| script_layout(args, opened, plan));
+    let copied = match layout {
+        Some(Ok(layout)) => match sparse_copy_size(&layout) {
+            Ok(bytes) => Some(bytes),
+            Err(error) => return fail(&error.to_string()),
+        },
+        Some(Err(NoScript::Unread(error))) => return fail(&error.to_string()),
+        Some(Err(NoScript::Unavailable(_))) | None => None,
+    };
     let (outcome, language) = (&recovered.outcome, args.language);
     let result = summary(outcome, Some(&plans), &[], language);
     // If the advice is to repair, omit the summary's suggested fix, because the numbered plans printed below describe the repair.
@@ -162,11 +167,11 @@ fn join_sentences(sentences: &[Sentence]) -> String {
 }
 
 /// Returns the size of a sparse copy, which leaves out the zeros at the end of each file.
-fn sparse_copy_size(store: &Store) -> u64 {
-    let sizes = store
-        .files()
-        .map(|(_, file)| end_of_data(&**file, 0).unwrap_or(file.size()));
-    sizes.sum()
+fn sparse_copy_size(layout: &CopyLayout<'_>) -> Result<u64, ReadError> {
+    let files = layout.copied().flat_map(|(_, one)| one.files.files());
+    files
+        .map(|(path, file)| end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str())))
+        .sum()
 }
 
 /// Returns the repair plans as text, numbered as `--plan` expects.
@@ -237,55 +242,69 @@ fn print_repair_script(
         queue_note("this plan changes no file, so there is no script");
         return ExitCode::from(u8::from(as_it_is.lost() != Some(0)));
     }
-    let target = match repair_script_directory(&opened.store, &args.request, plan) {
-        Ok(target) => target,
-        Err(why) => return fail(&why),
+    let layout = match script_layout(args, opened, plan) {
+        Ok(layout) => layout,
+        Err(NoScript::Unread(error)) => return fail(&error.to_string()),
+        Err(NoScript::Unavailable(why)) => return fail(&why),
     };
-    if let Some(why) = script_unavailable_reason(args, opened, &target) {
-        return fail(&why);
-    }
-    let files = match inputs::checksum_files(target.files, &mut |_| {}) {
-        Ok(files) => files,
-        Err(error) => return fail(&error.to_string()),
-    };
-    let store = store_folder(args, opened, &target);
-    let script = script::script(
-        &target.plan,
+    let location = store_location(args, opened);
+    let location = location.as_deref().and_then(Path::to_str);
+    match script::script_for_layout(
+        plan,
         as_it_is,
-        store.as_deref().and_then(Path::to_str),
-        &files,
+        location,
+        &layout,
         args.language,
-    );
-    let script = script.with_notice(edited_notice(outcome, args.language));
-    args.print_result_lines(script.text.lines(), 0)
+        &mut |_| {},
+    ) {
+        Ok(script) => {
+            let script = script.with_notice(edited_notice(outcome, args.language));
+            args.print_result_lines(script.text.lines(), 0)
+        }
+        Err(error) => fail(&error.to_string()),
+    }
 }
 
-/// Returns the reason why no repair script can be written, or `None` if one can. A script needs every file of the store on disk.
-fn script_unavailable_reason(
-    args: &Args,
-    opened: &OpenedStore,
-    target: &RepairScriptDirectory<'_>,
-) -> Option<String> {
-    let folder = store_folder(args, opened, target)?;
-    let mut files = target.files.files().map(|(path, _)| path.as_str());
-    let missing = files.find(|path| !folder.join(path).exists())?;
-    // Store paths escape bytes that are not UTF-8 as `\xNN`.
-    Some(if missing.contains("\\x") {
-        format!("the name of {missing} is not in UTF-8, so a script cannot refer to it")
-    } else {
-        "this is only a part of a store, but a script needs the complete store".to_owned()
-    })
+/// The reason why no repair script can be written.
+enum NoScript {
+    Unread(ReadError),
+    Unavailable(String),
 }
 
-/// Returns the store's folder on this host, or `None` if the store came from an archive.
-fn store_folder(
+/// Returns the directories that the script for a plan copies. A script needs every one of their files on disk.
+fn script_layout<'s>(
     args: &Args,
-    opened: &OpenedStore,
-    target: &RepairScriptDirectory<'_>,
-) -> Option<PathBuf> {
-    let input = Path::new(&args.path);
-    let root = opened.stores.first().map_or(".", String::as_str);
-    let root = target.folder.map_or(root, |folder| folder.as_str());
-    let folder = input.join(args.request.store.as_deref().unwrap_or(root));
+    opened: &'s OpenedStore,
+    plan: &Plan,
+) -> Result<CopyLayout<'s>, NoScript> {
+    let location = store_location(args, opened);
+    let path = location.as_deref().and_then(Path::to_str);
+    let layout =
+        salvage::copy_layout(&opened.store, &args.request, plan, path).map_err(NoScript::Unread)?;
+    let missing = location.and_then(|location| {
+        layout.copied().find_map(|(_, directory)| {
+            let folder = location.join(directory.folder.as_str());
+            let mut files = directory.files.files().map(|(path, _)| path.as_str());
+            files.find(|path| !folder.join(path).exists())
+        })
+    });
+    match missing {
+        None => Ok(layout),
+        // Store paths escape bytes that are not UTF-8 as `\xNN`.
+        Some(name) if name.contains("\\x") => Err(NoScript::Unavailable(format!(
+            "the name of {name} is not in UTF-8, so a script cannot refer to it"
+        ))),
+        Some(_) => Err(NoScript::Unavailable(
+            "this is only a part of a store, but a script needs the complete store".to_owned(),
+        )),
+    }
+}
+
+/// Returns the store's folder on this host, or the folder above its directories. Returns `None` if the store came from an archive.
+fn store_location(args: &Args, opened: &OpenedStore) -> Option<PathBuf> {
+    let mut folder = PathBuf::from(&args.path);
+    if !opened.store.has_several_directories() {
+        folder.extend(args.request.store.as_ref().or(opened.stores.first()));
+    }
     folder.is_dir().then(|| folder.canonicalize().ok())?
 }

@@ -1,0 +1,384 @@
+//! Renders a repair plan as a shell script. The script copies the store, verifies that the copy has the files that were analysed, and
+//! applies the edits to the copy. It does not start the broker.
+//!
+//! The script uses only POSIX `sh` and tools, plus `sha256sum`, `stat` and `truncate`, so that it runs under dash, bash and busybox. Every
+//! name is quoted and its control characters are escaped: the shell gets the exact bytes, and a terminal shows harmless text. Copying
+//! follows symbolic links, so that no edit can reach the original through a link.
+
+use crate::broker::repaired_copy::{CopyLayout, PathEntry, PathSetting, PlannedDirectory};
+use crate::decode::num::u64_of;
+use crate::evidence::inputs::{InputFile, checksum_files};
+use crate::facts;
+use crate::language::escape::{escape_control, is_control_or_bidi};
+use crate::language::{Language, Sentence};
+use crate::recovery::edit::Edit;
+use crate::recovery::replay::reserved_names;
+use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
+use crate::recovery::{Fact, Progress};
+use crate::store::as_zip::write_zip;
+use crate::store::find::end_of_data;
+use crate::store::{ReadError, Store, StorePath};
+use crate::view_model::results::plans;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::io::Write;
+
+/// A generated repair script.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Script {
+    pub text: String,
+    /// True if the script contains user data, such as topic names, which anyone who receives it can read.
+    pub has_names: bool,
+}
+
+impl Script {
+    /// Inserts a notice as a comment directly after the `#!/bin/sh` line.
+    pub fn with_notice(mut self, notice: Option<Sentence>) -> Self {
+        if let Some(notice) = notice {
+            self.text = self.text.replacen('\n', &format!("\n# {notice}\n"), 1);
+        }
+        self
+    }
+}
+
+/// The file name of a script. It is fixed, so that it reveals nothing about the store.
+pub const FILE: &str = "storescope-plan.sh";
+
+/// Writes a .zip with the script and `steps.json`, which lists every edit and its bytes for other programs.
+pub fn write_script_zip(script: &Script, plan: &Plan, to: impl Write) -> Result<(), rawzip::Error> {
+    let steps: Vec<&Edit> = plan.steps().collect();
+    let steps = serde_json::to_vec_pretty(&steps).unwrap_or_default();
+    let files = [(FILE, script.text.as_bytes()), ("steps.json", &steps)];
+    write_zip(&files, to)
+}
+
+/// Generates the script for a plan that changes one directory. `store` is the store's path, if it is known. `inputs` are the files that
+/// were analysed.
+pub fn script(
+    plan: &Plan,
+    as_it_is: &ExpectedPlanResult,
+    store: Option<&str>,
+    inputs: &[InputFile],
+    language: Language,
+) -> Script {
+    let no_files = Store::default();
+    let layout = CopyLayout::of_one_directory(&no_files, plan);
+    let files = inputs.iter().map(|input| (input.clone(), input.length));
+    render(plan, as_it_is, store, &layout, &[files.collect()], language)
+}
+
+/// Generates the script for a plan, and reads the files that it will copy. `location` is as in [`crate::salvage::copy_layout`].
+pub fn script_for_layout(
+    plan: &Plan,
+    as_it_is: &ExpectedPlanResult,
+    location: Option<&str>,
+    layout: &CopyLayout<'_>,
+    language: Language,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Script, ReadError> {
+    let mut listings = Vec::new();
+    for (_, directory) in layout.copied() {
+        let inputs = checksum_files(directory.files, progress)?;
+        let mut listing = FileListing::new();
+        for (input, (path, file)) in inputs.into_iter().zip(directory.files.files()) {
+            let end = end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?;
+            listing.push((input, end));
+        }
+        listings.push(listing);
+    }
+    Ok(render(
+        plan, as_it_is, location, layout, &listings, language,
+    ))
+}
+
+/// The files of a directory, each with its length without trailing zeros.
+type FileListing = Vec<(InputFile, u64)>;
+
+/// `listings` has one element for each copied directory.
+fn render(
+    plan: &Plan,
+    as_it_is: &ExpectedPlanResult,
+    location: Option<&str>,
+    layout: &CopyLayout<'_>,
+    listings: &[FileListing],
+    language: Language,
+) -> Script {
+    let mut text = String::from("#!/bin/sh\n");
+    let to_do = plans::instructions(plan, language);
+    let head = [
+        plans::describe_result(plan, as_it_is, language),
+        plans::describe_caveats_and_side_effects(plan, language),
+    ];
+    for sentence in to_do.iter().chain(head.iter().flatten()) {
+        let _ = writeln!(text, "# {}", escape_control(&sentence.to_string()));
+    }
+    append_prelude(&mut text, location, layout);
+    let call = |text: &mut String, function: &str, is_copied: bool| {
+        let directories = layout.directories.iter();
+        for directory in directories.filter(|directory| directory.is_copied == is_copied) {
+            let _ = writeln!(
+                text,
+                "{function} {}",
+                shell_quote(directory.folder.as_str())
+            );
+        }
+    };
+    call(&mut text, "check", true);
+    for ((_, directory), listing) in layout.copied().zip(listings) {
+        append_copy_commands(&mut text, directory, listing);
+        for step in &directory.steps {
+            append_edit_commands(&mut text, step);
+        }
+    }
+    call(&mut text, "unchanged", false);
+    text.push_str("\ntrap - EXIT\n");
+    call(&mut text, "ready", true);
+    append_startup_instructions(&mut text, plan, layout, language);
+    let is_named = |path: &StorePath| !reserved_names::is_broker_defined_path(path.as_str());
+    // Treat any plan that writes bytes as containing user data. The filler record that a repair writes over damage includes a topic
+    // name.
+    let writes = |step: &Edit| matches!(step, Edit::Write { .. });
+    let keeps_paths = |setting: &PathSetting| matches!(setting, PathSetting::Value { entries, .. } if entries.len() > 1);
+    let mut folders = layout.copied().flat_map(|(_, one)| one.files.dirs());
+    let has_names = location.is_some()
+        || layout.directories.len() > 1
+        || layout.settings.iter().any(keeps_paths)
+        || listings
+            .iter()
+            .flatten()
+            .any(|(input, _)| is_named(&input.path))
+        || folders.any(is_named)
+        || plan.steps().any(writes);
+    Script { text, has_names }
+}
+
+/// Adds the script's functions, and decides what STORE means. For several directories it is the folder above them. If only one of them
+/// changes, it may also be that directory.
+fn append_prelude(text: &mut String, location: Option<&str>, layout: &CopyLayout<'_>) {
+    let folders: Vec<&str> = layout
+        .copied()
+        .map(|(_, directory)| directory.folder.as_str())
+        .collect();
+    let (store, is_parent) = match folders.as_slice() {
+        [""] => (location.map(str::to_owned), String::new()),
+        [folder] => (
+            location.map(|parent| format!("{}/{folder}", parent.trim_end_matches('/'))),
+            format!(
+                "[ ! -d \"$store\"/{} ] || is_parent=yes\n",
+                shell_quote(folder)
+            ),
+        ),
+        _ => (location.map(str::to_owned), "is_parent=yes\n".to_owned()),
+    };
+    let store = shell_quote(&store.unwrap_or_default());
+    text.push_str(&include_str!("prelude.sh").replace("@STORE@", &store));
+    let _ = write!(text, "\n{is_parent}");
+}
+
+/// Adds the commands that copy a directory and verify the copy.
+fn append_copy_commands(text: &mut String, directory: &PlannedDirectory<'_>, files: &FileListing) {
+    const BLOCK_BYTES: u64 = 4096;
+    const BLOCKS_PER_MIB: u64 = 256;
+    let above = |path: &StorePath| Some(path.parent()).filter(|_| !path.as_str().is_empty());
+    let parents = files
+        .iter()
+        .flat_map(|(input, _)| std::iter::successors(above(&input.path), above));
+    let mut folders: BTreeSet<StorePath> = directory.files.dirs().cloned().chain(parents).collect();
+    folders.retain(|folder| !folder.as_str().is_empty() && !is_lost_and_found(folder));
+    let files = || {
+        files
+            .iter()
+            .filter(|(one, _)| !is_lost_and_found(&one.path))
+    };
+    let blocks = files().map(|(_, data_length)| data_length.div_ceil(BLOCK_BYTES));
+    let blocks = blocks.fold(u64_of(folders.len()), u64::saturating_add);
+    let name = shell_quote(directory.folder.as_str());
+    let _ = writeln!(text, "\nbegin {name} {}", blocks.div_ceil(BLOCKS_PER_MIB));
+    for folder in &folders {
+        let _ = writeln!(text, "folder {}", shell_quote(folder.as_str()));
+    }
+    for (input, data_length) in files() {
+        let name = input.path.as_str();
+        let _ = write!(
+            text,
+            "same {} {data_length} {} {}",
+            input.sha256,
+            input.length,
+            shell_quote(name)
+        );
+        if let Cow::Owned(shown) = escape_control(name) {
+            let _ = write!(text, " {}", shell_quote(&shown));
+        }
+        text.push('\n');
+    }
+    let data_files = files().filter(|(input, _)| !is_configuration(input.path.name()));
+    let _ = writeln!(text, "no_more_than {}\n", data_files.count());
+}
+
+fn is_lost_and_found(path: &StorePath) -> bool {
+    path.as_str().split('/').any(|name| name == "lost+found")
+}
+
+/// Returns true for broker configuration and tutorial (`.toml`) files. The script's file count check (`no_more_than`) skips them, because
+/// storescope does not treat them as part of the store.
+fn is_configuration(name: &str) -> bool {
+    [".conf", ".properties", ".toml"]
+        .iter()
+        .any(|ending| name.ends_with(ending))
+}
+
+/// Adds commands that print how to start the broker on the copy. Each setting has its own line, to be pasted into the configuration.
+fn append_startup_instructions(
+    text: &mut String,
+    plan: &Plan,
+    layout: &CopyLayout<'_>,
+    language: Language,
+) {
+    let say = |text: &mut String, sentence: Sentence| {
+        let _ = writeln!(
+            text,
+            "say {}",
+            shell_quote(&escape_control(&sentence.to_string()))
+        );
+    };
+    say(text, language.sentence("script.settings", &facts! {}));
+    let folder_of = |index: usize| {
+        let directory = layout.directories.get(index);
+        shell_quote(directory.map_or("", |directory| directory.folder.as_str()))
+    };
+    let mut explained = None;
+    for setting in &layout.settings {
+        match setting {
+            PathSetting::Value {
+                name,
+                entries,
+                is_inferred,
+            } => {
+                let words = entries.iter().map(|entry| match entry {
+                    PathEntry::Kept(path) => shell_quote(&properties_escapes(path)),
+                    PathEntry::InCopy { directory, path } => {
+                        let slash = if path.as_str().is_empty() { "" } else { "/" };
+                        let below = shell_quote(&properties_escapes(&format!("{slash}{path}")));
+                        format!("\"$(path_of {})\"{below}", folder_of(*directory))
+                    }
+                });
+                let value = words.collect::<Vec<_>>().join(",");
+                let _ = writeln!(text, "say {}={value}", shell_quote(&escape_control(name)));
+                if *is_inferred {
+                    say(text, language.sentence("script.log-dirs", &facts! {}));
+                }
+            }
+            PathSetting::ReplaceEntry { name, directory } => {
+                if explained.replace(name) != Some(name) {
+                    let facts = facts! { setting = Fact::word(name.clone()) };
+                    say(text, language.sentence("script.replace-entry", &facts));
+                }
+                let _ = writeln!(text, "replacement {}", folder_of(*directory));
+            }
+        }
+    }
+    let of_steps = plan.steps().filter_map(|step| match step {
+        Edit::Set { setting, value } => Some((setting, value)),
+        _ => None,
+    });
+    for (name, value) in of_steps.chain(plan.retention.iter().map(|(name, value)| (name, value))) {
+        say(text, Sentence::plain(&format!("{name}={value}")));
+    }
+    let log = plan
+        .log
+        .iter()
+        .map(|line| language.sentence("plan.expect-log", &facts! { line = &line.text }));
+    let keep = language.sentence("script.keep-original", &facts! {});
+    for sentence in plans::describe_caveats_and_side_effects(plan, language)
+        .into_iter()
+        .chain([keep])
+        .chain(log)
+    {
+        say(text, sentence);
+    }
+}
+
+fn append_edit_commands(text: &mut String, step: &Edit) {
+    let path = |path: &StorePath| shell_quote(&format!("./{path}"));
+    let _ = match step {
+        Edit::Delete { path: gone } => writeln!(text, "rm -rf {}", path(gone)),
+        Edit::Create { path: new, bytes } => {
+            let name = new.as_str();
+            for folder in name
+                .match_indices('/')
+                .filter_map(|(end, _)| name.get(..end))
+            {
+                let _ = writeln!(text, "folder {}", shell_quote(folder));
+            }
+            let _ = writeln!(text, "create {}", shell_quote(name));
+            append_byte_write_commands(text, new, 0, &bytes.0);
+            Ok(())
+        }
+        Edit::Truncate { path: file, length } => {
+            writeln!(text, "truncate -s {length} {}", path(file))
+        }
+        Edit::Write {
+            path: file,
+            offset,
+            bytes,
+        } => {
+            append_byte_write_commands(text, file, *offset, &bytes.0);
+            Ok(())
+        }
+        Edit::Rename { path: from, to } => writeln!(text, "mv {} {}", path(from), path(to)),
+        // The user must change settings and restore files manually. The script only prints instructions for them.
+        Edit::Set { .. } | Edit::Restore { .. } => Ok(()),
+    };
+}
+
+/// Adds commands that write `bytes` at `offset`. The bytes are split into chunks to keep the script's lines short.
+fn append_byte_write_commands(text: &mut String, path: &StorePath, offset: u64, bytes: &[u8]) {
+    const BYTES_PER_LINE: usize = 512;
+    let mut at = offset;
+    for part in bytes.chunks(BYTES_PER_LINE) {
+        let (bytes, file) = (octal_escapes(part), shell_quote(path.as_str()));
+        let _ = writeln!(text, "printf '{bytes}' | put {file} {at}");
+        at = at.saturating_add(u64_of(part.len()));
+    }
+}
+
+/// Quotes a text as one shell word. Every shell reads back the exact text, and the word contains no control characters.
+fn shell_quote(text: &str) -> String {
+    let mut word = String::from("'");
+    for c in text.chars() {
+        match c {
+            '\'' => word.push_str("'\\''"),
+            // Command substitution would strip a trailing newline.
+            '\n' => word.push_str("'\"$newline\"'"),
+            c if is_control_or_bidi(c) => {
+                let bytes = octal_escapes(c.encode_utf8(&mut [0; 4]).as_bytes());
+                let _ = write!(word, "'\"$(printf '{bytes}')\"'");
+            }
+            c => word.push(c),
+        }
+    }
+    word.push('\'');
+    word
+}
+
+/// Escapes a value for a settings file, which the brokers read as ISO-8859-1.
+fn properties_escapes(value: &str) -> String {
+    let escape = |code: u16| match u8::try_from(code) {
+        Ok(b'\\') => "\\\\".to_owned(),
+        Ok(byte @ b' '..=b'~') => char::from(byte).to_string(),
+        _ => format!("\\u{code:04x}"),
+    };
+    value.encode_utf16().map(escape).collect()
+}
+
+/// Encodes bytes as octal escapes, which `printf` understands in every shell.
+fn octal_escapes(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("\\{byte:03o}")).collect()
+}
+
+// Aliases for the former paths of moved items; see docs/upgrading.md.
+#[doc(hidden)]
+pub use self::write_script_zip as zip;
