@@ -7,6 +7,7 @@ pub mod advisor;
 mod config;
 mod errors;
 mod file_use;
+pub mod identity;
 mod options;
 mod recovered;
 pub mod repaired_copy;
@@ -112,6 +113,22 @@ pub trait Broker: Sync {
     /// Finds the broker's configuration file among the input files.
     fn find_conf(&self, _input: &Store) -> Option<BrokerConf> {
         None
+    }
+
+    /// Returns what a directory shows about the broker that it belongs to, or `None` if it shows nothing. Only the directory's top two
+    /// levels are listed.
+    fn directory_evidence(&self, _directory: &Store) -> Option<identity::DirectoryEvidence> {
+        None
+    }
+
+    /// Compares all settings of a file with the store at `folder` of the input.
+    fn settings_evidence(
+        &self,
+        _settings: &std::collections::BTreeMap<String, String>,
+        _input: &Store,
+        _folder: &StorePath,
+    ) -> identity::SettingsEvidence {
+        identity::SettingsEvidence::default()
     }
 
     /// Parses a configuration file. Returns `None` if it is not one of this broker's, or cannot be read.

@@ -3,15 +3,19 @@
 //! Call [`open`], then [`recover`], then any of [`losses`], [`consumer_offsets`] and [`check_store_with_outcome`].
 
 mod archives;
+mod directories;
 mod failed_reads;
 pub mod message_search;
+mod misplaced_folders;
 mod missing;
 mod nodes;
 mod operations;
 mod owners;
 mod scanners;
 mod server_log;
+mod settings_file;
 
+pub use directories::{DirectoryIdentity, DirectoryRelation};
 pub(crate) use failed_reads::add_failed_read_findings;
 pub use failed_reads::failed_read_findings;
 pub use operations::{
@@ -20,6 +24,7 @@ pub use operations::{
     recover,
 };
 pub use scanners::deserialize_scanner;
+pub use settings_file::NEARBY_SETTINGS;
 
 use crate::broker::{Broker, RecoveryOptions};
 use crate::capsule::open::Capsule;
@@ -137,18 +142,28 @@ impl Brokers {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(OpenedStore, Cache), BadRequest> {
         let mut report_progress = |bytes, of| progress(Progress { bytes, of });
-        let has_store = |store: &Store| !self.store_folders(store).is_empty();
+        let find_stores = |store: &Store| self.store_folders(store);
         let (mut input, mut findings) =
-            archives::expand_archives(input, &has_store, &mut report_progress);
+            archives::expand_archives(input, &find_stores, &mut report_progress);
         input.record_failed_reads();
         let failed_reads = input.failed_reads.clone();
-        if let Some(capsule) = capsule::open::open(&input) {
+        let folders = self.store_folders(&input);
+        // A saved analysis beside a store describes an earlier state of it.
+        if !folders.is_empty() {
+            let manifest = input
+                .files()
+                .find(|(path, _)| path.name() == capsule::MANIFEST_FILE);
+            findings.extend(manifest.map(|(path, _)| {
+                let facts = facts! { path = Fact::path(display_path(&path.parent())) };
+                Finding::new("capsule-unused", Severity::Info, None, facts)
+            }));
+        } else if let Some(capsule) = capsule::open::open(&input) {
             let mut opened = opened_store_from_capsule(capsule, &input, findings);
             opened.store.failed_reads = failed_reads;
             return Ok((opened, Cache::default()));
         }
-        let folders = self.store_folders(&input);
-        let conf = self.nearest_conf(&input, &folders, request);
+        let (conf, other_files) = self.find_settings_file(&input, &folders, request);
+        findings.extend(other_files);
         if let Some(conf) = &conf {
             let names: Vec<&str> = conf.settings.keys().map(String::as_str).collect();
             let facts = facts! { path = &conf.file, count = names.len(), names = Fact::word(names.join(", ")) };
@@ -199,36 +214,46 @@ impl Brokers {
         Ok((opened, cache))
     }
 
-    /// Finds the broker's configuration file in the store's folder, or else in the nearest folder above it. If the input has several nodes,
-    /// each therefore gets its own configuration.
-    fn nearest_conf(
+    /// Finds the settings file of the store that will be opened. If the input has several nodes, each gets its own file.
+    fn find_settings_file(
         self,
         input: &Store,
         folders: &[StorePath],
         request: &RecoveryOptions,
-    ) -> Option<BrokerConf> {
-        let complete_store = || {
-            self.0
-                .iter()
-                .find_map(|broker| broker.whole(input, folders))
+    ) -> (Option<BrokerConf>, Vec<Finding>) {
+        let mut all = self.0.iter();
+        let (main, is_joined) = match (
+            &request.store,
+            all.find_map(|broker| broker.whole(input, folders)),
+        ) {
+            (Some(name), _) => (StorePath::new(name), false),
+            (None, Some(main)) => (main.clone(), true),
+            (None, None) => (
+                folders
+                    .first()
+                    .cloned()
+                    .unwrap_or_else(|| StorePath::new("")),
+                false,
+            ),
         };
-        let store = match &request.store {
-            Some(name) => StorePath::new(name),
-            None => complete_store()
-                .or(folders.first())
-                .cloned()
-                .unwrap_or_else(|| StorePath::new("")),
+        let others = folders.iter().filter(|folder| **folder != main).cloned();
+        let (more, others): (Vec<_>, Vec<_>) = others.partition(|_| is_joined);
+        let brokers = match folders {
+            [] => self.0.to_vec(),
+            _ => vec![self.detect_broker(input, &main)],
         };
-        let above = |folder: &StorePath| (!folder.as_str().is_empty()).then(|| folder.parent());
-        std::iter::successors(Some(store), above).find_map(|folder| {
-            let inner = (!folder.as_str().is_empty()).then(|| input.rooted_at(&folder));
-            let inner = inner.as_ref().unwrap_or(input);
-            let conf = self.0.iter().find_map(|broker| broker.find_conf(inner))?;
-            Some(BrokerConf {
-                file: folder.join(conf.file.as_str()),
-                ..conf
-            })
-        })
+        let is_given = request.file_settings.is_some();
+        let search = settings_file::SettingsSearch {
+            input,
+            brokers,
+            own: std::iter::once(main.clone()).chain(more).collect(),
+            main,
+            others,
+            looks_outside: !is_given && !folders.is_empty(),
+        };
+        let (conf, mut findings) = search.run();
+        findings.retain(|_| !is_given);
+        (conf, findings)
     }
 
     /// Returns the text of the server log among the input files. The log file name of the first store's broker is tried first, then those
@@ -245,10 +270,38 @@ impl Brokers {
     fn store_folders(self, input: &Store) -> Vec<StorePath> {
         let mut folders: Vec<StorePath> = std::iter::once(StorePath::new(""))
             .chain(input.dirs().cloned())
-            .filter(|folder| self.is_store(input, folder))
+            .filter(|folder| {
+                self.is_store(input, folder) && !self.only_mirrors_a_store(input, folder)
+            })
             .collect();
         folders.sort_by_key(|folder| (folder.as_str().split('/').count(), folder.clone()));
         folders
+    }
+
+    /// Returns true if a folder only looks like a store: it is the metadata that macOS adds to a zip file, or it holds the folders that a
+    /// store links to.
+    fn only_mirrors_a_store(self, input: &Store, folder: &StorePath) -> bool {
+        if folder.as_str().split('/').any(|name| name == "__MACOSX") {
+            return true;
+        }
+        let targets = input
+            .link_targets
+            .iter()
+            .filter(|target| target.parent() == *folder);
+        let targets: Vec<&str> = targets.map(StorePath::name).collect();
+        if targets.is_empty() {
+            return false;
+        }
+        let is_kept =
+            |path: &StorePath| !targets.contains(&path.as_str().split('/').next().unwrap_or(""));
+        let all = input.rooted_at(folder);
+        let mut rest = Store::new("");
+        let files = all.files().filter(|(path, _)| is_kept(path));
+        rest.extend(files.map(|(path, file)| (path.clone(), file.clone())));
+        all.dirs()
+            .filter(|dir| is_kept(dir))
+            .for_each(|dir| rest.insert_dir(dir.clone()));
+        !self.is_store(&rest, &StorePath::new(""))
     }
 
     fn open_default_store(
@@ -313,6 +366,8 @@ impl Brokers {
                     .filter(|finding| finding.severity < Severity::Info)
                     .chain([finding]),
             );
+            let misplaced = misplaced_folders::folder_in_place_of_a_file(broker, &store);
+            history::append_new_findings(&mut opened.findings, misplaced.as_slice());
             opened.store = store;
             let unlisted =
                 archives::unreadable_path_findings(&mut opened.store, |path| broker.is_read(path));
@@ -334,6 +389,7 @@ impl Brokers {
         findings.extend(open_findings);
         let owners = owners::check_file_permissions(broker, input, folder, &store, request);
         findings.extend(owners);
+        findings.extend(misplaced_folders::folder_in_place_of_a_file(broker, &store));
         findings.extend(archives::unreadable_path_findings(&mut store, |path| {
             broker.is_read(path)
         }));

@@ -16,22 +16,25 @@ const MAX_NESTED: usize = 8;
 /// The size limit for reading a saved copy of storescope's HTML page. The page takes a few MiB, and its embedded analysis a few more.
 const MAX_PAGE_BYTES: u64 = 64 << 20;
 
+/// Returns the folders of an input that are stores.
+type StoreFinder<'f> = &'f dyn Fn(&Store) -> Vec<StorePath>;
+
 /// Expands the archives at the top level of the input. If an archive is the only file, its contents replace it; otherwise each archive
-/// becomes a folder. Archives in subfolders are expanded only if `has_store` finds no store without them. `progress` reports progress in
+/// becomes a folder. Archives in subfolders are expanded only if `find_stores` finds no store without them. `progress` reports progress in
 /// bytes.
 pub(super) fn expand_archives(
     input: Store,
-    has_store: &dyn Fn(&Store) -> bool,
+    find_stores: StoreFinder<'_>,
     progress: &mut dyn FnMut(u64, u64),
 ) -> (Store, Vec<Finding>) {
     let mut findings = Vec::new();
     let mut alone = extract_embedded_capsules(input);
     for _ in 0..MAX_DEPTH {
-        archive::join_split_archives(&mut alone);
+        archive::join_split_archives(&mut alone, &|input| find_stores(input).is_empty());
         let Some((path, file)) = only_file(&alone).filter(|(path, file)| {
             is_archive(path) || ArchiveFormat::by_content(&**file).is_ok_and(|kind| kind.is_some())
         }) else {
-            return expand_into_folders(alone, findings, has_store, progress);
+            return expand_into_folders(alone, findings, find_stores, progress);
         };
         match open_archive(&path, &file, progress, &mut findings) {
             Ok(mut store) => {
@@ -84,20 +87,28 @@ fn only_file(store: &Store) -> Option<(StorePath, Rc<dyn ReadAt>)> {
 fn expand_into_folders(
     input: Store,
     mut findings: Vec<Finding>,
-    has_store: &dyn Fn(&Store) -> bool,
+    find_stores: StoreFinder<'_>,
     progress: &mut dyn FnMut(u64, u64),
 ) -> (Store, Vec<Finding>) {
     let archives = input.files().filter(|(path, _)| is_archive(path));
     let (at_top, nested): (Vec<_>, Vec<_>) = archives
         .map(|(path, file)| (path.clone(), file.clone()))
         .partition(|(path, _)| path.parent().as_str().is_empty());
+    let has_store = |store: &Store| !find_stores(store).is_empty();
     let mut unpack = |store: &mut Store, archives: Vec<(StorePath, Rc<dyn ReadAt>)>| {
+        let mut contents = Vec::new();
         for (path, file) in archives {
-            // An archive that cannot be opened stays in the store as an ordinary file.
+            // An archive that cannot be opened has a finding, and stays in the store as an ordinary file.
             if let Ok(inner) = open_archive(&path, &file, progress, &mut findings) {
                 store.remove(&path);
-                insert_as_subfolder(store, &path.parent(), &inner);
+                contents.push((path.parent(), inner));
             }
+        }
+        match assemble_store(store, &contents, find_stores) {
+            Some(assembled) => *store = assembled,
+            None => contents
+                .iter()
+                .for_each(|(parent, inner)| insert_as_subfolder(store, parent, inner)),
         }
     };
     let mut opened = input;
@@ -155,7 +166,57 @@ fn insert_as_subfolder(store: &mut Store, parent: &StorePath, inner: &Store) {
     while taken(store, &folder) {
         folder.push('+');
     }
-    let folder = parent.join(&folder);
+    insert_at(store, parent.join(&folder), inner);
+}
+
+/// Unpacks all archives in place, if they are the folders of one store that were packed one by one. `archives` are their contents, each
+/// with the folder that the archive was in.
+fn assemble_store(
+    loose: &Store,
+    archives: &[(StorePath, Store)],
+    find_stores: StoreFinder<'_>,
+) -> Option<Store> {
+    // An archive beside a store that is already unpacked is more likely a backup of one of its folders than a part of it.
+    let is_unpacked = || {
+        find_stores(loose)
+            .iter()
+            .any(|root| loose.dirs().filter(|dir| dir.parent() == *root).count() > 1)
+    };
+    if archives.is_empty() || is_unpacked() {
+        return None;
+    }
+    let mut assembled = loose.clone();
+    for (parent, inner) in archives {
+        if inner
+            .files()
+            .any(|(path, _)| assembled.get(&parent.join(path.as_str())).is_some())
+        {
+            return None;
+        }
+        insert_at(&mut assembled, parent.clone(), inner);
+    }
+    let stores = find_stores(&assembled);
+    let [root] = stores.as_slice() else {
+        return None;
+    };
+    let mut sources = usize::from(loose.files().any(|(path, _)| path.below(root).is_some()));
+    for (parent, inner) in archives {
+        let dirs = inner.dirs().map(|dir| parent.join(dir.as_str()));
+        // An archive with several of the store's folders is a store by itself.
+        match dirs.filter(|dir| dir.parent() == *root).count() {
+            0 => {}
+            1 => sources = sources.saturating_add(1),
+            _ => return None,
+        }
+    }
+    (sources > 1).then_some(assembled)
+}
+
+fn insert_at(store: &mut Store, folder: StorePath, inner: &Store) {
+    let targets = inner.link_targets.iter();
+    store
+        .link_targets
+        .extend(targets.map(|path| folder.join(path.as_str())));
     store.insert_dir(folder.clone());
     for dir in inner.dirs() {
         store.insert_dir(folder.join(dir.as_str()));

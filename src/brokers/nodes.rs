@@ -18,8 +18,8 @@ impl Brokers {
         request: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Vec<(String, OpenedStore)> {
-        let has_store = |store: &Store| !self.store_folders(store).is_empty();
-        let (input, _) = archives::expand_archives(input, &has_store, &mut |bytes, of| {
+        let find_stores = |store: &Store| self.store_folders(store);
+        let (input, _) = archives::expand_archives(input, &find_stores, &mut |bytes, of| {
             progress(Progress { bytes, of })
         });
         let folders = self.store_folders(&input);

@@ -39,6 +39,7 @@ pub mod startup;
 pub mod writing;
 
 use crate::broker::advisor::StartupImpactAnalyzer;
+use crate::broker::identity::{DirectoryEvidence, SettingsEvidence};
 use crate::broker::salvage::Salvager;
 use crate::broker::{
     self, BadRequest, BrokerConf, BrowseContext, LogRecordSpan, RecoveryOptions, RecoveryResult,
@@ -140,6 +141,19 @@ impl broker::Broker for Kafka {
 
     fn find_conf(&self, input: &Store) -> Option<BrokerConf> {
         open::server_properties::find(input)
+    }
+
+    fn directory_evidence(&self, directory: &Store) -> Option<DirectoryEvidence> {
+        open::identity::of_directory(directory)
+    }
+
+    fn settings_evidence(
+        &self,
+        settings: &std::collections::BTreeMap<String, String>,
+        input: &Store,
+        folder: &StorePath,
+    ) -> SettingsEvidence {
+        open::identity::of_settings(settings, input, folder)
     }
 
     fn read_conf(&self, file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {

@@ -44,6 +44,7 @@ pub mod timer;
 pub mod writing;
 
 use crate::broker::advisor::StartupImpactAnalyzer;
+use crate::broker::identity::{DirectoryEvidence, SettingsEvidence};
 use crate::broker::salvage::Salvager;
 use crate::broker::{
     self, BadRequest, BrokerConf, BrowseContext, LogRecordSpan, RecoveryOptions, RecoveryResult,
@@ -130,6 +131,19 @@ impl broker::Broker for RocketMq {
 
     fn find_conf(&self, input: &Store) -> Option<BrokerConf> {
         open::broker_conf::find(input)
+    }
+
+    fn directory_evidence(&self, directory: &Store) -> Option<DirectoryEvidence> {
+        open::identity::of_directory(directory)
+    }
+
+    fn settings_evidence(
+        &self,
+        settings: &std::collections::BTreeMap<String, String>,
+        _input: &Store,
+        _folder: &StorePath,
+    ) -> SettingsEvidence {
+        open::identity::of_settings(settings)
     }
 
     fn read_conf(&self, file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {

@@ -1,6 +1,10 @@
 //! Opens a directory or a file on disk as a [`Store`]. This is the only module of the library that opens paths. Files are opened read-only
 //! and on demand.
 
+mod directories;
+
+pub use directories::{common_folder, open_directories, open_top_level};
+
 use super::stripes::{ScanTask, ScanThreadPool, StripeResults};
 use super::{DiskUsage, ReadAt, ReadError, ScratchFile, Store, StorePath};
 use crate::decode::num::u64_of;
@@ -24,49 +28,90 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
         .map(escape_name)
         .unwrap_or_default();
     let mut store = Store::new(&name);
-    let open = Arc::new(FileHandleCache::default());
-    let file = |path: &Path, meta: &Metadata| -> io::Result<Rc<dyn ReadAt>> {
-        // Check now that the file is readable. A broker memory-maps all of its files at startup, so even a file that it never reads must be
-        // readable.
-        check_readable(path)?;
-        Ok(Rc::new(DiskFile {
-            path: path.to_owned(),
-            size: meta.len(),
-            modified: modified_ms(meta),
-            id: FileId::new(path, meta)?,
-            open: open.clone(),
-        }))
-    };
+    let handles = Arc::default();
     let meta = fs::metadata(root)?;
     if meta.is_file() {
-        store.insert(StorePath::new("").join(&name), file(root, &meta)?);
-        return Ok(store);
+        let file = open_file(root, &meta, &handles)?;
+        store.insert(StorePath::new("").join(&name), file);
+    } else {
+        list_tree(&mut store, root, root, &handles, listed)?;
+        store.set_disk_usage(disk_usage(root));
     }
-    fs::read_dir(root)?;
-    store.set_disk_usage(disk_usage(root));
+    Ok(store)
+}
+
+/// Adds `directory` and everything below it to `store`, with paths relative to `root`.
+fn list_tree(
+    store: &mut Store,
+    root: &Path,
+    directory: &Path,
+    handles: &Arc<FileHandleCache>,
+    listed: &mut dyn FnMut(usize),
+) -> io::Result<()> {
+    fs::read_dir(directory)?;
+    let top = to_store_path(root, directory);
     #[cfg(unix)]
-    store.accesses.record(&StorePath::new(""), &meta);
+    {
+        let meta = fs::metadata(directory)?;
+        // The folders between the root and the directory are not part of the input, so they count as the first directory does.
+        if store.is_empty() {
+            store.accesses.record(&StorePath::new(""), &meta);
+        }
+        store.accesses.record(&top, &meta);
+    }
+    store.insert_dir(top);
     #[cfg(target_os = "linux")]
-    if rustix::fs::access(root, rustix::fs::Access::WRITE_OK).is_err() {
+    if rustix::fs::access(directory, rustix::fs::Access::WRITE_OK).is_err() {
         store.accesses.is_read_only_here = true;
     }
-    walk_tree(root, |path, visited| {
+    walk_tree(directory, |path, visited| {
         let inner = to_store_path(root, path);
         #[cfg(unix)]
         if let WalkEntry::Folder(meta) | WalkEntry::File(meta) = &visited {
             store.accesses.record(&inner, meta);
         }
         match visited {
-            WalkEntry::Folder(_) => store.insert_dir(inner),
-            WalkEntry::File(meta) => match file(path, &meta) {
+            WalkEntry::Folder(_) => {
+                store.link_targets.extend(link_target(root, path));
+                store.insert_dir(inner);
+            }
+            WalkEntry::File(meta) => match open_file(path, &meta, handles) {
                 Ok(file) => store.insert(inner, file),
-                Err(error) => record_unlisted(&mut store, inner, path, &error),
+                Err(error) => record_unlisted(store, inner, path, &error),
             },
-            WalkEntry::Unreadable(error) => record_unlisted(&mut store, inner, path, &error),
+            WalkEntry::Unreadable(error) => record_unlisted(store, inner, path, &error),
         }
         listed(store.len());
     });
-    Ok(store)
+    Ok(())
+}
+
+/// Returns the folder below `root` that `path` leads to, if `path` is a symbolic link to one.
+fn link_target(root: &Path, path: &Path) -> Option<StorePath> {
+    if !path.is_symlink() {
+        return None;
+    }
+    match (root.canonicalize(), path.canonicalize()) {
+        (Ok(root), Ok(target)) if target.starts_with(&root) => Some(to_store_path(&root, &target)),
+        _ => None,
+    }
+}
+
+fn open_file(
+    path: &Path,
+    meta: &Metadata,
+    handles: &Arc<FileHandleCache>,
+) -> io::Result<Rc<dyn ReadAt>> {
+    // Check now that the file is readable. A broker memory-maps all of its files at startup, so even a file that it never reads must be
+    // readable.
+    check_readable(path)?;
+    Ok(Rc::new(DiskFile {
+        path: path.to_owned(),
+        size: meta.len(),
+        modified: modified_ms(meta),
+        id: FileId::new(path, meta)?,
+        open: handles.clone(),
+    }))
 }
 
 /// Creates an unnamed temporary file, which disappears when it is closed.

@@ -17,11 +17,13 @@ pub mod overlay;
 pub mod partial_file;
 mod read_at;
 pub mod stripes;
+pub(crate) mod surroundings;
 mod window;
 
 pub(crate) use read_at::ScratchFile;
 pub(crate) use read_at::read_range;
 pub use read_at::{MemoryFileWithMtime, ReadAt, ReadError};
+pub use surroundings::NearbyFiles;
 pub use window::{PAGE, ReadWindow};
 
 use serde::{Deserialize, Serialize};
@@ -150,6 +152,9 @@ pub struct Store {
     pub(crate) directories: Rc<[(StorePath, Store)]>,
     /// The reads that have failed since the input was opened.
     pub(crate) failed_reads: failed_reads::FailedReads,
+    /// The folders that a symbolic link in the input leads to. Their contents are listed twice.
+    pub(crate) link_targets: BTreeSet<StorePath>,
+    pub(crate) surroundings: Rc<surroundings::Surroundings>,
 }
 
 /// The usage of the disk that holds a store, in bytes.
@@ -390,6 +395,8 @@ impl Store {
                 store.insert_dir(StorePath::new(rest));
             }
         }
+        let targets = self.link_targets.iter().filter_map(|path| path.below(dir));
+        store.link_targets = targets.map(StorePath::new).collect();
         for (path, why) in &self.unlisted {
             if let Some(rest) = path.below(dir) {
                 store.note_unlisted(StorePath::new(rest), why.clone());

@@ -268,10 +268,10 @@ fn a_broker_knows_nothing_of_the_page_and_the_languages() {
 }
 
 #[test]
-fn only_one_file_of_the_library_opens_a_path() {
+fn only_one_module_of_the_library_opens_a_path() {
     assert_absent(
         &["src"],
-        &["src/store/disk.rs", "src/bin/"],
+        &["src/store/disk", "src/bin/"],
         &["std::fs", "File::open", "std::path"],
     );
     assert_absent(

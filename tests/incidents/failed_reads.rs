@@ -72,9 +72,11 @@ fn assess_with_bad_sectors(folder: &Path, path: &str, bad: Range<u64>) -> Option
     let mut input = list(folder);
     input.insert(StorePath::new(path), Rc::new(file.clone()));
     let opened = brokers::open(input);
-    // Without room in the cache, logs are scanned on threads, as those of a large store are.
-    let files = opened.store.files();
-    files.for_each(|(_, file)| file.conserve_memory());
+    if file.bad != EVERYWHERE {
+        // Without room in the cache, logs are scanned on threads, as those of a large store are.
+        let files = opened.store.files();
+        files.for_each(|(_, file)| file.conserve_memory());
+    }
     let request = RecoveryOptions::default().with_config(opened.conf.as_ref());
     let mut started = brokers::recover(&opened.store, &request, false, &mut |_| {}).unwrap();
     let scope = AssessmentScope::default();
@@ -104,27 +106,46 @@ fn assess_with_bad_sectors(folder: &Path, path: &str, bad: Range<u64>) -> Option
     Some(outcome)
 }
 
-/// Returns what is left of a path without the names of topics and the numbers.
+/// Returns the kind of a file: its name without digits, and its folder if that is one of the broker's own.
 fn kind_of(path: &StorePath) -> String {
-    let name = path.name().replace(|c: char| c.is_ascii_digit(), "");
-    let is_known = |part: &&str| part.starts_with("__") || !part.contains(['-', '%', '_']);
-    let folder = path.as_str().split('/').next().filter(is_known);
+    const FOLDERS: [&str; 6] = [
+        "commitlog",
+        "consumequeue",
+        "index",
+        "timerlog",
+        "__cluster_metadata",
+        "__consumer_offsets",
+    ];
+    let folder = FOLDERS
+        .iter()
+        .find(|name| path.parent().as_str().contains(*name));
     format!(
-        "{}/{name}",
-        folder
-            .unwrap_or("")
-            .replace(|c: char| c.is_ascii_digit(), "")
+        "{folder:?} {}",
+        path.name().replace(|c: char| c.is_ascii_digit(), "")
     )
 }
 
-/// Each kind of file fails in the first store that has it. The first log file fails in every store.
+/// Each kind of file fails in the smallest store that has it. The first log file fails in every store.
 #[test]
 fn a_failed_read_is_named_in_every_recorded_store() {
     const LARGE: [&str; 3] = ["three-gib", "128-mib", "disk-full-slow"];
-    let archives = fs::read_dir(cases().join("incidents")).unwrap();
-    let archives = archives.map(|entry| entry.unwrap().file_name().into_string().unwrap());
-    let names: BTreeSet<String> = archives
-        .filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned()))
+    let mut archives: Vec<_> = fs::read_dir(cases().join("incidents"))
+        .unwrap()
+        .map(Result::unwrap)
+        .collect();
+    archives.sort_by_key(|archive| (archive.metadata().unwrap().len(), archive.file_name()));
+    let names: Vec<String> = archives
+        .iter()
+        .filter_map(|archive| {
+            Some(
+                archive
+                    .file_name()
+                    .to_str()?
+                    .split_once(".tar.")?
+                    .0
+                    .to_owned(),
+            )
+        })
         .filter(|name| !LARGE.iter().any(|large| name.contains(large)))
         .collect();
     let (mut kinds, mut failed) = (BTreeSet::new(), 0);

@@ -5,6 +5,8 @@ mod advice;
 #[cfg(unix)]
 mod failed_reads;
 #[cfg(unix)]
+mod input;
+#[cfg(unix)]
 mod live;
 #[cfg(unix)]
 mod reads;

@@ -365,7 +365,7 @@ fn a_broker_conf_gives_settings() {
         store.to_str().unwrap(),
         conf.to_str().unwrap(),
     );
-    assert_eq!(setting(&[inner]), "true");
+    assert_eq!(setting(&[inner]), "false");
     assert_eq!(setting(&[parent]), "false");
     assert_eq!(setting(&[inner, "--conf", conf]), "false");
     assert_eq!(

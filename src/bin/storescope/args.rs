@@ -3,6 +3,7 @@
 use super::clock::now_ms;
 use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS, build_cli};
 use super::output_file::OutputFile;
+use super::paths::group_into_stores;
 use super::terminal::{self, ResultWriter, queue_note};
 use super::values;
 use clap::ArgMatches;
@@ -15,7 +16,7 @@ use storescope::language::Language;
 use storescope::language::escape::escape_control;
 use storescope::recovery::edit::{Edit, HexBytes};
 use storescope::report::consequences::AuthorNotes;
-use storescope::store::StorePath;
+use storescope::store::{StorePath, disk};
 use storescope::view_model::results::startup_time;
 use storescope::what_if::assessment::AssessmentScope;
 
@@ -24,7 +25,12 @@ pub use super::grammar::Command;
 /// A parsed and validated command line.
 pub struct Args {
     pub command: Command,
+    /// The first path.
     pub path: PathBuf,
+    /// All paths of the first store: one path, or the directories of one broker.
+    pub paths: Vec<PathBuf>,
+    /// The paths of each further store.
+    pub other_stores: Vec<Vec<PathBuf>>,
     pub request: RecoveryOptions,
     /// The options that select the store and its broker, as typed. They are repeated in the command that the summary suggests next.
     pub store_options: Vec<String>,
@@ -59,6 +65,14 @@ pub struct Args {
 }
 
 impl Args {
+    /// Returns the folder on this host that the paths in the input are relative to.
+    pub fn input_root(&self) -> PathBuf {
+        match (self.paths.len(), disk::common_folder(&self.paths)) {
+            (2.., Ok(common)) => common,
+            _ => self.path.clone(),
+        }
+    }
+
     /// Returns the limits for the search for lost messages and repair plans. All commands share them, so they give the same advice.
     pub fn assessment_scope(&self) -> AssessmentScope {
         AssessmentScope {
@@ -113,7 +127,7 @@ impl Args {
 /// The arguments that only the `open` command uses.
 #[derive(Default)]
 pub struct OpenArgs {
-    /// Other nodes of the same broker.
+    /// The paths that are not part of the first store.
     pub others: Vec<PathBuf>,
     /// True if no PATH was given, so the web page opens with its built-in sample stores.
     pub is_without_store: bool,
@@ -230,17 +244,23 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     note_ignored_options(spec, &has);
     let path = matches.get_one::<PathBuf>("path").cloned();
     let others = matches.try_get_many::<PathBuf>("others").ok().flatten();
-    let others: Vec<PathBuf> = others.into_iter().flatten().cloned().collect();
-    let output = last("output")
-        .filter(|_| spec.uses_option("output"))
-        .map(PathBuf::from);
+    let all_paths: Vec<PathBuf> = path
+        .iter()
+        .chain(others.into_iter().flatten())
+        .cloned()
+        .collect();
+    let mut stores = group_into_stores(spec.command, has("with"), &all_paths)?.into_iter();
+    let paths = stores.next().unwrap_or_default();
+    let other_stores: Vec<_> = stores.collect();
+    let others = other_stores.concat();
     let prints = !matches!(spec.command, Command::Report | Command::Capsule);
-    let mut answer_file = None;
-    if let Some(output) = output.as_ref().filter(|_| prints) {
-        for store in path.iter().chain(&others) {
-            answer_file = Some(OutputFile::new_outside_store(store, output)?);
-        }
-    }
+    let output = last("output")
+        .filter(|output| spec.uses_option("output") && !(prints && *output == "-"))
+        .map(PathBuf::from);
+    let answer_file = output.as_ref().filter(|_| prints);
+    let answer_file = answer_file
+        .map(|output| OutputFile::new_outside_stores(&all_paths, output))
+        .transpose()?;
     let port = last("port").map(|port| {
         port.parse()
             .map_err(|_| format!("--port takes a number up to 65535, and got {port}"))
@@ -287,6 +307,8 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
             is_worker: has("reader"),
         },
         path: path.unwrap_or_default(),
+        paths,
+        other_stores,
     })
 }
 

@@ -28,8 +28,8 @@ pub struct CommandSpec {
     pub command: Command,
     pub name: &'static str,
     about: &'static str,
-    /// The positional arguments as the usage line shows them, and how many there may be.
-    paths: (&'static str, usize),
+    /// The positional arguments as the usage line shows them.
+    paths: &'static str,
     /// The options that the command uses besides [`STORE_OPTIONS`].
     options: &'static [&'static str],
     /// The examples and the exit statuses.
@@ -52,7 +52,7 @@ pub const COMMANDS: [CommandSpec; 12] = [
         command: Command::Recover,
         name: "recover",
         about: "Say whether to start the broker, what it would lose, and why",
-        paths: ("PATH", 1),
+        paths: "PATH...",
         options: &["verbose", "json", "state", "full", "language", "output"],
         details: "\
 Examples:
@@ -66,7 +66,7 @@ needs attention; 2 it does not start; 3 the store could not be read, or the argu
         command: Command::Plan,
         name: "plan",
         about: "Compare the ways to start the broker, or write a repair script",
-        paths: ("PATH [REPLICA]...", usize::MAX),
+        paths: "PATH... [REPLICA]...",
         options: &["json", "sh", "plan", "speed", "full", "language", "output"],
         details: "\
 Examples:
@@ -83,7 +83,7 @@ does not start; 3 the store could not be read, or the arguments are wrong.",
         command: Command::Losses,
         name: "losses",
         about: "List every message that consumers would not receive",
-        paths: ("PATH", 1),
+        paths: "PATH...",
         options: &["json", "csv", "excel", "language", "output"],
         details: "\
 Examples:
@@ -97,7 +97,7 @@ not be read, or the arguments are wrong.",
         command: Command::Export,
         name: "export",
         about: "Print intact messages with their bodies as JSON Lines, reading past any damage",
-        paths: ("PATH", 1),
+        paths: "PATH...",
         options: &["lost", "filter", "json", "language", "output"],
         details: "\
 Examples:
@@ -111,7 +111,7 @@ start; 3 the store could not be read, or the arguments are wrong.",
         command: Command::Replicas,
         name: "replicas",
         about: "Compare the nodes of a broker group or cluster, and say which should lead",
-        paths: ("PATH [PATH]...", usize::MAX),
+        paths: "PATH [PATH]...",
         options: &["json", "language", "output"],
         details: "\
 Examples:
@@ -125,7 +125,7 @@ arguments are wrong.",
         command: Command::Offsets,
         name: "offsets",
         about: "Show where each consumer group resumes, or compare two nodes",
-        paths: ("PATH [PATH]", 2),
+        paths: "PATH [PATH]...",
         options: &["json", "language", "output"],
         details: "\
 Examples:
@@ -141,7 +141,7 @@ start; 3 the store could not be read, or the arguments are wrong.",
         command: Command::Check,
         name: "check",
         about: "Find damage and inconsistencies, including those that recovery ignores",
-        paths: ("PATH", 1),
+        paths: "PATH...",
         options: &["json", "full", "language", "output"],
         details: "\
 Example:
@@ -154,7 +154,7 @@ are wrong.",
         command: Command::Dump,
         name: "dump",
         about: "Print every message as one line of JSON",
-        paths: ("PATH", 1),
+        paths: "PATH...",
         options: &["json", "output"],
         details: "\
 Example:
@@ -164,7 +164,7 @@ Example:
         command: Command::Compare,
         name: "compare",
         about: "Compare two stores, or one store under two versions or settings",
-        paths: ("PATH [PATH]", 2),
+        paths: "PATH [PATH]...",
         options: &["with", "delete", "create", "json", "language", "output"],
         details: "\
 Examples:
@@ -179,7 +179,7 @@ the arguments are wrong.",
         command: Command::Report,
         name: "report",
         about: "Write an incident report as .html, .md, .json or .svg",
-        paths: ("PATH -o FILE", 1),
+        paths: "PATH... -o FILE",
         options: &["output", "language", "no-redact", "words", "full"],
         details: "\
 Example:
@@ -191,7 +191,7 @@ The exit status is that of `recover`.",
         command: Command::Capsule,
         name: "capsule",
         about: "Save the analysis in one small .zip or .html that opens like the store",
-        paths: ("PATH -o FILE", 1),
+        paths: "PATH... -o FILE",
         options: &["output", "no-redact", "full"],
         details: "\
 Example:
@@ -203,7 +203,7 @@ The names behind the aliases are written to case.names.json. The exit status is 
         command: Command::Open,
         name: "open",
         about: "Serve the page on this machine, for one store or several nodes",
-        paths: ("[PATH]...", usize::MAX),
+        paths: "[PATH]...",
         options: &["port", "reader"],
         details: "\
 Examples:
@@ -312,7 +312,7 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 27] = [
     (
         "conf",
         Some("FILE"),
-        "A broker.conf or server.properties [default: the one in PATH]",
+        "A broker.conf or server.properties [default: in or above PATH]",
     ),
     (
         "set",
@@ -366,7 +366,7 @@ pub fn build_cli() -> clap::Command {
 }
 
 fn build_subcommand(spec: &CommandSpec) -> clap::Command {
-    let (usage, max_paths) = spec.paths;
+    let usage = spec.paths;
     let path = Arg::new("path")
         .value_name("PATH")
         .help(PATH_HELP)
@@ -375,13 +375,9 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
     // Further paths are a separate argument, so that options may come between the first path and the others.
     let others = Arg::new("others")
         .value_name("PATH")
-        .help("Another node or store")
+        .help("Another directory of the same broker, or another node")
         .value_parser(value_parser!(PathBuf))
-        .action(if max_paths > 2 {
-            ArgAction::Append
-        } else {
-            ArgAction::Set
-        });
+        .action(ArgAction::Append);
     let options = OPTIONS.iter().map(|(name, value, help)| {
         build_option(name, *value)
             .help(help)
@@ -391,7 +387,7 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
         .about(spec.about)
         .override_usage(format!("storescope {} {usage} [OPTIONS]", spec.name))
         .arg(path)
-        .args((max_paths > 1).then_some(others))
+        .arg(others)
         .args(options)
         .after_help(spec.details)
 }

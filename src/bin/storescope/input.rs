@@ -13,15 +13,23 @@ use storescope::language::Language;
 use storescope::recovery::{Finding, Outcome, Severity};
 use storescope::store::{Store, disk};
 
-/// Lists the files at `path`. `listed` receives the number of files found so far.
-pub fn list_input_files(path: &Path, listed: &mut dyn FnMut(usize)) -> Result<Store, String> {
+/// Lists the files of one store, which is at one path or in several directories. `listed` receives the number of files found so far.
+pub fn list_input_files(paths: &[PathBuf], listed: &mut dyn FnMut(usize)) -> Result<Store, String> {
+    match paths {
+        [path] if !path.is_dir() => list_file(path, listed),
+        directories => disk::open_directories(directories, brokers::NEARBY_SETTINGS, listed)
+            .map_err(|error| error.to_string()),
+    }
+}
+
+fn list_file(path: &Path, listed: &mut dyn FnMut(usize)) -> Result<Store, String> {
     let mut files = |path: &Path| {
         disk::open(path, listed).map_err(|error| format!("{}: {error}", path.display()))
     };
     let mut input = files(path)?;
     // A saved analysis (a capsule) has redacted names. Also load the file that maps them to the real names, if it is next to the input.
     let names = alias_table_path(path);
-    if path.is_file() && names.is_file() {
+    if names.is_file() {
         for (name, file) in files(&names)?.files() {
             input.insert(name.clone(), file.clone());
         }
@@ -33,19 +41,19 @@ pub fn list_input_files(path: &Path, listed: &mut dyn FnMut(usize)) -> Result<St
 pub fn read(path: &Path) -> Result<Store, String> {
     match stream::read_archive_from_stream(path) {
         Some(read) => read.map_err(|error| format!("{}: {error}", path.display())),
-        None => with_listing_progress(|listed| list_input_files(path, listed)),
+        None => with_listing_progress(|listed| list_input_files(&[path.to_owned()], listed)),
     }
 }
 
-/// Opens the paths after the first one on the command line, and attaches them to `opened` as replicas.
+/// Opens the stores after the first one on the command line, and attaches them to `opened` as replicas.
 pub fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String> {
     let family = |store: &Store| {
         brokers::broker_for(store, &RecoveryOptions::default())
             .family()
             .name
     };
-    let open_replica = |path: &PathBuf| {
-        let replica = open_store(path, &mut RecoveryOptions::default())?;
+    let open_replica = |paths: &Vec<PathBuf>| {
+        let replica = open_paths(paths, &mut RecoveryOptions::default())?;
         match !replica.stores.is_empty()
             && replica.capsule.is_none()
             && family(&replica.store) == family(&opened.store)
@@ -53,14 +61,13 @@ pub fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String>
             true => Ok(replica.store),
             false => Err(format!(
                 "{} is not a {} store, so it cannot serve as a replica",
-                path.display(),
+                paths[0].display(),
                 family(&opened.store)
             )),
         }
     };
     let replicas: Vec<Store> = args
-        .open
-        .others
+        .other_stores
         .iter()
         .map(open_replica)
         .collect::<Result<_, _>>()?;
@@ -72,7 +79,15 @@ pub fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String>
 
 /// Opens the store at `path`, and adds the settings of its configuration file, if it has one, to the recovery options.
 pub fn open_store(path: &Path, request: &mut RecoveryOptions) -> Result<OpenedStore, String> {
-    let input = read(path)?;
+    open_paths(&[path.to_owned()], request)
+}
+
+/// Like [`open_store`], for a store that may be in several directories.
+pub fn open_paths(paths: &[PathBuf], request: &mut RecoveryOptions) -> Result<OpenedStore, String> {
+    let input = match paths {
+        [path] => read(path)?,
+        several => with_listing_progress(|listed| list_input_files(several, listed))?,
+    };
     let opened = with_read_progress(|progress| brokers::ALL.open(input, request, progress));
     let opened = opened.map_err(|bad| bad.to_string())?;
     failed_reads::watch(&opened.store);
@@ -110,6 +125,10 @@ pub fn report_unreadable(opened: &OpenedStore) {
 pub fn note_ignored_input(args: &Args, outcome: &Outcome) {
     let findings = outcome.findings.iter();
     let ignored = [
+        "capsule-unused",
+        "conf-several",
+        "conf-unused",
+        "folder-for-file",
         "owners-unknown",
         "setting-ignored",
         "setting-topic-unknown",

@@ -17,9 +17,11 @@ mod grammar;
 mod input;
 mod open;
 mod output_file;
+mod paths;
 mod progress;
 mod stream;
 mod terminal;
+mod unfinished_file;
 mod values;
 mod wrap;
 
@@ -80,7 +82,7 @@ fn run_command(mut args: Args) -> ExitCode {
         Command::Open => return run_open_command(&args),
         Command::Replicas => return commands::replicas::run(&args),
     };
-    match input::open_store(&args.path, &mut args.request) {
+    match input::open_paths(&args.paths, &mut args.request) {
         Ok(opened) => command(&args, opened),
         Err(error) => usage_error(&error),
     }
@@ -88,7 +90,7 @@ fn run_command(mut args: Args) -> ExitCode {
 
 fn run_open_command(args: &Args) -> ExitCode {
     match args.open.is_worker {
-        true => open::serve_requests(&args.path),
+        true => open::serve_requests(&args.paths),
         false => open::run(args),
     }
 }

@@ -1,67 +1,70 @@
-//! Writes output files safely: the content goes to a temporary file in the target folder, which is renamed when it is complete.
+//! Writes output files safely: the content goes to a temporary file in the target folder, which gets its name when it is complete.
 //!
 //! The target may not be a symbolic link, nor be reachable from the store by any path. A folder of the store may link to another disk,
 //! and a file of the store may have a hard link elsewhere.
 
+use super::unfinished_file::UnfinishedFile;
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use storescope::brokers;
 use storescope::store::{StorePath, disk};
-use tempfile::NamedTempFile;
 
 /// An output path that has been verified to be outside the store.
 pub struct OutputFile {
     path: PathBuf,
     folder: PathBuf,
-    /// True if a regular file exists at the path and will be replaced.
-    replaces: bool,
+    /// The regular file that exists at the path and will be replaced.
+    replaced: Option<fs::Metadata>,
 }
 
 impl OutputFile {
-    /// Verifies that writing `path` cannot change `store` or any other store. Call this before the work that produces the content.
-    pub fn new_outside_store(store: &Path, path: &Path) -> Result<Self, String> {
+    /// Verifies that writing `path` cannot change `stores` or any other store. Call this before the work that produces the content.
+    pub fn new_outside_stores(stores: &[PathBuf], path: &Path) -> Result<Self, String> {
         let shown = path.display();
         let parent = path
             .parent()
             .filter(|parent| !parent.as_os_str().is_empty());
         let folder = parent.unwrap_or(Path::new("."));
-        let replaces = match fs::symlink_metadata(path) {
-            Ok(there) if there.is_file() => true,
+        let replaced = match fs::symlink_metadata(path) {
+            Ok(there) if there.is_file() => Some(there),
             Ok(_) => {
                 return Err(format!(
                     "{shown} is a link or a folder and will not be replaced; choose another file"
                 ));
             }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => false,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => None,
             Err(error) => return Err(format!("{shown}: {error}")),
         };
-        // The input may be only part of a store, and an unexpected file anywhere in the store can stop the broker from starting.
-        let store_root = find_ancestor(store, is_store).unwrap_or_else(|| store.to_owned());
-        let reaches = match super::stream::is_stream(store) {
-            true => Ok(false),
-            false => disk::contains_path(&store_root, if replaces { path } else { folder }),
-        };
-        match reaches {
-            Ok(false) => match find_ancestor(folder, |above| {
-                is_store(above) || is_log_or_queue_folder(above)
-            }) {
-                None => Ok(Self {
-                    path: path.to_owned(),
-                    folder: folder.to_owned(),
-                    replaces,
-                }),
-                Some(other) => Err(format!(
-                    "{shown} is inside {}, which looks like a broker's store; choose a file outside it",
-                    other.display()
-                )),
-            },
-            Ok(true) => Err(format!(
-                "{shown} belongs to the store {}, which is never modified; choose a file outside it",
-                store_root.display()
-            )),
-            Err(error) => Err(format!("{}: {error}", folder.display())),
+        let place = if replaced.is_some() { path } else { folder };
+        for store in stores
+            .iter()
+            .filter(|store| !super::stream::is_stream(store))
+        {
+            // The input may be only part of a store, and an unexpected file anywhere in the store can stop the broker from starting.
+            let root = find_ancestor(store, is_store).unwrap_or_else(|| store.clone());
+            if disk::contains_path(&root, place)
+                .map_err(|error| format!("{}: {error}", folder.display()))?
+            {
+                return Err(format!(
+                    "{shown} belongs to the store {}, which is never modified; choose a file outside it",
+                    root.display()
+                ));
+            }
         }
+        if let Some(other) = find_ancestor(folder, |above| {
+            is_store(above) || is_log_or_queue_folder(above)
+        }) {
+            return Err(format!(
+                "{shown} is inside {}, which looks like a broker's store; choose a file outside it",
+                other.display()
+            ));
+        }
+        Ok(Self {
+            path: path.to_owned(),
+            folder: folder.to_owned(),
+            replaced,
+        })
     }
 
     /// Writes the complete content atomically.
@@ -75,19 +78,18 @@ impl OutputFile {
     }
 
     /// Creates the temporary file. It is removed if it is dropped.
-    pub fn create_temporary(&self) -> io::Result<NamedTempFile> {
-        temp_file_builder().tempfile_in(&self.folder)
+    pub fn create_temporary(&self) -> io::Result<UnfinishedFile> {
+        UnfinishedFile::create(&self.folder, self.replaced.as_ref())
     }
 
-    /// Syncs the temporary file and renames it to the target path.
-    pub fn persist(&self, file: NamedTempFile) -> io::Result<()> {
-        file.as_file().sync_all()?;
-        let named = if self.replaces {
-            file.persist(&self.path)
-        } else {
-            file.persist_noclobber(&self.path)
+    /// Syncs the temporary file and gives it the target path.
+    pub fn persist(&self, file: UnfinishedFile) -> io::Result<()> {
+        let named = file.finish(&self.folder)?;
+        let renamed = match self.replaced {
+            Some(_) => named.persist(&self.path),
+            None => named.persist_noclobber(&self.path),
         };
-        named.map(drop).map_err(|error| error.error)
+        renamed.map_err(|error| error.error)
     }
 }
 
@@ -108,13 +110,4 @@ fn is_log_or_queue_folder(folder: &Path) -> bool {
     let entries = outline.list(&StorePath::new("")).unwrap_or_default();
     let is_position = |name: &str| name.len() == 20 && name.bytes().all(|c| c.is_ascii_digit());
     !entries.is_empty() && entries.iter().all(|entry| is_position(&entry.name))
-}
-
-/// Returns a builder for temporary files with the usual permissions instead of 0600, because reports are meant to be shared.
-fn temp_file_builder() -> tempfile::Builder<'static, 'static> {
-    let mut builder = tempfile::Builder::new();
-    builder.prefix(".storescope-");
-    #[cfg(unix)]
-    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
-    builder
 }

@@ -4,11 +4,11 @@
 //! add a line. The escape is also valid JSON for the same character.
 
 use super::output_file::OutputFile;
+use super::unfinished_file::UnfinishedFile;
 use std::io::{self, BufWriter, StdoutLock, Write};
 use std::process::{self, ExitCode};
 use std::sync::Mutex;
 use storescope::language::escape::escape_control;
-use tempfile::NamedTempFile;
 
 /// The exit status if the arguments are wrong, or something could not be read or written.
 pub const EXIT_FAILED: u8 = 3;
@@ -18,7 +18,7 @@ static NOTES: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 enum OutputDestination<'f> {
     Stdout(StdoutLock<'static>),
-    File(&'f OutputFile, NamedTempFile),
+    File(&'f OutputFile, UnfinishedFile),
 }
 
 impl Write for OutputDestination<'_> {

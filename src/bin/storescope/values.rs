@@ -4,6 +4,7 @@ use super::terminal::queue_note;
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
+use std::ops::Range;
 use std::str::FromStr;
 use storescope::broker::BrokerUnixUser;
 use storescope::language::{Language, numbers};
@@ -55,14 +56,8 @@ pub fn parse_startup_time(text: &str) -> Result<i64, String> {
 
 /// Returns the time in Unix milliseconds, and a description of any assumption about its unit or zone.
 fn parse_time(text: &str) -> Result<(i64, Option<&'static str>), String> {
-    if text.bytes().all(|byte| byte.is_ascii_digit()) {
-        let number = text.parse::<i64>().map_err(|error| error.to_string())?;
-        // As milliseconds, a number below 10^11 would be a time before 1974.
-        return Ok(match number {
-            ..100_000_000 => (number, Some("is read as Unix milliseconds")),
-            100_000_000..100_000_000_000 => (number * 1000, Some("is read as Unix seconds")),
-            _ => (number, None),
-        });
+    if !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) {
+        return parse_number(text);
     }
     let text = to_iso_8601(text);
     if let Ok(time) = text.parse::<Timestamp>() {
@@ -79,6 +74,22 @@ fn parse_time(text: &str) -> Result<(i64, Option<&'static str>), String> {
     let time = time.and_then(|time| Offset::UTC.to_timestamp(time));
     let time = time.map_err(|error| error.to_string())?;
     Ok((time.as_millisecond(), assumption))
+}
+
+/// Parses a date such as `20261217` or `202612172300`, or Unix seconds or milliseconds. The number of digits tells them apart.
+fn parse_number(digits: &str) -> Result<(i64, Option<&'static str>), String> {
+    /// The years 2001 to 2099, in Unix milliseconds.
+    const PLAUSIBLE: Range<i64> = 978_307_200_000..4_102_444_800_000;
+    let number = || digits.parse::<i64>().map_err(|error| error.to_string());
+    let time = match digits.len() {
+        8 => Some(parse_time(&format!("{digits}T00"))?),
+        12 | 14 => Some(parse_time(&format!("{}T{}", &digits[..8], &digits[8..]))?),
+        10 => Some((number()? * 1000, Some("is read as Unix seconds"))),
+        13 => Some((number()?, None)),
+        _ => None,
+    };
+    let time = time.filter(|(ms, _)| PLAUSIBLE.contains(ms));
+    time.ok_or_else(|| "this number is no time between 2001 and 2099".to_owned())
 }
 
 /// Rewrites `2026/1/5 9:00 +0800` as `2026-01-05 09:00+0800`. For a range `FROM..TO` it keeps only `FROM`.

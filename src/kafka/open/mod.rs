@@ -7,6 +7,7 @@
 //! | [`cluster`] | the cluster and node that a directory belongs to |
 //! | [`cluster_image`] | partition assignments and configs from the KRaft metadata log |
 //! | `directories` | joins the several log directories of one broker |
+//! | `identity` | which broker a directory or a settings file belongs to |
 //! | `file_use` | the permissions that Kafka needs in a log directory |
 //! | [`ids`] | validates `meta.properties` |
 //! | `loose` | builds a log directory around loose segments |
@@ -21,6 +22,7 @@ pub mod cluster_image;
 pub mod detect_version;
 pub(crate) mod directories;
 pub(crate) mod file_use;
+pub(crate) mod identity;
 pub mod ids;
 pub(crate) mod loose;
 pub mod missing_files;

@@ -5,6 +5,7 @@
 //! | [`loose_files`] | places files that were provided without their folders |
 //! | [`log_roots`] | merges a commit log that is spread over several folders |
 //! | `preflight` | checks the lock file, the ports and other settings that can prevent startup |
+//! | `identity` | which broker a directory or a settings file belongs to |
 //! | `file_use` | lists the permissions that RocketMQ needs in its store |
 //! | [`broker_conf`] | finds and parses `broker.conf` |
 //! | [`client_offsets`] | imports the offset files of broadcasting clients |
@@ -18,6 +19,7 @@ pub mod broker_conf;
 pub mod client_offsets;
 pub mod detect_version;
 pub(crate) mod file_use;
+pub(crate) mod identity;
 pub mod log_roots;
 pub mod loose_files;
 pub mod parts;

@@ -71,6 +71,7 @@ impl ArchiveListing {
         self.insert_dir(to.clone());
         // A link to one of its own ancestors is not expanded, because the ancestor's contents are already listed.
         if to.below(from).is_none() {
+            self.store.link_targets.insert(from.clone());
             let inside = self.store.rooted_at(from);
             for dir in inside.dirs() {
                 let dir = to.join(dir.as_str());

@@ -261,6 +261,10 @@ pub fn open_stream(name: &str, mut stream: impl std::io::Read) -> std::io::Resul
     let mut spool = spool::RandomAccessStreamBuffer::new(PageStorage::new(limits, TEMP_FILE));
     let appended = spool.append(&mut stream, &mut |_, _| {});
     appended.map_err(|refused| std::io::Error::other(refused.to_string()))??;
+    if spool.size() == 0 {
+        let why = "the input is empty; check that the command before the pipe succeeded";
+        return Err(std::io::Error::other(why));
+    }
     let mut store = Store::new(name);
     store.insert(StorePath::new("").join(name), Rc::new(spool));
     Ok(store)

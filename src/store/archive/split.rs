@@ -8,12 +8,32 @@ use std::rc::Rc;
 /// The file name suffixes that identify the first part of a split archive, as in `store.tar.gz.aa`.
 const FIRST_SUFFIXES: [&str; 7] = ["aaa", "aa", "0000", "000", "001", "00", "01"];
 
-/// Replaces the parts of each split archive with one file. A missing part is reported as damage when the archive is read.
-pub(crate) fn join_split_archives(store: &mut Store) {
-    let firsts: Vec<_> = store
+/// Replaces the parts of each split archive with one file. A missing part is reported as damage when the archive is read. Parts whose
+/// names do not show an archive, such as `xaa`, are recognised by their content, but only if the input `lacks_store`.
+pub(crate) fn join_split_archives(store: &mut Store, lacks_store: &dyn Fn(&Store) -> bool) {
+    let mut firsts: Vec<_> = store
         .files()
         .filter_map(|(path, _)| parse_first_part_name(path))
         .collect();
+    if firsts.is_empty()
+        && store
+            .files()
+            .any(|(path, _)| unnamed_part_prefix(path).is_some())
+        && lacks_store(store)
+    {
+        firsts.extend(store.files().filter_map(|(path, file)| {
+            let (prefix, suffix_len) = unnamed_part_prefix(path)?;
+            let is_archive = matches!(ArchiveFormat::by_content(&**file), Ok(Some(_)));
+            // The extension only marks the file as an archive. Its format is detected from the content.
+            is_archive.then(|| {
+                (
+                    StorePath::new(&format!("{path}.tar")),
+                    prefix.to_owned(),
+                    suffix_len,
+                )
+            })
+        }));
+    }
     for (archive, prefix, suffix_len) in firsts {
         let is_part = |path: &StorePath| {
             let suffix = path.as_str().strip_prefix(&prefix);
@@ -42,6 +62,15 @@ fn parse_first_part_name(path: &StorePath) -> Option<(StorePath, String, usize)>
         let archive = StorePath::new(archive.trim_end_matches(separators));
         ArchiveFormat::by_name(archive.name())?;
         Some((archive, prefix.to_owned(), suffix.len()))
+    })
+}
+
+/// If `path` could be the first part of any split file, returns the common prefix of the parts and their suffix length.
+fn unnamed_part_prefix(path: &StorePath) -> Option<(&str, usize)> {
+    FIRST_SUFFIXES.iter().find_map(|suffix| {
+        let prefix = path.as_str().strip_suffix(suffix)?;
+        // The files of a store are named after offsets, which often end in zeros.
+        (!prefix.ends_with(|c: char| c.is_ascii_digit())).then_some((prefix, suffix.len()))
     })
 }
 

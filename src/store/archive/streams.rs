@@ -5,6 +5,7 @@ use super::sequential::BufferedReader;
 use super::spool::{PageStorage, RandomAccessStreamBuffer};
 use super::stored::FileSlice;
 use super::{ArchiveDamage, ArchiveError};
+use crate::decode::num::usize_of;
 use crate::store::{ReadAt, ReadError};
 use ruzstd::decoding::StreamingDecoder;
 use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
@@ -15,13 +16,23 @@ use std::rc::Rc;
 const CORRUPT: &str = "the compressed data is corrupt";
 const BAD_CHECKSUM: &str = "the unpacked data does not match its checksum";
 
+/// The size of a decoder's window that every host can afford.
+const SMALL_WINDOW_BYTES: u64 = 128 << 20;
+
 /// Returns the most memory that a decoder may take for its window. `zstd --long=31` needs 2 GiB, which a browser does not have.
 fn max_window_bytes(storage: &PageStorage) -> u64 {
-    if storage.can_spill() {
-        2 << 30
-    } else {
-        128 << 20
-    }
+    // A decoder aborts if an allocation fails, so the memory is tried first. While a window doubles, its old half is still in use.
+    let is_available = |bytes: &u64| {
+        let mut probe = Vec::<u8>::new();
+        let needed = bytes
+            .saturating_add(bytes / 2)
+            .saturating_add(SMALL_WINDOW_BYTES);
+        probe.try_reserve_exact(usize_of(needed)).is_ok()
+            && std::hint::black_box(&probe).capacity() > 0
+    };
+    let large = [2 << 30, 1 << 30, 512 << 20, 256 << 20].into_iter();
+    let mut large = large.filter(|_| storage.can_spill());
+    large.find(is_available).unwrap_or(SMALL_WINDOW_BYTES)
 }
 
 /// Decompresses all frames of a Zstandard file. `progress` receives the compressed bytes read and their total.
@@ -35,8 +46,9 @@ pub(super) fn decompress_zstd(
         BufferedReader::new(source),
         RandomAccessStreamBuffer::new(storage.clone()),
     );
+    let (mut max_window, mut frame_start) = (SMALL_WINDOW_BYTES, 0);
     let fault = loop {
-        match StreamingDecoder::new_with_max_window_size(&mut input, max_window_bytes(&storage)) {
+        match StreamingDecoder::new_with_max_window_size(&mut input, max_window) {
             Ok(mut frame) => {
                 storage.check_decompressed_size_limit(frame.decoder.content_size())?;
                 let read = spool.append(&mut frame, &mut |frame, _| {
@@ -58,13 +70,17 @@ pub(super) fn decompress_zstd(
                     break Some(CORRUPT);
                 }
             }
-            Err(FrameDecoderError::WindowSizeTooBig { .. }) => {
-                let packer = "zstd --long";
-                return Err(ArchiveError::Foreign { packer });
+            Err(FrameDecoderError::WindowSizeTooBig { requested, .. }) => {
+                max_window = max_window_bytes(&storage);
+                if requested > max_window || input.seek(SeekFrom::Start(frame_start)).is_err() {
+                    let packer = "zstd --long";
+                    return Err(ArchiveError::Foreign { packer });
+                }
             }
             Err(_) => break Some(CORRUPT),
         }
-        if input.stream_position().unwrap_or(size) >= size {
+        frame_start = input.stream_position().unwrap_or(size);
+        if frame_start >= size {
             break None;
         }
     };

@@ -53,7 +53,7 @@ pub fn run(args: &Args, opened: &OpenedStore) -> ExitCode {
     };
     report_unreadable(opened);
     let names = alias_table_path(output);
-    let place = |path: &PathBuf| OutputFile::new_outside_store(&args.path, path);
+    let place = |path: &PathBuf| OutputFile::new_outside_stores(&args.paths, path);
     let (place, names) = match (place(output), place(&names)) {
         (Ok(place), Ok(names)) => (place, names),
         (Err(error), _) | (_, Err(error)) => return fail(&error),

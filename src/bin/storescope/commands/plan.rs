@@ -302,7 +302,7 @@ fn script_layout<'s>(
 
 /// Returns the store's folder on this host, or the folder above its directories. Returns `None` if the store came from an archive.
 fn store_location(args: &Args, opened: &OpenedStore) -> Option<PathBuf> {
-    let mut folder = PathBuf::from(&args.path);
+    let mut folder = args.input_root();
     if !opened.store.has_several_directories() {
         folder.extend(args.request.store.as_ref().or(opened.stores.first()));
     }

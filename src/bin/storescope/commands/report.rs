@@ -27,7 +27,7 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
     report_unreadable(&opened);
     // A Markdown report links to an SVG file next to it. The extension is appended so that no other report's file is overwritten.
     let picture = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
-    let place = |path: &PathBuf| OutputFile::new_outside_store(&args.path, path);
+    let place = |path: &PathBuf| OutputFile::new_outside_stores(&args.paths, path);
     let (place, picture) = match (place(output), picture.as_ref().map(place).transpose()) {
         (Ok(place), Ok(picture)) => (place, picture),
         (Err(error), _) | (_, Err(error)) => return fail(&error),

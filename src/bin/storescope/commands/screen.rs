@@ -187,14 +187,17 @@ impl SummaryScreen {
             _ => ("screen.next.again", "recover", &[]),
         };
         // The suggested command shows a placeholder instead of a pipe's path, because a pipe cannot be read a second time.
-        let path = match crate::stream::is_stream(&args.path) {
-            true => "STORE".into(),
-            false => args.path.to_string_lossy(),
-        };
+        let paths = args
+            .paths
+            .iter()
+            .map(|path| match crate::stream::is_stream(path) {
+                true => "STORE".to_owned(),
+                false => shell_quote(&path.to_string_lossy()),
+            });
         let full =
             (args.full && ["plan", "check", "recover"].contains(&command)).then_some("--full");
         let options = args.store_options.chunks(2);
-        let words = [format!("storescope {command}"), shell_quote(&path)].into_iter();
+        let words = [format!("storescope {command}")].into_iter().chain(paths);
         let words = words
             .chain(options.map(|pair| format!("{} {}", pair[0], shell_quote(&pair[1]))))
             .chain(full.iter().chain(rest).map(|word| (*word).to_owned()));

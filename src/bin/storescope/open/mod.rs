@@ -36,19 +36,17 @@ pub fn run(args: &Args) -> ExitCode {
         Ok(page) => page,
         Err(error) => return fail(&error),
     };
-    let nodes: Vec<PathBuf> = (!args.open.is_without_store)
-        .then_some(&args.path)
-        .into_iter()
-        .chain(&args.open.others)
-        .map(|path| path.canonicalize().unwrap_or_else(|_| path.clone()))
-        .collect();
+    let stores = [&args.paths].into_iter().chain(&args.other_stores);
+    let nodes: Vec<Vec<PathBuf>> = stores.filter(|paths| !paths.is_empty()).cloned().collect();
     // Open each store once now, so that an error appears in the terminal before a browser connects.
     for node in &nodes {
-        if let Err(error) = input::open_store(node, &mut args.request.clone()) {
+        if let Err(error) = input::open_paths(node, &mut args.request.clone()) {
             return usage_error(&error);
         }
     }
-    let names = unique_store_display_names(&nodes);
+    let first_path =
+        |node: &Vec<PathBuf>| node[0].canonicalize().unwrap_or_else(|_| node[0].clone());
+    let names = unique_store_display_names(&nodes.iter().map(first_path).collect::<Vec<_>>());
     let served = server::bind_loopback(args.open.port).and_then(|listener| {
         let port = listener.local_addr()?.port();
         let token = random_token()?;

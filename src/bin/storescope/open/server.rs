@@ -30,8 +30,8 @@ pub fn bind_loopback(port: u16) -> io::Result<TcpListener> {
 
 struct ServerState {
     page: PageFiles,
-    /// The path of each node's store.
-    nodes: Vec<PathBuf>,
+    /// The paths of each node's store.
+    nodes: Vec<Vec<PathBuf>>,
 }
 
 /// Serves the page and its WebSockets until the process ends.
@@ -39,7 +39,7 @@ pub fn serve(
     listener: TcpListener,
     token: &str,
     page: PageFiles,
-    nodes: Vec<PathBuf>,
+    nodes: Vec<Vec<PathBuf>>,
 ) -> io::Result<()> {
     let served = Arc::new(ServerState { page, nodes });
     let page_is_at = Redirect::permanent(&format!("/{token}/"));
@@ -182,10 +182,10 @@ async fn send_pings(socket: &Mutex<impl Sink<Message> + Unpin>, interval: Durati
 }
 
 /// Relays frames between a worker's WebSocket and a new child process. When either side ends, so does the other.
-async fn relay_to_worker_process(socket: WebSocket, path: &Path) -> io::Result<()> {
+async fn relay_to_worker_process(socket: WebSocket, paths: &[PathBuf]) -> io::Result<()> {
     let mut process = Command::new(own_executable())
-        .args(["open", "--reader"])
-        .arg(path)
+        .args(["open", "--reader", "--"])
+        .args(paths)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .kill_on_drop(true)

@@ -5,17 +5,17 @@ use super::frame::{decode_frame, encode_frame};
 use crate::clock::now_ms;
 use crate::input::list_input_files;
 use std::io::{self, Read, Write};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::rc::Rc;
 use storescope::protocol::Response;
 use storescope::store::Store;
 use storescope::worker::{Host, RequestHandler};
 
-/// Answers requests about the store at `path` until standard input is closed.
-pub fn serve_requests(path: &Path) -> ExitCode {
+/// Answers requests about the store at `paths` until standard input is closed.
+pub fn serve_requests(paths: &[PathBuf]) -> ExitCode {
     let host = Rc::new(WorkerProcessEnvironment {
-        path: path.to_owned(),
+        paths: paths.to_vec(),
     });
     std::panic::set_hook(Box::new(|info| {
         let why = info.to_string();
@@ -48,14 +48,14 @@ const FILES_PER_PROGRESS_REPORT: usize = 2000;
 
 /// Gives the request handler access to the local disk and to standard output.
 struct WorkerProcessEnvironment {
-    path: PathBuf,
+    paths: Vec<PathBuf>,
 }
 
 impl Host for WorkerProcessEnvironment {
     type File = DownloadBuffer;
 
     fn dropped(&self) -> Result<Store, String> {
-        list_input_files(&self.path, &mut |files| {
+        list_input_files(&self.paths, &mut |files| {
             if files % FILES_PER_PROGRESS_REPORT == 0 && files > 0 {
                 self.post(&Response::Listing { files }, None);
             }

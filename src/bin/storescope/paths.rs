@@ -1,0 +1,74 @@
+//! Sorts the paths on the command line into stores. Several directories of one broker are one store.
+
+use super::grammar::Command;
+use std::path::{Path, PathBuf};
+use storescope::brokers::{DirectoryIdentity, DirectoryRelation};
+use storescope::store::disk;
+
+/// Returns the paths of each store, in the order of the arguments. `has_second_startup` is true if `--with` was given.
+pub fn group_into_stores(
+    command: Command,
+    has_second_startup: bool,
+    paths: &[PathBuf],
+) -> Result<Vec<Vec<PathBuf>>, String> {
+    let apart = || paths.iter().map(|path| vec![path.clone()]).collect();
+    match (command, paths.len()) {
+        (_, ..=1) | (Command::Replicas, _) => Ok(apart()),
+        (Command::Compare, 2) if !has_second_startup => Ok(apart()),
+        (Command::Plan | Command::Open, _) => Ok(group_by_broker(paths)),
+        (Command::Compare | Command::Offsets, _) => match group_by_broker(paths) {
+            stores if stores.len() == 1 || paths.len() == 2 => Ok(stores),
+            _ => Err(
+                "two nodes are compared by one PATH each; for a node with several directories, give the folder that holds them"
+                    .to_owned(),
+            ),
+        },
+        _ => require_one_broker(paths).map(|()| vec![paths.to_vec()]),
+    }
+}
+
+fn identify(path: &Path) -> DirectoryIdentity {
+    let shown = path.display().to_string();
+    match disk::open_top_level(path) {
+        Ok(names) => DirectoryIdentity::read(names, &shown),
+        Err(error) => DirectoryIdentity::unknown(format!("{shown}: {error}")),
+    }
+}
+
+/// Groups the directories that complement each other. A copy of a directory is a store of its own, which can serve as a replica.
+fn group_by_broker(paths: &[PathBuf]) -> Vec<Vec<PathBuf>> {
+    let mut stores: Vec<Vec<(PathBuf, DirectoryIdentity)>> = Vec::new();
+    for path in paths {
+        let identity = identify(path);
+        let store = stores.iter_mut().find(|store| {
+            let mut relations = store.iter().map(|(_, other)| other.relation_to(&identity));
+            relations.all(|relation| relation == DirectoryRelation::SameBroker)
+        });
+        match store {
+            Some(store) => store.push((path.clone(), identity)),
+            None => stores.push(vec![(path.clone(), identity)]),
+        }
+    }
+    let paths_of = |store: Vec<(PathBuf, _)>| store.into_iter().map(|(path, _)| path).collect();
+    stores.into_iter().map(paths_of).collect()
+}
+
+/// Fails unless all paths are directories of one broker. A partition may be in two of them, because the analysis reports that.
+fn require_one_broker(paths: &[PathBuf]) -> Result<(), String> {
+    let mut earlier: Vec<(&PathBuf, DirectoryIdentity)> = Vec::new();
+    for path in paths {
+        let identity = identify(path);
+        for (other_path, other) in &earlier {
+            if let DirectoryRelation::Separate(why) = other.relation_to(&identity) {
+                return Err(format!(
+                    "{} and {} cannot be read as the directories of one broker: {why}. Give one store, or the folder that holds its \
+                     directories; to compare nodes, use `storescope replicas`",
+                    other_path.display(),
+                    path.display()
+                ));
+            }
+        }
+        earlier.push((path, identity));
+    }
+    Ok(())
+}

@@ -1,0 +1,43 @@
+//! Reads which broker a directory or a settings file belongs to. A store does not name its broker, so only the layout can tell.
+
+use crate::broker::identity::{DirectoryEvidence, SettingsEvidence};
+use crate::store::{Store, StorePath};
+use std::collections::BTreeMap;
+
+/// Returns the parts of a store that a directory holds, or `None` if it holds none.
+pub(crate) fn of_directory(directory: &Store) -> Option<DirectoryEvidence> {
+    let is_offset = |name: &&str| name.len() == 20 && name.bytes().all(|c| c.is_ascii_digit());
+    let logs = directory
+        .files()
+        .map(|(path, _)| path.name())
+        .filter(is_offset);
+    let exists = |path: StorePath| directory.is_dir(&path) || directory.get(&path).is_some();
+    let has_state = ["consumequeue", "index", "checkpoint"]
+        .map(StorePath::new)
+        .into_iter()
+        .any(exists);
+    let state = has_state.then(|| "queues or a checkpoint".to_owned());
+    let evidence = DirectoryEvidence {
+        parts: logs
+            .map(|name| format!("the commit log file {name}"))
+            .chain(state)
+            .collect(),
+        ..DirectoryEvidence::default()
+    };
+    (!evidence.parts.is_empty()).then_some(evidence)
+}
+
+/// Reads the store's path and the role from all `settings` of a file.
+pub(crate) fn of_settings(settings: &BTreeMap<String, String>) -> SettingsEvidence {
+    SettingsEvidence {
+        directories: settings
+            .get("storePathRootDir")
+            .cloned()
+            .into_iter()
+            .collect(),
+        is_slave: settings
+            .get("brokerRole")
+            .is_some_and(|role| role.trim() == "SLAVE"),
+        ..SettingsEvidence::default()
+    }
+}
