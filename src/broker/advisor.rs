@@ -1,6 +1,7 @@
 //! The broker-specific analysis that storescope needs to recommend an action for a store.
 
 use super::{RecoveryOptions, RecoveryResult};
+use crate::recovery::result::basis::{Premise, PremiseState};
 use crate::recovery::result::effects::StartupSideEffects;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::{ManualPrerequisite, Repair};
@@ -25,9 +26,39 @@ pub trait StartupImpactAnalyzer {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<StartupImpact, ReadError>;
 
+    /// Returns what the broker's own files and settings show about the premises of the advice.
+    fn premises(
+        &self,
+        _store: &Store,
+        _started: &RecoveryResult,
+        _options: &RecoveryOptions,
+    ) -> BrokerPremises {
+        BrokerPremises::unknown()
+    }
+
     /// Returns the broker's path settings, such as `log.dirs`, that must be changed to start it on a copy of the store. Each setting comes
     /// with its path relative to the copy's root.
     fn path_settings(&self, store: &Store, request: &RecoveryOptions) -> Vec<(String, StorePath)>;
+}
+
+/// The part of a [`Basis`](crate::recovery::result::basis::Basis) that differs from broker to broker.
+pub struct BrokerPremises {
+    pub role: Premise,
+    /// Whether files are absent that the advice can do without.
+    pub files: Premise,
+    /// The time of the last message that startup keeps, if later ones may have been acknowledged without reaching the disk.
+    pub unflushed_after: Option<i64>,
+}
+
+impl BrokerPremises {
+    /// Returns the premises of a broker that does not examine them.
+    pub fn unknown() -> Self {
+        Self {
+            role: Premise::new(PremiseState::Unknown, "role.unknown"),
+            files: Premise::new(PremiseState::Unknown, "files.not-assessed"),
+            unflushed_after: None,
+        }
+    }
 }
 
 /// One simulated startup, on the input files or on a repaired copy of them.

@@ -39,6 +39,10 @@ pub struct RecoveryOptions {
     /// host, so they are never saved.
     #[serde(skip)]
     pub host_settings: BTreeMap<String, String>,
+    /// The number of copies of the data, this node included. It applies where the files and settings do not show the node's role, and 1
+    /// always means that this node has the only copy.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replicas: Option<u32>,
 }
 
 impl RecoveryOptions {

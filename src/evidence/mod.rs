@@ -85,6 +85,7 @@ impl Evidence {
         let mut settings = request.settings.iter();
         request.has_no_store_edits()
             && request.release.as_ref().is_none_or(is_release)
+            && (request.replicas.is_none() || request.replicas == self.asked.replicas)
             && (request.topics.is_empty() || request.topics == self.asked.topics)
             && settings.all(|(key, value)| {
                 let stored = self.asked.settings.get(key);

@@ -8,6 +8,7 @@ use crate::contents::consumer_offsets::{
 };
 use crate::contents::rows::Explanation;
 use crate::recovery::edit::Edit;
+use crate::recovery::result::basis::Basis;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::Plan;
@@ -121,7 +122,22 @@ fn apply_aliases_to_plan(plan: &mut Plan, aliases: &mut Aliases) {
         paths,
         first_losses,
         history,
+        basis,
     } = plan;
+    if let Some(Basis {
+        version,
+        settings,
+        files,
+        role,
+        space,
+        owners,
+        unflushed_after: _,
+    }) = basis
+    {
+        for premise in [version, settings, files, role, space, owners] {
+            aliases.replace_in_text_arguments(&mut premise.facts);
+        }
+    }
     for loss in first_losses {
         apply_aliases_to_loss(loss, aliases);
     }

@@ -1,11 +1,15 @@
 //! Assesses the impact of a Kafka startup on applications: the records that consumers lose, receive twice or get stuck at.
 
+mod premises;
+
 use super::analysis::consumer::{LoadedBroker, ServedPartition};
 use super::analysis::losses::{self, CommittedOffsetRanges, ConsumerVisibleProblems};
 use super::analysis::{hanging, retention, stray};
 use super::format::layout::{self, DirSuffix};
 use super::{consumer_offsets, repairs};
-use crate::broker::advisor::{SimulatedStartup, StartupImpact, StartupImpactAnalyzer};
+use crate::broker::advisor::{
+    BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
+};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
@@ -14,7 +18,7 @@ use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::recovery::result::losses::Loss;
-use crate::recovery::result::plan::ManualPrerequisite;
+use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS};
 use crate::recovery::retention::{DeletionReason, RetentionForecast};
 use crate::recovery::{Finding, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
@@ -28,6 +32,7 @@ const RETENTION: &str = "k-retention";
 /// The ids of findings that require an operator action outside any repair plan, each with that action. The most urgent come first.
 const PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("k-not-migrated", AdvisedAction::Configure),
+    (premises::NO_SPACE, AdvisedAction::Configure),
     (MIXED_OWNERS, AdvisedAction::Configure),
     (UNSAVED_STATE, AdvisedAction::Configure),
     (METADATA_TRUNCATED, AdvisedAction::Restore),
@@ -189,9 +194,13 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         if metadata_truncated.is_some() && loaded.has_other_controllers {
             notes.push(note("plan-needs-controllers", facts! {}));
         }
+        let is_sole_replica = |dir: &&StorePath| replication(dir) == ReplicationRole::Source;
+        if let Some(first) = lost.iter().find(is_sole_replica) {
+            notes.push(note("plan-must-lead", facts! { path = first }));
+        }
         let is_unknown = |dir: &StorePath| replication(dir) == ReplicationRole::Unknown;
         if filled.iter().any(is_unknown) {
-            notes.push(note("plan-only-without-replicas", facts! {}));
+            notes.push(note(ONLY_WITHOUT_REPLICAS, facts! {}));
         } else if trial.remedies.is_empty()
             && lost.iter().any(is_unknown)
             && outcome.ledger.cut_readable.bytes > 0
@@ -207,9 +216,11 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
                 .is_some_and(|place| replication(&place.file) == ReplicationRole::Follower),
             _ => false,
         };
+        let no_space = premises::no_space_finding(trial.edited, outcome);
         let findings = outcome
             .findings
             .iter()
+            .chain(&no_space)
             .chain(&forecast.findings)
             .chain(&positions.findings);
         let prerequisite = ManualPrerequisite::most_urgent(
@@ -232,10 +243,18 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
                 .into_iter()
                 .filter(|_| effects.deleted_by_retention > 0)
                 .collect(),
-            prefers_restore: lost
-                .iter()
-                .any(|dir| replication(dir) == ReplicationRole::Source),
+            // A follower fetches lost records by itself, and the other replicas of any other partition are out of sync.
+            prefers_restore: false,
         })
+    }
+
+    fn premises(
+        &self,
+        store: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+    ) -> BrokerPremises {
+        premises::premises(store, started, options)
     }
 
     fn path_settings(&self, store: &Store, _asked: &RecoveryOptions) -> Vec<(String, StorePath)> {

@@ -77,6 +77,10 @@ pub(crate) const SETTINGS: [&str; 16] = [
     "producer.id.expiration.ms",
 ];
 
+/// The broker settings that suggest how many replicas a topic has. They affect the advice, but not the simulated startup.
+pub(crate) const REPLICATION_SETTINGS: [&str; 2] =
+    ["default.replication.factor", "min.insync.replicas"];
+
 const SEGMENT_INDEX_BYTES: &str = "segment.index.bytes";
 const OFFSETS_RETENTION: &str = "offsets.retention.minutes";
 const EXPIRATION_SETTINGS: [&str; 2] = [
@@ -130,6 +134,8 @@ impl TopicSettings {
         match key {
             // These identify the node and its role, and are checked when the directory is opened.
             "process.roles" | "node.id" | "broker.id" | file::VOTERS | file::ZOOKEEPER => {}
+            "log.dirs" | "log.dir" | "metadata.log.dir" => {}
+            _ if REPLICATION_SETTINGS.contains(&key) => {}
             _ if constraints::KEYS.contains(&key) => {}
             "segment.bytes" | "internal.segment.bytes" | "log.segment.bytes" => {
                 self.segment_bytes = size()?.into();

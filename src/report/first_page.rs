@@ -34,6 +34,7 @@ pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Docume
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
     document.push(Block::Headline(summary.tone, summary.headline.clone()));
+    document.paragraph(summary.branches.clone());
     for (key, text) in report.options.words.sections() {
         document.heading(key);
         document.push(Block::Prose(text.to_owned()));
@@ -196,6 +197,10 @@ fn write_recommended_action(
         document.paragraph(plans::instructions(best, language).into_iter().chain([how]));
     }
     document.list(summary.conditions.clone());
+    document.paragraph([
+        language.sentence("report.basis", &facts! {}),
+        summary.basis.clone(),
+    ]);
     let rows = summary.options.iter().map(|option| {
         let label = option.marked_label(language);
         [

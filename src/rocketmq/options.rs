@@ -84,6 +84,10 @@ pub struct DoubleWriteOptions {
     pub is_no_copy: bool,
 }
 
+/// The setting that says whether a message is flushed before it is acknowledged. It affects only what the advice may claim.
+pub(crate) const FLUSH_TYPE: &str = "flushDiskType";
+pub(crate) const SYNC_FLUSH: &str = "SYNC_FLUSH";
+
 /// Settings for compacted topics (since 5.1).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CompactionOptions {
@@ -439,7 +443,11 @@ impl Options {
             "timerPrecisionMs" => self.timer.precision_ms = round_timer_precision(size()?),
             "timerRollWindowSlot" => self.timer.roll_window_slot = i64::from(size()?),
             "mappedFileSizeTimerLog" => self.timer.mapped_file_size_timer_log = size()?,
-            _ => return Ok(PORTS.contains(&key) || ROLE.contains(&key) || key == NAME_SERVERS),
+            _ => {
+                return Ok(PORTS.contains(&key)
+                    || ROLE.contains(&key)
+                    || [NAME_SERVERS, FLUSH_TYPE].contains(&key));
+            }
         }
         Ok(true)
     }

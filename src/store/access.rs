@@ -74,6 +74,18 @@ impl OwnershipMap {
         }
     }
 
+    /// Returns the ownership of `dir` and its contents, with paths relative to it.
+    pub fn rooted_at(&self, dir: &StorePath) -> Self {
+        let top = self.get(dir).map(|access| (StorePath::new(""), access));
+        let inner = self.differing.iter();
+        let inner =
+            inner.filter_map(|(path, access)| Some((StorePath::new(path.below(dir)?), *access)));
+        Self {
+            differing: top.into_iter().chain(inner).collect(),
+            ..*self
+        }
+    }
+
     /// Returns true if the files belong to more than one user.
     pub fn has_several_owners(&self) -> bool {
         let mut owners = self.differing.values().map(|access| access.uid);

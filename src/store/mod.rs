@@ -385,6 +385,7 @@ impl Store {
         }
         let mut store = Store::new(dir.name());
         store.disk = self.disk;
+        store.accesses = self.accesses.rooted_at(dir);
         store.failed_reads = self.failed_reads.clone();
         let files = self.files();
         store.extend(

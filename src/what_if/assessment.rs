@@ -4,6 +4,7 @@
 //! the store as it is, and [`crate::recovery::result::advice::AdvisedAction::of`] derives the advice from the list.
 
 use super::SimulationError;
+use super::basis::Assessed;
 use super::plans::PlanSearch;
 use super::trial::{PlanSimulator, without_files};
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -11,7 +12,7 @@ use crate::brokers;
 use crate::evidence::Evidence;
 use crate::facts;
 use crate::recovery::result::losses::{Loss, LossCount};
-use crate::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES, Outcome};
+use crate::recovery::result::outcome::{AlternativeReleases, EndKind, LARGE_LOG_BYTES, Outcome};
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Fact, Finding, Progress, Severity, history};
 use crate::store::{ReadError, Store, StorePath};
@@ -119,6 +120,28 @@ pub fn evaluate_repair_plans(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<Plan>, SimulationError> {
+    let other_versions = &started.outcome.candidates;
+    assess(
+        store,
+        started,
+        request,
+        scope,
+        other_versions,
+        visit,
+        progress,
+    )
+}
+
+/// Like [`evaluate_repair_plans`]. `other_versions` are the results under the other versions that could have written the files.
+pub(crate) fn assess(
+    store: &Store,
+    started: &RecoveryResult,
+    request: &RecoveryOptions,
+    scope: AssessmentScope,
+    other_versions: &[AlternativeReleases],
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Vec<Plan>, SimulationError> {
     // A capsule (a saved analysis) without all bytes of the store cannot be assessed again, so return the plans that were saved in it.
     if let Some(evidence) = Evidence::from_capsule_if_options_match(store, request) {
         evidence.losses.iter().flatten().cloned().for_each(visit);
@@ -154,7 +177,26 @@ pub fn evaluate_repair_plans(
         faster_plans: scope.faster_plans,
         all_losses: scope.all_losses,
     };
-    search.find_best_plans(started, visit)
+    let mut newest_loss_ms = None;
+    let mut plans = search.find_best_plans(started, &mut |loss| {
+        if loss.readable {
+            newest_loss_ms = newest_loss_ms.max(loss.store_timestamp);
+        }
+        visit(loss);
+    })?;
+    let assessed = Assessed {
+        store,
+        options: request,
+        started,
+        other_versions,
+        plans: &plans,
+        newest_loss_ms,
+    };
+    let basis = assessed.basis();
+    if let Some(unrepaired) = plans.iter_mut().find(|plan| plan.is_unrepaired()) {
+        unrepaired.basis = Some(basis);
+    }
+    Ok(plans)
 }
 
 /// Returns the plans worth offering, best first, after reading the entire log. They always include starting the store unchanged.
@@ -194,7 +236,7 @@ pub fn assess_and_record_advice(
 }
 
 /// Writes the result of [`evaluate_repair_plans`] into an outcome.
-pub(super) fn record_assessment(outcome: &mut Outcome, plans: Result<&[Plan], &SimulationError>) {
+pub(crate) fn record_assessment(outcome: &mut Outcome, plans: Result<&[Plan], &SimulationError>) {
     match plans {
         Ok(plans) => {
             if let Some(unrepaired) = plans.iter().find(|plan| plan.is_unrepaired()) {

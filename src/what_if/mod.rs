@@ -3,6 +3,7 @@
 //! The store is never modified: edits apply to a copy of its file list.
 
 pub mod assessment;
+mod basis;
 pub mod evidence;
 pub mod lab;
 pub mod logs;
@@ -10,6 +11,7 @@ pub mod nodes;
 pub mod plans;
 mod ranking;
 mod trial;
+mod verification;
 
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::brokers;

@@ -8,12 +8,15 @@ use super::ranking::{dominates, has_no_avoidable_harm, rank_plans};
 use super::trial::{PlanSimulator, SimulatedPlan, without_files};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
+use crate::facts;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
+use crate::recovery::{Finding, Severity};
 use crate::salvage;
-use crate::store::{Store, StorePath};
+use crate::store::find::end_of_data;
+use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 use std::mem::take;
 
@@ -93,7 +96,7 @@ pub fn repair_script_directory<'s>(
     Ok(target)
 }
 
-fn collect_if_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
+pub(super) fn collect_if_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
     if loss.fate.is_loss() && !loss.readable {
         damaged.push(loss.clone());
     }
@@ -176,15 +179,18 @@ impl PlanSearch<'_> {
             plan.expect.destroyed = unavoidable.min(plan.expect.permanently_lost().unwrap_or(0));
         }
         let mut plans = rank_plans(unrepaired, repairs);
+        self.verify_best_plan(&mut plans, unavoidable)?;
         if let Some(best) = plans.first().filter(|_| self.faster_plans)
             && let Some(faster) = self.find_faster_plan(best)?
         {
             plans.insert(1, faster);
         }
+        damaged.retain(|loss| !loss.refetched);
         let files = self
             .simulator
             .broker
             .to_put_back(original, &request, &damaged);
+        let prefers_restore = prefers_restore && replicas_may_have_files(original, &files)?;
         add_restore_from_backup_plan(&mut plans, files, prefers_restore);
         Ok(plans)
     }
@@ -193,7 +199,7 @@ impl PlanSearch<'_> {
     /// repairs is added to `tried`. `damaged` is updated to the losses that remain after the last required repair.
     ///
     /// Returns the number of lost messages that no repair can save, and whether a replica probably has them.
-    fn search_repairs(
+    pub(super) fn search_repairs(
         &mut self,
         mut base: SimulatedPlan,
         damaged: &mut Vec<Loss>,
@@ -263,7 +269,7 @@ impl PlanSearch<'_> {
 
     /// Simulates a startup after these repairs, and a second crash after that. If the plan loses only the `unavoidable` number of messages,
     /// it is also tried under the other possible versions.
-    fn simulate_plan(
+    pub(super) fn simulate_plan(
         &mut self,
         remedies: &[Repair],
         unavoidable: u64,
@@ -338,6 +344,26 @@ impl PlanSearch<'_> {
     }
 }
 
+/// Returns false if other nodes were provided, and none of them has as much data in one of `files` as this node. Restoring that file would
+/// lose messages.
+fn replicas_may_have_files(store: &Store, files: &BTreeSet<StorePath>) -> Result<bool, ReadError> {
+    let data_end = |node: &Store, path| {
+        node.get(path)
+            .map(|file| end_of_data(&**file, 0))
+            .transpose()
+    };
+    for path in files.iter().filter(|_| !store.replicas.is_empty()) {
+        let mut longest = None;
+        for replica in store.replicas.iter() {
+            longest = longest.max(data_end(replica, path)?);
+        }
+        if longest.is_none() || longest < data_end(store, path)? {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
 /// Adds the plan to get `files` from a replica or a backup, unless the best local plan loses nothing.
 ///
 /// The restore plan comes first if it is the recommended one. Otherwise it comes second, as an alternative for operators who have such a
@@ -368,6 +394,12 @@ fn add_restore_from_backup_plan(
             starts: true,
             ..ExpectedPlanResult::default()
         },
+        notes: vec![Finding::new(
+            "plan-replica-may-lag",
+            Severity::Warning,
+            None,
+            facts! {},
+        )],
         ..Plan::default()
     };
     plans.insert(usize::from(!is_advised), restore);

@@ -75,12 +75,13 @@ pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> 
         plan.expect.starts && helps && !causes_unacceptable_harm(plan, &unrepaired)
     });
     // If two plans do equal harm, prefer the one that copies data from a replica's files. The repaired node then has the data even if no
-    // other node is running.
+    // other node is running. After that, prefer the smallest repair.
     repairs.sort_by_key(|plan| {
         (
             ranking_key(plan),
             !plan.copies_from_replica(),
             plan.remedies.len(),
+            plan.steps().count(),
         )
     });
     let mut offered: Vec<Plan> = Vec::new();

@@ -369,6 +369,10 @@ impl RecoveryOptionsBuilder {
         match option {
             "store" => request.store = Some(value.to_owned()),
             "at" => request.at = Some(values::parse_startup_time(value)?),
+            "replicas" => {
+                let usage = "--replicas takes the number of copies, this node included";
+                request.replicas = Some(values::parse_positive(usage, value)?);
+            }
             "user" => request.user = Some(values::parse_user(value)?),
             "broker" => request.release = Some(values::normalize_version(value)),
             "set" => {

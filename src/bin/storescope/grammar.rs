@@ -45,7 +45,9 @@ impl CommandSpec {
 
 pub const COMPLETIONS: &str = "completions";
 /// The options that select a store and describe its broker.
-pub const STORE_OPTIONS: [&str; 7] = ["store", "broker", "conf", "set", "settings", "user", "at"];
+pub const STORE_OPTIONS: [&str; 8] = [
+    "store", "broker", "conf", "set", "settings", "replicas", "user", "at",
+];
 
 pub const COMMANDS: [CommandSpec; 12] = [
     CommandSpec {
@@ -213,7 +215,7 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 27] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 28] = [
     (
         "verbose",
         None,
@@ -323,6 +325,11 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 27] = [
         "settings",
         Some("JSON"),
         "Kafka's topic settings: {\"orders\": {\"retention.ms\": \"-1\"}}",
+    ),
+    (
+        "replicas",
+        Some("N"),
+        "The number of copies of the data, this node included [default: from the files]",
     ),
     (
         "user",

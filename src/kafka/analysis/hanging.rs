@@ -40,7 +40,9 @@ pub(crate) fn hanging_transaction_findings(
         let applies = match log.replication {
             ReplicationRole::OnlyCopy => true,
             ReplicationRole::Follower => false,
-            ReplicationRole::Source | ReplicationRole::Unknown => is_truncated(),
+            ReplicationRole::Source | ReplicationRole::Elected | ReplicationRole::Unknown => {
+                is_truncated()
+            }
         };
         for open in log.all_open.iter().filter(|_| applies) {
             if is_transaction_hanging(open, log, &before, &after)? {

@@ -39,6 +39,7 @@ pub(crate) mod transactions;
 use super::format::layout;
 use super::open::cluster::{held_lock_finding, read_node_id};
 use super::open::cluster_image::ClusterImage;
+use super::open::missing_directories::missing_directories_finding;
 use super::open::replicas::NodeReplicationState;
 use super::open::{bootstrap, ids, preflight};
 use super::release::{BROKER_INFO, Release};
@@ -154,6 +155,7 @@ pub fn recover_without(
         findings.extend(stray::stray_findings(&broker, &strays));
     }
     findings.extend(partial::missing_file_findings(&broker));
+    findings.extend(missing_directories_finding(store, request, image.as_ref()));
     findings.extend(absent_partitions_finding(&broker));
     findings.extend(expired_producers_finding(&broker));
     findings.extend(held_lock_finding(store));

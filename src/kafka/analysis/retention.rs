@@ -177,6 +177,24 @@ impl RetentionDeletionTotals {
     }
 }
 
+/// Returns the newest record timestamp in the user topics after startup. Producers set these timestamps, so one of them can be wrong.
+pub(crate) fn newest_user_record_time(original: &Store, started: &RecoveryResult) -> Option<i64> {
+    let loaded = started.memory.downcast_ref::<LoadedBroker>()?;
+    let progress = &mut |_| {};
+    let mut broker = loaded.context_for_reading(original, &started.stages.first()?.after, progress);
+    let partitions = loaded.partitions.iter();
+    partitions
+        .filter(|partition| !layout::INTERNAL_TOPICS.contains(&partition.name.topic.as_str()))
+        .filter_map(|partition| {
+            partition
+                .segments
+                .values()
+                .rfind(|segment| segment.size > 0)
+        })
+        .filter_map(|segment| newest_record_timestamp(&mut broker, segment))
+        .max()
+}
+
 /// Returns the topics in the log cleaner's checkpoint. With ZooKeeper, nothing else in the directory shows that a topic is compacted.
 pub(crate) fn compacted_topics(store: &Store) -> impl Iterator<Item = String> {
     let path = StorePath::new(layout::CLEANER_OFFSETS);

@@ -59,6 +59,8 @@ pub(crate) struct PartitionAssignment {
     pub isr: Vec<i64>,
     /// Replicas that have left the ISR and still have every committed record.
     pub eligible: Vec<i64>,
+    /// The id of the log directory of each replica, in the order of `replicas`. It is empty before Kafka 3.7.
+    pub directories: Vec<String>,
 }
 
 /// The values of `ConfigResource.Type`.
@@ -193,6 +195,13 @@ impl ClusterImage {
                     if let Some(changed) = schema::get_integer_list_field(members, name) {
                         *brokers = changed;
                     }
+                }
+                if let Some(ids) = schema::get_list_field(members, "directories") {
+                    let ids = ids.iter().filter_map(|id| match id {
+                        SchemaValue::Uuid(id) => Some(id.clone()),
+                        _ => None,
+                    });
+                    partition.directories = ids.collect();
                 }
             }
             "FeatureLevelRecord" if text("name") == Some("metadata.version") => {

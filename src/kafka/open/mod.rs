@@ -14,6 +14,7 @@
 //! | [`detect_version`] | infers the Kafka version from the files |
 //! | `replicas` | which other nodes have a copy of each partition |
 //! | [`server_properties`] | finds and reads the broker's configuration file |
+//! | `missing_directories` | log directories that are missing from the input |
 //! | [`missing_files`] | top-level files that are missing from the input |
 
 pub mod bootstrap;
@@ -25,6 +26,7 @@ pub(crate) mod file_use;
 pub(crate) mod identity;
 pub mod ids;
 pub(crate) mod loose;
+pub(crate) mod missing_directories;
 pub mod missing_files;
 pub(crate) mod preflight;
 pub(crate) mod replicas;

@@ -1,13 +1,19 @@
 //! Reads from the metadata log which other nodes have a copy of each partition, and of the metadata log itself.
 //!
+//! A ZooKeeper broker has no such log. The options or its settings then suggest one state for all partitions.
+//!
 //! This node's copy of the metadata may be out of date, so repair plans that rely on the result tell the operator what to verify first.
 
 use super::cluster::read_node_id;
 use super::cluster_image::ClusterImage;
 use crate::broker::RecoveryOptions;
+use crate::decode::java;
+use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
+use crate::kafka::options::REPLICATION_SETTINGS;
 use crate::kafka::startup::batches::read_small_file;
+use crate::recovery::result::basis::{Premise, PremiseState};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
@@ -19,6 +25,12 @@ pub(crate) struct NodeReplicationState {
     partitions: BTreeMap<String, ReplicationRole>,
     /// The state of any partition that the metadata does not list.
     otherwise: ReplicationRole,
+    /// How the state of the partitions is known.
+    source: PremiseState,
+    /// The partitions that the metadata assigns to this node.
+    assigned: Vec<StorePath>,
+    /// True if this node is the cluster's only controller and only broker.
+    is_single_node: bool,
     /// True if another controller can resend any metadata that this node truncates.
     pub has_other_controllers: bool,
 }
@@ -58,7 +70,9 @@ impl NodeReplicationState {
         let image = image.filter(|_| node.is_some());
         let partitions = image.into_iter().flat_map(ClusterImage::partitions).map(
             |(topic, _, number, partition)| {
-                let replication = if partition
+                let replication = if request.replicas == Some(1) {
+                    ReplicationRole::OnlyCopy
+                } else if partition
                     .isr
                     .iter()
                     .chain(&partition.eligible)
@@ -76,15 +90,77 @@ impl NodeReplicationState {
         let is_single_node = !voters.is_empty()
             && !has_other_controllers
             && image.is_some_and(|image| !image.registered.keys().any(is_other));
+        let (otherwise, source) = match request.replicas {
+            Some(1) => (ReplicationRole::OnlyCopy, PremiseState::Given),
+            _ if is_single_node => (ReplicationRole::OnlyCopy, PremiseState::Read),
+            _ if image.is_some() => (ReplicationRole::Unknown, PremiseState::Read),
+            Some(_) => (ReplicationRole::Follower, PremiseState::Given),
+            // If the other nodes' files are at hand, a plan copies what they have and nothing needs to be assumed.
+            None if store.replicas.is_empty() && settings_suggest_replicas(request) => {
+                (ReplicationRole::Follower, PremiseState::Inferred)
+            }
+            None => (ReplicationRole::Unknown, PremiseState::Unknown),
+        };
+        let assigned = image.into_iter().flat_map(ClusterImage::partitions);
+        let assigned = assigned
+            .filter(|(.., partition)| node.is_some_and(|node| partition.replicas.contains(&node)))
+            .map(|(topic, _, number, _)| StorePath::new(&format!("{topic}-{number}")));
         Self {
             partitions: partitions.collect(),
-            otherwise: if is_single_node {
-                ReplicationRole::OnlyCopy
-            } else {
-                ReplicationRole::Unknown
-            },
+            otherwise,
+            source,
+            assigned: assigned.collect(),
+            is_single_node,
             has_other_controllers,
         }
+    }
+
+    /// Returns the state of each partition that the node serves from `store`.
+    fn roles(&self, store: &Store) -> Vec<ReplicationRole> {
+        let served = self.assigned.iter().filter(|dir| store.is_dir(dir));
+        let roles: Vec<_> = served.map(|dir| self.partition_replication(dir)).collect();
+        if roles.is_empty() {
+            vec![self.otherwise]
+        } else {
+            roles
+        }
+    }
+
+    /// Returns true if every partition has another in-sync replica.
+    pub fn has_only_followers(&self, store: &Store) -> bool {
+        self.roles(store)
+            .iter()
+            .all(|role| *role == ReplicationRole::Follower)
+    }
+
+    /// Counts the partitions that the metadata assigns to this node, and that have no folder in `store`.
+    pub fn count_absent_partitions(&self, store: &Store) -> usize {
+        self.assigned
+            .iter()
+            .filter(|dir| !store.is_dir(dir))
+            .count()
+    }
+
+    /// Sums up the state of the partitions in `store` as a premise of the advice.
+    pub fn premise(&self, store: &Store) -> Premise {
+        let roles = self.roles(store);
+        let count = |role| roles.iter().filter(|own| **own == role).count();
+        let (followers, unknown) = (
+            count(ReplicationRole::Follower),
+            count(ReplicationRole::Unknown),
+        );
+        let id = match self.source {
+            _ if unknown > 0 => return Premise::new(PremiseState::Unknown, "role.unknown"),
+            _ if count(ReplicationRole::OnlyCopy) == roles.len() => "role.only-copy",
+            PremiseState::Inferred => "role.replicated",
+            _ if followers == roles.len() => "role.in-sync",
+            _ => "role.partly-in-sync",
+        };
+        Premise::with_facts(
+            self.source,
+            id,
+            facts! { n = roles.len().saturating_sub(followers) },
+        )
     }
 
     /// Returns the replication state of the partition in folder `dir`.
@@ -97,6 +173,16 @@ impl NodeReplicationState {
 
     /// Returns true if this node is the cluster's only controller and only broker.
     pub fn is_single_node(&self) -> bool {
-        self.otherwise == ReplicationRole::OnlyCopy
+        self.is_single_node
     }
+}
+
+/// Returns true if the broker's defaults give a topic several replicas. A topic can override them.
+fn settings_suggest_replicas(request: &RecoveryOptions) -> bool {
+    let values = REPLICATION_SETTINGS
+        .iter()
+        .filter_map(|key| request.settings.get(*key));
+    values
+        .filter_map(|value| java::parse_int(value.trim()))
+        .any(|copies| copies > 1)
 }

@@ -6,7 +6,7 @@ use crate::broker::BrokerConf;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::kafka::format::layout::META_PROPERTIES;
 use crate::kafka::options::file::{VOTERS, ZOOKEEPER, is_rejected_by_any_version};
-use crate::kafka::options::{SETTINGS, constraints};
+use crate::kafka::options::{REPLICATION_SETTINGS, SETTINGS, constraints};
 use crate::store::{ReadAt, Store, StorePath};
 
 /// Every broker configuration has at least one of these keys.
@@ -62,6 +62,7 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     let settings = settings.filter(|(key, value)| {
         SETTINGS.contains(&key.as_str())
             || [VOTERS, ZOOKEEPER].contains(&key.as_str())
+            || REPLICATION_SETTINGS.contains(&key.as_str())
             || is_rejected_by_any_version(key, value)
             || has_malformed_unicode_escape(value)
             || is_violated && constraints::KEYS.contains(&key.as_str())

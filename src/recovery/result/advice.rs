@@ -1,5 +1,6 @@
 //! The single recommended action for a store. Every command, the web page and the report get it from [`AdvisedAction::of`].
 
+use super::basis::{StatedPremise, Subject};
 use serde::{Deserialize, Serialize};
 
 /// The recommended action for a store.
@@ -25,6 +26,12 @@ pub struct Advice {
     pub action: AdvisedAction,
     /// The advice as an English sentence, for users who read the JSON output.
     pub sentence: String,
+    /// The premises of the advice, one for each subject.
+    #[serde(default)]
+    pub basis: Vec<StatedPremise>,
+    /// The subjects that are not settled and could change the action.
+    #[serde(default, rename = "dependsOn")]
+    pub depends_on: Vec<Subject>,
 }
 
 impl AdvisedAction {

@@ -1,6 +1,7 @@
 //! Derives the advice from a startup and the plans that were tried for it.
 
 use super::advice::AdvisedAction;
+use super::basis::Basis;
 use super::outcome::{EndKind, Outcome};
 use super::plan::Plan;
 use crate::recovery::edit::Edit;
@@ -29,7 +30,7 @@ impl<'p> AdviceReason<'p> {
         if outcome.end.beside {
             return Self::DoesNotStart;
         }
-        if outcome.is_limited() {
+        if outcome.is_limited() || Basis::of(outcome, plans).files.is_decisive {
             return Self::Limited;
         }
         let plans = plans.unwrap_or_default();

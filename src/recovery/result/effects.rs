@@ -49,6 +49,8 @@ pub(crate) enum ReplicationRole {
     Follower,
     /// Other replicas exist, but they copy from this node and send nothing back.
     Source,
+    /// Other replicas exist, and the files do not show whether this node was their leader. It may have the only copy of some messages.
+    Elected,
     /// Neither the files nor the settings show whether the log has other replicas.
     Unknown,
 }

@@ -4,6 +4,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
+//! | [`basis`] | The premises of the advice. |
 //! | [`advice`] | The recommended action. |
 //! | [`amount`] | Quantities of bytes and messages. |
 //! | [`effects`] | What a startup does to applications, apart from losses. |
@@ -14,12 +15,14 @@
 //! | [`difference`] | Compares two outcomes. |
 //! | [`partial_log`] | Findings for a log whose older files are absent. |
 //! | [`plan`] | Repair plans and their expected results. |
+//! | `premises` | Finds the basis of an outcome and its plans. |
 //! | `advice_reason` | Derives the advice from an outcome and its plans. |
 //! | [`check_report`] | The result of checking a store for damage. |
 
 pub mod advice;
 pub(crate) mod advice_reason;
 pub mod amount;
+pub mod basis;
 pub mod check_report;
 pub mod difference;
 pub mod effects;
@@ -28,4 +31,5 @@ pub mod outcome;
 pub mod partial_log;
 pub mod partition;
 pub mod plan;
+pub(crate) mod premises;
 pub mod preview;

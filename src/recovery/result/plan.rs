@@ -1,6 +1,7 @@
 //! Plans: ways to start a broker on a repaired copy of its store, with their expected results. [`crate::what_if::plans`] finds them.
 
 use super::advice::AdvisedAction;
+use super::basis::Basis;
 use super::effects::StartupSideEffects;
 use super::losses::{Loss, LossCount};
 use crate::recovery::edit::Edit;
@@ -62,6 +63,9 @@ pub struct Plan {
     /// The findings about truncations that earlier startups made. Only the plan without repairs has them.
     #[serde(default)]
     pub history: Vec<Finding>,
+    /// The premises of the assessment. Only the plan without repairs has them; see [`Basis::of`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub basis: Option<Basis>,
 }
 
 /// A manual action that the operator should take, for a problem that no edit to a copy of the store can solve.
@@ -98,6 +102,9 @@ pub const NEVER_READY: &str = "ready";
 
 /// The ID of the repair that copies damaged ranges from another node.
 pub(crate) const FROM_REPLICA: &str = "from-replica";
+
+/// The id of the note that a plan writes fillers, although the node may have a replica with the original messages.
+pub(crate) const ONLY_WITHOUT_REPLICAS: &str = "plan-only-without-replicas";
 
 impl Plan {
     /// Yields the edits of all repairs in order.

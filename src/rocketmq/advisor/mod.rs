@@ -1,5 +1,6 @@
 //! Assesses the impact of a RocketMQ startup: which messages applications lose, receive twice or cannot read afterwards.
 
+mod premises;
 mod unaffected;
 
 use super::analysis::losses::{self, QueueDefects};
@@ -13,7 +14,9 @@ use super::options::Options;
 use super::release::Release;
 use super::startup::metadata::config;
 use super::{consumer_offsets, repairs};
-use crate::broker::advisor::{SimulatedStartup, StartupImpact, StartupImpactAnalyzer};
+use crate::broker::advisor::{
+    BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
+};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::facts;
@@ -21,7 +24,7 @@ use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::recovery::result::losses::{Loss, LossCount, LossFate};
-use crate::recovery::result::plan::ManualPrerequisite;
+use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS};
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Finding, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
@@ -44,6 +47,7 @@ const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("compaction-passed-by", AdvisedAction::Restore),
     ("clean-up-forced", AdvisedAction::Configure),
     ("clean-up-disk", AdvisedAction::Configure),
+    (premises::WRITE_LIMIT, AdvisedAction::Configure),
     ("positions-disk-was-full", AdvisedAction::Configure),
 ];
 
@@ -141,7 +145,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         // master do not show whether it has a slave.
         let may_have_slaves = matches!(
             replication,
-            ReplicationRole::Source | ReplicationRole::Unknown
+            ReplicationRole::Source | ReplicationRole::Elected | ReplicationRole::Unknown
         );
         let early = outcome
             .hazards()
@@ -168,9 +172,11 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             ..StartupSideEffects::default()
         };
         let offset_findings = positions.findings.iter().filter(|_| delivers);
+        let write_limit = premises::write_limit_finding(edited, &clean_up);
         let findings = outcome
             .findings
             .iter()
+            .chain(&write_limit)
             .chain(&clean_up.findings)
             .chain(offset_findings);
         let missing = ManualPrerequisite::most_urgent(MISSING_DATA_PREREQUISITES, findings.clone());
@@ -181,7 +187,10 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             ReplicationRole::Follower if count.refetched > 0 || is_short || truncates => {
                 Some("plan-needs-master")
             }
-            ReplicationRole::Unknown if has_filler => Some("plan-only-without-replicas"),
+            ReplicationRole::Unknown if has_filler => Some(ONLY_WITHOUT_REPLICAS),
+            ReplicationRole::Elected if has_filler && edited.replicas.is_empty() => {
+                Some(ONLY_WITHOUT_REPLICAS)
+            }
             ReplicationRole::Unknown
                 if truncates && count.lost() > 0 && trial.remedies.is_empty() =>
             {
@@ -215,6 +224,15 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
                 .collect(),
             prefers_restore: replication == ReplicationRole::Source,
         })
+    }
+
+    fn premises(
+        &self,
+        store: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+    ) -> BrokerPremises {
+        premises::premises(store, started, options)
     }
 
     /// Returns the path settings for a broker that runs on this store. Each path is explicit, because `broker.conf` can place it outside

@@ -3,7 +3,7 @@
 
 use crate::broker::BrokerConf;
 use crate::decode::properties::has_malformed_unicode_escape;
-use crate::rocketmq::options::{UNSIMULATED_SETTINGS, file};
+use crate::rocketmq::options::{FLUSH_TYPE, SYNC_FLUSH, UNSIMULATED_SETTINGS, file};
 use crate::store::{ReadAt, Store, StorePath};
 
 /// Every real `broker.conf` has at least one of these keys, which distinguishes it from other configuration files.
@@ -50,8 +50,12 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     is_brokers.then_some(BrokerConf::new(file, settings))
 }
 
-/// Returns true if a `broker.conf` setting may affect recovery. The only exception is an unsimulated feature that is set to `false`.
+/// Returns true if a `broker.conf` setting may affect recovery or the advice. An unsimulated feature that is set to `false` does not, and
+/// neither does the default way to flush.
 fn affects_recovery(key: &str, value: &str) -> bool {
+    if key == FLUSH_TYPE {
+        return value == SYNC_FLUSH;
+    }
     !UNSIMULATED_SETTINGS.contains(&key) || !value.trim().eq_ignore_ascii_case("false")
 }
 

@@ -1,6 +1,8 @@
 //! Reads from the settings and the files whether a node has other replicas.
 
 use crate::broker::RecoveryOptions;
+use crate::facts;
+use crate::recovery::result::basis::{Premise, PremiseState};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::options::{Options, ROLE, file};
@@ -12,30 +14,43 @@ pub(crate) fn replication_role(
     request: &RecoveryOptions,
     options: &Options,
 ) -> ReplicationRole {
+    role_and_premise(store, request, options).0
+}
+
+/// Returns the node's role in replication, and how it is known.
+pub(crate) fn role_and_premise(
+    store: &Store,
+    request: &RecoveryOptions,
+    options: &Options,
+) -> (ReplicationRole, Premise) {
+    use PremiseState::{Given, Inferred, Read, Unknown};
     let settings = file::resolve_effective_settings(request, options);
-    let [role, _, peers] = ROLE.map(|key| settings.get(key));
-    if layout::dledger_dir(store).is_some() {
-        let has_one_node = peers.is_some_and(|peers| !peers.trim_end_matches(';').contains(';'));
-        return if has_one_node {
-            ReplicationRole::OnlyCopy
-        } else {
-            ReplicationRole::Follower
-        };
-    }
     // `brokerId` is not consulted, because `BrokerStartup` resets it to 0 unless the role is SLAVE.
-    match role {
-        _ if options.controller_mode => ReplicationRole::Follower,
-        Some("SLAVE") => ReplicationRole::Follower,
-        Some("SYNC_MASTER") => ReplicationRole::Source,
+    let [configured, _, peers] = ROLE.map(|key| settings.get(key));
+    let is_dledger = layout::dledger_dir(store).is_some();
+    let has_one_peer = peers.is_some_and(|peers| !peers.trim_end_matches(';').contains(';'));
+    let (role, state, id) = match (request.replicas, configured) {
+        (Some(1), _) => (ReplicationRole::OnlyCopy, Given, "role.only-copy"),
+        _ if is_dledger && has_one_peer => (ReplicationRole::OnlyCopy, Read, "role.only-copy"),
+        // DLedger acknowledges a message only when a majority has it. A leader that the other nodes elect therefore has every
+        // acknowledged message, even if this node was the leader before.
+        (Some(_), _) if is_dledger => (ReplicationRole::Follower, Given, "role.dledger"),
+        _ if is_dledger => (ReplicationRole::Follower, Inferred, "role.dledger"),
+        // A master under a controller acknowledges messages alone once its slaves have left the SyncStateSet.
+        _ if options.controller_mode => (ReplicationRole::Elected, Unknown, "role.elected"),
+        (_, Some("SLAVE")) => (ReplicationRole::Follower, Read, "role.slave"),
+        (_, Some("SYNC_MASTER")) => (ReplicationRole::Source, Read, "role.sync-master"),
+        (Some(_), _) => (ReplicationRole::Source, Given, "role.copies"),
         // The default role, ASYNC_MASTER, is used both with and without slaves, so it does not show whether replicas exist.
-        _ => ReplicationRole::Unknown,
-    }
+        (None, _) => (ReplicationRole::Unknown, Unknown, "role.unknown"),
+    };
+    let facts = facts! { n = u64::from(request.replicas.unwrap_or(0)) };
+    (role, Premise::with_facts(state, id, facts))
 }
 
 /// Returns true for a broker configured as a permanent slave, without DLedger or a controller to elect it master. A permanent slave
 /// delivers no delayed, scheduled or transactional messages, and copies `config/` from its master.
 pub(crate) fn is_fixed_slave(store: &Store, request: &RecoveryOptions, options: &Options) -> bool {
     replication_role(store, request, options) == ReplicationRole::Follower
-        && !options.controller_mode
         && layout::dledger_dir(store).is_none()
 }

@@ -6,9 +6,9 @@
 //! Source: `MixAll#properties2Object`, and the setters of `MessageStoreConfig` and `BrokerConfig` (4.4 to 5.3).
 
 use super::{
-    COMPACTION, EXTENSION_SIZE, LOG_FOLDERS, NAME_SERVERS, Options, PORTS, PREFERRED_QUEUES,
-    QUEUE_SETTINGS, RETENTION_SETTINGS, ROLE, SETTINGS, STORAGE_MODE_SETTINGS, TIMER,
-    UNSIMULATED_SETTINGS,
+    COMPACTION, EXTENSION_SIZE, FLUSH_TYPE, LOG_FOLDERS, NAME_SERVERS, Options, PORTS,
+    PREFERRED_QUEUES, QUEUE_SETTINGS, RETENTION_SETTINGS, ROLE, SETTINGS, STORAGE_MODE_SETTINGS,
+    TIMER, UNSIMULATED_SETTINGS,
 };
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
@@ -40,7 +40,8 @@ const SETTINGS_BY_FIRST_VERSION: [(&str, &[&str]); 7] = [
     ("5.3.1", &[super::DOUBLE_WRITE]),
 ];
 
-const STRING_SETTINGS: [&str; 10] = [
+const STRING_SETTINGS: [&str; 11] = [
+    FLUSH_TYPE,
     "messageDelayLevel",
     "storeType",
     "deleteWhen",
@@ -69,7 +70,7 @@ pub(crate) fn intended_setting(key: &str) -> Option<&'static str> {
         &TIMER,
         &COMPACTION,
         &UNSIMULATED_SETTINGS,
-        &[NAME_SERVERS],
+        &[NAME_SERVERS, FLUSH_TYPE],
     ];
     let current = lists.into_iter().flatten().map(|name| (*name, *name));
     let key = key.strip_prefix(BYTE_ORDER_MARK).unwrap_or(key);

@@ -75,8 +75,10 @@ pub fn propose_repairs(
     match replication::replication_role(store, request, options) {
         ReplicationRole::Follower => bridge = refetch::truncate_at_first_damage(store, lost),
         // Write no filler records on a master. Its slave still has the destroyed messages, and fillers would hide them
-        // permanently.
-        ReplicationRole::Source if bridge.id == BRIDGE => bridge.edits.clear(),
+        // permanently. If the slave's store was provided, a plan has already copied what it has.
+        ReplicationRole::Source if bridge.id == BRIDGE && store.replicas.is_empty() => {
+            bridge.edits.clear()
+        }
         _ => {}
     }
     let queues =

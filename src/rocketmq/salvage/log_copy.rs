@@ -34,8 +34,10 @@ impl ReplicaCommitLog {
     pub fn new(store: &Store, request: &RecoveryOptions) -> Result<Self, ReadError> {
         let (files, options) = (records::commit_log_files(store), options_of(store, request));
         let is_elected = options.controller_mode || layout::dledger_dir(store).is_some();
-        let is_follower =
-            replication::replication_role(store, request, &options) == ReplicationRole::Follower;
+        let is_follower = matches!(
+            replication::replication_role(store, request, &options),
+            ReplicationRole::Follower | ReplicationRole::Elected
+        );
         let has_role = ROLE.iter().any(|key| {
             file::resolve_effective_settings(request, &options)
                 .get(key)

@@ -307,6 +307,7 @@ impl Route {
             FOLDER => self.asked.store = Some(value.to_owned()),
             RELEASE => self.asked.release = Some(value.to_owned()),
             STARTUP_TIME => self.asked.at = value.parse().ok(),
+            REPLICAS => self.asked.replicas = value.parse().ok().filter(|copies| *copies > 0),
             USER => self.asked.user = value.parse().ok(),
             TOPICS => self.asked.topics = serde_json::from_str(value).unwrap_or_default(),
             EDITS => self.asked.edits = serde_json::from_str(value).unwrap_or_default(),
@@ -349,6 +350,9 @@ impl Route {
         }
         if let Some(at) = self.asked.at {
             add(STARTUP_TIME, at.to_string());
+        }
+        if let Some(copies) = self.asked.replicas {
+            add(REPLICAS, copies.to_string());
         }
         if let Some(user) = self.asked.user {
             add(USER, user.to_string());
@@ -411,6 +415,8 @@ const SETTING: &str = "set.";
 const STARTUP_TIME: &str = "at";
 /// The URL parameter for the user that runs the broker, as `UID` or `UID:GID`.
 const USER: &str = "user";
+/// The URL parameter for the number of copies of the data.
+const REPLICAS: &str = "replicas";
 /// The URL parameter for the per-topic settings.
 const TOPICS: &str = "topics";
 const EDITS: &str = "edits";
@@ -569,6 +575,7 @@ mod tests {
                             ]
                             .into(),
                             store: chosen.as_ref().map(|_| "a/b c".to_owned()),
+                            replicas: chosen.as_ref().map(|_| 3),
                             user: chosen.as_ref().map(|_| "3000:0".parse().unwrap()),
                             edits: vec![Edit::delete(StorePath::new("abort & \"%\" 商店"))],
                             actions: vec![SimulatedWriteOrFault::Delete {

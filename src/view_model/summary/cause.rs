@@ -24,7 +24,7 @@ use crate::view_model::layout::selection;
 use std::cmp::Reverse;
 
 /// The IDs of the findings that explain why intact messages cannot be consumed, the most specific first. Each has a text `cause.<id>`.
-pub(super) const UNREACHABLE_FINDINGS: [&str; 16] = [
+pub(crate) const UNREACHABLE_FINDINGS: [&str; 16] = [
     "k-not-migrated",
     "k-no-topic-id",
     "k-not-here-deleted",

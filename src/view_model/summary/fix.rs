@@ -1,22 +1,20 @@
 //! The part of the summary that says what to do, and under which conditions that advice holds.
 
-use super::cause::UNREACHABLE_FINDINGS;
-use super::{SummaryContext, join_sentences};
+use super::{SummaryContext, basis, join_sentences};
 use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
-use crate::recovery::result::outcome::{AlternativeReleases, ComparedVerdictField};
-use crate::recovery::result::plan::{ManualPrerequisite, Plan};
+use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS, Plan};
 use crate::recovery::{Fact, Finding, Severity};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::{
     advice_to_copy_older_files, advice_without_plans, describe_unchecked_parts,
 };
 
-/// The IDs of notes that say when to choose a plan, such as "if this node is a slave". Such a note is shown only next to its plan, and not
-/// among the summary's conditions.
-const OTHER_PLAN_NOTES: [&str; 2] = ["plan-if-slave", "plan-if-follower"];
+/// The IDs of notes that say when to choose a plan, such as "if this node is a slave". Such a note is shown only next to its plan, because
+/// the headline already has both branches.
+const OTHER_PLAN_NOTES: [&str; 3] = ["plan-if-slave", "plan-if-follower", ONLY_WITHOUT_REPLICAS];
 /// The IDs of findings that a repair can fix, so the summary does not advise restoring from a backup for them. If a plan leaves such a
 /// finding unfixed, the plan lists it as a prerequisite instead.
 const REPAIRABLE_FINDINGS: [&str; 4] = [
@@ -108,7 +106,8 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
             conditions.push(context.sentence("advice.unexamined", &facts));
         }
     }
-    conditions.extend(version_caveat(context));
+    conditions.extend(untested_version_caveat(context));
+    conditions.extend(basis::unflushed_caveat(context));
     conditions.retain(|condition| !condition.is_empty());
     conditions
 }
@@ -155,34 +154,12 @@ fn describe_prerequisite(first: &ManualPrerequisite, language: Language) -> Sent
     }
 }
 
-/// Returns a caveat about the broker version in two cases: the version was not tested, or another version that could have written the files
-/// gives different advice or losses.
-fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
+/// Names the tested version that was simulated in place of an untested one.
+fn untested_version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
     let broker = &context.outcome.broker;
-    let release = Fact::word(format!("{} {}", broker.family, broker.release));
-    if let Some(rules) = broker.stand_in() {
-        let facts = facts! { release = release, rules = Fact::word(rules.clone()) };
-        return Some(context.sentence("release.rules-of", &facts));
-    }
-    let candidates = context.outcome.candidates.iter();
-    let differing = candidates.filter(|candidate| changes_advice_or_losses(candidate));
-    let of_plan = context.advised_plan().into_iter();
-    let of_plan = of_plan.flat_map(|plan| &plan.elsewhere);
-    let mut versions = differing
-        .flat_map(|candidate| candidate.releases.iter().map(String::as_str))
-        .chain(of_plan.filter_map(|(name, _)| name.rsplit(' ').next()));
-    let other = Fact::word(versions.next()?.to_owned());
-    let facts = facts! { release = release, other = other };
-    Some(context.sentence("condition.version", &facts))
-}
-
-fn changes_advice_or_losses(candidate: &AlternativeReleases) -> bool {
-    candidate.differs.iter().any(|differs| match differs {
-        ComparedVerdictField::End { left, right, .. } => left != right,
-        ComparedVerdictField::Ledger { part, .. } => part == "cutReadable",
-        ComparedVerdictField::Hazard { hazard, .. } => {
-            UNREACHABLE_FINDINGS.contains(&hazard.as_str())
-        }
-        ComparedVerdictField::Mark { .. } | ComparedVerdictField::Count { .. } => false,
-    })
+    let facts = facts! {
+        release = Fact::word(format!("{} {}", broker.family, broker.release)),
+        rules = Fact::word(broker.stand_in()?.clone()),
+    };
+    Some(context.sentence("release.rules-of", &facts))
 }

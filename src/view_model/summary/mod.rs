@@ -1,5 +1,6 @@
 //! The summary of a result: the action, the cause, the fix, then the numbers. The page, the terminal and the report all show it.
 
+mod basis;
 mod cause;
 mod fix;
 mod headline;
@@ -7,6 +8,8 @@ mod history;
 mod options;
 mod warnings;
 
+pub use basis::stated_premises;
+pub(crate) use cause::UNREACHABLE_FINDINGS;
 pub use fix::plan_conditions;
 
 use super::Tone;
@@ -15,6 +18,7 @@ use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
+use crate::recovery::result::basis::Basis;
 use crate::recovery::result::losses::LossCount;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Facts, Finding, Outcome};
@@ -28,6 +32,8 @@ pub struct Summary {
     pub tone: Tone,
     /// The advised action and its consequence, in one line.
     pub headline: Sentence,
+    /// The rest of the headline, if an unsettled premise decides the action: what to do in each case, and how to settle it.
+    pub branches: Option<Sentence>,
     /// What is wrong, in which file and at which offset.
     pub cause: Option<Sentence>,
     pub fix: Option<Sentence>,
@@ -39,6 +45,8 @@ pub struct Summary {
     pub numbers: Vec<(Sentence, u64)>,
     /// The warnings, the most severe first. The first warning of each kind comes before all repetitions.
     pub warnings: Vec<Warning>,
+    /// What the advice rests on, in one or two lines.
+    pub basis: Sentence,
 }
 
 /// A row in the table that compares the plans.
@@ -112,10 +120,16 @@ pub fn summary(
         ),
     };
     let explained = cause.as_ref().map_or(&[][..], |cause| &cause.findings);
+    let branches = basis::branches(&context);
     Summary {
         action: context.action,
-        tone,
+        tone: match tone {
+            Tone::Verified | Tone::Trusted if branches.is_some() => Tone::Warn,
+            _ => tone,
+        },
         headline,
+        branches,
+        basis: basis::basis_line(&context),
         fix,
         conditions,
         options,
@@ -151,6 +165,7 @@ struct SummaryContext<'r> {
     plans: &'r [Plan],
     reason: AdviceReason<'r>,
     action: AdvisedAction,
+    basis: Basis,
     /// The plan to start the store as it is.
     unrepaired: Option<&'r Plan>,
     /// The messages that are lost if the store is started unchanged. All counts are zero if they are not known.
@@ -170,6 +185,7 @@ impl<'r> SummaryContext<'r> {
             plans: all,
             reason: AdviceReason::of(outcome, plans),
             action: AdvisedAction::of(outcome, plans),
+            basis: Basis::of(outcome, plans),
             unrepaired,
             losses: losses.or(outcome.losses).unwrap_or_default(),
             language,

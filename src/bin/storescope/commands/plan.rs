@@ -107,7 +107,8 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
         .filter(|one| !with_plan.contains(one));
     let top = edited_notice(outcome, language)
         .into_iter()
-        .chain([result.headline]);
+        .chain([result.headline])
+        .chain(result.branches);
     let top = top.chain(result.cause).chain(fix).chain(conditions);
     let mut lines: Vec<String> = top.map(|sentence| sentence.to_string()).collect();
     lines.extend(severe_hazard_lines(outcome, language));

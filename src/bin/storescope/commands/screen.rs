@@ -5,10 +5,10 @@ use crate::wrap;
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, numbers};
+use storescope::recovery::Outcome;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::outcome::EndKind;
 use storescope::recovery::result::plan::Plan;
-use storescope::recovery::{Fact, Outcome};
 use storescope::view_model::summary::{Summary, edited_notice, summary};
 use textwrap::core::display_width;
 
@@ -35,7 +35,10 @@ pub fn summary_lines(
     };
     let mut top = Vec::new();
     let notice = edited_notice(outcome, language);
-    for sentence in notice.iter().chain([&screen.summary.headline]) {
+    let headline = [&screen.summary.headline]
+        .into_iter()
+        .chain(&screen.summary.branches);
+    for sentence in notice.iter().chain(headline) {
         top.extend(wrap::wrap_line(&sentence.to_string(), screen.width));
     }
     let before = [
@@ -235,20 +238,11 @@ impl SummaryScreen {
         if outcome.end.kind == EndKind::Unreadable {
             return Vec::new();
         }
-        let broker = &outcome.broker;
-        let facts =
-            facts! { release = Fact::word(format!("{} {}", broker.family, broker.release)) };
-        let key = if broker.found == "asked" {
-            "screen.version"
-        } else {
-            "screen.version-assumed"
-        };
-        let hint = (!args.verbose).then(|| self.language.sentence("screen.verbose", &facts! {}));
-        let footer = self
-            .language
-            .sentence(key, &facts)
-            .then(hint.unwrap_or_default());
-        wrap::wrap_line(&footer.to_string(), self.width)
+        let mut lines = self.wrap_with_label(Some("screen.basis"), &self.summary.basis.to_string());
+        if !args.verbose {
+            lines.push(self.language.plain("screen.verbose", &facts! {}));
+        }
+        lines
     }
 }
 

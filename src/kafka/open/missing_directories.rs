@@ -1,0 +1,102 @@
+//! Detects that the input has only some of a broker's directories. A verdict on them would not hold for the broker.
+
+use super::cluster::{is_kraft_meta_properties, read_node_id, read_property};
+use super::cluster_image::ClusterImage;
+use crate::broker::RecoveryOptions;
+use crate::facts;
+use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
+use crate::kafka::options::file::split_list;
+use crate::recovery::{Fact, Finding, Severity};
+use crate::store::{Store, StorePath};
+use std::collections::BTreeSet;
+
+/// The start of the directory ids that Kafka reserves for "unassigned", "lost" and "migrating".
+const RESERVED_ID_PREFIX: &str = "AAAAAAAAAAAAAAAAAAAA";
+
+/// Returns a limiting finding if a directory of the broker is not in the input. The settings decide if they list the directories.
+/// Otherwise the KRaft metadata (`image`) does.
+pub(crate) fn missing_directories_finding(
+    store: &Store,
+    options: &RecoveryOptions,
+    image: Option<&ClusterImage>,
+) -> Option<Finding> {
+    let configured = configured_directories(options);
+    let finding = if configured.is_empty() {
+        absent_metadata_log(store).or_else(|| directory_in_metadata(store, image?))
+    } else {
+        directory_in_settings(store, &configured)
+    };
+    finding.map(Finding::limiting)
+}
+
+fn configured_directories(options: &RecoveryOptions) -> BTreeSet<&str> {
+    let setting = |key| options.settings.get(key).or(options.host_settings.get(key));
+    let Some(data) = setting("log.dirs").or(setting("log.dir")) else {
+        return BTreeSet::new();
+    };
+    let metadata = setting("metadata.log.dir").map(|path| path.trim());
+    let paths = split_list(data).chain(metadata);
+    let paths = paths.map(|path| path.trim_end_matches(['/', '\\']));
+    paths.filter(|path| !path.is_empty()).collect()
+}
+
+fn directory_in_settings(store: &Store, configured: &BTreeSet<&str>) -> Option<Finding> {
+    let provided = store.directories.len().max(1);
+    if provided >= configured.len() {
+        return None;
+    }
+    let paths: Vec<&str> = configured.iter().copied().collect();
+    let facts =
+        facts! { provided = provided, count = paths.len(), paths = Fact::text(paths.join(", ")) };
+    Some(Finding::new(
+        "k-directories-missing",
+        Severity::Warning,
+        None,
+        facts,
+    ))
+}
+
+/// Every KRaft node has a metadata log, so a directory of partitions without one is not the node's only directory.
+fn absent_metadata_log(store: &Store) -> Option<Finding> {
+    let is_partition =
+        |dir: &StorePath| layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL).is_some();
+    let is_absent = !store.is_dir(&StorePath::new(layout::METADATA_DIR))
+        && is_kraft_meta_properties(store, &StorePath::new(META_PROPERTIES))
+        && store.dirs().any(is_partition);
+    is_absent.then(|| Finding::new("k-metadata-elsewhere", Severity::Warning, None, facts! {}))
+}
+
+/// From Kafka 3.7 the metadata has the id of the directory that holds each replica.
+fn directory_in_metadata(store: &Store, image: &ClusterImage) -> Option<Finding> {
+    let node = read_node_id(store)?;
+    let directories = store
+        .directories
+        .iter()
+        .map(|(_, files)| files)
+        .chain([store]);
+    let provided: BTreeSet<String> = directories
+        .filter_map(|files| read_property(files, &StorePath::new(META_PROPERTIES), "directory.id"))
+        .collect();
+    let mut elsewhere = image
+        .partitions()
+        .filter_map(|(topic, _, number, partition)| {
+            let index = partition
+                .replicas
+                .iter()
+                .position(|replica| *replica == node)?;
+            let id = partition.directories.get(index)?;
+            let folder = StorePath::new(&format!("{topic}-{number}"));
+            let is_elsewhere = !id.starts_with(RESERVED_ID_PREFIX)
+                && !provided.contains(id)
+                && !store.is_dir(&folder);
+            is_elsewhere.then_some(folder)
+        });
+    let first = elsewhere.next()?;
+    let facts = facts! { path = &first, count = elsewhere.count().saturating_add(1) };
+    Some(Finding::new(
+        "k-directory-unknown",
+        Severity::Warning,
+        None,
+        facts,
+    ))
+}

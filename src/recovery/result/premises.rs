@@ -1,0 +1,83 @@
+//! Derives the premises that an outcome shows by itself, and finds the basis of a list of plans.
+
+use super::basis::{Basis, Premise, PremiseState};
+use super::outcome::{BrokerUsed, EndKind, Outcome};
+use super::plan::Plan;
+use crate::facts;
+use crate::recovery::finding::{Finding, Severity};
+use crate::recovery::replay::fact::Fact;
+
+/// The ids of the limiting findings that mean that files are missing from the input or cannot be read. The other limiting findings concern
+/// features that are not simulated.
+const INCOMPLETE_INPUT: [&str; 10] = [
+    "k-directories-missing",
+    "k-directory-unknown",
+    "k-metadata-elsewhere",
+    "log-elsewhere",
+    "log-root-missing",
+    "losses-unread",
+    "parts-missing",
+    "possibly-linked",
+    "read-failed",
+    "several-stores",
+];
+
+/// Returns true if the finding says that files are missing from the input or cannot be read.
+fn shows_incomplete_input(finding: &Finding) -> bool {
+    let is_about_files =
+        INCOMPLETE_INPUT.contains(&finding.id.as_str()) || finding.id.starts_with("partial-");
+    finding.limits && finding.severity < Severity::Info && is_about_files
+}
+
+/// Returns the premise that the input is incomplete, if one of the findings says so.
+pub(crate) fn incomplete_input<'f>(
+    findings: impl IntoIterator<Item = &'f Finding>,
+) -> Option<Premise> {
+    let is_incomplete = findings.into_iter().any(shows_incomplete_input);
+    is_incomplete.then(incomplete_files)
+}
+
+fn incomplete_files() -> Premise {
+    Premise {
+        is_decisive: true,
+        ..Premise::new(PremiseState::Unknown, "files.incomplete")
+    }
+}
+
+/// Returns how the simulated version is known.
+pub(crate) fn version(broker: &BrokerUsed) -> Premise {
+    let (state, id) = match broker.found.as_str() {
+        "asked" => (PremiseState::Given, "version.given"),
+        "narrowed" => (PremiseState::Inferred, "version.inferred"),
+        _ => (PremiseState::Unknown, "version.assumed"),
+    };
+    let release = Fact::word(format!("{} {}", broker.family, broker.release));
+    Premise::with_facts(state, id, facts! { release = release })
+}
+
+impl Basis {
+    /// Returns the basis of the advice for a startup and its plans.
+    ///
+    /// The assessment records the basis in the plan without repairs. If the assessment failed, or an earlier version of storescope saved
+    /// the plans, only the version is known.
+    pub fn of(outcome: &Outcome, plans: Option<&[Plan]>) -> Self {
+        let mut plans = plans.unwrap_or_default().iter();
+        let recorded = plans.find_map(|plan| plan.basis.clone());
+        let unknown = |id| Premise::new(PremiseState::Unknown, id);
+        let mut basis = recorded.unwrap_or_else(|| Self {
+            version: version(&outcome.broker),
+            settings: unknown("settings.not-assessed"),
+            files: unknown("files.not-assessed"),
+            role: unknown("role.unknown"),
+            space: unknown("space.unknown"),
+            owners: unknown("owners.unknown"),
+            unflushed_after: None,
+        });
+        // A read can also fail after the assessment.
+        if outcome.end.kind == EndKind::Unreadable || incomplete_input(&outcome.findings).is_some()
+        {
+            basis.files = incomplete_files();
+        }
+        basis
+    }
+}

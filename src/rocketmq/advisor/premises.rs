@@ -1,0 +1,57 @@
+//! The premises of advice that only RocketMQ's files and settings can settle, and the disk usage above which the broker refuses messages.
+
+use crate::broker::advisor::BrokerPremises;
+use crate::broker::{RecoveryOptions, RecoveryResult};
+use crate::facts;
+use crate::recovery::result::basis::{Premise, PremiseState};
+use crate::recovery::result::effects::ReplicationRole;
+use crate::recovery::retention::RetentionForecast;
+use crate::recovery::{Finding, Severity};
+use crate::rocketmq::contents::inspect::options_of;
+use crate::rocketmq::format::layout;
+use crate::rocketmq::open::replication;
+use crate::rocketmq::options::{FLUSH_TYPE, SYNC_FLUSH};
+use crate::store::Store;
+
+/// The id of the finding that the broker will refuse new messages, because its disk is too full.
+pub(super) const WRITE_LIMIT: &str = "disk-write-limit";
+
+/// The default of `diskSpaceWarningLevelRatio` in percent, which is also its highest value. Source: `CleanCommitLogService#isSpaceToDelete`.
+const WRITE_LIMIT_PERCENT: u64 = 90;
+
+pub(super) fn premises(
+    store: &Store,
+    started: &RecoveryResult,
+    request: &RecoveryOptions,
+) -> BrokerPremises {
+    let (role, premise) =
+        replication::role_and_premise(store, request, &options_of(store, request));
+    let flush_type = request.settings.get(FLUSH_TYPE);
+    let may_lack_messages = store.get(&layout::abort_file()).is_some()
+        && flush_type.is_none_or(|value| value != SYNC_FLUSH)
+        && role != ReplicationRole::Follower;
+    let times = started.outcome.map.clock.iter().map(|(_, time)| *time);
+    BrokerPremises {
+        role: premise,
+        files: match store.is_dir(&layout::config_dir()) {
+            true => Premise::new(PremiseState::Read, "files.complete"),
+            false => Premise::new(PremiseState::Unknown, "files.no-config"),
+        },
+        unflushed_after: times.last().filter(|time| may_lack_messages && *time > 0),
+    }
+}
+
+/// Reports a disk that is still above the write limit after retention has deleted what it can.
+pub(super) fn write_limit_finding(store: &Store, forecast: &RetentionForecast) -> Option<Finding> {
+    let disk = store.disk()?;
+    let deleted = forecast
+        .files
+        .iter()
+        .filter(|(_, deletion)| !deletion.waits);
+    let freed = deleted
+        .filter_map(|(path, _)| Some(store.get(path)?.size()))
+        .sum();
+    let facts = facts! { full = disk.percent(), limit = WRITE_LIMIT_PERCENT };
+    (disk.without(freed).percent() > WRITE_LIMIT_PERCENT)
+        .then(|| Finding::new(WRITE_LIMIT, Severity::Warning, None, facts))
+}

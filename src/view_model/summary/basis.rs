@@ -1,0 +1,50 @@
+//! The parts of a summary that state what the advice rests on, and what to do where an unsettled premise decides the action.
+
+use super::{SummaryContext, join_sentences};
+use crate::facts;
+use crate::language::{Language, Sentence};
+use crate::recovery::result::basis::{Basis, StatedPremise};
+
+/// Returns every premise in a few words, as one line.
+pub(super) fn basis_line(context: &SummaryContext<'_>) -> Sentence {
+    let language = context.language;
+    let mut line = Sentence::default();
+    for (_, premise) in context.basis.premises() {
+        let phrase = language.sentence(&format!("basis.{}.short", premise.id), &premise.facts);
+        if !line.is_empty() {
+            line.0.extend(context.text("basis.separator").0);
+        }
+        line = line.then(phrase);
+    }
+    line.ended(language.text("verdict.full-stop"))
+}
+
+/// Returns every premise as a full sentence.
+pub fn stated_premises(basis: &Basis, language: Language) -> Vec<StatedPremise> {
+    let premises = basis.premises().into_iter();
+    premises
+        .map(|(subject, premise)| StatedPremise {
+            subject,
+            state: premise.state,
+            sentence: language.plain(&format!("basis.{}", premise.id), &premise.facts),
+        })
+        .collect()
+}
+
+/// Returns the action for each possible value of the decisive premises, and the option or command that settles them. Incomplete files
+/// need no branches, because they leave no advice at all.
+pub(super) fn branches(context: &SummaryContext<'_>) -> Option<Sentence> {
+    let Basis { role, version, .. } = &context.basis;
+    let of_role = (role.is_decisive && context.advised_plan().is_some())
+        .then(|| context.sentence(&format!("branches.{}", role.id), &role.facts));
+    let of_version = version
+        .is_decisive
+        .then(|| context.sentence("branches.version", &version.facts));
+    join_sentences(of_role.into_iter().chain(of_version))
+}
+
+/// Says that the files cannot show messages that a crash kept from reaching the disk.
+pub(super) fn unflushed_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
+    let time = context.basis.unflushed_after?;
+    Some(context.sentence("basis.unflushed", &facts! { time = time }))
+}

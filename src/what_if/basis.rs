@@ -1,0 +1,162 @@
+//! Records the premises of an assessment, and decides which of the unsettled ones could change its action.
+
+use crate::broker::advisor::BrokerPremises;
+use crate::broker::{RecoveryOptions, RecoveryResult};
+use crate::brokers;
+use crate::facts;
+use crate::recovery::result::advice::AdvisedAction;
+use crate::recovery::result::basis::{Basis, Premise, PremiseState};
+use crate::recovery::result::losses::LossCount;
+use crate::recovery::result::outcome::{AlternativeReleases, ComparedVerdictField};
+use crate::recovery::result::plan::{ONLY_WITHOUT_REPLICAS, Plan};
+use crate::recovery::result::premises;
+use crate::recovery::{Fact, Outcome};
+use crate::store::{Store, StorePath};
+use crate::view_model::summary::UNREACHABLE_FINDINGS;
+
+/// What the basis of an assessment is derived from.
+pub(super) struct Assessed<'a> {
+    pub store: &'a Store,
+    pub options: &'a RecoveryOptions,
+    /// The startup on the unrepaired store.
+    pub started: &'a RecoveryResult,
+    /// The results under the other versions that could have written the files.
+    pub other_versions: &'a [AlternativeReleases],
+    /// The plans, best first.
+    pub plans: &'a [Plan],
+    /// The time of the newest intact message that the startup loses, in Unix milliseconds.
+    pub newest_loss_ms: Option<i64>,
+}
+
+impl Assessed<'_> {
+    pub fn basis(&self) -> Basis {
+        let outcome = &self.started.outcome;
+        let own = match brokers::broker_for(self.store, self.options).advisor() {
+            Some(advisor) => advisor.premises(self.store, self.started, self.options),
+            None => BrokerPremises::unknown(),
+        };
+        let failed_reads = brokers::failed_read_findings(self.store);
+        let incomplete = premises::incomplete_input(outcome.findings.iter().chain(&failed_reads));
+        Basis {
+            version: self.version(),
+            settings: settings(outcome, self.options),
+            files: incomplete.unwrap_or(own.files),
+            role: self.role(own.role),
+            space: space(self.store),
+            owners: owners(self.store, self.options),
+            unflushed_after: own
+                .unflushed_after
+                .map(|kept| kept.max(self.newest_loss_ms.unwrap_or(kept))),
+        }
+    }
+
+    fn version(&self) -> Premise {
+        let mut premise = premises::version(&self.started.outcome.broker);
+        let differing = self
+            .other_versions
+            .iter()
+            .filter(|other| acts_differently(other));
+        let worse_for_plan = self.plans.iter().take(1).flat_map(|best| &best.elsewhere);
+        let mut names = differing
+            .flat_map(|other| other.releases.iter().map(String::as_str))
+            .chain(worse_for_plan.filter_map(|(name, _)| name.rsplit(' ').next()));
+        if let Some(other) = names.next() {
+            premise.is_decisive = true;
+            premise
+                .facts
+                .insert("other".into(), Fact::word(other.to_owned()));
+        }
+        premise
+    }
+
+    fn role(&self, from_files: Premise) -> Premise {
+        match self.store.replicas.len() {
+            _ if from_files.is_settled() => from_files,
+            0 => Premise {
+                is_decisive: self.depends_on_role(),
+                ..from_files
+            },
+            n => Premise::with_facts(PremiseState::Read, "role.compared", facts! { n = n }),
+        }
+    }
+
+    /// Returns true if a node with replicas and a node without them need different actions.
+    fn depends_on_role(&self) -> bool {
+        let Some(best) = self.plans.first() else {
+            return false;
+        };
+        let losses = |plan: &Plan| plan.expect.losses.unwrap_or_default();
+        let relies_on_replica = losses(best).refetched > 0;
+        let writes_fillers = best
+            .notes
+            .iter()
+            .any(|note| note.id == ONLY_WITHOUT_REPLICAS);
+        let unrepaired = self.plans.iter().filter(|plan| plan.is_unrepaired());
+        let is_log_damaged = unrepaired.map(losses).any(
+            |LossCount {
+                 cut, damaged, gone, ..
+             }| cut > 0 || damaged > 0 || gone > 0,
+        );
+        let action = AdvisedAction::of(&self.started.outcome, Some(self.plans));
+        let avoids_startup = matches!(action, AdvisedAction::Repair | AdvisedAction::Restore);
+        relies_on_replica || writes_fillers || is_log_damaged && avoids_startup
+    }
+}
+
+/// Returns true if the other versions end their startup differently, or lose other messages.
+fn acts_differently(other: &AlternativeReleases) -> bool {
+    other.differs.iter().any(|differs| match differs {
+        ComparedVerdictField::End { left, right, .. } => left != right,
+        ComparedVerdictField::Ledger { part, .. } => part == "cutReadable",
+        ComparedVerdictField::Hazard { hazard, .. } => {
+            UNREACHABLE_FINDINGS.contains(&hazard.as_str())
+        }
+        ComparedVerdictField::Mark { .. } | ComparedVerdictField::Count { .. } => false,
+    })
+}
+
+fn settings(outcome: &Outcome, options: &RecoveryOptions) -> Premise {
+    let found = outcome
+        .findings
+        .iter()
+        .find(|finding| finding.id == "conf-used");
+    let found = found.and_then(|finding| finding.facts.get("path")?.as_text());
+    match found {
+        Some(path) => {
+            let name = Fact::path(StorePath::new(path).name());
+            Premise::with_facts(PremiseState::Read, "settings.file", facts! { name = name })
+        }
+        None if options.file_settings.is_some() => {
+            Premise::new(PremiseState::Given, "settings.given")
+        }
+        None if !options.settings.is_empty() => Premise::new(PremiseState::Given, "settings.some"),
+        None => Premise::new(PremiseState::Unknown, "settings.default"),
+    }
+}
+
+fn space(store: &Store) -> Premise {
+    match store.disk() {
+        Some(disk) => {
+            let facts = facts! { full = disk.percent(), free = disk.free };
+            Premise::with_facts(PremiseState::Read, "space.read", facts)
+        }
+        None => Premise::new(PremiseState::Unknown, "space.unknown"),
+    }
+}
+
+fn owners(store: &Store, options: &RecoveryOptions) -> Premise {
+    let accesses = &store.accesses;
+    let of_user = |state, id, uid: u32| {
+        Premise::with_facts(state, id, facts! { user = Fact::word(uid.to_string()) })
+    };
+    match (accesses.get(&StorePath::new("")), options.user) {
+        (Some(_), Some(user)) => of_user(PremiseState::Given, "owners.given", user.uid),
+        (None, _) => Premise::new(PremiseState::Unknown, "owners.unknown"),
+        _ if accesses.may_be_replaced => Premise::new(PremiseState::Unknown, "owners.unknown"),
+        _ if accesses.has_several_owners() => {
+            Premise::new(PremiseState::Inferred, "owners.several")
+        }
+        (Some(top), None) if top.uid == 0 => Premise::new(PremiseState::Inferred, "owners.root"),
+        (Some(top), None) => of_user(PremiseState::Inferred, "owners.one", top.uid),
+    }
+}
