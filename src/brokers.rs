@@ -175,7 +175,7 @@ impl Brokers {
             // Remove the configuration file from the input, so that it is not treated as a file of the store.
             input.remove(&conf.file);
         }
-        let server_log = self.read_server_log(&input, &folders);
+        let server_log = self.read_server_log(&input, &folders, &mut findings);
         let lesson = extract_lesson_file(&mut input);
         let request = request.with_config(conf.as_ref());
         let mut opened = match &request.store {
@@ -258,12 +258,19 @@ impl Brokers {
 
     /// Returns the text of the server log among the input files. The log file name of the first store's broker is tried first, then those
     /// of the other brokers.
-    fn read_server_log(self, input: &Store, folders: &[StorePath]) -> Option<String> {
+    fn read_server_log(
+        self,
+        input: &Store,
+        folders: &[StorePath],
+        findings: &mut Vec<Finding>,
+    ) -> Option<String> {
         let likeliest = folders
             .first()
             .map(|folder| self.detect_broker(input, folder));
-        let mut brokers = likeliest.iter().chain(self.0);
-        brokers.find_map(|broker| server_log::read_server_log(input, broker.own_log()))
+        let mut names: Vec<&str> = self.0.iter().map(|broker| broker.own_log()).collect();
+        names.sort_by_key(|name| likeliest.is_none_or(|broker| broker.own_log() != *name));
+        let mut names = names.into_iter();
+        names.find_map(|name| server_log::read_server_log(input, name, findings))
     }
 
     /// Returns the folders that look like a store, the shallowest first.

@@ -1,10 +1,9 @@
 //! Expands the archives among the input files, and reports what could not be opened or listed.
 
-use crate::decode::num::usize_of;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::store::archive::{self, ArchiveError, ArchiveFormat, OpenedArchive, SkipReason};
-use crate::store::{ReadAt, ReadError, Store, StorePath, in_page};
+use crate::store::{ReadAt, ReadError, Store, StorePath, in_page, read_range};
 use std::rc::Rc;
 
 /// The maximum nesting depth of archives, such as a .tar.gz inside a support ticket's .zip.
@@ -53,24 +52,24 @@ pub(super) fn expand_archives(
 }
 
 /// Replaces each HTML file that embeds a saved analysis (capsule) with the .zip file of that analysis.
-fn extract_embedded_capsules(input: Store) -> Store {
-    let of_page = |path: &StorePath, file: &Rc<dyn ReadAt>| {
-        let name = path.as_str().strip_suffix(".html")?;
-        let mut page = vec![0; usize_of(file.size().min(MAX_PAGE_BYTES))];
-        file.read_exact_at(0, &mut page).ok()?;
-        let zip = in_page::extract_zip_from_html(str::from_utf8(&page).ok()?)?;
-        Some((path.clone(), StorePath::new(&format!("{name}.zip")), zip))
-    };
-    let at_top = input
-        .files()
-        .filter(|(path, _)| path.parent().as_str().is_empty());
-    let capsules: Vec<_> = at_top
-        .filter_map(|(path, file)| of_page(path, file))
+fn extract_embedded_capsules(mut opened: Store) -> Store {
+    let is_page =
+        |path: &StorePath| path.parent().as_str().is_empty() && path.as_str().ends_with(".html");
+    let pages = opened.files().filter(|(path, _)| is_page(path));
+    let pages: Vec<_> = pages
+        .map(|(path, file)| (path.clone(), file.clone()))
         .collect();
-    let mut opened = input;
-    for (page, capsule, zip) in capsules {
-        opened.remove(&page);
-        opened.insert(capsule, Rc::new(zip));
+    for (path, file) in &pages {
+        let name = path.as_str().trim_end_matches(".html");
+        match read_range(&**file, 0..file.size().min(MAX_PAGE_BYTES)) {
+            Ok(page) => {
+                if let Some(zip) = in_page::extract_zip_from_html(&String::from_utf8_lossy(&page)) {
+                    opened.remove(path);
+                    opened.insert(StorePath::new(&format!("{name}.zip")), Rc::new(zip));
+                }
+            }
+            Err(error) => opened.note_unlisted(path.clone(), error.in_file(path.as_str())),
+        }
     }
     opened
 }

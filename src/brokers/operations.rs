@@ -226,12 +226,12 @@ pub fn check(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<CheckReport, BadRequest> {
     let recovered = recover(store, request, false, progress)?;
-    let checked = check_store_with_outcome(store, request, &recovered.outcome, progress)?;
-    Ok(CheckReport {
-        // A read error can be ignored here, because the check has already reported it.
-        losses: losses(store, &recovered, request, &mut drop, progress).unwrap_or_default(),
-        ..checked
-    })
+    let mut checked = check_store_with_outcome(store, request, &recovered.outcome, progress)?;
+    // After a read error the losses stay uncounted, and a finding names the file.
+    checked.losses = losses(store, &recovered, request, &mut drop, progress).unwrap_or_default();
+    failed_reads::add_failed_read_findings(store, &mut checked.findings);
+    checked.findings.sort_by_key(|finding| finding.severity);
+    Ok(checked)
 }
 
 /// Like [`check`], for a startup that has already been simulated. It does not count losses.

@@ -2,6 +2,8 @@
 
 use crate::decode::num::usize_of;
 use crate::decode::text;
+use crate::facts;
+use crate::recovery::{Finding, Severity};
 use crate::store::archive::{self, ArchiveFormat, Limits};
 use crate::store::{ReadAt, Store, StorePath};
 use std::cmp::Reverse;
@@ -10,8 +12,13 @@ use std::rc::Rc;
 /// The maximum number of bytes to read from the end of the server log. The last startup is near the end, so older lines are not needed.
 const MAX_BYTES: u64 = 32 << 20;
 
-/// Returns the end of the log, oldest lines first. `name` is the name of the current file, such as `server.log`.
-pub(super) fn read_server_log(input: &Store, name: &str) -> Option<String> {
+/// Returns the end of the log, oldest lines first. `name` is the name of the current file, such as `server.log`. A compressed file that
+/// is damaged adds a finding.
+pub(super) fn read_server_log(
+    input: &Store,
+    name: &str,
+    findings: &mut Vec<Finding>,
+) -> Option<String> {
     let mut files: Vec<_> = input
         .files()
         .filter_map(|(path, file)| Some((rotation_age(path.name(), name)?, path, file)))
@@ -28,7 +35,7 @@ pub(super) fn read_server_log(input: &Store, name: &str) -> Option<String> {
             break;
         }
         // Skip a file that cannot be read, because the server log is optional. The store records the failure.
-        if let Some(file) = decompress_if_gzip(path, file) {
+        if let Some(file) = decompress_if_gzip(path, file, findings) {
             texts.extend(read_tail(&*file, left));
             left = left.saturating_sub(file.size());
         }
@@ -69,13 +76,24 @@ fn rotation_age(file: &str, name: &str) -> Option<RotationAge> {
     }
 }
 
-fn decompress_if_gzip(path: &StorePath, file: &Rc<dyn ReadAt>) -> Option<Rc<dyn ReadAt>> {
+fn decompress_if_gzip(
+    path: &StorePath,
+    file: &Rc<dyn ReadAt>,
+    findings: &mut Vec<Finding>,
+) -> Option<Rc<dyn ReadAt>> {
     if ArchiveFormat::by_content(&**file).ok()? != Some(ArchiveFormat::TarGz) {
         return Some(file.clone());
     }
-    let unpacked =
-        archive::open(path.name(), file.clone(), Limits::default(), &mut |_, _| {}).ok()?;
-    unpacked.store.files().next().map(|(_, file)| file.clone())
+    let (files, problem) =
+        match archive::open(path.name(), file.clone(), Limits::default(), &mut |_, _| {}) {
+            Ok(unpacked) => (unpacked.store, unpacked.damage.map(|damage| damage.why)),
+            Err(error) => (Store::default(), Some(error.to_string())),
+        };
+    findings.extend(problem.map(|why| {
+        let facts = facts! { path = path, why = why };
+        Finding::new("server-log-damaged", Severity::Info, None, facts)
+    }));
+    files.files().next().map(|(_, file)| file.clone())
 }
 
 fn read_tail(file: &dyn ReadAt, max_bytes: u64) -> Option<String> {
@@ -99,7 +117,7 @@ mod tests {
                 Rc::new(number.to_string().into_bytes()),
             );
         }
-        read_server_log(&store, name)
+        read_server_log(&store, name, &mut Vec::new())
     }
 
     #[test]

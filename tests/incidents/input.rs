@@ -232,6 +232,16 @@ fn a_folder_in_place_of_a_file_is_named() {
 }
 
 #[test]
+fn a_damaged_server_log_is_named_and_changes_nothing() {
+    let outcome = assert_same_store("seq 9999 | gzip | head -c 999 > store.1.log.gz", &["."]);
+    assert!(
+        finding(&outcome, "server-log-damaged")
+            .unwrap()
+            .contains("store.1.log.gz")
+    );
+}
+
+#[test]
 fn an_empty_pipe_is_said_to_be_empty() {
     let output = shell(Path::new("."), "true | $S recover -");
     assert_eq!(output.status.code(), Some(3));

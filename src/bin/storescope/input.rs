@@ -130,6 +130,7 @@ pub fn note_ignored_input(args: &Args, outcome: &Outcome) {
         "conf-unused",
         "folder-for-file",
         "owners-unknown",
+        "server-log-damaged",
         "setting-ignored",
         "setting-topic-unknown",
         "unlisted-aside",
