@@ -100,7 +100,7 @@ fn options_may_be_anywhere_and_repeated() {
 
 #[test]
 fn a_configuration_file_applies_to_both_sides_unless_it_follows_with() {
-    let (store, folder) = (OnDisk::of(DAMAGED), OnDisk::empty("conf"));
+    let (store, folder) = (OnDisk::of(DAMAGED), OnDisk::empty("elsewhere"));
     let conf = folder.0.join("broker.conf");
     fs::write(&conf, "brokerName=a\ncheckCRCOnRecover=false\n").unwrap();
     let conf = conf.to_str().unwrap();

@@ -174,7 +174,10 @@ fn an_unreadable_file_never_gives_a_different_verdict() {
             store.insert(path.clone(), Rc::new(Locked(file.size())));
             let outcome = outcome(store, &asked);
             if outcome.end.kind != EndKind::Unreadable {
-                assert_eq!(outcome.end, expected.end, "{name} without {path}");
+                // The sentence differs, because it names a file that could not be read.
+                let [end, expected_end] =
+                    [&outcome.end, &expected.end].map(|end| (end.kind, &end.rule, &end.facts));
+                assert_eq!(end, expected_end, "{name} without {path}");
                 assert_eq!(outcome.marks, expected.marks, "{name} without {path}");
                 assert_eq!(outcome.ledger, expected.ledger, "{name} without {path}");
                 assert_eq!(outcome.counts, expected.counts, "{name} without {path}");

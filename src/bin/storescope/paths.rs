@@ -61,8 +61,8 @@ fn require_one_broker(paths: &[PathBuf]) -> Result<(), String> {
         for (other_path, other) in &earlier {
             if let DirectoryRelation::Separate(why) = other.relation_to(&identity) {
                 return Err(format!(
-                    "{} and {} cannot be read as the directories of one broker: {why}. Give one store, or the folder that holds its \
-                     directories; to compare nodes, use `storescope replicas`",
+                    "unexpected PATH: {} and {} cannot be read as one broker's directories ({why}); give one store or the folder that holds it, \
+                     or compare nodes with `storescope replicas`",
                     other_path.display(),
                     path.display()
                 ));
