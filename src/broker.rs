@@ -39,7 +39,7 @@ use crate::recovery::result::outcome::{BrokerInfo, Outcome};
 use crate::recovery::result::plan::Repair;
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::retention::RetentionForecast;
-use crate::recovery::server_log::PastEventLogPattern;
+use crate::recovery::server_log::{PastEventLogPattern, RecoveryLogMarkers};
 use crate::recovery::versions::matrix;
 use crate::recovery::versions::release::ReleaseGroups;
 use crate::recovery::{Finding, Location, Progress};
@@ -144,6 +144,16 @@ pub trait Broker: Sync {
     /// Returns the file name of the broker's server log, such as `server.log`.
     fn own_log(&self) -> &'static str {
         ""
+    }
+
+    /// Returns the lines of the server log that show how far a recovery got.
+    fn recovery_log_markers(&self) -> Option<&'static RecoveryLogMarkers> {
+        None
+    }
+
+    /// Returns true if the store is empty, and the settings show that it is this broker's.
+    fn recognises_empty_store(&self, _store: &Store, _request: &RecoveryOptions) -> bool {
+        false
     }
 
     /// Returns the patterns of server log lines that report an earlier truncation or deletion.

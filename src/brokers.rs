@@ -5,6 +5,7 @@
 mod archives;
 mod directories;
 mod failed_reads;
+mod interrupted;
 pub mod message_search;
 mod misplaced_folders;
 mod missing;
@@ -85,7 +86,11 @@ impl Brokers {
             let mut all = self.0.iter();
             all.find(|broker| broker.family().name.eq_ignore_ascii_case(family))
         });
-        family.map_or_else(
+        let of_empty = || {
+            let mut all = self.0.iter();
+            all.find(|broker| broker.recognises_empty_store(store, request))
+        };
+        family.or_else(of_empty).map_or_else(
             || self.detect_broker(store, &StorePath::new("")),
             |broker| *broker,
         )
@@ -202,6 +207,11 @@ impl Brokers {
             .zip(self.of(&opened.store, &request).salvager())
         {
             opened.findings.extend(salvager.logged_truncations(log));
+        }
+        if let Some(log) = &server_log {
+            let (store, broker) = (&opened.store, self.of(&opened.store, &request));
+            let finding = interrupted::interrupted_recovery_finding(broker, store, &request, log);
+            opened.findings.extend(finding);
         }
         opened.store.failed_reads = failed_reads;
         let cache = Cache::wrap_store_files(&mut opened.store);
@@ -324,6 +334,15 @@ impl Brokers {
         }
         if let Some(folder) = folders.first() {
             return self.open_folder(&input, folder, folders, request, findings);
+        }
+        let mut all = self.0.iter();
+        if findings
+            .iter()
+            .all(|finding| finding.severity != Severity::Error)
+            && all.any(|broker| broker.recognises_empty_store(&input, request))
+        {
+            // The input may be a folder above the empty directory, whose name is then not that of a partition.
+            return OpenedStore::new(Store::new(input.name()), findings);
         }
         if input.is_empty() && findings.is_empty() {
             findings.push(Finding::new("empty", Severity::Error, None, facts! {}));

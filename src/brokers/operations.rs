@@ -5,6 +5,7 @@ use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::evidence::Evidence;
 use crate::facts;
+use crate::recovery::finding::NOT_FORMATTED;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::outcome::{BrokerUsed, EndKind, SCHEMA, StartupEnd};
@@ -42,7 +43,8 @@ pub fn recover(
         return Ok(recovered);
     }
     missing::report_missing_parts(broker, store, request, outcome)?;
-    if outcome.end.kind == EndKind::Started && !ALL.is_store(store, &root) {
+    let is_unformatted = outcome.hazards().any(|hazard| hazard.id == NOT_FORMATTED);
+    if outcome.end.kind == EndKind::Started && !ALL.is_store(store, &root) && !is_unformatted {
         outcome.end = StartupEnd::without_verdict("no-store");
     }
     let in_the_way = outcome.hazards().find(|hazard| hazard.blocks_startup());

@@ -4,7 +4,7 @@ mod premises;
 
 use super::analysis::consumer::{LoadedBroker, ServedPartition};
 use super::analysis::losses::{self, CommittedOffsetRanges, ConsumerVisibleProblems};
-use super::analysis::{hanging, retention, stray};
+use super::analysis::{hanging, metadata, retention, stray};
 use super::format::layout::{self, DirSuffix};
 use super::{consumer_offsets, repairs};
 use crate::broker::advisor::{
@@ -178,12 +178,15 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
                     .filter(|dir| replication(dir) == ReplicationRole::Source)
                     .count(),
             ),
-            metadata_lost: pos_of(metadata_lost.unwrap_or(0))
-                .saturating_add(loaded.replaced_metadata),
+            metadata_lost: pos_of(metadata_lost.unwrap_or(0)).saturating_add(
+                metadata::newly_replaced_records(trial.found, loaded.replaced_metadata)?,
+            ),
+            uncounted_losses: u64_of(scanned.defects.uncounted.len()),
             ..StartupSideEffects::default()
         };
 
-        let mut notes = scanned.defects.notes;
+        let mut notes = Vec::from_iter(scanned.defects.uncounted_loss_note());
+        notes.extend(scanned.defects.notes);
         let note = |id, facts| Finding::new(id, Severity::Warning, None, facts);
         if let Some(first) = refetched.first() {
             notes.push(note(
@@ -232,17 +235,12 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         let is_urgent = prerequisite
             .as_ref()
             .is_some_and(|first| first.action != AdvisedAction::Start);
-        let keep_all = ["log.retention.ms", "log.retention.bytes"]
-            .map(|name| (name.to_owned(), "-1".to_owned()));
         Ok(StartupImpact {
             blocking: scanned.blocking,
             effects,
             notes,
             prerequisite: unread.filter(|_| !is_urgent).or(prerequisite),
-            retention: keep_all
-                .into_iter()
-                .filter(|_| effects.deleted_by_retention > 0)
-                .collect(),
+            retention: retention::settings_to_keep_segments(&forecast, loaded),
             // A follower fetches lost records by itself, and the other replicas of any other partition are out of sync.
             prefers_restore: false,
         })

@@ -62,7 +62,7 @@ use crate::recovery::result::outcome::{BrokerInfo, Outcome};
 use crate::recovery::result::plan::Repair;
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::retention::RetentionForecast;
-use crate::recovery::server_log::PastEventLogPattern;
+use crate::recovery::server_log::{PastEventLogPattern, RecoveryLogMarkers};
 use crate::recovery::versions::matrix;
 use crate::recovery::versions::release::ReleaseGroups;
 use crate::recovery::{Finding, Location, Progress};
@@ -168,6 +168,14 @@ impl broker::Broker for Kafka {
         startup::server_log::NAME
     }
 
+    fn recovery_log_markers(&self) -> Option<&'static RecoveryLogMarkers> {
+        Some(&analysis::history_patterns::RECOVERY_MARKERS)
+    }
+
+    fn recognises_empty_store(&self, store: &Store, request: &RecoveryOptions) -> bool {
+        open::preflight::runs_kraft(request) && open::ids::is_empty_directory(store)
+    }
+
     fn memories(&self) -> &'static [PastEventLogPattern] {
         analysis::history_patterns::ALL
     }
@@ -184,6 +192,7 @@ impl broker::Broker for Kafka {
         let mut recovered =
             analysis::recover_without(store, request, release, with_state, None, progress)?;
         recovered.outcome.findings.splice(0..0, version_findings);
+        analysis::metadata::end_at_torn_snapshot(&mut recovered.outcome);
         if let Some(at) = request.at.filter(|_| recovered.outcome.end.is_loaded()) {
             let blocked = analysis::retention::blocked_retention_finding(store, &recovered, at);
             recovered.outcome.findings.extend(blocked);
@@ -291,7 +300,7 @@ impl broker::Broker for Kafka {
         outcome: &Outcome,
     ) -> Option<Repair> {
         match outcome.end.is_loaded() {
-            true => None,
+            true => repairs::repair_for_loaded_broker(store, outcome).ok()?,
             false => repairs::repair_for_failed_startup(
                 store,
                 request,

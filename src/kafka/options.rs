@@ -47,6 +47,9 @@ pub(crate) struct Retention {
     pub ms: i64,
     /// The value of `retention.bytes`. A negative value means no limit.
     pub bytes: i64,
+    /// True if a topic config or a dynamic broker config sets `ms`, so that `server.properties` cannot change it.
+    pub is_ms_overridden: bool,
+    pub is_bytes_overridden: bool,
 }
 
 /// Internal topics that retention does not delete from, whatever the broker's default `cleanup.policy` is.
@@ -108,6 +111,8 @@ impl TopicSettings {
             deletes: true,
             ms: 7 * 24 * HOUR,
             bytes: -1,
+            is_ms_overridden: false,
+            is_bytes_overridden: false,
         },
     };
 
@@ -131,9 +136,12 @@ impl TopicSettings {
                 number => number.saturating_mul(unit),
             })
         };
+        self.retention.is_ms_overridden |= key == "retention.ms";
+        self.retention.is_bytes_overridden |= key == "retention.bytes";
         match key {
             // These identify the node and its role, and are checked when the directory is opened.
             "process.roles" | "node.id" | "broker.id" | file::VOTERS | file::ZOOKEEPER => {}
+            file::CLEANER_ENABLED => {}
             "log.dirs" | "log.dir" | "metadata.log.dir" => {}
             _ if REPLICATION_SETTINGS.contains(&key) => {}
             _ if constraints::KEYS.contains(&key) => {}
@@ -223,6 +231,8 @@ impl Options {
         // Take only the retention settings from the dynamic broker configs, because the broker applies those configs after it has loaded
         // its logs.
         self.default.retention = running.retention;
+        self.default.retention.is_ms_overridden |= of_broker.contains_key("log.retention.ms");
+        self.default.retention.is_bytes_overridden |= of_broker.contains_key("log.retention.bytes");
         for topic in of_topics.keys().chain(request.topics.keys()) {
             let mut settings = self.default.for_topic(topic);
             let set = [of_topics.get(topic), request.topics.get(topic)];
@@ -289,11 +299,13 @@ pub(super) fn resolve_settings(
     let (mut ignored, mut offsets_retention) = (Vec::new(), None);
     let mut expirations = BTreeMap::new();
     for (key, value) in &request.settings {
-        // Skip lines of `server.properties` that are unused or invalid, and simulate startup without them.
+        // Skip lines of `server.properties` that are unused, unknown or invalid, and simulate startup without them.
         // An invalid line would make the broker exit, which is reported separately.
         let is_used = SETTINGS.contains(&key.as_str());
         if request.is_set_by_config_file(key)
-            && (!is_used || file::violated_constraint(key, value, request).is_some())
+            && (!is_used
+                || value == file::PROVIDED
+                || file::violated_constraint(key, value, request).is_some())
         {
             continue;
         }

@@ -11,6 +11,8 @@ use std::collections::BTreeMap;
 pub(crate) const MIXED_OWNERS: &str = "owners-mixed";
 /// The id of the finding that the broker starts, but lacks a file permission that it needs later, for example to save its state.
 pub(crate) const UNSAVED_STATE: &str = "owners-unsaved";
+/// The id of the finding that the directory is empty, and that the broker does not start on an empty one.
+pub(crate) const NOT_FORMATTED: &str = "not-formatted";
 
 /// How serious a finding is. The most serious sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

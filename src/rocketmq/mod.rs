@@ -68,6 +68,7 @@ use crate::recovery::result::outcome::{BrokerInfo, Outcome};
 use crate::recovery::result::plan::Repair;
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::retention::RetentionForecast;
+use crate::recovery::server_log::RecoveryLogMarkers;
 use crate::recovery::versions::matrix;
 use crate::recovery::versions::release::ReleaseGroups;
 use crate::recovery::{Finding, Location, Progress};
@@ -152,6 +153,24 @@ impl broker::Broker for RocketMq {
 
     fn missing(&self, store: &Store) -> Vec<StorePath> {
         open::parts::paths_omitted_from_input(store)
+    }
+
+    fn recovery_log_markers(&self) -> Option<&'static RecoveryLogMarkers> {
+        Some(&RecoveryLogMarkers {
+            begins: &["last shutdown abnormally", "last shutdown normally"],
+            advances: &[" OK", "recover ", "find check timestamp"],
+            ends: &[
+                "load over, and the max phy offset",
+                "message store recover end",
+            ],
+            fails: &[
+                "load exception",
+                " Failed",
+                " failed; Time in",
+                "please check it manually",
+            ],
+            signalled: &[],
+        })
     }
 
     fn own_log(&self) -> &'static str {

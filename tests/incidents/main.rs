@@ -7,6 +7,8 @@ mod failed_reads;
 #[cfg(unix)]
 mod input;
 #[cfg(unix)]
+mod kafka_production;
+#[cfg(unix)]
 mod live;
 #[cfg(unix)]
 mod reads;

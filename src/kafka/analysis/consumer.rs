@@ -31,7 +31,7 @@ const MAX_FETCH_BYTES: u64 = 1 << 20;
 pub(crate) struct DeliveredOffsets {
     pub offsets: OffsetSet,
     /// The received offsets that are transaction markers, which the client does not pass to the application.
-    markers: OffsetSet,
+    pub markers: OffsetSet,
     /// The offsets that the consumer cannot get past unless an operator skips them.
     pub stops: OffsetSet,
 }

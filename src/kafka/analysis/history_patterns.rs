@@ -3,7 +3,25 @@
 //!
 //! The lines that startup itself logs are in `crate::kafka::startup::server_log`.
 
-use crate::recovery::server_log::PastEventLogPattern;
+use crate::recovery::server_log::{PastEventLogPattern, RecoveryLogMarkers};
+
+/// The lines with which `LogManager#loadLogs` reports its progress.
+pub static RECOVERY_MARKERS: RecoveryLogMarkers = RecoveryLogMarkers {
+    begins: &["Loading logs"],
+    advances: &["Completed load of", "Recovering ", "Loading producer state"],
+    ends: &[
+        "Logs loading complete",
+        "Starting log cleanup",
+        "Kafka Server started",
+    ],
+    fails: &[
+        "during logs loading",
+        "Fatal error during",
+        "Exiting Kafka",
+        "Shutdown broker because",
+    ],
+    signalled: &["Terminating process due to signal"],
+};
 
 macro_rules! history_patterns {
     ($($id:literal $($wording:literal)+;)*) => {

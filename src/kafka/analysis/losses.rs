@@ -1,14 +1,15 @@
 //! Lists the lost records: those that the input files show to have existed, minus those that a consumer receives after startup.
 //!
 //! Records before the log start offset were deleted on purpose and are not losses. Records before the first segment are not counted either,
-//! because they cannot be told apart from deliberately deleted ones. Records after the last one in the files are reported only if a
-//! consumer group has committed a higher offset.
+//! because they cannot be told apart from deliberately deleted ones. Records after the last one in the files are reported only if the
+//! high watermark or a consumer group's committed offset is higher.
 
 use super::consumer::{DeliveredOffsets, LoadedBroker, ServedPartition, consume_partition};
 use super::coordinator_log::TransactionCoordinatorLog;
+use super::log_end::CheckpointedEnds;
 use super::offset_evidence::{
-    ConsecutiveBatches, InputSegment, KnownOffsetRange, MAX_MISSING_OFFSETS, OffsetEvidence,
-    scan_known_offsets,
+    ConsecutiveBatches, DestroyedRange, InputSegment, KnownOffsetRange, MAX_MISSING_OFFSETS,
+    OffsetEvidence, ScannedOffsets, scan_known_offsets, scan_offsets,
 };
 use super::offset_set::OffsetSet;
 use super::transactions::{TransactionHistory, TransactionOutcome, read_aborted_transactions};
@@ -63,9 +64,24 @@ pub(crate) struct ConsumerVisibleProblems {
     pub transactions_changed: u64,
     /// One warning for each transaction that the index marks as aborted although it committed or its outcome is unknown.
     pub notes: Vec<Finding>,
+    /// The places at which a compacted log has lost at least one user record, and the files cannot show how many.
+    pub uncounted: Vec<Location>,
 }
 
 impl ConsumerVisibleProblems {
+    /// Returns the note that the counts of lost records are lower bounds, if they are.
+    pub fn uncounted_loss_note(&self) -> Option<Finding> {
+        let place = self.uncounted.first()?;
+        let facts = facts! { path = &place.file, places = self.uncounted.len() };
+        let place = Some(place.clone());
+        Some(Finding::new(
+            "plan-uncounted-loss",
+            Severity::Warning,
+            place,
+            facts,
+        ))
+    }
+
     /// Compares the outcome of each transaction with what the transaction indexes say after startup.
     fn count_changed_transaction_outcomes(
         &mut self,
@@ -136,6 +152,7 @@ pub(crate) fn scan_losses_as_consumer(
         TransactionCoordinatorLog::new(original),
     );
     let mut broker = loaded.context_for_reading(original, &stage.after, progress);
+    let ends = CheckpointedEnds::read(original, &loaded.policy)?;
     // The progress total doubles because the log is read twice: once to find the offsets that existed, and once as a consumer.
     broker.read.of = broker.read.of.saturating_mul(2);
     // Consumers never read `-future`, `-delete` or `-stray` folders.
@@ -143,16 +160,20 @@ pub(crate) fn scan_losses_as_consumer(
     for served in read.filter(|served| served.name.mark == DirSuffix::None) {
         let mut served = served.clone();
         let originals = input_segments(original, loaded.policy.read_mode, &served.dir)?;
-        let Some(first) = originals.first() else {
-            continue;
-        };
-        if served.segments.contains_key(&first.base) {
-            // Begin at the first segment in `original`, because the caller leaves out the earlier, unaffected segments of a large log.
-            served.start = served.start.max(first.base);
+        // Begin at the first segment in `original`, because the caller leaves out the earlier, unaffected segments of a large log.
+        match originals.first() {
+            Some(first) if served.segments.contains_key(&first.base) => {
+                served.start = served.start.max(first.base);
+            }
+            Some(_) => {}
+            None if served.start < served.end => served.start = served.end,
+            // Without any segment, nothing shows which records retention had already deleted.
+            None => continue,
         }
-        let runs = scan_known_offsets(&originals, loaded.policy.read_mode, &mut |bytes| {
-            broker.report_bytes_read(bytes)
-        })?;
+        let ScannedOffsets { runs, uncounted } =
+            scan_offsets(&originals, loaded.policy.read_mode, &mut |bytes| {
+                broker.report_bytes_read(bytes)
+            })?;
         let mut known = OffsetSet::default();
         for run in runs
             .iter()
@@ -189,11 +210,16 @@ pub(crate) fn scan_losses_as_consumer(
             served,
             history,
             done: delivered.offsets,
+            markers: delivered.markers,
             stops: delivered.stops,
+            uncounted: &mut defects.uncounted,
             visit,
         };
+        for range in uncounted {
+            collector.report_uncounted(range);
+        }
         collector.report_all_undelivered_records(&runs)?;
-        collector.report_committed_past_end(highest_offset(&runs));
+        collector.report_missing_end(highest_offset(&runs), &ends);
     }
     Ok(defects)
 }
@@ -241,7 +267,10 @@ struct LossCollector<'a, 's> {
     committed: Option<&'a RangeInclusive<i64>>,
     /// The offsets that are delivered or already reported as lost. Tracking them avoids reporting a duplicated batch twice.
     done: OffsetSet,
+    /// The delivered offsets that are transaction markers.
+    markers: OffsetSet,
     stops: OffsetSet,
+    uncounted: &'a mut Vec<Location>,
     visit: &'a mut dyn FnMut(Loss),
 }
 
@@ -271,25 +300,71 @@ impl LossCollector<'_, '_> {
         Ok(())
     }
 
-    /// Reports the offsets between the end of the files and the highest committed offset as lost, because a group cannot commit an offset
-    /// that never existed. Followers are exempt, since they may not have fetched that far.
-    fn report_committed_past_end(&mut self, last: Option<i64>) {
-        let newest = self.originals.last().map_or(0, |segment| segment.base);
-        let first = last.map_or(newest, |last| last.saturating_add(1).max(newest));
-        let Some(highest) = self.committed.map(|committed| *committed.end()) else {
+    /// Reports destroyed bytes of a compacted log, unless a repair has restored them or no application misses their records.
+    fn report_uncounted(&mut self, range: DestroyedRange) {
+        let DestroyedRange { place, first, last } = range;
+        let delivered = self.done.first_at_or_after(first);
+        let is_restored = delivered.is_some_and(|at| at <= last && !self.markers.contains(at));
+        let is_marker = place.length == MARKER_BYTES && self.history.spans().next().is_some();
+        let loss = self.new_loss(first, LossFate::Gone, None);
+        let is_missed = last >= self.served.start && loss.is_user_message() && !loss.refetched;
+        if is_missed && !is_restored && !is_marker {
+            self.uncounted.push(place);
+        }
+    }
+
+    /// Reports the offsets after the end of the files that must have existed: those before the high watermark or a committed offset.
+    /// Committed offsets prove nothing for a follower, which may not have fetched that far.
+    fn report_missing_end(&mut self, last: Option<i64>, ends: &CheckpointedEnds) {
+        let served = &self.served;
+        let newest = self.originals.last().map_or(served.end, |last| last.base);
+        let mut first = last.map_or(newest, |last| last.saturating_add(1).max(newest));
+        // Records that a repair has copied from a replica are there again. A marker that it has appended replaces no record.
+        let appended = self
+            .markers
+            .missing_ranges(first, served.end.saturating_sub(1));
+        if !appended.is_empty() {
+            first = served.end;
+        }
+        let committed = match served.replication {
+            ReplicationRole::Follower => None,
+            _ => self.committed.map(|committed| *committed.end()),
+        };
+        let high_watermark = ends.high_watermarks.get(served.dir.as_str()).copied();
+        let is_plausible = |end: &i64| first < *end && end.abs_diff(first) <= MAX_MISSING_OFFSETS;
+        let proofs = [committed, high_watermark].into_iter().flatten();
+        let Some(end) = proofs.filter(is_plausible).max() else {
             return;
         };
-        if first < highest
-            && highest.abs_diff(first) <= MAX_MISSING_OFFSETS
-            && self.served.replication != ReplicationRole::Follower
-        {
-            let more = highest.abs_diff(first).saturating_sub(1);
-            self.emit_loss(Loss {
-                evidence: LossEvidence::Offset,
-                more,
-                ..self.new_loss(first, LossFate::Gone, None)
-            });
+        if served.start <= end {
+            first = first.max(served.start);
         }
+        if let Some(&cleaned) = ends.cleaned.get(served.dir.as_str())
+            && first < cleaned.min(end)
+        {
+            let place = Location::whole(&served.dir, 0);
+            let last = cleaned.min(end).saturating_sub(1);
+            self.report_uncounted(DestroyedRange { place, first, last });
+            first = cleaned;
+        }
+        if first >= end {
+            return;
+        }
+        let more = end.abs_diff(first).saturating_sub(1);
+        let mut loss = self.new_loss(first, LossFate::Gone, None);
+        // A single offset directly after the records of a transaction is taken for its marker.
+        let ends_transaction = self
+            .history
+            .spans()
+            .any(|span| span.last.checked_add(1) == Some(first));
+        if more == 0 && ends_transaction {
+            loss = loss.with_kind(LossKind::Internal);
+        }
+        self.emit_loss(Loss {
+            evidence: LossEvidence::Offset,
+            more,
+            ..loss
+        });
     }
 
     fn report_undelivered(&mut self, range: &KnownOffsetRange, from: i64) -> Result<(), ReadError> {

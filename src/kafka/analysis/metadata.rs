@@ -6,13 +6,18 @@ use crate::kafka::format::layout;
 use crate::kafka::open::cluster::read_property;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::detect_version::release_line_for_metadata_version;
+use crate::kafka::open::preflight;
 use crate::kafka::release::Release;
 use crate::kafka::startup::StartupContext;
+use crate::recovery::result::outcome::{EndKind, StartupEnd};
 use crate::recovery::result::partition::PartitionFate;
 use crate::recovery::{Fact, Finding, Hazard, Location, Outcome, Severity};
-use crate::store::{Store, StorePath};
+use crate::store::{ReadError, Store, StorePath};
 
 const GAP_FINDING: &str = "k-metadata-hole";
+const ONLY_SNAPSHOT_TORN: &str = "k-only-snapshot-torn";
+/// The ids of the findings about a torn snapshot that can be deleted: one that stops the node, and one that it runs with.
+pub(crate) const DISPENSABLE_SNAPSHOT_FINDINGS: [&str; 2] = ["k-snapshot-torn", "k-snapshot-short"];
 
 /// Returns true if the simulation opens the metadata log. KRaft was a preview before 3.3, and a ZooKeeper broker opens the log only during
 /// a migration.
@@ -110,12 +115,76 @@ pub(crate) fn unsupported_version_finding(
 }
 
 /// Reports a gap in the KRaft metadata log. The log still opens, but the node may fail later when it replays the log. The simulation cannot
-/// predict that failure, because it depends on the other nodes.
-pub(crate) fn metadata_gap_finding(image: &ClusterImage) -> Option<Finding> {
+/// predict that failure, because it depends on the other nodes. The gap is only a note if it `is_explained` by
+/// [`torn_snapshot_finding`].
+pub(crate) fn metadata_gap_finding(image: &ClusterImage, is_explained: bool) -> Option<Finding> {
     let place = image.first_hole.clone()?;
     let facts = facts! { path = &place.file, at = place.offset };
-    let finding = Finding::new(GAP_FINDING, Severity::Error, Some(place), facts);
-    Some(finding.limiting())
+    Some(if is_explained {
+        Finding::new(GAP_FINDING, Severity::Info, Some(place), facts)
+    } else {
+        Finding::new(GAP_FINDING, Severity::Error, Some(place), facts).limiting()
+    })
+}
+
+/// Returns how many of the `replaced` metadata records that a startup finds were not already fillers in the input `found`.
+pub(crate) fn newly_replaced_records(found: &Store, replaced: u64) -> Result<u64, ReadError> {
+    if replaced == 0 {
+        return Ok(0);
+    }
+    let earlier = ClusterImage::read_past_damage(found)?.map_or(0, |image| image.replaced_records);
+    Ok(replaced.saturating_sub(earlier))
+}
+
+/// Reports a snapshot that ends early, if its effect is known. The node loads such a snapshot without complaint, as if it were complete.
+///
+/// A controller then exits on a later record that refers to missing metadata, and from 4.0 also if the snapshot has no `metadata.version`
+/// (`MetadataLoader#handleLoadSnapshot`). Otherwise the node runs without that metadata.
+pub(crate) fn torn_snapshot_finding(
+    store: &Store,
+    request: &RecoveryOptions,
+    image: &ClusterImage,
+    release: &Release,
+) -> Result<Option<Finding>, ReadError> {
+    let Some(place) = image.torn_snapshot.clone() else {
+        return Ok(None);
+    };
+    let is_controller =
+        !preflight::runs_kraft(request) || preflight::has_role(request, "controller");
+    let lacks_version = image.snapshot_lacks_version && release.is_since("4.0");
+    let exits = is_controller && (image.has_dangling_record || lacks_version);
+    let dispensable = ClusterImage::dispensable_snapshots(store, &place.file)?;
+    let names = dispensable.iter().flatten().map(StorePath::as_str);
+    let names = Fact::path(names.collect::<Vec<_>>().join(", "));
+    let facts = facts! { path = &place.file, at = place.offset, names = names };
+    let [stops, misleads] = DISPENSABLE_SNAPSHOT_FINDINGS;
+    let place = Some(place);
+    Ok(match (exits, dispensable) {
+        (true, Some(_)) => Some(Finding::startup_blocker(stops, place, facts)),
+        (true, None) => Some(Finding::startup_blocker(ONLY_SNAPSHOT_TORN, place, facts)),
+        (false, Some(_)) => Some(Finding {
+            hazard: Some(Hazard::default()),
+            ..Finding::new(misleads, Severity::Error, place, facts)
+        }),
+        (false, None) => None,
+    })
+}
+
+/// Makes a torn snapshot that stops the node the end of its startup. The node never loads its partitions, so nothing is known about losses
+/// until the snapshot is deleted or restored.
+pub(crate) fn end_at_torn_snapshot(outcome: &mut Outcome) {
+    let [stops, _] = DISPENSABLE_SNAPSHOT_FINDINGS;
+    let mut findings = outcome.findings.iter();
+    let first = findings.find(|finding| finding.blocks_startup());
+    if let Some(torn) =
+        first.filter(|first| [stops, ONLY_SNAPSHOT_TORN].contains(&first.id.as_str()))
+        && outcome.end.kind == EndKind::Started
+    {
+        outcome.end = StartupEnd {
+            beside: false,
+            ..StartupEnd::refused_by(torn)
+        };
+    }
 }
 
 /// Returns the integrity check's finding for a KRaft metadata log that has a gap or fails to open.
@@ -124,8 +193,9 @@ pub(crate) fn metadata_log_integrity_finding(outcome: &Outcome) -> Option<Findin
     let mut rows = outcome.partitions.iter();
     let Some(rule) = &rows.find(|row| row.name == layout::METADATA_DIR)?.rule else {
         return outcome
-            .limits()
-            .find(|limit| limit.id == GAP_FINDING)
+            .findings
+            .iter()
+            .find(|finding| finding.id == GAP_FINDING)
             .cloned();
     };
     let step = outcome

@@ -6,10 +6,12 @@
 //! | `partitions` | the result for each partition |
 //! | [`losses`] | the records that consumers no longer receive |
 //! | `offset_evidence` | the offsets that the files show to have existed |
+//! | `log_end` | how far each partition once reached, according to the checkpoints |
 //! | `transactions` | the outcome of each transaction, even if its marker is destroyed |
 //! | `coordinator_log` | what the transaction coordinator decided |
 //! | `hanging` | transactions that no marker will end |
 //! | `full_disk` | files left half-written on a full disk, and files that can be deleted |
+//! | `windows` | signs that the broker runs on Windows, where it cannot delete segments |
 //! | `metadata` | findings about the KRaft metadata log |
 //! | `stray` | stray partitions, which are loaded but not served |
 //! | `retention` | what retention deletes after startup |
@@ -25,6 +27,7 @@ pub(crate) mod full_disk;
 pub(crate) mod hanging;
 pub(crate) mod history_patterns;
 pub(crate) mod ledger;
+pub(crate) mod log_end;
 pub mod losses;
 pub(crate) mod metadata;
 pub(crate) mod offset_evidence;
@@ -35,6 +38,7 @@ pub(crate) mod retention;
 pub(crate) mod state;
 pub(crate) mod stray;
 pub(crate) mod transactions;
+pub(crate) mod windows;
 
 use super::format::layout;
 use super::open::cluster::{held_lock_finding, read_node_id};
@@ -136,19 +140,34 @@ pub fn recover_without(
                 classify_startup_result(&Err(error.into()), None),
             ),
         };
+    let torn_snapshot = match image.as_ref().filter(|_| opens_metadata) {
+        Some(image) => metadata::torn_snapshot_finding(store, request, image, &release),
+        None => Ok(None),
+    };
+    let (torn_snapshot, end) = match torn_snapshot {
+        Ok(finding) => (finding, end),
+        Err(error) => (None, classify_startup_result(&Err(error.into()), None)),
+    };
+    // A node that exits while it loads its metadata sets no partition aside.
+    let exits_early = torn_snapshot.as_ref().is_some_and(Finding::blocks_startup);
     let strays = stray::find_stray_partitions(
         &broker,
         request,
-        image.as_ref().filter(|_| !refetches_metadata),
+        image
+            .as_ref()
+            .filter(|_| !refetches_metadata && !exits_early),
     );
     let partitions = broker.partition_fates(&sums);
     let marks = broker.partition_offset_summary();
     let files = broker.file_fates(&end);
     let mut findings = broker.ignored_and_unvalidated_input_findings(&chosen.ignored, &end);
     findings.extend(match opens_metadata {
-        true => image.as_ref().and_then(metadata::metadata_gap_finding),
+        true => image
+            .as_ref()
+            .and_then(|image| metadata::metadata_gap_finding(image, torn_snapshot.is_some())),
         false => metadata::metadata_log_not_simulated_finding(store),
     });
+    findings.extend(torn_snapshot);
     findings.extend(metadata::truncation_finding(&partitions));
     findings.extend(log_below_recovery_point_finding(&partitions));
     if end.kind == EndKind::Started {
@@ -159,10 +178,12 @@ pub fn recover_without(
     findings.extend(absent_partitions_finding(&broker));
     findings.extend(expired_producers_finding(&broker));
     findings.extend(held_lock_finding(store));
-    findings.extend(broker.corrupt_high_watermarks_finding(&release));
+    findings.extend(windows::windows_finding(store, request));
+    findings.extend(broker.corrupt_late_checkpoint_findings(request, &release));
     findings.extend(preflight::startup_blocking_setting_findings(
         store, request, &release,
     ));
+    findings.extend(preflight::provided_setting_findings(request));
     findings.extend(ids::finding(store, request));
     findings.extend(
         image
@@ -447,6 +468,8 @@ fn log_below_recovery_point_finding(partitions: &[PartitionFate]) -> Option<Find
     };
     let mut short = partitions
         .iter()
+        // The checkpoint says nothing about a folder with a suffix, such as that of a deleted topic whose name is in use again.
+        .filter(|partition| layout::parse_dir_name(&partition.name, &[]).is_some())
         .filter_map(|partition| Some((partition, missing(partition)?)));
     let (first, (end, point)) = short.next()?;
     let place = Location::whole(&StorePath::new(&first.name), 0);

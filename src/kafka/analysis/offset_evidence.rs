@@ -1,7 +1,8 @@
 //! Determines which offsets a partition's files show to have existed, whether or not the records are still readable. The evidence is an
 //! intact batch, the header of a damaged batch, or a gap in the offsets.
 //!
-//! Not every gap is a loss. Compaction removes records on purpose, so gaps in a compacted topic are ignored. Nothing is lost between two
+//! Not every gap is a loss. Compaction removes records on purpose, so a gap in a compacted topic names no offsets, and destroyed
+//! bytes there are a loss of unknown size. The gaps that an earlier repair left are neither losses nor signs of compaction. Nothing is lost between two
 //! physically adjacent intact batches. A gap between transactions may have held only a marker, which consumers never receive, but that case
 //! cannot be distinguished from a loss.
 
@@ -111,6 +112,20 @@ impl ConsecutiveBatches {
 /// The most offsets that a missing file is assumed to have held. A larger gap means that an offset or a file name is wrong.
 pub(super) const MAX_MISSING_OFFSETS: u64 = 1 << 24;
 
+/// Destroyed bytes of a compacted log. They held an unknown number of records, with offsets in `first..=last`.
+pub(crate) struct DestroyedRange {
+    pub place: Location,
+    pub first: i64,
+    pub last: i64,
+}
+
+/// What the segments of a partition show to have existed.
+pub(crate) struct ScannedOffsets {
+    /// The known offsets, in log order.
+    pub runs: Vec<ConsecutiveBatches>,
+    pub uncounted: Vec<DestroyedRange>,
+}
+
 /// The state of a scan over a partition's segments.
 #[derive(Default)]
 struct OffsetScanner {
@@ -120,6 +135,11 @@ struct OffsetScanner {
     /// True if data may be missing since the last intact batch.
     may_have_gap: bool,
     unreadable: Option<Location>,
+    /// The bytes since the last intact batch that held batches whose offsets are unknown.
+    unexplained: Option<Location>,
+    destroyed: Vec<DestroyedRange>,
+    /// True if a repair wrote the last intact batch.
+    follows_repair: bool,
     is_compacted: bool,
     /// The base offset of the next segment.
     next_segment_base: Option<i64>,
@@ -131,6 +151,15 @@ pub(crate) fn scan_known_offsets(
     read_mode: SegmentReadMode,
     read: &mut dyn FnMut(u64),
 ) -> Result<Vec<ConsecutiveBatches>, ReadError> {
+    Ok(scan_offsets(segments, read_mode, read)?.runs)
+}
+
+/// Like [`scan_known_offsets`], and also returns the destroyed ranges whose records cannot be counted.
+pub(crate) fn scan_offsets(
+    segments: &[InputSegment],
+    read_mode: SegmentReadMode,
+    read: &mut dyn FnMut(u64),
+) -> Result<ScannedOffsets, ReadError> {
     let mut scanner = OffsetScanner::default();
     for (number, segment) in segments.iter().enumerate() {
         let next_segment = segments.get(number.saturating_add(1));
@@ -138,10 +167,13 @@ pub(crate) fn scan_known_offsets(
         scanner.scan_segment(segment, read_mode)?;
         read(segment.file.size());
     }
-    let is_compacted = scanner.is_compacted;
-    let mut known = scanner.runs;
-    known.retain(|run| !(is_compacted && matches!(run.first.by, OffsetEvidence::Gap(_))));
-    Ok(known)
+    let mut runs = scanner.runs;
+    let mut uncounted = Vec::new();
+    if scanner.is_compacted {
+        runs.retain(|run| !matches!(run.first.by, OffsetEvidence::Gap(_)));
+        uncounted = scanner.destroyed;
+    }
+    Ok(ScannedOffsets { runs, uncounted })
 }
 
 /// A batch with a valid checksum, and the offsets that it states.
@@ -218,6 +250,7 @@ impl OffsetScanner {
         self.unreadable = None;
         self.advance_to(*base);
         self.may_have_gap = false;
+        self.unexplained = None;
         let mut at = 0;
         while at < end {
             let Some(intact) = intact_batch_at(&mut batches, path, at)? else {
@@ -230,11 +263,20 @@ impl OffsetScanner {
                 self.add_intact_batch(path, intact);
                 continue;
             }
+            if intact.batch.is_filler_before(next) {
+                self.follows_repair = true;
+                continue;
+            }
             let following = match intact_batch_at(&mut ahead, path, at)? {
                 Some(following) => Some(following.base),
                 None => self.next_segment_base,
             };
             self.add_batch_with_unexpected_offset(path, intact, next, following);
+        }
+        // The broker trims a segment when it starts the next one, so zeros at the end of an older segment have replaced batches.
+        if at < file.size() {
+            let zeros = Location::before(path, at, file.size().saturating_sub(at));
+            self.unexplained.get_or_insert(zeros);
         }
         Ok(())
     }
@@ -251,6 +293,13 @@ impl OffsetScanner {
             Some(place) => gone <= max_records_in(place.length),
             None => gone <= MAX_MISSING_OFFSETS,
         };
+        if let Some(place) = self.unexplained.take() {
+            self.destroyed.push(DestroyedRange {
+                place,
+                first: next,
+                last: offset.saturating_sub(1),
+            });
+        }
         if self.may_have_gap && is_plausible {
             self.push_range(KnownOffsetRange {
                 first: next,
@@ -258,12 +307,14 @@ impl OffsetScanner {
                 by: OffsetEvidence::Gap(self.unreadable.clone()),
             });
         }
-        self.is_compacted |= !self.may_have_gap;
+        self.is_compacted |= !self.may_have_gap && !self.follows_repair;
         self.next = Some(offset);
     }
 
     fn add_intact_batch(&mut self, path: &StorePath, intact: IntactBatch) {
-        self.is_compacted |= intact.batch.is_compacted();
+        self.follows_repair = intact.batch.is_written_by_repair();
+        self.is_compacted |= intact.batch.is_compacted() && !self.follows_repair;
+        self.unexplained = None;
         self.next = self.next.max(Some(intact.last.saturating_add(1)));
         self.may_have_gap = false;
         self.unreadable = None;
@@ -347,6 +398,7 @@ impl OffsetScanner {
         let place = Location::before(path, at, to.saturating_sub(at));
         self.may_have_gap = true;
         self.unreadable = Some(place.clone());
+        self.unexplained.get_or_insert_with(|| place.clone());
         let following = intact_batch_at(ahead, path, to)?.map(|intact| intact.base);
         // Bound the number of records by the damaged bytes. For a batch that is torn at the end of the file, use the size in its header.
         let stated_size = header.as_ref().map_or(0, |header| header.size);
@@ -374,6 +426,7 @@ impl OffsetScanner {
         };
         if let Some((first, last)) = named.filter(|(_, last)| fits(*last)) {
             self.advance_to(first);
+            self.unexplained = (stated_size < place.length).then(|| place.clone());
             self.push_range(KnownOffsetRange {
                 first,
                 last,

@@ -3,9 +3,11 @@
 //! The KRaft metadata log has a row too if its recovery is simulated.
 
 use super::ledger::{PartitionByteTotals, RecoveryByteTotals};
+use crate::broker::RecoveryOptions;
 use crate::decode::num::{long_len, long_of, u64_of};
 use crate::facts;
 use crate::kafka::format::layout;
+use crate::kafka::options::file::CLEANER_ENABLED;
 use crate::kafka::release::Release;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches;
@@ -19,6 +21,12 @@ use crate::store::StorePath;
 use layout::{DirSuffix, PartitionDirName};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The checkpoints that the broker reads after loading, each with the id of the finding that it is corrupt.
+pub(crate) const LATE_CHECKPOINTS: [(&str, &str); 2] = [
+    ("k-high-watermarks-corrupt", layout::REPLICATION_OFFSETS),
+    ("k-cleaner-offsets-corrupt", layout::CLEANER_OFFSETS),
+];
+
 impl StartupContext<'_> {
     /// Returns the result for every partition of the directory, worst first.
     pub(crate) fn partition_fates(&self, sums: &RecoveryByteTotals) -> Vec<PartitionFate> {
@@ -29,7 +37,7 @@ impl StartupContext<'_> {
             .map(|loading| (&loading.dir, loading))
             .collect();
         let logs = self.loaded_logs();
-        let high_watermarks = self.high_watermarks().flatten();
+        let high_watermarks = self.late_checkpoint(layout::REPLICATION_OFFSETS).flatten();
         let folders: BTreeSet<&StorePath> = sums
             .of_folder
             .keys()
@@ -138,32 +146,39 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns the high watermarks in `replication-offset-checkpoint`: `None` if the file is absent, and `Some(None)` if it is malformed.
-    /// The broker reads this file only after loading, when a partition gets its leader.
-    fn high_watermarks(&self) -> Option<Option<CheckpointOffsets>> {
-        let file = self
-            .store
-            .get(&StorePath::new(layout::REPLICATION_OFFSETS))?;
+    /// Returns the entries of a checkpoint that the broker reads only after loading: `None` if the file is absent or cannot be read, and
+    /// `Some(None)` if it is malformed.
+    fn late_checkpoint(&self, name: &str) -> Option<Option<CheckpointOffsets>> {
+        let file = self.store.get(&StorePath::new(name))?;
         let bytes = batches::read_small_file(&**file).ok()?;
         Some(crate::kafka::startup::log_dir::parse_offset_checkpoint(&bytes, &self.policy).ok())
     }
 
-    /// Reports a malformed `replication-offset-checkpoint` in a full log directory (one with `meta.properties`). When the first partition
-    /// gets its leader, the directory goes offline, and a broker with no other directory exits (`Partition#createLog`, since 1.0).
-    pub(super) fn corrupt_high_watermarks_finding(&self, release: &Release) -> Option<Finding> {
-        let path = StorePath::new(layout::REPLICATION_OFFSETS);
-        let is_malformed = self.high_watermarks()?.is_none();
-        self.store.get(&StorePath::new(layout::META_PROPERTIES))?;
-        let has_partition = self
-            .store
-            .dirs()
-            .any(|dir| self.partition_name(dir).is_some());
-        (has_partition && is_malformed && release.is_since("1.0")).then(|| {
-            Finding::startup_blocker(
-                "k-high-watermarks-corrupt",
-                Some(Location::whole(&path, 0)),
-                facts! {},
-            )
-        })
+    /// Reports the malformed checkpoints that the broker reads after loading, in a full log directory (one with `meta.properties`). Since
+    /// 1.0 the directory then goes offline, and a broker with no other directory exits. The high watermarks are read when the first partition
+    /// gets its leader (`Partition#createLog`), and the cleaner's offsets when it starts (`LogCleanerManager#allCleanerCheckpoints`).
+    pub(super) fn corrupt_late_checkpoint_findings(
+        &self,
+        request: &RecoveryOptions,
+        release: &Release,
+    ) -> Vec<Finding> {
+        let meta = self.store.get(&StorePath::new(layout::META_PROPERTIES));
+        let mut dirs = self.store.dirs();
+        let has_partition = dirs.any(|dir| self.partition_name(dir).is_some());
+        if meta.is_none() || !has_partition || !release.is_since("1.0") {
+            return Vec::new();
+        }
+        let cleaner = request.settings.get(CLEANER_ENABLED);
+        let is_cleaner_off =
+            cleaner.is_some_and(|value| value.trim().eq_ignore_ascii_case("false"));
+        LATE_CHECKPOINTS
+            .into_iter()
+            .filter(|(_, name)| !(is_cleaner_off && *name == layout::CLEANER_OFFSETS))
+            .filter(|(_, name)| self.late_checkpoint(name) == Some(None))
+            .map(|(id, name)| {
+                let place = Location::whole(&StorePath::new(name), 0);
+                Finding::startup_blocker(id, Some(place), facts! {})
+            })
+            .collect()
     }
 }

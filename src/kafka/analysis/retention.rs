@@ -20,6 +20,7 @@ use crate::recovery::result::outcome::StageName;
 use crate::recovery::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
 use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{Store, StorePath};
+use std::collections::BTreeSet;
 
 /// A segment that retention deletes, with the reason.
 struct ExpiredSegment<'s> {
@@ -96,6 +97,36 @@ pub(crate) fn predict_retention_deletions(
         forecast.add_finding(finding, sum.emptied.is_some());
     }
     forecast
+}
+
+/// Returns the lines for `server.properties` that keep segments which the forecast deletes. A limit that no such line can lift gives none,
+/// because the line would only let the other topics fill the disk.
+pub(crate) fn settings_to_keep_segments(
+    forecast: &RetentionForecast,
+    loaded: &LoadedBroker,
+) -> Vec<(String, String)> {
+    let mut names = BTreeSet::new();
+    for (path, deletion) in &forecast.files {
+        let Some(name) = layout::parse_dir_name(path.parent().as_str(), &DirSuffix::ALL) else {
+            continue;
+        };
+        let limits = loaded.options.retention(&name.topic);
+        match deletion.because {
+            DeletionReason::Age if !limits.is_ms_overridden => {
+                names.insert("log.retention.ms");
+            }
+            DeletionReason::Size => {}
+            _ => continue,
+        }
+        // A segment that is kept despite its age can still exceed the size limit.
+        if limits.bytes >= 0 && !limits.is_bytes_overridden {
+            names.insert("log.retention.bytes");
+        }
+    }
+    let settings = names.into_iter().rev();
+    settings
+        .map(|name| (name.to_owned(), "-1".to_owned()))
+        .collect()
 }
 
 /// Reports partitions in which a segment has a timestamp in the future. Time-based retention stops at that segment, so it deletes none of

@@ -109,6 +109,12 @@ pub fn is_kraft_meta_properties(store: &Store, path: &StorePath) -> bool {
     read_property(store, path, "version").as_deref() == Some("1")
 }
 
+/// Returns true if the directory was created under ZooKeeper, and has no metadata log from a migration to KRaft.
+pub(crate) fn is_zookeeper_directory(store: &Store) -> bool {
+    let version = read_property(store, &StorePath::new(META_PROPERTIES), "version");
+    version.as_deref() == Some("0") && !store.is_dir(&StorePath::new(layout::METADATA_DIR))
+}
+
 /// Reads one property from a file that Java's `Properties` wrote. Escapes are not handled, because the names and ids in it need none.
 pub fn read_property(store: &Store, path: &StorePath, name: &str) -> Option<String> {
     let bytes = read_small_file(&**store.get(path)?).ok()?;

@@ -28,6 +28,10 @@ pub struct ClusterImage {
     pub end: i64,
     /// The first location at which records are missing: a snapshot without a footer, a gap in the offsets, or an unreadable record.
     pub first_hole: Option<Location>,
+    /// The newest snapshot, if it ends before its footer.
+    pub(crate) torn_snapshot: Option<Location>,
+    /// True if the newest snapshot does not set `metadata.version`.
+    pub(crate) snapshot_lacks_version: bool,
     /// The level of the feature `metadata.version`.
     pub(crate) version_level: Option<i64>,
     /// The ids of the controllers.
@@ -85,6 +89,33 @@ impl ClusterImage {
         )
     }
 
+    /// Returns the damaged snapshot `newest`, and any damaged ones before it, if the other files hold all their metadata.
+    pub(crate) fn dispensable_snapshots(
+        store: &Store,
+        newest: &StorePath,
+    ) -> Result<Option<Vec<StorePath>>, ReadError> {
+        let Some(name) = layout::parse_raft_snapshot_name(newest.name()) else {
+            return Ok(None);
+        };
+        let mut rest = store.clone();
+        let mut damaged = vec![newest.clone()];
+        rest.remove(newest);
+        while let Some(image) = Self::read(&rest)? {
+            let hole = image.first_hole.map(|hole| hole.file);
+            match hole {
+                Some(file) if layout::parse_raft_snapshot_name(file.name()).is_some() => {
+                    rest.remove(&file);
+                    damaged.push(file);
+                }
+                None if image.end >= name.end_offset && !image.has_dangling_record => {
+                    return Ok(Some(damaged));
+                }
+                _ => break,
+            }
+        }
+        Ok(None)
+    }
+
     fn replay(store: &Store, mut state: MetadataReplay) -> Result<Option<Self>, ReadError> {
         let dir = StorePath::new(layout::METADATA_DIR);
         let names = store.list(&dir).unwrap_or_default();
@@ -104,7 +135,9 @@ impl ClusterImage {
                 let at = state.replay_file(store, &path, None)?;
                 if state.last_control != Some(metadata_record::SNAPSHOT_FOOTER) {
                     state.record_first_gap(&path, at);
+                    state.image.torn_snapshot = Some(Location::before(&path, at, 0));
                 }
+                state.image.snapshot_lacks_version = state.image.version_level.is_none();
                 state.image.end = newest.end_offset;
             }
             (None, Some(0)) => {}

@@ -3,6 +3,7 @@
 //! The newest data decides, because a directory survives broker upgrades. A file that only later releases write is evidence. Its absence is
 //! evidence only if the files around it are those that an earlier release would leave.
 
+use super::cluster::is_zookeeper_directory;
 use super::cluster_image::ClusterImage;
 use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
@@ -134,7 +135,8 @@ fn add_file_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     }
 }
 
-/// Collects evidence from KRaft files. `kafka-storage.sh` writes `bootstrap.checkpoint` from 3.3, and dynamic voters came with 3.9.
+/// Collects evidence from KRaft files. `kafka-storage.sh` writes `bootstrap.checkpoint` from 3.3, dynamic voters came with 3.9, and
+/// 4.0 removed ZooKeeper mode.
 fn add_kraft_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let mut since = |line, id, path: &StorePath| {
         let (bound, place) = (VersionBound::Since(line), Some(Location::whole(path, 0)));
@@ -149,6 +151,13 @@ fn add_kraft_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(),
         && QuorumState::read(&read_small_file(&**file)?).is_some_and(|state| state.version == 1)
     {
         since("3.9", "release-quorum-state", &quorum);
+    }
+    if is_zookeeper_directory(store) {
+        hints.push(VersionHint {
+            bound: VersionBound::Until("3.9"),
+            id: "release-zookeeper",
+            place: Some(Location::whole(&StorePath::new(layout::META_PROPERTIES), 0)),
+        });
     }
     Ok(())
 }

@@ -11,6 +11,7 @@ use crate::facts;
 use crate::kafka::format::layout::{self, METADATA_DIR};
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::Finding;
+use crate::recovery::finding::NOT_FORMATTED;
 use crate::store::{Store, StorePath};
 use base64::Engine;
 use base64::alphabet::URL_SAFE;
@@ -126,6 +127,7 @@ pub fn finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
         has_metadata_log,
     };
     let (id, facts) = match find_meta_properties_error(&[dir], node)? {
+        MetaPropertiesError::Missing if is_empty_directory(store) => (NOT_FORMATTED, facts! {}),
         MetaPropertiesError::Missing => ("k-ids-missing", facts! {}),
         MetaPropertiesError::Unreadable(key) => ("k-ids-unreadable", facts! { key = key }),
         MetaPropertiesError::Node { stored } => (
@@ -136,6 +138,11 @@ pub fn finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
         MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
     };
     Some(startup_refusal_finding(id, &path, facts))
+}
+
+/// Returns true if the directory has no file but the lock that a failed startup can leave.
+pub(crate) fn is_empty_directory(store: &Store) -> bool {
+    store.is_listed().is_ok() && store.files().all(|(path, _)| path.name() == layout::LOCK)
 }
 
 /// Reports a log directory in the input whose ids conflict with those of `folder`. Such a conflict stops the broker from starting. An input

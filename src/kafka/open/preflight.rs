@@ -2,17 +2,17 @@
 //!
 //! Source: `KafkaConfig#validateValues`, `KafkaServer#startup`, `QuorumState#initialize` (3.7, 3.8).
 
-use super::cluster::is_kraft_meta_properties;
+use super::cluster::{is_kraft_meta_properties, is_zookeeper_directory, read_property};
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
-use crate::kafka::options::constraints;
 use crate::kafka::options::file::{self, VOTERS, ZOOKEEPER};
+use crate::kafka::options::{SETTINGS, constraints};
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::{Fact, Finding, Location};
+use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -25,6 +25,9 @@ pub(crate) fn startup_blocking_setting_findings(
     if let Some(malformed) = Finding::malformed_setting(&request.settings) {
         return vec![malformed];
     }
+    if let Some(removed) = zookeeper_removed_finding(store, request, release) {
+        return vec![removed];
+    }
     let invalid = request.settings.iter().filter_map(|(key, value)| {
         let takes = file::violated_constraint(key, value, request)
             .filter(|_| request.is_set_by_config_file(key))?;
@@ -35,13 +38,51 @@ pub(crate) fn startup_blocking_setting_findings(
         return invalid;
     }
     let of_file = || {
-        constraints::first_violated_constraint(&request.settings)
+        constraints::first_violated_constraint(&request.settings, &|line| release.is_since(line))
             .filter(|_| request.file_settings.is_some())
     };
     let conflict = setting_conflict(store, request)
         .or_else(of_file)
         .map(|(given, needs)| Finding::unmet_setting_dependency(given, needs));
     Vec::from_iter(conflict.or_else(|| changed_voters_finding(store, request, release)))
+}
+
+/// Reports the settings of the simulation that a config provider supplies.
+pub(crate) fn provided_setting_findings(
+    request: &RecoveryOptions,
+) -> impl Iterator<Item = Finding> {
+    let provided = SETTINGS
+        .into_iter()
+        .filter(|key| file::is_provided(&request.settings, key));
+    provided.map(|key| {
+        Finding::new(
+            "k-setting-provided",
+            Severity::Info,
+            None,
+            facts! { key = key },
+        )
+    })
+}
+
+/// Reports a broker in ZooKeeper mode that is to be started with Kafka 4, which exits without `process.roles`.
+fn zookeeper_removed_finding(
+    store: &Store,
+    request: &RecoveryOptions,
+    release: &Release,
+) -> Option<Finding> {
+    let path = StorePath::new(layout::META_PROPERTIES);
+    let roles = request.settings.get("process.roles");
+    let has_roles = roles.is_some_and(|roles| !roles.trim().is_empty());
+    // A migrated broker keeps version 0 in `meta.properties`, but has given each of its directories an id.
+    let is_unmigrated =
+        is_zookeeper_directory(store) && read_property(store, &path, "directory.id").is_none();
+    let uses_zookeeper = is_unmigrated
+        || request.settings.contains_key(ZOOKEEPER) && !is_kraft_meta_properties(store, &path);
+    let is_kafka_4 = request.release.is_some() && release.is_since("4.0");
+    (is_kafka_4 && uses_zookeeper && !has_roles).then(|| {
+        let facts = facts! { release = Fact::word(release.asked.clone()) };
+        Finding::startup_blocker("k-zookeeper-removed", None, facts)
+    })
 }
 
 /// Returns true if the settings give the node this KRaft role.
@@ -71,6 +112,8 @@ fn setting_conflict(
     let number = |key: &str| java::parse_long(request.settings.get(key)?.trim());
     let [node, broker] = ["node.id", "broker.id"].map(number);
     let id = node.or(broker).filter(|id| *id >= 0);
+    let is_provided = |key| file::is_provided(&request.settings, key);
+    let is_id_provided = is_provided("node.id") || is_provided("broker.id");
     let voters = configured_voters(request);
     let is_voter = id
         .filter(|_| !voters.is_empty())
@@ -80,13 +123,18 @@ fn setting_conflict(
         "log.retention.minutes",
         "log.retention.hours",
     ];
-    let retention = retention.into_iter().find(|key| number(key).is_some());
+    let retention = retention
+        .into_iter()
+        .find(|key| number(key).is_some() || is_provided(key));
     if node
         .zip(broker)
         .is_some_and(|(node, broker)| node != broker)
     {
         Some(("node.id", "broker.id = node.id"))
-    } else if runs_kraft(request) && request.is_set_by_config_file("process.roles") && id.is_none()
+    } else if runs_kraft(request)
+        && request.is_set_by_config_file("process.roles")
+        && id.is_none()
+        && !is_id_provided
     {
         Some(("process.roles", "node.id >= 0"))
     } else if has_role(request, "controller") && is_voter == Some(false) {
@@ -97,6 +145,7 @@ fn setting_conflict(
     } else if runs_kraft(request) && !has_role(request, "controller") && is_voter == Some(true) {
         Some(("process.roles=broker", "node.id ∉ controller.quorum.voters"))
     } else if !runs_kraft(request)
+        && !is_provided("process.roles")
         && request.settings.contains_key(ZOOKEEPER)
         && is_kraft_meta_properties(store, &StorePath::new(layout::META_PROPERTIES))
     {

@@ -5,7 +5,10 @@ use super::cluster::is_kraft_meta_properties;
 use crate::broker::BrokerConf;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::kafka::format::layout::META_PROPERTIES;
-use crate::kafka::options::file::{VOTERS, ZOOKEEPER, is_rejected_by_any_version};
+use crate::kafka::options::file::{
+    CLEANER_ENABLED, VOTERS, ZOOKEEPER, is_broker_setting, is_rejected_by_any_version,
+    mark_provided_values,
+};
 use crate::kafka::options::{REPLICATION_SETTINGS, SETTINGS, constraints};
 use crate::store::{ReadAt, Store, StorePath};
 
@@ -33,7 +36,9 @@ pub fn find(input: &Store) -> Option<BrokerConf> {
         .filter_map(|path| Some((path, input.get(path)?)));
     let all = at_top.chain(packaged);
     let mut found: Vec<BrokerConf> = all
-        .filter_map(|(path, file)| read(path.clone(), &**file))
+        .filter_map(|(path, file)| {
+            read_if(path.clone(), &**file, |key| IDENTIFYING_KEYS.contains(&key))
+        })
         .collect();
     // A distribution has one file for ZooKeeper and one for KRaft. The log directories show which is in use.
     let has_roles = |conf: &BrokerConf| conf.settings.contains_key("process.roles");
@@ -44,24 +49,41 @@ pub fn find(input: &Store) -> Option<BrokerConf> {
     (!found.is_empty()).then(|| found.swap_remove(fits.unwrap_or(0)))
 }
 
-/// Reads the settings that affect startup. Returns `None` if the file is unreadable or is not a broker configuration.
+/// Reads the settings that affect startup from a file that the user chose. It may hold only the lines that differ from the defaults.
+/// Returns `None` if the file is unreadable or has no broker setting.
 pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
+    read_if(file, bytes, |key| {
+        [IDENTIFYING_KEYS.as_slice(), &SETTINGS, &constraints::KEYS]
+            .iter()
+            .any(|keys| keys.contains(&key))
+            || is_broker_setting(key)
+    })
+}
+
+/// Reads the settings that affect startup, if the file has a key that `identifies` a broker configuration.
+fn read_if(
+    file: StorePath,
+    bytes: &dyn ReadAt,
+    identifies: impl Fn(&str) -> bool,
+) -> Option<BrokerConf> {
     if file.name() == META_PROPERTIES {
         return None;
     }
-    let all = BrokerConf::read_properties(bytes)?;
-    let is_brokers = all
-        .keys()
-        .any(|key| IDENTIFYING_KEYS.contains(&key.as_str()));
-    // The settings that only `constraints` checks include listeners, which contain host names. Kept settings end up in exported support
-    // bundles, so keep these only if they stop the broker.
-    let is_violated = constraints::first_violated_constraint(&all).is_some();
+    let mut all = BrokerConf::read_properties(bytes)?;
+    let is_brokers = all.keys().any(|key| identifies(key));
     let mut host_settings = all.clone();
     host_settings.retain(|key, _| DIRECTORY_KEYS.contains(&key.as_str()));
+    mark_provided_values(&mut all);
+    // The settings that only `constraints` checks include listeners, which contain host names. Kept settings end up in exported support
+    // bundles, so keep these only if they stop the broker.
+    // The version is not known yet, and these two stand for the versions with the fewest and the most constraints.
+    let is_violated = [false, true].into_iter().any(|is_new| {
+        constraints::first_violated_constraint(&all, &|line| is_new && line != "4.2").is_some()
+    });
     let settings = all.into_iter();
     let settings = settings.filter(|(key, value)| {
         SETTINGS.contains(&key.as_str())
-            || [VOTERS, ZOOKEEPER].contains(&key.as_str())
+            || [VOTERS, ZOOKEEPER, CLEANER_ENABLED].contains(&key.as_str())
             || REPLICATION_SETTINGS.contains(&key.as_str())
             || is_rejected_by_any_version(key, value)
             || has_malformed_unicode_escape(value)

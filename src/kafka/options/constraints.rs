@@ -1,8 +1,8 @@
 //! Checks the settings of `server.properties` that recovery does not use against each other: listeners, timeouts and buffers.
 //!
-//! Source: `KafkaConfig#validateValues`, `CoreUtils#listenerListToEndPoints` (3.9).
+//! Source: `KafkaConfig#validateValues`, `CoreUtils#listenerListToEndPoints` (3.9, 4.1).
 
-use super::file::{VOTERS, ZOOKEEPER, split_list};
+use super::file::{VOTERS, ZOOKEEPER, is_provided, split_list};
 use crate::decode::java;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ type Settings = BTreeMap<String, String>;
 type SettingViolation = (&'static str, &'static str);
 
 /// The settings that do not affect recovery and are read only to check that `server.properties` is consistent.
-pub(crate) const KEYS: [&str; 14] = [
+pub(crate) const KEYS: [&str; 17] = [
     "listeners",
     "advertised.listeners",
     "controller.listener.names",
@@ -27,15 +27,40 @@ pub(crate) const KEYS: [&str; 14] = [
     "log.cleaner.threads",
     "queued.max.request.bytes",
     "socket.request.max.bytes",
+    CONNECTIONS,
+    CONNECTION_OVERRIDES,
+    REBALANCE_PROTOCOLS,
 ];
+
+const CONNECTIONS: &str = "max.connections.per.ip";
+const CONNECTION_OVERRIDES: &str = "max.connections.per.ip.overrides";
+const REBALANCE_PROTOCOLS: &str = "group.coordinator.rebalance.protocols";
+
+/// The settings that the listener constraints compare.
+const LISTENER_KEYS: [&str; 7] = [
+    "process.roles",
+    "listeners",
+    "advertised.listeners",
+    "controller.listener.names",
+    "listener.security.protocol.map",
+    "inter.broker.listener.name",
+    "security.inter.broker.protocol",
+];
+
+/// Says whether the broker is at least of a release line, such as `3.9`.
+pub(crate) type IsSince<'r> = &'r dyn Fn(&str) -> bool;
 
 const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
-/// Returns the first constraint that the settings violate.
-pub(crate) fn first_violated_constraint(settings: &Settings) -> Option<SettingViolation> {
-    role_violation(settings)
-        .or_else(|| numeric_violation(settings))
-        .or_else(|| listener_violation(settings))
+/// Returns the first constraint that the settings violate. A constraint on a value from a config provider is not checked.
+pub(crate) fn first_violated_constraint(
+    settings: &Settings,
+    is_since: IsSince<'_>,
+) -> Option<SettingViolation> {
+    role_violation(settings, is_since)
+        .or_else(|| numeric_violation(settings, is_since))
+        .or_else(|| rebalance_violation(settings, is_since))
+        .or_else(|| listener_violation(settings, is_since))
 }
 
 /// Returns the first violation whose condition is true.
@@ -50,9 +75,16 @@ fn setting_text<'s>(settings: &'s Settings, key: &str) -> &'s str {
     settings.get(key).map_or("", |value| value.trim())
 }
 
-fn role_violation(settings: &Settings) -> Option<SettingViolation> {
+fn role_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
     let has = |key| !setting_text(settings, key).is_empty();
+    let roles = || split_list(setting_text(settings, "process.roles"));
+    let repeats_role = roles().collect::<BTreeSet<_>>().len() < roles().count();
     first_violation([
+        (
+            repeats_role && is_since("2.8") && !is_since("4.2"),
+            "process.roles",
+            "ROLE ≠ ROLE",
+        ),
         (
             has(VOTERS) && !has("process.roles") && !has(ZOOKEEPER),
             VOTERS,
@@ -69,34 +101,60 @@ fn role_violation(settings: &Settings) -> Option<SettingViolation> {
     ])
 }
 
-fn numeric_violation(settings: &Settings) -> Option<SettingViolation> {
-    let number = |key, default| java::parse_long(setting_text(settings, key)).unwrap_or(default);
+fn numeric_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
+    let number = |key, default| match settings.get(key) {
+        Some(value) => java::parse_long(value.trim()),
+        None => Some(default),
+    };
+    let is_below =
+        |low: Option<i64>, high: Option<i64>| low.zip(high).is_some_and(|(low, high)| low < high);
     let fetch_wait = number("replica.fetch.wait.max.ms", 500);
+    let threads = number("log.cleaner.threads", 1);
     let buffer = number("log.cleaner.dedupe.buffer.size", 128 << 20);
-    let per_thread = buffer.checked_div(number("log.cleaner.threads", 1));
-    let queued = number("queued.max.request.bytes", -1);
+    let per_thread = buffer
+        .zip(threads)
+        .and_then(|(bytes, threads)| bytes.checked_div(threads));
+    let queued = number("queued.max.request.bytes", -1).filter(|bytes| *bytes > 0);
+    let refuses_all = number(CONNECTIONS, 1) == Some(0);
     first_violation([
         (
-            number("replica.lag.time.max.ms", 30_000) < fetch_wait,
+            is_below(number("replica.lag.time.max.ms", 30_000), fetch_wait),
             "replica.lag.time.max.ms",
             ">= replica.fetch.wait.max.ms",
         ),
         (
-            number("replica.socket.timeout.ms", 30_000) < fetch_wait,
+            is_below(number("replica.socket.timeout.ms", 30_000), fetch_wait),
             "replica.socket.timeout.ms",
             ">= replica.fetch.wait.max.ms",
         ),
+        // The broker divides the buffer by the number of threads, even if the cleaner is disabled.
+        (threads == Some(0), "log.cleaner.threads", ">= 1"),
         (
             per_thread.is_some_and(|bytes| bytes <= 1 << 20),
             "log.cleaner.dedupe.buffer.size",
             "> 1048576 * log.cleaner.threads",
         ),
         (
-            queued > 0 && queued < number("socket.request.max.bytes", 100 << 20),
+            is_below(queued, number("socket.request.max.bytes", 100 << 20)),
             "queued.max.request.bytes",
             ">= socket.request.max.bytes",
         ),
+        (refuses_all && !is_since("2.0"), CONNECTIONS, ">= 1"),
+        (
+            refuses_all && setting_text(settings, CONNECTION_OVERRIDES).is_empty(),
+            "max.connections.per.ip=0",
+            CONNECTION_OVERRIDES,
+        ),
     ])
+}
+
+fn rebalance_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
+    const NAMES: [&str; 5] = ["classic", "consumer", "share", "streams", "unknown"];
+    let protocols = settings.get(REBALANCE_PROTOCOLS)?;
+    let is_valid = split_list(protocols).all(|name| NAMES.contains(&name))
+        && split_list(protocols).any(|name| name == "classic");
+    let is_checked = is_since("3.7") && !is_provided(settings, REBALANCE_PROTOCOLS);
+    (is_checked && !is_valid).then_some((REBALANCE_PROTOCOLS, "classic[,consumer,share,streams]"))
 }
 
 struct Listener<'s> {
@@ -166,9 +224,12 @@ fn has_voter_port_without_listener(settings: &Settings, bound: &[Listener<'_>]) 
 
 /// Returns the first violated listener constraint. Without a `listeners` line nothing is checked, because a start script often supplies
 /// that setting with `--override`.
-fn listener_violation(settings: &Settings) -> Option<SettingViolation> {
+fn listener_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
     const FORM: &str = "NAME://HOST:PORT,...";
     const INTER_BROKER: &str = "inter.broker.listener.name";
+    if LISTENER_KEYS.iter().any(|key| is_provided(settings, key)) {
+        return None;
+    }
     let line = settings.get("listeners")?;
     let Some(bound) = parse_listeners(line) else {
         return Some(("listeners", FORM));
@@ -180,6 +241,13 @@ fn listener_violation(settings: &Settings) -> Option<SettingViolation> {
     };
     let controllers = split_list(setting_text(settings, "controller.listener.names"));
     let controllers: BTreeSet<String> = controllers.map(str::to_ascii_uppercase).collect();
+    // The broker compares these names as they are written with the upper-case names of its listeners.
+    let has_lower_case_controller = setting_text(settings, "controller.listener.names")
+        .contains(|letter: char| letter.is_ascii_lowercase());
+    // A controller listener may be bound to the wildcard address, but not advertised with it.
+    let is_wildcard = |listener: &Listener<'_>| listener.host == "0.0.0.0";
+    let advertises_wildcard =
+        settings.contains_key("advertised.listeners") && advertised.iter().any(is_wildcard);
     advertised.retain(|listener| !controllers.contains(&listener.name));
     let bound_names = listener_names(&bound);
     let has_role =
@@ -206,6 +274,11 @@ fn listener_violation(settings: &Settings) -> Option<SettingViolation> {
             )),
             "listeners",
             "NAME ∈ listener.security.protocol.map",
+        ),
+        (
+            is_controller && has_lower_case_controller && is_since("3.1"),
+            "process.roles=controller",
+            "controller.listener.names=[A-Z]",
         ),
         (
             is_controller && !controllers.is_subset(&bound_names),
@@ -239,7 +312,7 @@ fn listener_violation(settings: &Settings) -> Option<SettingViolation> {
             "NAME ∈ listeners",
         ),
         (
-            advertised.iter().any(|listener| listener.host == "0.0.0.0"),
+            advertised.iter().any(is_wildcard) || advertises_wildcard && is_since("3.9"),
             "advertised.listeners",
             "HOST ≠ 0.0.0.0",
         ),

@@ -7,13 +7,59 @@
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::kafka::release::Release;
+use std::collections::BTreeMap;
 
 /// The setting that lists the KRaft controllers. It does not affect log recovery.
 pub(crate) const VOTERS: &str = "controller.quorum.voters";
 /// The setting that selects ZooKeeper mode. It does not affect log recovery.
 pub(crate) const ZOOKEEPER: &str = "zookeeper.connect";
+/// The setting that can switch compaction off. It does not affect log recovery.
+pub(crate) const CLEANER_ENABLED: &str = "log.cleaner.enable";
+/// Replaces a value that a config provider supplies when the broker starts. It passes every check, because the real value is unknown.
+pub(crate) const PROVIDED: &str = "${config.providers}";
 
 const TYPES: &str = include_str!("types.tsv");
+
+/// Replaces each value that has a variable such as `${env:NAME}` with [`PROVIDED`]. Kafka resolves the variables before it checks any value,
+/// and leaves those of an undeclared provider as they are (`AbstractConfig#resolveConfigVariables`).
+pub(crate) fn mark_provided_values(settings: &mut BTreeMap<String, String>) {
+    let declared = settings
+        .get("config.providers")
+        .cloned()
+        .unwrap_or_default();
+    let is_declared = |variable: &str| {
+        let provider = variable
+            .split_once('}')
+            .and_then(|(name, _)| name.split_once(':'));
+        provider.is_some_and(|(provider, _)| split_list(&declared).any(|name| name == provider))
+    };
+    for value in settings.values_mut() {
+        if value.split("${").skip(1).any(is_declared) {
+            PROVIDED.clone_into(value);
+        }
+    }
+}
+
+/// Returns true if a config provider supplies the setting `key`.
+pub(crate) fn is_provided(settings: &BTreeMap<String, String>, key: &str) -> bool {
+    settings.get(key).is_some_and(|value| value == PROVIDED)
+}
+
+/// Returns true if `key` is a setting that only a broker has. Clients share many of the other names.
+pub(crate) fn is_broker_setting(key: &str) -> bool {
+    const PREFIXES: [&str; 9] = [
+        "log.",
+        "num.",
+        "offsets.",
+        "transaction.state.",
+        "replica.",
+        "controller.",
+        "default.replication.",
+        "min.insync.",
+        "auto.create.",
+    ];
+    PREFIXES.iter().any(|prefix| key.starts_with(prefix)) && validation_rules(key).next().is_some()
+}
 
 /// Returns a setting's validation rules from `types.tsv`, each with the Kafka versions that it applies to. A rule such as `INT >= 1` needs
 /// no translation, so it is also shown to the user.
@@ -49,6 +95,9 @@ pub(crate) fn violated_constraint(
 }
 
 fn rule_accepts(rule: &str, value: &str) -> bool {
+    if value == PROVIDED {
+        return true;
+    }
     let value = value.trim();
     let (kind, range) = rule.split_once(' ').unwrap_or((rule, ""));
     let number = java::parse_long(value).filter(|number| is_within_range(range, *number));
@@ -58,7 +107,11 @@ fn rule_accepts(rule: &str, value: &str) -> bool {
         "SHORT" => number.is_some_and(|number| i16::try_from(number).is_ok()),
         "DOUBLE" => {
             let digits = value.strip_suffix(['d', 'D', 'f', 'F']).unwrap_or(value);
-            digits.parse::<f64>().is_ok()
+            let bounds = range.split_once("..");
+            let bounds = bounds.and_then(|(least, most)| least.parse().ok().zip(most.parse().ok()));
+            digits.parse::<f64>().is_ok_and(|number| {
+                bounds.is_none_or(|(least, most): (f64, f64)| (least..=most).contains(&number))
+            })
         }
         "true" => value.eq_ignore_ascii_case("true") || value.eq_ignore_ascii_case("false"),
         "ID@HOST:PORT,..." => parse_voters(value).is_some(),

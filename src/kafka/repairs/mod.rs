@@ -13,6 +13,8 @@ mod segments;
 pub(super) use refetch::partition_dir_of;
 
 use super::analysis::coordinator_log::TransactionCoordinatorLog;
+use super::analysis::metadata::DISPENSABLE_SNAPSHOT_FINDINGS;
+use super::analysis::partitions::LATE_CHECKPOINTS;
 use super::format::checkpoint::{self, offset_entry};
 use super::format::layout::{self, DirSuffix};
 use super::open::cluster::is_kraft_meta_properties;
@@ -31,6 +33,36 @@ use crate::recovery::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Returns a repair for a file that lets the broker load its logs, but stops or misleads it afterwards.
+pub(super) fn repair_for_loaded_broker(
+    store: &Store,
+    outcome: &Outcome,
+) -> Result<Option<Repair>, ReadError> {
+    let mut corrupt = Vec::new();
+    for finding in &outcome.findings {
+        let (id, Some(place)) = (finding.id.as_str(), &finding.place) else {
+            continue;
+        };
+        if DISPENSABLE_SNAPSHOT_FINDINGS.contains(&id) {
+            return delete_dispensable_snapshots(store, &place.file);
+        }
+        if LATE_CHECKPOINTS.iter().any(|(known, _)| *known == id) {
+            corrupt.push(Edit::delete(place.file.clone()));
+        }
+    }
+    Ok((!corrupt.is_empty()).then(|| Repair::new("file-away", corrupt)))
+}
+
+/// Returns a repair that deletes a damaged metadata snapshot, if the older files hold all its metadata.
+fn delete_dispensable_snapshots(
+    store: &Store,
+    newest: &StorePath,
+) -> Result<Option<Repair>, ReadError> {
+    let paths = ClusterImage::dispensable_snapshots(store, newest)?;
+    let edits = paths.map(|paths| paths.into_iter().map(Edit::delete).collect());
+    Ok(edits.map(|edits| Repair::new("snapshot-away", edits)))
+}
+
 /// Returns a repair for the file or folder that stops startup. Only the first failure is addressed, because it may have caused the later
 /// ones.
 pub(super) fn repair_for_failed_startup(
@@ -42,13 +74,14 @@ pub(super) fn repair_for_failed_startup(
     let mut steps = outcome.trace.steps.iter();
     let refused = steps.find(|step| matches!(step.kind, StepKind::Refuse | StepKind::Hang));
     let Some(place) = refused.and_then(|step| step.place.as_ref()) else {
-        return Ok(None);
+        return repair_for_loaded_broker(store, outcome);
     };
     let path = place.file.clone();
     let is_derived =
         layout::is_index_file_name(path.name()) || path.name() == layout::LEADER_EPOCHS;
     if path.as_str().split('/').next() == Some(layout::METADATA_DIR) && !is_derived {
-        return Ok(delete_metadata_log_for_refetch(request));
+        let smallest = delete_dispensable_snapshots(store, &path)?;
+        return Ok(smallest.or_else(|| delete_metadata_log_for_refetch(request)));
     }
     let is_segment =
         layout::file_role(&path) == "segment" && layout::offset_from_name(path.name()).is_ok();
@@ -66,7 +99,7 @@ pub(super) fn repair_for_failed_startup(
         return Ok(refetch::truncate_before_segment(store, &path));
     }
     if (is_segment || is_built)
-        && let Some(remedy) = repair_partitions(store, policy, &replicas, &[])?.repair
+        && let Some(remedy) = repair_partitions(store, policy, &replicas, &[], false)?.repair
     {
         return Ok(Some(remedy));
     }
@@ -92,7 +125,7 @@ pub(super) fn repair_for_failed_startup(
             let edits = siblings.cloned().map(Edit::delete);
             ("index-anew", edits.collect())
         }
-        "partitionMetadata" => match sibling_partition_metadata(store, &path)? {
+        "partitionMetadata" => match partition_metadata(store, &topic_ids(store)?, &path)? {
             Some(bytes) => ("topic-id-back", vec![Edit::Create { path, bytes }]),
             None => ("topic-id-away", away(path)),
         },
@@ -140,7 +173,14 @@ pub(super) fn available_repairs(
         .iter()
         .filter(|loss| !loss.refetched && is_follower(&partition_dir_of(loss)));
     remedies.extend(refetch::truncate_at_first_damage(store, of_followers));
-    let repaired = repair_partitions(store, policy, &replicas, damaged)?;
+    let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
+    let repaired = repair_partitions(
+        store,
+        policy,
+        &replicas,
+        damaged,
+        store.get(&flag).is_none(),
+    )?;
     remedies.extend(repaired.repair);
     remedies.extend(restore_topic_ids(store, policy)?);
     let mut emptied = Vec::new();
@@ -172,7 +212,6 @@ pub(super) fn available_repairs(
     if !renamed.is_empty() {
         remedies.push(Repair::new("name-right", renamed));
     }
-    let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
     if store.get(&flag).is_some() {
         remedies.push(Repair::new("flag-away", vec![Edit::delete(flag)]));
     }
@@ -239,12 +278,14 @@ struct PartitionRepairs {
     ends: BTreeMap<String, i64>,
 }
 
-/// Repairs every partition that no other replica can resend.
+/// Repairs every partition that no other replica can resend. If startup `truncates_tails` by itself, a partition whose only damage is a torn
+/// tail is left as it is.
 fn repair_partitions(
     store: &Store,
     policy: &ReleaseBehavior,
     replicas: &NodeReplicationState,
     damaged: &[Loss],
+    truncates_tails: bool,
 ) -> Result<PartitionRepairs, ReadError> {
     let (mut edits, mut ends, mut has_lost) = (Vec::new(), BTreeMap::new(), false);
     let mut restored = BTreeMap::new();
@@ -265,8 +306,12 @@ fn repair_partitions(
             // The partition has no segment to examine.
             continue;
         }
-        edits.extend(repaired.edits);
-        has_lost |= repaired.has_lost;
+        let newest = repaired.holes.last().map(|hole| &hole.path);
+        let is_torn_tail = matches!(repaired.edits.as_slice(), [Edit::Truncate { path, .. }] if Some(path) == newest);
+        if !(truncates_tails && is_torn_tail) {
+            edits.extend(repaired.edits);
+            has_lost |= repaired.has_lost;
+        }
         let name = dir.as_str().to_owned();
         restored.insert(name.clone(), repaired.restored);
         ends.insert(name, repaired.end);
@@ -301,20 +346,35 @@ fn restore_topic_ids(store: &Store, policy: &ReleaseBehavior) -> Result<Option<R
     {
         return Ok(None);
     }
-    let image = ClusterImage::read_past_damage(store)?.unwrap_or_default();
-    let ids: BTreeMap<String, &str> = image
-        .partitions()
-        .map(|(topic, id, number, _)| (format!("{topic}-{number}"), id))
-        .collect();
+    let ids = topic_ids(store)?;
     let mut edits = Vec::new();
     for path in missing {
-        let bytes = match ids.get(path.parent().as_str()) {
-            Some(id) => Some(HexBytes(format!("version: 0\ntopic_id: {id}").into_bytes())),
-            None => sibling_partition_metadata(store, &path)?,
-        };
+        let bytes = partition_metadata(store, &ids, &path)?;
         edits.extend(bytes.map(|bytes| Edit::Create { path, bytes }));
     }
     Ok((!edits.is_empty()).then(|| Repair::new("topic-id-back", edits)))
+}
+
+/// Returns the topic id of each partition in the metadata log, by a name such as `orders-0`.
+fn topic_ids(store: &Store) -> Result<BTreeMap<String, String>, ReadError> {
+    let image = ClusterImage::read_past_damage(store)?;
+    let partitions = image.iter().flat_map(ClusterImage::partitions);
+    let ids = partitions.map(|(topic, id, number, _)| (format!("{topic}-{number}"), id.to_owned()));
+    Ok(ids.collect())
+}
+
+/// Returns the right contents of the `partition.metadata` at `path`, from the metadata log's `ids` or from another partition.
+fn partition_metadata(
+    store: &Store,
+    ids: &BTreeMap<String, String>,
+    path: &StorePath,
+) -> Result<Option<HexBytes>, ReadError> {
+    match ids.get(path.parent().as_str()) {
+        Some(id) => Ok(Some(HexBytes(
+            format!("version: 0\ntopic_id: {id}").into_bytes(),
+        ))),
+        None => sibling_partition_metadata(store, path),
+    }
 }
 
 /// Returns an edit that renames a segment to the 20-digit name that Kafka expects, or `None` if that name is taken. Under any other name,
@@ -386,7 +446,10 @@ fn sibling_partition_metadata(
         let name = layout::parse_dir_name(path.parent().name(), &DirSuffix::ALL)?;
         (name.mark == DirSuffix::None).then_some(name.topic)
     };
-    let wanted = topic(path);
+    // A folder with a suffix may be of an earlier topic of the same name, which had another id.
+    let wanted @ Some(_) = topic(path) else {
+        return Ok(None);
+    };
     for (other, file) in store.files() {
         if other == path || other.name() != layout::PARTITION_METADATA || topic(other) != wanted {
             continue;

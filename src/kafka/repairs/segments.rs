@@ -183,8 +183,7 @@ impl SegmentRepairer {
         {
             at = end;
         }
-        let data = || end_of_data(&*segment.file, at);
-        self.has_lost |= at < range.end && data().is_ok_and(|data| data > at);
+        self.has_lost |= at < range.end && end_of_data(&*segment.file, at)? > at;
         match next_base {
             _ if at == range.end => {}
             Some(next_base) => self.holes.push(MissingBatchRange {
@@ -211,6 +210,15 @@ impl SegmentRepairer {
         const MAX_BATCH_BYTES: u64 = 16 << 20;
         let path = &segment.path;
         let in_file = |error: ReadError| error.in_file(path.as_str());
+        let mut batches =
+            BatchReader::with_small_buffer(&*segment.file, path, range.start, range.end)
+                .with_read_mode(self.read_mode);
+        // Giving an earlier repair's filler an offset of its own would deliver it to consumers.
+        if let Some(found) = intact_batch_at(&mut batches, path, range.start)?
+            && found.batch.is_filler_before(self.next)
+        {
+            return Ok(Some(found.batch.end()));
+        }
         let mut window = ReadWindow::for_point_reads(&*segment.file);
         let head = window.bytes_at(range.start, HEADER).map_err(in_file)?;
         let stated = head.get(LENGTH..).and_then(<[u8]>::first_chunk::<4>);

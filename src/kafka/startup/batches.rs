@@ -489,6 +489,27 @@ impl LocatedBatchHeader {
         self.is_v2() && count.is_ok_and(|count| delta.is_ok_and(|last| (0..=last).contains(&count)))
     }
 
+    /// Returns true for an empty batch or a transaction marker that a repair wrote over destroyed batches. A broker gives each of its own
+    /// a leader epoch.
+    pub(crate) fn is_written_by_repair(&self) -> bool {
+        let is_empty = self.header.count() == Ok(0) && self.header.max_timestamp() == Ok(-1);
+        self.is_v2() && self.header.leader_epoch() == Ok(-1) && (is_empty || self.is_control())
+    }
+
+    /// Returns true for a filler that has no offset of its own, and repeats the one before `next`. A repair writes one where no offset is
+    /// free, or where the message format has no empty batches.
+    pub(crate) fn is_filler_before(&self, next: i64) -> bool {
+        // The key of such a message in format v0 takes all the bytes that the fixed fields leave.
+        const KEY_LENGTH: usize = 18;
+        const FIXED_BYTES: u64 = 26;
+        let key = self.header.bytes().get(KEY_LENGTH..);
+        let key = key.and_then(<[u8]>::first_chunk::<4>);
+        let key = key.map(|length| u64::from(u32::from_be_bytes(*length)));
+        let is_placeholder =
+            self.magic == 0 && key.is_some_and(|key| key.saturating_add(FIXED_BYTES) == self.size);
+        self.offset.checked_add(1) == Some(next) && (is_placeholder || self.is_written_by_repair())
+    }
+
     /// Returns true for a control batch, such as a transaction marker. Applications never see these.
     pub fn is_control(&self) -> bool {
         let attributes = self.header.attributes();

@@ -30,9 +30,16 @@ pub struct StartupSideEffects {
     pub replicas_diverge: u64,
     /// Records of the cluster's metadata that no other node can supply.
     pub metadata_lost: u64,
+    /// Destroyed ranges of compacted logs. Each held at least one user message, and the files cannot show how many.
+    pub uncounted_losses: u64,
 }
 
 impl StartupSideEffects {
+    /// Returns the least number of user messages that applications lose in addition to those that are listed as lost.
+    pub(crate) fn unlisted_losses(&self) -> u64 {
+        self.committed_hidden.saturating_add(self.uncounted_losses)
+    }
+
     /// Returns the number of transactions that are stuck or changed.
     pub fn transactions_affected(&self) -> u64 {
         self.transactions_stuck

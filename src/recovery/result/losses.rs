@@ -293,7 +293,7 @@ pub enum LossEvidence {
     Unit,
     /// A gap in the queue offsets: the queue has messages before and after the missing one.
     Gap,
-    /// A consumer group has committed a higher offset.
+    /// A consumer group has committed a higher offset, or Kafka's high watermark is higher.
     Offset,
 }
 

@@ -162,9 +162,10 @@ pub struct ExpectedPlanResult {
 }
 
 impl ExpectedPlanResult {
-    /// Returns the number of user messages that applications will not receive, excluding those that another replica sends again.
+    /// Returns the number of user messages that applications will not receive, excluding those that another replica sends again. It is
+    /// a lower bound if there are [`StartupSideEffects::uncounted_losses`].
     pub fn user_lost(&self) -> Option<u64> {
-        let hidden = self.effects.map_or(0, |effects| effects.committed_hidden);
+        let hidden = self.effects.map_or(0, |effects| effects.unlisted_losses());
         let lost = |losses: LossCount| {
             losses
                 .lost_user_messages()

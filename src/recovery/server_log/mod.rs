@@ -7,6 +7,7 @@
 //! | module | responsibility |
 //! |---|---|
 //! | `compare` | Compares a real log with the simulated startup, line by line. |
+//! | `interrupted` | Finds recoveries that were stopped before they finished. |
 //! | `layout` | Extracts the message from a line, without its time, level and prefixes. |
 //! | `template` | Matches a message against a template. |
 //!
@@ -14,12 +15,16 @@
 //! is any sequence of words.
 
 mod compare;
+mod interrupted;
 mod layout;
 mod template;
 
 pub use compare::{
     LineMatch, MatchedLine, PastEventLogPattern, ServerLogCheck, compare_server_log,
 };
+
+pub use interrupted::RecoveryLogMarkers;
+pub(crate) use interrupted::find_interrupted_recoveries;
 
 use super::replay::fact::Facts;
 use super::replay::trace::{LogLevel, LogLine, RedactableName};

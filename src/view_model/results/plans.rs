@@ -191,7 +191,12 @@ fn describe_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
             .map(|(name, value)| format!("{name}={value}"))
             .collect();
         let facts = facts! { n = effects.deleted_by_retention, settings = settings.join(", ") };
-        sentences.push(language.sentence("effect.deleted-by-retention", &facts));
+        let key = if settings.is_empty() {
+            "effect.deleted-as-usual"
+        } else {
+            "effect.deleted-by-retention"
+        };
+        sentences.push(language.sentence(key, &facts));
     }
     sentences
 }

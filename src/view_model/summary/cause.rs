@@ -84,9 +84,19 @@ pub(super) fn find_cause(context: &SummaryContext<'_>) -> Option<ProblemExplanat
     if context.outcome.end.kind != EndKind::Started {
         return explain_failure(context);
     }
-    explain_losses(context)
+    explain_torn_snapshot(context)
+        .or_else(|| explain_losses(context))
         .or_else(|| explain_any_truncation(context))
         .or_else(|| explain_other_problem(context))
+}
+
+/// Explains an incomplete metadata snapshot. It comes before the losses, because it causes those of the partitions that it lacks.
+fn explain_torn_snapshot(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
+    let finding = finding_by_id(context.outcome, "k-snapshot-short")?;
+    Some(ProblemExplanation::from_finding(
+        finding,
+        context.first_sentence(finding),
+    ))
 }
 
 fn explain_no_result(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
@@ -112,6 +122,9 @@ fn explain_no_result(context: &SummaryContext<'_>) -> Option<ProblemExplanation>
 fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let (outcome, language) = (context.outcome, context.language);
     let rule = outcome.end.rule.as_ref()?;
+    if let Some(cause) = explain_offline_directory(context) {
+        return Some(cause);
+    }
     let step = steps::step(&outcome.trace, selection::deciding_step(outcome));
     let step = step.filter(|step| step.rule == *rule);
     let mut keys = ["problem", "end", "headline"].into_iter();
@@ -144,6 +157,19 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
             None => cause,
         },
     )
+}
+
+/// Explains a Kafka startup that fails in an intact partition, by the damaged file that took the directory offline before.
+fn explain_offline_directory(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
+    let (outcome, language) = (context.outcome, context.language);
+    if outcome.end.rule.as_deref() != Some("k.already-offline") {
+        return None;
+    }
+    let mut steps = outcome.trace.steps.iter();
+    let first = steps.find(|step| step.kind == StepKind::Refuse)?;
+    let template = language.find(&format!("end.{}", first.rule))?;
+    let reason = sentence::fill(text_after_colon(template), &first.facts, language);
+    Some(capitalized(reason).into())
 }
 
 /// Returns REASON from a template such as "The broker will not start: REASON". The summary's headline already says that startup fails.
@@ -266,12 +292,19 @@ fn explain_missing_message(
         .filter(|file| file.before.is_some() && file.path.parent().as_str() == dir)
         .filter(|file| base(file).is_some_and(|base| base <= loss.slot.offset()))
         .max_by_key(|file| base(file))?;
+    let mut partitions = context.outcome.partitions.iter();
+    let partition = partitions.find(|partition| partition.name == dir);
+    let watermark = partition.and_then(|partition| partition.high_watermark.before);
+    let watermark = watermark.unwrap_or(0);
     let key = match (segment.before, loss.evidence) {
         (Some(0), _) => "cause.segment-empty",
+        (_, LossEvidence::Offset) if watermark > loss.slot.offset() => {
+            "cause.segment-below-watermark"
+        }
         (_, LossEvidence::Offset) => "cause.segment-short",
         _ => "cause.segment-gap",
     };
-    let facts = facts! { path = &segment.path, offset = ungrouped_offset_text(loss.slot.offset()) };
+    let facts = facts! { path = &segment.path, offset = ungrouped_offset_text(loss.slot.offset()), watermark = watermark };
     Some(context.sentence(key, &facts).into())
 }
 

@@ -79,7 +79,13 @@ fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
     // If the user edited the store, no plan can save the messages that the edit destroyed. The plans do not count those, so add them here.
     let lost = plan.expect.user_lost().unwrap_or(0);
     let lost = lost.max(context.lost_user_message_count().saturating_sub(saved));
+    let is_uncounted = plan
+        .expect
+        .effects
+        .is_some_and(|effects| effects.uncounted_losses > 0);
     let key = match (saved, lost) {
+        (1.., _) if is_uncounted => "fix.saves-uncounted",
+        (0, _) if is_uncounted => "fix.loses-uncounted",
         (1.., 0) => "fix.saves-all",
         (1.., _) => "fix.saves",
         (0, 0) => "fix.loses-none",

@@ -250,7 +250,7 @@ impl<'r> SummaryContext<'r> {
             .losses
             .lost_user_messages()
             .saturating_sub(self.losses.refetched_user_messages());
-        lost.saturating_add(effects.unwrap_or_default().committed_hidden)
+        lost.saturating_add(effects.unwrap_or_default().unlisted_losses())
     }
 }
 

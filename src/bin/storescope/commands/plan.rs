@@ -159,6 +159,7 @@ fn expected_result_json(plan: &Plan) -> serde_json::Value {
         "offsetsShifted": effect(|effects| effects.offsets_shifted + effects.internal_offsets_shifted),
         "fillers": effect(|effects| effects.fillers),
         "metadataLost": effect(|effects| effects.metadata_lost),
+        "uncountedLosses": effect(|effects| effects.uncounted_losses),
     })
 }
 

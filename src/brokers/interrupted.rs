@@ -1,0 +1,40 @@
+//! Reports a recovery that is stopped before it can finish, and estimates how long it needs.
+
+use crate::broker::{Broker, RecoveryOptions};
+use crate::decode::num::long_of;
+use crate::facts;
+use crate::language::numbers::format_duration;
+use crate::recovery::server_log::find_interrupted_recoveries;
+use crate::recovery::{Fact, Finding, Severity};
+use crate::store::Store;
+use crate::view_model::results::startup_time::DEFAULT_DISK_SPEED;
+
+/// Returns a warning if the server log ends with interrupted recoveries.
+pub(super) fn interrupted_recovery_finding(
+    broker: &dyn Broker,
+    store: &Store,
+    request: &RecoveryOptions,
+    log: &str,
+) -> Option<Finding> {
+    let found = find_interrupted_recoveries(log, broker.recovery_log_markers()?)?;
+    // If file names and sizes do not show what recovery reads, assume all of it. A limit that is too long does no harm.
+    let bytes = match broker.foresee(store, request).map(|preview| preview.reads) {
+        Ok(Some(bytes)) => bytes,
+        Ok(None) | Err(_) => store.bytes(),
+    };
+    let reading = bytes.div_ceil(DEFAULT_DISK_SPEED.saturating_mul(1_000_000));
+    let seconds = found.seconds.max(reading).max(1);
+    let facts = facts! {
+        count = found.count,
+        seconds = seconds,
+        time = Fact::word(format_duration(long_of(seconds))),
+        bytes = bytes,
+        speed = DEFAULT_DISK_SPEED,
+    };
+    Some(Finding::new(
+        "recovery-interrupted",
+        Severity::Warning,
+        None,
+        facts,
+    ))
+}

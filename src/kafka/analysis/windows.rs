@@ -1,0 +1,52 @@
+//! Detects a broker that runs on Windows, which does not rename or delete a file that is mapped into memory. Kafka maps its indexes, so its
+//! log directory goes offline when retention or compaction replaces a segment (KAFKA-1194).
+
+use crate::broker::RecoveryOptions;
+use crate::facts;
+use crate::kafka::format::layout;
+use crate::kafka::options::file::split_list;
+use crate::recovery::{Finding, Location, Severity};
+use crate::store::{Store, StorePath};
+
+/// Reports a segment that was left half renamed, or else a log directory on a Windows drive.
+pub(crate) fn windows_finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
+    let mut paths = store.files().map(|(path, _)| path);
+    if let Some(path) = paths.find(|path| is_half_renamed(store, path)) {
+        let place = Some(Location::whole(path, 0));
+        let facts = facts! { path = path };
+        return Some(Finding::new(
+            "k-half-renamed",
+            Severity::Warning,
+            place,
+            facts,
+        ));
+    }
+    let dirs = ["log.dirs", "log.dir"].into_iter();
+    let mut dirs = dirs
+        .filter_map(|key| request.host_settings.get(key))
+        .flat_map(|dirs| split_list(dirs));
+    dirs.any(has_drive_letter)
+        .then(|| Finding::new("k-windows", Severity::Warning, None, facts! {}))
+}
+
+/// Returns true for a segment that has its new suffix while an index of it has not. `LogSegment#changeFileSuffixes` renames the segment
+/// first.
+fn is_half_renamed(store: &Store, path: &StorePath) -> bool {
+    let renames = [(layout::DELETED, ""), (layout::SWAP, layout::CLEANED)];
+    renames.into_iter().any(|(new, old)| {
+        let stem = path.as_str().strip_suffix(new);
+        let Some(stem) = stem.and_then(|stem| stem.strip_suffix(layout::LOG)) else {
+            return false;
+        };
+        let has = |extension| {
+            store
+                .get(&StorePath::new(&format!("{stem}{extension}{old}")))
+                .is_some()
+        };
+        !has(layout::LOG) && (has(layout::INDEX) || has(layout::TIME_INDEX))
+    })
+}
+
+fn has_drive_letter(dir: &str) -> bool {
+    matches!(dir.as_bytes(), [letter, b':', ..] if letter.is_ascii_alphabetic())
+}
