@@ -65,7 +65,7 @@ pub struct OpenedStore {
 
 impl OpenedStore {
     /// Creates a result with only a store and its findings.
-    fn new(store: Store, findings: Vec<Finding>) -> Self {
+    pub(crate) fn new(store: Store, findings: Vec<Finding>) -> Self {
         Self {
             store,
             findings,

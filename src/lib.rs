@@ -1,40 +1,30 @@
 //! storescope predicts what a RocketMQ or Kafka broker will do with its store files at the next startup.
 //!
-//! The library reads a [`store::Store`], simulates the broker's recovery on it and returns a [`recovery::Outcome`]. Most programs
-//! need only the functions in [`brokers`].
+//! An [`Analysis`] holds an opened store, and answers every question about it.
 //!
 //! # Example
 //!
-//! This opens a RocketMQ store in which one page of the commit log was zeroed, recovers it and lists the messages that will be lost.
+//! This opens a RocketMQ store in which one page of the commit log was zeroed, and prints the advice and the messages that will be lost.
 //! The path may name a directory or an archive.
 //!
 //! ```
-//! use std::path::Path;
 //! use storescope::broker::RecoveryOptions;
-//! use storescope::{brokers, store::disk};
+//! use storescope::what_if::assessment::AssessmentScope;
+//! use storescope::{Analysis, brokers, store::disk};
 //!
-//! // Open the store. If the input contains the broker's configuration file, apply its settings.
-//! let path = Path::new("tests/cases/incidents/rocketmq-5.3.3-page-zeroed.tar.zst");
-//! let opened = brokers::open(disk::open(path, &mut |_files| {})?);
-//! let options = RecoveryOptions::default().with_config(opened.conf.as_ref());
+//! let path = "tests/cases/incidents/rocketmq-5.3.3-page-zeroed.tar.zst";
+//! let opened = brokers::open(disk::open(path.as_ref(), &mut |_files| {})?);
+//! let analysis = Analysis::new(opened, &RecoveryOptions::default(), AssessmentScope::default());
 //!
-//! // Simulate the next startup.
-//! let recovered = brokers::recover(&opened.store, &options, false, &mut |_progress| {})?;
-//! assert_eq!(recovered.outcome.broker.family, "RocketMQ");
-//! assert!(recovered.outcome.end.is_loaded());
+//! let advice = analysis.outcome(&mut |_progress| {})?.advice.ok_or("no advice")?;
+//! println!("{}", advice.sentence);
+//! assert_eq!(advice.action.as_str(), "repair");
 //!
-//! // List the losses. The count is `None` if the broker does not start.
-//! let mut losses = Vec::new();
-//! let visit = &mut |loss| losses.push(loss);
-//! let count = brokers::losses(&opened.store, &recovered, &options, visit, &mut |_progress| {})?;
-//! for loss in &losses {
-//!     println!("{} at queue offset {}: {:?}", loss.topic, loss.slot.offset(), loss.fate);
-//! }
+//! let print = &mut |loss: storescope::recovery::result::losses::Loss| println!("{}: {:?}", loss.topic, loss.fate);
+//! let count = analysis.losses(print, &mut |_progress| {})?;
 //! assert!(count.is_some_and(|count| count.lost() > 0));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
-//!
-//! [`what_if::assessment::assess_and_record_advice`] goes further: it tries repairs and returns the plans, best first.
 //!
 //! # Guarantees
 //!
@@ -68,6 +58,7 @@
 //! | [`brokers`] | Lists the supported brokers, detects which one wrote a store, and runs the top-level operations. |
 //! | [`salvage`] | Exports messages, compares replicas and repairs one node from another. |
 //! | [`what_if`] | Tries other versions, settings, repairs and simulated faults on a store, and compares two stores. |
+//! | [`analysis`] | Answers every question about one opened store, and computes each answer once. |
 //! | [`protocol`] | Defines the messages between the web page and its workers. |
 //! | [`worker`] | Handles the page's requests in a worker. |
 
@@ -95,6 +86,7 @@
     )
 )]
 
+pub mod analysis;
 pub mod broker;
 pub mod brokers;
 pub mod capsule;
@@ -114,6 +106,8 @@ pub mod store;
 pub mod view_model;
 pub mod what_if;
 pub mod worker;
+
+pub use analysis::Analysis;
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]

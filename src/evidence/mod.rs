@@ -6,7 +6,7 @@
 //! | [`aliases`] | replaces topics, groups, folders and message texts with `topic-1`, `group-1`, `name-2` |
 //! | `redact` | redacts evidence, and restores its names |
 //!
-//! [`crate::what_if::evidence`] computes the evidence.
+//! [`crate::Analysis::evidence`] computes the evidence.
 
 pub mod aliases;
 pub mod inputs;

@@ -42,6 +42,13 @@ impl AssessmentScope {
         }
     }
 
+    /// Returns true if an assessment in this scope has everything that `other` asks for, whatever their times.
+    pub(crate) fn includes(self, other: Self) -> bool {
+        self.whole_log >= other.whole_log
+            && self.all_losses >= other.all_losses
+            && self.faster_plans >= other.faster_plans
+    }
+
     /// Adjusts the scope for a report or a saved analysis. These also list plans that only shorten the startup, unless the log is large and
     /// is not read in full.
     pub(crate) fn for_report_or_capsule(self, outcome: &Outcome) -> Self {

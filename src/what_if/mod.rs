@@ -4,7 +4,6 @@
 
 pub mod assessment;
 mod basis;
-pub mod evidence;
 pub mod lab;
 pub mod logs;
 pub mod nodes;
@@ -63,6 +62,8 @@ impl fmt::Display for SimulationError {
         }
     }
 }
+
+impl std::error::Error for SimulationError {}
 
 /// A summary of an outcome, without its steps.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -244,4 +245,10 @@ impl WhatIf {
     pub fn under(request: &RecoveryOptions, release: String) -> Self {
         Self::with_release(request, release)
     }
+}
+#[doc(hidden)]
+pub mod evidence {
+    pub use crate::analysis::{
+        collect_evidence, collect_evidence as evidence, collect_evidence_in_scope,
+    };
 }

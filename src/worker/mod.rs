@@ -14,6 +14,7 @@ mod session;
 mod verify;
 
 use crate::broker::RecoveryOptions;
+use crate::brokers::OpenedStore;
 use crate::contents::loss_table::LossTable;
 use crate::decode::num::u64_of;
 use crate::protocol::{
@@ -28,8 +29,9 @@ use crate::store::Store;
 use crate::view_model::results::overview::Overview;
 use crate::view_model::results::plans;
 use crate::view_model::text;
+use crate::what_if::assessment::AssessmentScope;
 use crate::what_if::{lab, nodes};
-use crate::{brokers, facts, salvage};
+use crate::{Analysis, brokers, facts, salvage};
 use browse::BrowseState;
 use session::StoreSession;
 use std::io::Write;
@@ -145,7 +147,7 @@ impl<H: Host> RequestHandler<H> {
 
     fn import_trailing_zero_offsets(&self) {
         if let (Some(open), Some(tails)) = (&self.open, &self.zero_tails)
-            && brokers::options_select_same_files(&open.options, &tails.asked)
+            && brokers::options_select_same_files(open.analysis.options(), &tails.asked)
         {
             open.cache.import_trailing_zero_offsets(&tails.starts);
         }
@@ -195,7 +197,7 @@ impl<H: Host> RequestHandler<H> {
                     release: self
                         .open
                         .as_ref()
-                        .and_then(|open| open.options.release.clone()),
+                        .and_then(|open| open.analysis.options().release.clone()),
                     ..RecoveryOptions::default()
                 };
                 let comparison = salvage::compare_nodes_in_input(
@@ -220,7 +222,7 @@ impl<H: Host> RequestHandler<H> {
     /// Returns the open store. If none is open, opens the best candidate among the input files.
     fn current_store(&mut self) -> Result<&mut StoreSession, String> {
         let request = match &self.open {
-            Some(open) => open.options.clone(),
+            Some(open) => open.analysis.options().clone(),
             None => RecoveryOptions::default(),
         };
         self.open_with_options(&request, false)
@@ -235,7 +237,7 @@ impl<H: Host> RequestHandler<H> {
         let is_open = self
             .open
             .as_ref()
-            .is_some_and(|open| brokers::options_open_same_store(&open.options, request));
+            .is_some_and(|open| brokers::options_open_same_store(open.analysis.options(), request));
         if !is_open {
             if read_all {
                 self.host.expect_reading();
@@ -255,7 +257,7 @@ impl<H: Host> RequestHandler<H> {
             let left = lab::apply_actions(&edited, request, &request.actions)
                 .map_err(|error| error.to_string())?;
             let store = left.store;
-            let mut findings = opened.findings;
+            let mut findings = opened.findings.clone();
             // Add a finding for an edited store, so that an exported report mentions the edits too.
             let files = plans::changed_files(&request.edits).len();
             let changed = [("changed-copy", files), ("lab-copy", request.actions.len())];
@@ -268,10 +270,10 @@ impl<H: Host> RequestHandler<H> {
                 files: u64_of(store.len()),
                 bytes: store.bytes(),
                 findings: findings.clone(),
-                stores: opened.stores,
+                stores: opened.stores.clone(),
                 conf: opened.conf.clone(),
-                lesson: opened.lesson,
-                capsule: opened.capsule.map(|about| CapsuleSummary {
+                lesson: opened.lesson.clone(),
+                capsule: opened.capsule.as_ref().map(|about| CapsuleSummary {
                     is_whole: about.includes_all_store_bytes(),
                     with_names: about.with_names,
                     facts: about.facts(),
@@ -283,29 +285,34 @@ impl<H: Host> RequestHandler<H> {
                 .filter(|_| read_all && self.host.has_idle_time())
             {
                 self.zero_tails = Some(Box::new(TrailingZeroOffsets {
-                    asked: before.options.clone(),
+                    asked: before.analysis.options().clone(),
                     starts: before.cache.trailing_zero_offsets(false),
                     verified: true,
                 }));
             }
-            self.open = Some(StoreSession {
-                cache,
-                verification: None,
-                assessments: Vec::new(),
-                conf: opened.conf,
-                server_log: opened.own_log,
-                baseline: match request.actions.is_empty() {
-                    true => opened.store.clone(),
-                    false => left.held,
-                },
-                input: opened.store,
+            let input = opened.store.clone();
+            let baseline = if request.actions.is_empty() {
+                input.clone()
+            } else {
+                left.held
+            };
+            let edited = OpenedStore {
                 store,
                 findings,
-                options: request.clone(),
+                ..opened
+            };
+            let mut analysis = Analysis::new(edited, request, AssessmentScope::default());
+            if !request.has_no_store_edits() {
+                analysis = analysis.with_unedited_store(baseline);
+            }
+            self.open = Some(StoreSession {
+                input,
+                analysis,
+                cache,
+                verification: None,
                 outcome: None,
                 after_load: None,
                 after_reput: None,
-                recovered: None,
                 is_counted: false,
                 lost: Ok(LossTable::default()),
                 browse_state: BrowseState::default(),
@@ -317,16 +324,16 @@ impl<H: Host> RequestHandler<H> {
 
     fn recover_and_send_results(&mut self, request: RecoveryOptions) -> Result<(), String> {
         let open = self.open.as_mut().ok_or(NOTHING_OPEN)?;
-        let request = request.with_config(open.conf.as_ref());
-        if let Some(preview) = brokers::preview_startup(&open.store, &request) {
+        open.analysis.restart(&request);
+        let request = open.analysis.options().clone();
+        if let Some(preview) = brokers::preview_startup(open.analysis.store(), &request) {
             let response = Response::Foreseen(Box::new(preview));
             self.host.post(&response, None);
         }
         let mut report_progress = throttled_progress(self.host.clone(), progress_response);
-        let mut recovered = brokers::recover(&open.store, &request, false, &mut report_progress)
-            .map_err(|bad| bad.to_string())?;
-        let outcome = &mut recovered.outcome;
-        outcome.findings.splice(0..0, open.findings.iter().cloned());
+        let recovered = open.analysis.startup(&mut report_progress);
+        let recovered = recovered.map_err(|bad| bad.to_string())?.clone();
+        let outcome = &mut recovered.outcome.clone();
         text::fill_sentences(outcome);
         // Send the recovery result first, so that the page can show it while the lost messages are counted.
         OutcomeChunk::split(outcome, &mut |part| {
@@ -334,7 +341,6 @@ impl<H: Host> RequestHandler<H> {
         });
         let overview = Box::new(Overview::new(outcome));
         let memory = self.host.memory();
-        open.options = request.clone();
         self.report_verification();
         self.send_trailing_zero_offsets();
         self.send(&Response::Recovered { overview, memory });
@@ -348,10 +354,8 @@ impl<H: Host> RequestHandler<H> {
             }
         }
         open.browse_state = BrowseState::new(outcome, &request);
-        open.assessments.clear();
         let is_small = outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
         open.outcome = Some(outcome.clone());
-        open.recovered = Some(Rc::new(recovered));
         open.is_counted = false;
         if is_small {
             self.count_losses();
@@ -376,7 +380,7 @@ impl<H: Host> RequestHandler<H> {
     fn send_retention_hazards(&mut self) {
         let now = self.host.now();
         let Some(open) = &self.open else { return };
-        let at = open.options.at.unwrap_or(now);
+        let at = open.analysis.options().at.unwrap_or(now);
         let hazards = open.retention_hazards(at);
         if !hazards.is_empty() {
             self.send(&Response::FirstHour { hazards });

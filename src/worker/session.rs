@@ -4,20 +4,17 @@ use super::NOTHING_OPEN;
 use super::browse::BrowseState;
 use super::verify::TrailingZerosCheckProgress;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
-use crate::broker::{Broker, BrokerConf, RecoveryOptions, RecoveryResult};
+use crate::broker::{Broker, RecoveryOptions, RecoveryResult};
 use crate::capsule::pack::pack;
 use crate::contents::InspectedBytes;
-use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::loss_table::{LossFilter, LossTable, RereadLossesCallback};
 use crate::decode::num::usize_of;
-use crate::evidence::Evidence;
 use crate::language::{Language, Sentence};
 use crate::protocol::{Answer, Question};
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::lab_action::PowerLossRisk;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::losses::{Loss, LossCount};
-use crate::recovery::result::outcome::EndKind;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::server_log::compare_server_log;
 use crate::recovery::{Finding, Location, Outcome, Progress};
@@ -27,13 +24,10 @@ use crate::store::as_tar::write_tar;
 use crate::store::cache::Cache;
 use crate::store::{ReadError, Store};
 use crate::view_model::browse::file_rows;
-use crate::view_model::{advice, summary, text};
+use crate::view_model::{summary, text};
 use crate::what_if::assessment::{AssessmentScope, visit_losses};
-use crate::what_if::evidence::{
-    Assessment, evidence_from_assessment, recount_losses_against_original,
-};
 use crate::what_if::{self, OutcomeSummary};
-use crate::{brokers, salvage};
+use crate::{Analysis, brokers, salvage};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use std::io::Write;
@@ -41,20 +35,13 @@ use std::rc::Rc;
 
 /// The open store, with its recovery and the results that are cached for it.
 pub struct StoreSession {
+    /// The store before any edit.
     pub input: Store,
-    /// The store against which lost messages are counted, without any edits. It is the input files or, after simulated crashes, the files
-    /// that the last simulated broker left.
-    pub baseline: Store,
-    pub store: Store,
-    pub conf: Option<BrokerConf>,
-    pub server_log: Option<String>,
-    pub findings: Vec<Finding>,
-    pub options: RecoveryOptions,
+    /// The analysis of the store after the user's edits and simulated crashes.
+    pub analysis: Analysis,
     pub outcome: Option<Outcome>,
     pub after_load: Option<Store>,
     pub after_reput: Option<Store>,
-    /// The result of the simulated startup, or `None` if this worker has not run the simulation.
-    pub recovered: Option<Rc<RecoveryResult>>,
     /// Whether the losses have been counted in the entire log.
     pub is_counted: bool,
     pub lost: Result<LossTable, ReadError>,
@@ -62,12 +49,7 @@ pub struct StoreSession {
     pub cache: Cache,
     /// The progress of verifying preallocated file space that was assumed to be zeros. `None` if there is nothing to verify.
     pub verification: Option<TrailingZerosCheckProgress>,
-    /// The cached repair plans and losses of the store, each with the parameters that they were computed for.
-    pub assessments: Vec<(AssessmentScope, Rc<Assessment>)>,
 }
-
-/// How long cached repair plans and losses stay valid. They expire because the files that retention deletes depend on the current time.
-const ASSESSMENT_LIFETIME_MS: u64 = 10 * 60 * 1000;
 
 /// The maximum number of intermediate states to record for animating one recovery step. The timeline cannot show more than one per pixel.
 const MAX_SUB_STEPS: u32 = 1000;
@@ -77,13 +59,11 @@ const MAX_LOST_TOPICS: usize = 50;
 impl StoreSession {
     /// Stores the result of a recovery that another worker ran, so that this worker can answer questions about it.
     pub fn set_outcome_from_other_worker(&mut self, outcome: Outcome, request: &RecoveryOptions) {
-        let with_conf = request.with_config(self.conf.as_ref());
+        let with_conf = request.with_config(self.analysis.opened().conf.as_ref());
         // With unchanged options, `outcome` only adds detail to the current result, so the cached search and recovery stay valid.
-        if self.outcome.is_none() || self.options != with_conf {
+        if self.outcome.is_none() || *self.analysis.options() != with_conf {
             self.browse_state = BrowseState::new(&outcome, request);
-            self.options = with_conf;
-            self.recovered = None;
-            self.assessments.clear();
+            self.analysis.restart(request);
         }
         self.outcome = Some(outcome);
     }
@@ -94,11 +74,21 @@ impl StoreSession {
         &mut self,
         progress: &mut dyn FnMut(Progress),
     ) -> Option<(Option<LossCount>, String)> {
-        let started = self.recovered.clone().filter(|_| !self.is_counted)?;
+        let started = self
+            .analysis
+            .known_startup()
+            .cloned()
+            .filter(|_| !self.is_counted)?;
         self.is_counted = true;
         let mut lost = LossTable::default();
         let keep = &mut |loss| lost.add(&loss, &started.outcome.map.clock);
-        let count = brokers::losses(&self.baseline, &started, &self.options, keep, progress);
+        let count = brokers::losses(
+            self.analysis.baseline(),
+            &started,
+            self.analysis.options(),
+            keep,
+            progress,
+        );
         let losses = count.clone().unwrap_or_default();
         self.lost = count.map(|_| lost);
         Some(self.update_outcome_with_losses(losses))
@@ -113,9 +103,16 @@ impl StoreSession {
         let mut lost = LossTable::default();
         let count = |started: &Rc<RecoveryResult>| {
             let visit = &mut |loss| lost.map.add(&loss);
-            visit_losses(&self.baseline, started, &self.options, visit, progress).ok()?
+            visit_losses(
+                self.analysis.baseline(),
+                started,
+                self.analysis.options(),
+                visit,
+                progress,
+            )
+            .ok()?
         };
-        let losses = self.recovered.as_ref().and_then(count);
+        let losses = self.analysis.known_startup().and_then(count);
         self.lost = Ok(lost);
         self.update_outcome_with_losses(losses)
     }
@@ -133,137 +130,53 @@ impl StoreSession {
         (losses, sentence)
     }
 
-    /// Returns the repair plans and losses of the open store. The result is cached, and reused if a later call's `scope` needs nothing
-    /// more.
-    fn cached_plans_and_losses(
-        &mut self,
-        scope: AssessmentScope,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<Rc<Assessment>, String> {
-        let is_current = |made: &AssessmentScope| match (made.now_ms, scope.now_ms) {
-            _ if self.options.at.is_some() => true,
-            (Some(then), Some(now)) => then.abs_diff(now) < ASSESSMENT_LIFETIME_MS,
-            (then, now) => then == now,
-        };
-        let covers =
-            |made: &AssessmentScope| is_current(made) && (made.faster_plans || !scope.faster_plans);
-        if let Some((_, cached)) = self.assessments.iter().rfind(|(made, _)| covers(made)) {
-            return Ok(cached.clone());
-        }
-        let started = self.cached_recovery(progress)?;
-        let assessment = Assessment::new(&self.store, &started, &self.options, scope, progress);
-        let assessment = Rc::new(assessment);
-        self.assessments
-            .retain(|(made, _)| made.now_ms.is_some() != scope.now_ms.is_some());
-        self.assessments.push((scope, assessment.clone()));
-        Ok(assessment)
-    }
-
     fn plans(
         &mut self,
         scope: AssessmentScope,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Vec<Plan>, String> {
-        let plans = self.cached_plans_and_losses(scope, progress)?.plans.clone();
-        plans.map_err(|error| error.to_string())
+        self.analysis.set_scope(scope);
+        let plans = self.analysis.plans(progress);
+        plans
+            .map(<[Plan]>::to_vec)
+            .map_err(|error| error.to_string())
     }
 
-    /// Returns all analysis results, for a report or for saving to a file. `request` may add a startup time to the open store's options.
-    fn collect_report_data(
+    /// Returns the outcome as `recover --json` prints it. The losses are those that the page shows, which include an edit's.
+    fn outcome_json(
         &mut self,
-        request: &RecoveryOptions,
         now: i64,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Evidence, String> {
-        if let Some(evidence) = Evidence::from_capsule_if_options_match(&self.store, request) {
-            return Ok(evidence.clone());
-        }
-        let started = brokers::recover(&self.store, request, false, progress);
-        let started = started.map_err(|bad| bad.to_string())?;
-        let scope = AssessmentScope::at(now).for_report_or_capsule(&started.outcome);
-        let assessment = self.cached_plans_and_losses(scope, progress)?;
-        let findings = &self.findings;
-        let evidence = evidence_from_assessment(
-            &self.store,
-            findings,
-            request,
-            started,
-            &assessment,
-            progress,
-        );
-        let mut evidence = evidence.map_err(|error| error.to_string())?;
-        if !request.has_no_store_edits() {
-            let started = self.cached_recovery(progress)?;
-            recount_losses_against_original(
-                &mut evidence,
-                &self.baseline,
-                &started,
-                request,
-                progress,
-            )
-            .map_err(|error| error.to_string())?;
-        }
-        Ok(evidence)
+    ) -> Result<String, String> {
+        let losses = self.outcome.as_ref().ok_or(NOTHING_OPEN)?.losses;
+        self.analysis.set_scope(AssessmentScope::at(now));
+        let outcome = self
+            .analysis
+            .outcome(progress)
+            .map_err(|bad| bad.to_string())?;
+        let mut outcome = Outcome { losses, ..outcome };
+        text::fill_sentences(&mut outcome);
+        Ok(text::outcome_json(&outcome))
     }
 
     /// Returns warnings about the data that retention will delete in the first hour after a startup at time `at`.
     pub fn retention_hazards(&self, at: i64) -> Vec<Finding> {
-        let started = self.recovered.as_ref();
-        let clean_up = started.and_then(|started| {
-            brokers::first_hour_retention(&self.baseline, started, &self.options, at)
-        });
-        let mut findings = clean_up.unwrap_or_default().findings;
+        let mut findings = self.analysis.retention(at).unwrap_or_default().findings;
         findings.retain(|finding| finding.hazard.is_some());
         findings
     }
 
     fn broker(&self) -> &'static dyn Broker {
-        brokers::broker_for(&self.store, &self.options)
+        brokers::broker_for(self.analysis.store(), self.analysis.options())
     }
 
     fn snapshot(&self, image: StoreSnapshotPoint) -> Option<&Store> {
         match image {
-            StoreSnapshotPoint::Before => Some(&self.store),
+            StoreSnapshotPoint::Before => Some(self.analysis.store()),
             StoreSnapshotPoint::AfterLoad => self.after_load.as_ref(),
             StoreSnapshotPoint::AfterReput => self.after_reput.as_ref(),
             StoreSnapshotPoint::Missing => None,
         }
-    }
-
-    /// Returns the options, with `now` as the startup time unless one was given.
-    fn options_with_default_startup_time(&self, now: i64) -> RecoveryOptions {
-        RecoveryOptions {
-            at: self.options.at.or(Some(now)),
-            ..self.options.clone()
-        }
-    }
-
-    fn consumer_offsets(
-        &mut self,
-        now: i64,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<ConsumerOffsets, String> {
-        let started = self.cached_recovery(progress)?;
-        let positions = brokers::consumer_offsets(
-            &self.baseline,
-            &started,
-            &self.options_with_default_startup_time(now),
-        );
-        positions.map_err(|error| error.to_string())
-    }
-
-    /// Returns the result of the simulated startup. The simulation runs once, and its result is cached for later questions.
-    fn cached_recovery(
-        &mut self,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<Rc<RecoveryResult>, String> {
-        if let Some(started) = &self.recovered {
-            return Ok(started.clone());
-        }
-        let started = brokers::recover(&self.store, &self.options, false, progress);
-        let started = Rc::new(started.map_err(|bad| bad.to_string())?);
-        self.recovered = Some(started.clone());
-        Ok(started)
     }
 
     /// Answers a question. `now` is the default startup time. If the answer is a download, its content is stored in `file`.
@@ -282,65 +195,62 @@ impl StoreSession {
             } => Answer::Look(self.inspect_bytes(place, from, length)),
             Question::Records { around, bytes } => {
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                Answer::Records(self.broker().records(&self.store, outcome, around, bytes))
+                Answer::Records(self.broker().records(
+                    self.analysis.store(),
+                    outcome,
+                    around,
+                    bytes,
+                ))
             }
             Question::AtRisk { place } => {
-                let unflushed = self.broker().unforced(&self.store, &self.options, &place);
+                let unflushed =
+                    self.broker()
+                        .unforced(self.analysis.store(), self.analysis.options(), &place);
                 Answer::AtRisk(unflushed.map(|unflushed| PowerLossRisk::of(&unflushed)))
             }
             Question::Check => {
-                let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                let checked = brokers::check_store_with_outcome(
-                    &self.store,
-                    &self.options,
-                    outcome,
-                    progress,
-                );
-                Answer::Check(Box::new(checked.map_err(|bad| bad.to_string())?))
+                let damage = self
+                    .analysis
+                    .damage(progress)
+                    .map_err(|bad| bad.to_string())?;
+                Answer::Check(Box::new(damage.clone()))
             }
             Question::Positions => {
-                Answer::Positions(self.consumer_offsets(now, progress).map(Box::new))
+                self.analysis.set_scope(AssessmentScope::at(now));
+                let offsets = self.analysis.consumer_offsets(progress).cloned();
+                Answer::Positions(offsets.map(Box::new).map_err(|error| error.to_string()))
             }
             Question::OwnLog { pasted } => {
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                let log = pasted.as_ref().or(self.server_log.as_ref());
+                let log = pasted.as_ref().or(self.analysis.opened().own_log.as_ref());
                 let compared =
                     log.map(|log| compare_server_log(outcome, self.broker().memories(), log));
                 Answer::OwnLog(compared.map(Box::new))
             }
             Question::WhatIf(mut what_if) => {
-                what_if.asked = what_if.asked.with_config(self.conf.as_ref());
+                what_if.asked = what_if
+                    .asked
+                    .with_config(self.analysis.opened().conf.as_ref());
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                let recovered = what_if.recover(&self.store, progress);
+                let recovered = what_if.recover(self.analysis.store(), progress);
                 let outcome_summary = recovered.map(|recovered| {
                     Box::new(OutcomeSummary::compared_with(outcome, &recovered.outcome))
                 });
                 Answer::WhatIf(outcome_summary.map_err(|bad| bad.to_string()))
             }
-            Question::Json => {
-                let mut outcome = self.outcome.clone().ok_or(NOTHING_OPEN)?;
-                let has_result = outcome.end.kind != EndKind::Unreadable;
-                let plans = has_result
-                    .then(|| self.plans(AssessmentScope::at(now), progress).ok())
-                    .flatten();
-                for plan in plans.iter().flatten() {
-                    crate::recovery::history::append_new_findings(
-                        &mut outcome.findings,
-                        &plan.history,
-                    );
-                }
-                text::fill_finding_sentences(&mut outcome.findings);
-                outcome.advice = Some(advice::advice_for_json(&outcome, plans.as_deref()));
-                Answer::Json(text::outcome_json(&outcome))
-            }
+            Question::Json => Answer::Json(self.outcome_json(now, progress)?),
             Question::Report(wanted) => {
-                let evidence = self.collect_report_data(&self.options.clone(), now, progress)?;
+                self.analysis.set_scope(AssessmentScope::at(now));
+                let evidence = self
+                    .analysis
+                    .evidence(progress)
+                    .map_err(|error| error.to_string())?;
                 Answer::Report(report::report(evidence, &wanted))
             }
             Question::Moments { stretch } => {
                 let moments = self.broker().moments(
-                    &self.store,
-                    &self.options,
+                    self.analysis.store(),
+                    self.analysis.options(),
                     stretch,
                     MAX_SUB_STEPS,
                     &mut |_| {},
@@ -348,17 +258,23 @@ impl StoreSession {
                 Answer::Moments(moments.map_err(|bad| bad.to_string()))
             }
             Question::Courses => {
-                let groups = self.broker().courses(&self.store).onward.into_iter();
+                let groups = self
+                    .broker()
+                    .courses(self.analysis.store())
+                    .onward
+                    .into_iter();
                 let named = |group: Vec<&str>| group.into_iter().map(str::to_owned).collect();
                 Answer::Courses(groups.map(named).collect())
             }
             Question::Matrix => Answer::Matrix(self.broker().matrix()),
             Question::Beside(mut what_if) => {
-                what_if.asked = what_if.asked.with_config(self.conf.as_ref());
+                what_if.asked = what_if
+                    .asked
+                    .with_config(self.analysis.opened().conf.as_ref());
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
                 let store = match what_if.asked.has_no_store_edits() {
                     true => &self.input,
-                    false => &self.store,
+                    false => self.analysis.store(),
                 };
                 let comparison = what_if.compare(store, outcome, progress);
                 Answer::Beside(comparison.map(Box::new).map_err(|bad| bad.to_string()))
@@ -398,9 +314,15 @@ impl StoreSession {
                 ))
             }
             Question::Remedies => {
-                let started = self.cached_recovery(progress)?;
-                let remedies =
-                    what_if::plans::available_repairs(&self.store, &started, &self.options);
+                let started = self
+                    .analysis
+                    .startup(progress)
+                    .map_err(|bad| bad.to_string())?;
+                let remedies = what_if::plans::available_repairs(
+                    self.analysis.store(),
+                    started,
+                    self.analysis.options(),
+                );
                 Answer::Remedies(remedies.map_err(|error| error.to_string()))
             }
             Question::Script {
@@ -409,7 +331,12 @@ impl StoreSession {
                 language,
             } => {
                 // The browser does not reveal the store's path on disk, so the repair script is generated without a path.
-                let layout = salvage::copy_layout(&self.store, &self.options, &plan, None);
+                let layout = salvage::copy_layout(
+                    self.analysis.store(),
+                    self.analysis.options(),
+                    &plan,
+                    None,
+                );
                 let script = layout.and_then(|layout| {
                     script::script_for_layout(&plan, &as_it_is, None, &layout, language, progress)
                 });
@@ -453,7 +380,7 @@ impl StoreSession {
                 // If the startup failed before it reached the requested stage, browse an empty store.
                 let none = Store::default();
                 let store = match browse_question.required_snapshot() {
-                    StoreSnapshotPoint::Before => &self.store,
+                    StoreSnapshotPoint::Before => self.analysis.store(),
                     StoreSnapshotPoint::AfterLoad => self.after_load.as_ref().unwrap_or(&none),
                     StoreSnapshotPoint::AfterReput => self.after_reput.as_ref().unwrap_or(&none),
                     StoreSnapshotPoint::Missing => &none,
@@ -470,10 +397,15 @@ impl StoreSession {
         ask: impl FnOnce(&mut LossTable, RereadLossesCallback<'_>) -> Result<T, ReadError>,
     ) -> Result<T, ReadError> {
         let lost = self.lost.as_mut().map_err(|error| error.clone())?;
-        ask(lost, &mut |visit| match &self.recovered {
-            Some(started) => {
-                brokers::losses(&self.baseline, started, &self.options, visit, progress).map(drop)
-            }
+        ask(lost, &mut |visit| match self.analysis.known_startup() {
+            Some(started) => brokers::losses(
+                self.analysis.baseline(),
+                started,
+                self.analysis.options(),
+                visit,
+                progress,
+            )
+            .map(drop),
             None => Ok(()),
         })
     }
@@ -508,21 +440,13 @@ impl StoreSession {
         lines: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, String> {
-        let started = self.cached_recovery(progress)?;
         let mut written = Ok(());
         let write = &mut |line: &str| {
             if written.is_ok() {
                 written = writeln!(lines, "{line}");
             }
         };
-        let summary = salvage::export_intact_messages(
-            &self.baseline,
-            &started,
-            &self.options,
-            selection,
-            write,
-            progress,
-        );
+        let summary = self.analysis.export(selection, write, progress);
         written.map_err(|error| error.to_string())?;
         summary.map_err(|error| error.to_string())
     }
@@ -534,7 +458,7 @@ impl StoreSession {
         tar: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<String, String> {
-        let store = edit::apply(&self.store, steps).map_err(|error| error.to_string())?;
+        let store = edit::apply(self.analysis.store(), steps).map_err(|error| error.to_string())?;
         let of = store.bytes();
         let mut report_progress = |bytes| progress(Progress { bytes, of });
         let now_s = now.unsigned_abs() / 1000;
@@ -544,7 +468,7 @@ impl StoreSession {
 
     /// Returns the notice that the store was edited, which is put at the top of exports. Returns `None` for an unedited store.
     fn edited_notice(&self, language: Language) -> Option<Sentence> {
-        summary::edited_notice_from_findings(&self.findings, language)
+        summary::edited_notice_from_findings(&self.analysis.opened().findings, language)
     }
 
     fn export_capsule(
@@ -555,9 +479,10 @@ impl StoreSession {
         capsule: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(String, Option<String>), String> {
-        let answers =
-            self.collect_report_data(&self.options_with_default_startup_time(now), now, progress)?;
-        let packed = pack(&self.store, answers, now, with_names);
+        self.analysis.set_scope(AssessmentScope::at(now));
+        let answers = self.analysis.starting_now().evidence(progress);
+        let answers = answers.map_err(|error| error.to_string())?;
+        let packed = pack(self.analysis.store(), answers, now, with_names);
         let packed = packed.map_err(|error| error.to_string())?;
         match page {
             Some(page) => packed.write_page(page, capsule)?,
@@ -582,7 +507,9 @@ impl StoreSession {
         };
         let store = self.snapshot(place.image).ok_or_else(|| missing(&place))?;
         let file = store.get(&place.file).ok_or_else(|| missing(&place))?;
-        let fields = self.broker().fields(store, &self.options, &place)?;
+        let fields = self
+            .broker()
+            .fields(store, self.analysis.options(), &place)?;
         let record = if fields.rows.is_empty() {
             place.offset
         } else {

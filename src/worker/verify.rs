@@ -44,7 +44,7 @@ impl<H: Host> RequestHandler<H> {
         }
         open.cache.set_assume_trailing_zeros(false);
         if verification.found_data {
-            let asked = open.options.clone();
+            let asked = open.analysis.options().clone();
             self.send(&Response::Revised);
             self.recover_and_send_results(asked)?;
         }
@@ -78,7 +78,7 @@ impl<H: Host> RequestHandler<H> {
             return;
         };
         self.send(&Response::ZeroTails(Box::new(TrailingZeroOffsets {
-            asked: open.options.clone(),
+            asked: open.analysis.options().clone(),
             starts: open.cache.trailing_zero_offsets(true),
             verified: open.verification.is_none(),
         })));

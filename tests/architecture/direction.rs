@@ -174,6 +174,11 @@ fn order_violations(table: &ModuleTable, name: &str, text: &str) -> Vec<String> 
     let Some(own) = row_of(&module) else {
         return Vec::new();
     };
+    // An alias at a former path may point to any module.
+    let text = text
+        .split("// Aliases for the former paths")
+        .next()
+        .unwrap();
     let code: Vec<&str> = code_lines(text).map(|(_, line)| line).collect();
     let named = used_paths(&code.join("\n"), &module);
     let above = named.iter().filter(|path| row_of(path) > Some(own));

@@ -77,18 +77,20 @@ impl Args {
     pub fn assessment_scope(&self) -> AssessmentScope {
         AssessmentScope {
             whole_log: self.full,
+            all_losses: self.command == Command::Check,
+            faster_plans: self.command == Command::Plan,
             now_ms: now_ms(),
-            ..AssessmentScope::default()
         }
     }
 
-    /// Returns the options for the simulated startup. The startup time is `--at`, or else the current time. JSON and CSV output never uses
-    /// the current time, so that it is reproducible.
+    /// Returns the options for the simulated startup. The startup time is `--at`, or else the current time. Output that must be
+    /// reproducible, such as JSON or a report, does not use the current time.
     pub fn startup_options(&self) -> RecoveryOptions {
-        let now = if self.json || self.csv {
-            None
-        } else {
-            now_ms()
+        let now = match self.command {
+            Command::Capsule => now_ms(),
+            Command::Offsets | Command::Report => None,
+            _ if self.json || self.csv => None,
+            _ => now_ms(),
         };
         RecoveryOptions {
             at: self.request.at.or(now),

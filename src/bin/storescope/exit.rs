@@ -2,7 +2,9 @@
 
 use super::terminal::{self, EXIT_FAILED, print_error};
 use std::process::ExitCode;
+use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::outcome::{EndKind, Outcome};
+use storescope::what_if::SimulationError;
 
 /// Returns the exit status for an outcome: 0 if the broker starts cleanly, 1 if it needs attention, 2 if it does not start.
 pub fn exit_status(outcome: &Outcome) -> u8 {
@@ -21,7 +23,14 @@ pub fn exit_status(outcome: &Outcome) -> u8 {
         EndKind::Hangs if outcome.end.after_load => 1,
         EndKind::Refused | EndKind::Hangs => 2,
         EndKind::Started => {
-            u8::from(lost || outcome.is_limited() || outcome.was_truncated_earlier())
+            // Advice is also unknown for a capsule that has no assessment, which is no fault of the store.
+            let needs_action = outcome.advice.as_ref().is_some_and(|advice| {
+                !matches!(advice.action, AdvisedAction::Start | AdvisedAction::Unknown)
+                    || !advice.depends_on.is_empty()
+            });
+            u8::from(
+                lost || needs_action || outcome.is_limited() || outcome.was_truncated_earlier(),
+            )
         }
     }
 }
@@ -30,6 +39,14 @@ pub fn exit_status(outcome: &Outcome) -> u8 {
 pub fn fail(error: &str) -> ExitCode {
     print_error(error);
     ExitCode::from(EXIT_FAILED)
+}
+
+/// Prints why an answer could not be computed, and returns the failure status.
+pub fn simulation_failed(error: &SimulationError) -> ExitCode {
+    match error {
+        SimulationError::Asked(bad) => usage_error(&bad.to_string()),
+        SimulationError::Unread(error) => fail(&error.to_string()),
+    }
 }
 
 /// Prints an error in the arguments with a pointer to the help, and returns the failure status.

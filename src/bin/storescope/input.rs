@@ -1,11 +1,12 @@
 //! Opens the store that the arguments name, and reports problems with that input.
 
-use super::args::Args;
+use super::args::{Args, Command};
 use super::failed_reads;
 use super::progress::{with_listing_progress, with_read_progress};
 use super::stream;
 use super::terminal::{print_error, queue_note};
 use std::path::{Path, PathBuf};
+use storescope::Analysis;
 use storescope::broker::RecoveryOptions;
 use storescope::brokers::{self, OpenedStore};
 use storescope::capsule::NAMES_FILE_SUFFIX;
@@ -45,8 +46,18 @@ pub fn read(path: &Path) -> Result<Store, String> {
     }
 }
 
+/// Opens the store that the arguments name, for the analysis that their command needs.
+pub fn open_analysis(args: &mut Args) -> Result<Analysis, String> {
+    let mut opened = open_paths(&args.paths, &mut args.request)?;
+    if args.command == Command::Plan {
+        add_replicas(args, &mut opened)?;
+    }
+    let analysis = Analysis::new(opened, &args.startup_options(), args.assessment_scope());
+    Ok(analysis.with_state(args.command == Command::Recover && args.state))
+}
+
 /// Opens the stores after the first one on the command line, and attaches them to `opened` as replicas.
-pub fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String> {
+fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String> {
     let family = |store: &Store| {
         brokers::broker_for(store, &RecoveryOptions::default())
             .family()

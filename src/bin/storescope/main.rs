@@ -26,10 +26,10 @@ mod values;
 mod wrap;
 
 use args::{Args, Command, ParseResult};
-use commands::recovery::run_after_simulated_recovery;
+use commands::recovery::run_after_startup;
 use exit::usage_error;
 use std::process::ExitCode;
-use storescope::brokers::OpenedStore;
+use storescope::Analysis;
 use terminal::EXIT_FAILED;
 
 #[global_allocator]
@@ -56,34 +56,31 @@ fn run_command(mut args: Args) -> ExitCode {
     if let (Command::Offsets, Some(other)) = (args.command, &args.right.path) {
         return commands::offsets::compare_nodes(&args, other);
     }
-    let command: fn(&Args, OpenedStore) -> ExitCode = match args.command {
+    let command: fn(&Args, Analysis) -> ExitCode = match args.command {
         Command::Recover => commands::recover::run,
         Command::Dump => commands::dump::run,
         Command::Check => commands::check::run,
         Command::Losses => {
-            |args, opened| run_after_simulated_recovery(args, &opened, commands::losses::run)
+            |args, analysis| run_after_startup(args, &analysis, commands::losses::run)
         }
-        Command::Export => |args, opened| {
-            let files = opened.store.files();
+        Command::Export => |args, analysis| {
+            let files = analysis.store().files();
             files.for_each(|(_, file)| file.conserve_memory());
-            run_after_simulated_recovery(args, &opened, commands::export::run)
+            run_after_startup(args, &analysis, commands::export::run)
         },
-        Command::Plan => |args, mut opened| match input::add_replicas(args, &mut opened) {
-            Ok(()) => run_after_simulated_recovery(args, &opened, commands::plan::run),
-            Err(error) => usage_error(&error),
-        },
+        Command::Plan => |args, analysis| run_after_startup(args, &analysis, commands::plan::run),
         Command::Offsets => {
-            |args, opened| run_after_simulated_recovery(args, &opened, commands::offsets::run)
+            |args, analysis| run_after_startup(args, &analysis, commands::offsets::run)
         }
         Command::Report => commands::report::run,
-        Command::Capsule => |args, opened| commands::capsule::run(args, &opened),
+        Command::Capsule => commands::capsule::run,
         Command::Compare => commands::compare::run,
         // `open` does not need an opened store here, because its child processes read the store when the browser asks.
         Command::Open => return run_open_command(&args),
         Command::Replicas => return commands::replicas::run(&args),
     };
-    match input::open_paths(&args.paths, &mut args.request) {
-        Ok(opened) => command(&args, opened),
+    match input::open_analysis(&mut args) {
+        Ok(analysis) => command(&args, analysis),
         Err(error) => usage_error(&error),
     }
 }

@@ -1,19 +1,18 @@
 //! The `capsule` command saves a store's analysis in one small, shareable `.zip` or `.html` file, called a capsule.
 //! Topic and group names are replaced by aliases, and the real names are written to a second file.
 
+use super::report::evidence_and_outcome;
 use crate::args::Args;
 use crate::clock::now_ms;
 use crate::exit::{exit_status, fail, usage_error};
 use crate::input::{alias_table_path, report_unreadable};
 use crate::output_file::OutputFile;
-use crate::progress::with_read_progress;
 use std::ffi::OsStr;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use storescope::brokers::OpenedStore;
+use storescope::Analysis;
 use storescope::capsule::pack::pack;
 use storescope::recovery::result::outcome::EndKind;
-use storescope::what_if::evidence::collect_evidence_in_scope;
 
 /// Returns the web page as one HTML file, into which a saved analysis (a capsule) can be embedded. `build.rs` builds the file.
 #[cfg(feature = "page")]
@@ -36,7 +35,7 @@ pub fn standalone_page() -> Result<&'static str, String> {
 }
 
 /// Analyses the store and saves the analysis as one shareable `.zip` or `.html` file (a capsule) at the `-o` path.
-pub fn run(args: &Args, opened: &OpenedStore) -> ExitCode {
+pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
     let Some(output) = &args.output else {
         return usage_error("capsule needs -o FILE.zip or FILE.html");
     };
@@ -51,7 +50,7 @@ pub fn run(args: &Args, opened: &OpenedStore) -> ExitCode {
             return usage_error(&format!("{name} must end in .zip or .html"));
         }
     };
-    report_unreadable(opened);
+    report_unreadable(analysis.opened());
     let names = alias_table_path(output);
     let place = |path: &PathBuf| OutputFile::new_outside_stores(&args.paths, path);
     let (place, names) = match (place(output), place(&names)) {
@@ -61,25 +60,15 @@ pub fn run(args: &Args, opened: &OpenedStore) -> ExitCode {
     let Some(now) = now_ms() else {
         return fail("the system clock is set to a time before 1970");
     };
-    let mut request = args.request.clone();
-    request.at = request.at.or(Some(now));
-    let evidence = match with_read_progress(|progress| {
-        collect_evidence_in_scope(
-            &opened.store,
-            &opened.findings,
-            &request,
-            args.assessment_scope(),
-            progress,
-        )
-    }) {
-        Ok(evidence) => evidence,
-        Err(untried) => return fail(&untried.to_string()),
+    let (evidence, outcome) = match evidence_and_outcome(&mut analysis) {
+        Ok(both) => both,
+        Err(error) => return fail(&error.to_string()),
     };
     if evidence.outcome.end.kind == EndKind::Unreadable {
         return fail("cannot write a capsule, because the store could not be analysed");
     }
-    let status = exit_status(&evidence.outcome);
-    let written = pack(&opened.store, evidence, now, args.unredacted)
+    let status = exit_status(&outcome);
+    let written = pack(analysis.store(), evidence, now, args.unredacted)
         .map_err(|error| error.to_string())
         .and_then(|packed| {
             let mut bytes = Vec::new();

@@ -6,6 +6,7 @@ use crate::input::{open_store, report_unreadable};
 use crate::terminal::{self, EXIT_FAILED};
 use serde_json::{Value as Json, json};
 use std::process::ExitCode;
+use storescope::Analysis;
 use storescope::broker::RecoveryOptions;
 use storescope::brokers::OpenedStore;
 use storescope::contents::log_pair::LogComparison;
@@ -22,8 +23,9 @@ use storescope::what_if::assessment::record_losses;
 use storescope::what_if::logs;
 
 /// Recovers both sides and prints their differences.
-pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
-    report_unreadable(&opened);
+pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
+    let opened = analysis.opened();
+    report_unreadable(opened);
     if args.right.path.is_none() && args.right.request.is_none() {
         return usage_error("compare needs another PATH, or --with and other options");
     }
@@ -62,11 +64,11 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
 /// The left outcome, the right outcome, and the comparison of the logs if there are two stores.
 type ComparedSides = (Outcome, Outcome, Option<Vec<LogComparison>>);
 
-fn recover_both_sides(args: &Args, left: OpenedStore) -> Result<ComparedSides, String> {
+fn recover_both_sides(args: &Args, left: &OpenedStore) -> Result<ComparedSides, String> {
     let mut request = args.right.request.clone().unwrap_or(args.request.clone());
     let Some(path) = &args.right.path else {
-        let ours = recover_side(&left, &args.request)?;
-        return Ok((ours, recover_side(&left, &request)?, None));
+        let ours = recover_side(left, &args.request)?;
+        return Ok((ours, recover_side(left, &request)?, None));
     };
     let right = open_store(path, &mut request)?;
     report_unreadable(&right);
@@ -77,14 +79,14 @@ fn recover_both_sides(args: &Args, left: OpenedStore) -> Result<ComparedSides, S
             .as_ref()
             .is_none_or(|about| about.includes_all_store_bytes())
     };
-    let logs = match has_log(&left) && has_log(&right) {
+    let logs = match has_log(left) && has_log(&right) {
         true => {
             let logs = logs::compare((&left.store, &args.request), (&right.store, &request));
             Some(logs.map_err(|error| error.to_string())?)
         }
         false => None,
     };
-    let ours = recover_side(&left, &args.request)?;
+    let ours = recover_side(left, &args.request)?;
     Ok((ours, recover_side(&right, &request)?, logs))
 }
 

@@ -6,14 +6,15 @@ use crate::input::report_unreadable;
 use crate::terminal::{EXIT_FAILED, queue_note};
 use serde_json::Value;
 use std::process::ExitCode;
-use storescope::brokers::{self, OpenedStore};
 use storescope::recovery::{Finding, Severity};
 use storescope::store::find::end_of_data;
 use storescope::store::{Store, StorePath};
+use storescope::{Analysis, brokers};
 
 /// Prints every message of the store as one line of JSON.
-pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
-    report_unreadable(&opened);
+pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
+    let opened = analysis.opened();
+    report_unreadable(opened);
     let mut output = args.result_writer(0);
     let broker = brokers::broker_for(&opened.store, &args.request);
     let mut stops = SkippedDataReporter {

@@ -6,16 +6,15 @@ use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
 use std::io::{IsTerminal, stdout};
 use std::process::ExitCode;
-use storescope::broker::RecoveryResult;
+use storescope::Analysis;
 use storescope::broker::salvage::ExportSelection;
-use storescope::brokers::OpenedStore;
-use storescope::salvage;
+use storescope::recovery::Outcome;
 use storescope::view_model::browse::message_filter;
 use storescope::view_model::results::export;
 
 /// Prints the selected messages. The status is 1 if some lost messages are too damaged to be exported.
-pub fn run(args: &Args, opened: &OpenedStore, started: &RecoveryResult) -> ExitCode {
-    let names = message_filter::fields_for_broker(&started.outcome);
+pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
+    let names = message_filter::fields_for_broker(outcome);
     let parsed = message_filter::parse(&args.filter, names);
     if let Some(word) = parsed.unknown.first() {
         return usage_error(&format!(
@@ -36,14 +35,7 @@ pub fn run(args: &Args, opened: &OpenedStore, started: &RecoveryResult) -> ExitC
         } else {
             progress
         };
-        salvage::export_intact_messages(
-            &opened.store,
-            started,
-            &args.request,
-            &selection,
-            &mut |line| answer.write_line(line),
-            progress,
-        )
+        analysis.export(&selection, &mut |line| answer.write_line(line), progress)
     });
     let summary = match summary {
         Ok(summary) => summary,
@@ -56,7 +48,7 @@ pub fn run(args: &Args, opened: &OpenedStore, started: &RecoveryResult) -> ExitC
     export::sentences(&summary, args.language)
         .iter()
         .for_each(|sentence| queue_note(&sentence.to_string()));
-    if args.only_lost && !started.outcome.end.is_loaded() {
+    if args.only_lost && !outcome.end.is_loaded() {
         queue_note(args.language.text("exported.no-startup"));
         return answer.finish(2);
     }

@@ -6,8 +6,8 @@ use crate::exit::{fail, usage_error};
 use crate::progress;
 use std::io::{IsTerminal, stdout};
 use std::process::ExitCode;
-use storescope::broker::RecoveryResult;
-use storescope::brokers::{self, OpenedStore};
+use storescope::Analysis;
+use storescope::recovery::Outcome;
 use storescope::recovery::result::losses::Loss;
 use storescope::recovery::result::outcome::EndKind;
 use storescope::report::loss_export::{ExportFormat, spreadsheet_row};
@@ -15,7 +15,7 @@ use storescope::view_model::results::losses;
 use storescope::view_model::summary::edited_notice;
 
 /// Prints the lost messages as text, JSON or CSV.
-pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> ExitCode {
+pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     let lines = match (args.json, args.csv) {
         (true, false) => Some(ExportFormat::Json),
         (false, true) => Some(ExportFormat::Csv),
@@ -26,7 +26,7 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
     if args.excel {
         output.write_byte_order_mark();
     }
-    if let Some(notice) = edited_notice(&recovered.outcome, args.language) {
+    if let Some(notice) = edited_notice(outcome, args.language) {
         let notice = notice.to_string();
         output.write_line(&lines.map_or(notice.clone(), |lines| lines.format_notice_line(&notice)));
     }
@@ -50,7 +50,7 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
         } else {
             progress
         };
-        brokers::losses(&opened.store, recovered, &args.request, show, progress)
+        analysis.losses(show, progress)
     });
     let count = match count {
         Ok(count) => count,
@@ -61,26 +61,22 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
         }
     };
     if lines.is_none() {
-        for word in
-            losses::loss_kind_definitions(count.as_ref(), &recovered.outcome.broker, args.language)
-        {
+        for word in losses::loss_kind_definitions(count.as_ref(), &outcome.broker, args.language) {
             output.write_line(&word);
         }
-        for finding in severe_hazard_lines(&recovered.outcome, args.language) {
+        for finding in severe_hazard_lines(outcome, args.language) {
             output.write_line(&finding);
         }
-        let sum = losses::describe_totals(count.as_ref(), &recovered.outcome.broker, args.language);
+        let sum = losses::describe_totals(count.as_ref(), &outcome.broker, args.language);
         output.write_line(&sum.to_string());
     }
-    let end = &recovered.outcome.end;
+    let end = &outcome.end;
     output.finish(match end.kind {
         EndKind::Refused | EndKind::Hangs if end.fails() => 2,
         _ => {
             let lost = count.is_some_and(|count| count.lost() > 0 || count.torn_bytes > 0);
-            let needs_attention = severe_hazard_lines(&recovered.outcome, args.language)
-                .next()
-                .is_some();
-            u8::from(lost || needs_attention || recovered.outcome.is_limited())
+            let needs_attention = severe_hazard_lines(outcome, args.language).next().is_some();
+            u8::from(lost || needs_attention || outcome.is_limited())
         }
     })
 }

@@ -7,9 +7,9 @@ use crate::exit::fail;
 use crate::progress::{with_listing_progress, with_read_progress};
 use std::path::Path;
 use std::process::ExitCode;
-use storescope::broker::RecoveryResult;
-use storescope::brokers::{self, OpenedStore};
+use storescope::Analysis;
 use storescope::contents::rows::Explanation;
+use storescope::recovery::Outcome;
 use storescope::recovery::Severity;
 use storescope::store::disk;
 use storescope::view_model::compare::nodes;
@@ -18,11 +18,9 @@ use storescope::view_model::text;
 use storescope::what_if;
 
 /// Prints the consumer offsets of one store.
-pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> ExitCode {
-    let mut request = args.request.clone();
-    request.at = request.at.or_else(now_ms);
-    let mut positions = match brokers::consumer_offsets(&opened.store, recovered, &request) {
-        Ok(positions) => positions,
+pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
+    let mut positions = match analysis.consumer_offsets(&mut drop) {
+        Ok(positions) => positions.clone(),
         Err(error) => return fail(&error.to_string()),
     };
     text::fill_finding_sentences(&mut positions.findings);
@@ -36,9 +34,9 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
             output.write_line(&line);
         }
     }
-    output.finish(match recovered.outcome.end.fails() {
+    output.finish(match outcome.end.fails() {
         true => 2,
-        false => u8::from(needs_attention || recovered.outcome.is_limited()),
+        false => u8::from(needs_attention || outcome.is_limited()),
     })
 }
 

@@ -2,12 +2,12 @@
 
 use super::recovery::severe_hazard_lines;
 use crate::args::Args;
-use crate::exit::{fail, usage_error};
+use crate::exit::{fail, simulation_failed, usage_error};
 use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use storescope::broker::RecoveryResult;
+use storescope::Analysis;
 use storescope::broker::repaired_copy::CopyLayout;
 use storescope::brokers::OpenedStore;
 use storescope::facts;
@@ -24,54 +24,36 @@ use storescope::store::find::end_of_data;
 use storescope::view_model::advice;
 use storescope::view_model::results::{plans as words, startup_time};
 use storescope::view_model::summary::{edited_notice, plan_conditions, summary};
-use storescope::what_if::SimulationError;
-use storescope::what_if::assessment::{AssessmentScope, evaluate_repair_plans};
 
 /// Prints the repair plans as text or JSON, or one plan as a shell script.
-pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> ExitCode {
+pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     if args.json && args.sh {
         return usage_error("give either --json or --sh");
     }
-    let (request, scope) = (
-        args.startup_options(),
-        AssessmentScope {
-            faster_plans: true,
-            ..args.assessment_scope()
-        },
-    );
-    let plans = match with_read_progress(|progress| {
-        evaluate_repair_plans(
-            &opened.store,
-            recovered,
-            &request,
-            scope,
-            &mut drop,
-            progress,
-        )
-    }) {
+    let opened = analysis.opened();
+    let plans = match with_read_progress(|progress| analysis.plans(progress)) {
         Ok(plans) => plans,
-        Err(SimulationError::Asked(bad)) => return usage_error(&bad.to_string()),
-        Err(SimulationError::Unread(error)) => return fail(&error.to_string()),
+        Err(error) => return simulation_failed(&error),
     };
     let as_it_is = plans.iter().find(|plan| plan.is_unrepaired());
     let Some(as_it_is) = as_it_is.map(|plan| plan.expect) else {
         return fail("recovery of the unmodified store could not be simulated");
     };
-    let findings: Vec<String> =
-        severe_hazard_lines(&recovered.outcome, Language::English).collect();
-    let advice = advice::advice_for_json(&recovered.outcome, Some(&plans));
+    let findings: Vec<String> = severe_hazard_lines(outcome, Language::English).collect();
+    let advice = advice::advice_for_json(outcome, Some(plans));
     let is_lossless = as_it_is
         .losses
         .is_some_and(|count| count.lost() == 0 && count.torn_bytes == 0);
     let needs_attention = !findings.is_empty()
-        || advice.action == AdvisedAction::Repair
-        || recovered.outcome.is_limited();
-    let status = match recovered.outcome.end.fails() {
+        || advice.action != AdvisedAction::Start && advice.action != AdvisedAction::Unknown
+        || !advice.depends_on.is_empty()
+        || outcome.is_limited();
+    let status = match outcome.end.fails() {
         true => 2,
         false => u8::from(!is_lossless || needs_attention),
     };
     if args.json {
-        let mut answer = plans_json(&plans, &as_it_is);
+        let mut answer = plans_json(plans, &as_it_is);
         answer["advice"] = serde_json::json!(advice);
         if !findings.is_empty() {
             answer["findings"] = findings.into();
@@ -79,9 +61,9 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
         return args.print_result_lines([answer.to_string()], status);
     }
     if args.sh {
-        return print_repair_script(args, opened, &recovered.outcome, &plans, &as_it_is, &advice);
+        return print_repair_script(args, opened, outcome, plans, &as_it_is, &advice);
     }
-    let layout = words::best_repair(&plans).map(|plan| script_layout(args, opened, plan));
+    let layout = words::best_repair(plans).map(|plan| script_layout(args, opened, plan));
     let copied = match layout {
         Some(Ok(layout)) => match sparse_copy_size(&layout) {
             Ok(bytes) => Some(bytes),
@@ -90,8 +72,8 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
         Some(Err(NoScript::Unread(error))) => return fail(&error.to_string()),
         Some(Err(NoScript::Unavailable(_))) | None => None,
     };
-    let (outcome, language) = (&recovered.outcome, args.language);
-    let result = summary(outcome, Some(&plans), &[], language);
+    let language = args.language;
+    let result = summary(outcome, Some(plans), &[], language);
     // If the advice is to repair, omit the summary's suggested fix, because the numbered plans printed below describe the repair.
     let fix = result
         .fix
@@ -113,8 +95,13 @@ pub fn run(args: &Args, opened: &OpenedStore, recovered: &RecoveryResult) -> Exi
     let mut lines: Vec<String> = top.map(|sentence| sentence.to_string()).collect();
     lines.extend(severe_hazard_lines(outcome, language));
     lines.push(String::new());
-    lines.extend(plan_lines(args, &plans, &as_it_is, copied));
-    lines.extend(words::describe_fastest_plan(&plans, language).map(|why| why.to_string()));
+    lines.extend(plan_lines(args, plans, &as_it_is, copied));
+    lines.extend(words::describe_fastest_plan(plans, language).map(|why| why.to_string()));
+    lines.push(format!(
+        "{} {}",
+        language.text("banner.basis"),
+        result.basis
+    ));
     args.print_wrapped_text(lines, status)
 }
 

@@ -6,8 +6,7 @@ use crate::input::note_ignored_input;
 use crate::progress::with_read_progress;
 use crate::terminal::{EXIT_FAILED, print_error, queue_note};
 use std::process::ExitCode;
-use storescope::broker::RecoveryResult;
-use storescope::brokers::{self, OpenedStore};
+use storescope::Analysis;
 use storescope::language::Language;
 use storescope::recovery::Severity;
 use storescope::recovery::result::outcome::{EndKind, Outcome};
@@ -15,25 +14,16 @@ use storescope::view_model::summary::summary;
 use storescope::view_model::text;
 
 /// Simulates recovery, queues a note for anything that makes the result incomplete, and then runs `command` on the result.
-pub fn run_after_simulated_recovery(
+pub fn run_after_startup(
     args: &Args,
-    opened: &OpenedStore,
-    command: impl FnOnce(&Args, &OpenedStore, &RecoveryResult) -> ExitCode,
+    analysis: &Analysis,
+    command: impl FnOnce(&Args, &Analysis, &Outcome) -> ExitCode,
 ) -> ExitCode {
-    // `offsets` passes a startup time to the simulation only if `--at` gives one. Other commands may use the current time.
-    let request = if matches!(args.command, Command::Offsets) {
-        args.request.clone()
-    } else {
-        args.startup_options()
-    };
-    let recovered =
-        with_read_progress(|tell| brokers::recover(&opened.store, &request, false, tell));
-    let mut recovered = match recovered {
-        Ok(recovered) => recovered,
+    let outcome = match with_read_progress(|progress| analysis.startup(progress)) {
+        Ok(started) => &started.outcome,
         Err(bad) => return usage_error(&bad.to_string()),
     };
-    let (outcome, language) = (&mut recovered.outcome, args.language);
-    outcome.findings.splice(0..0, opened.findings.clone());
+    let language = args.language;
     if outcome.end.kind == EndKind::Unreadable {
         let result = summary(outcome, None, &[], language);
         for sentence in [result.headline]
@@ -61,7 +51,7 @@ pub fn run_after_simulated_recovery(
             queue_note(&language.finding(limit).to_string());
         }
     }
-    command(args, opened, &recovered)
+    command(args, analysis, outcome)
 }
 
 /// Returns one line for each error-level risk of starting the broker.

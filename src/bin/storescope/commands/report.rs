@@ -9,12 +9,14 @@ use crate::progress::with_read_progress;
 use crate::terminal::{EXIT_FAILED, print_error};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use storescope::brokers::OpenedStore;
+use storescope::Analysis;
+use storescope::evidence::Evidence;
+use storescope::recovery::Outcome;
 use storescope::report::{self, Format, ReportOptions};
-use storescope::what_if::evidence::collect_evidence_in_scope;
+use storescope::what_if::SimulationError;
 
 /// Writes the report to the `-o` file, in the format that its extension names.
-pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
+pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
     let Some(output) = &args.output else {
         return usage_error("report needs -o FILE.html, FILE.md, FILE.json or FILE.svg");
     };
@@ -24,7 +26,7 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
             output.display()
         ));
     };
-    report_unreadable(&opened);
+    report_unreadable(analysis.opened());
     // A Markdown report links to an SVG file next to it. The extension is appended so that no other report's file is overwritten.
     let picture = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
     let place = |path: &PathBuf| OutputFile::new_outside_stores(&args.paths, path);
@@ -32,20 +34,11 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
         (Ok(place), Ok(picture)) => (place, picture),
         (Err(error), _) | (_, Err(error)) => return fail(&error),
     };
-    let (store, request) = (&opened.store, &args.request);
-    let evidence = match with_read_progress(|tell| {
-        collect_evidence_in_scope(
-            store,
-            &opened.findings,
-            request,
-            args.assessment_scope(),
-            tell,
-        )
-    }) {
-        Ok(evidence) => evidence,
-        Err(untried) => return fail(&untried.to_string()),
+    let (evidence, outcome) = match evidence_and_outcome(&mut analysis) {
+        Ok(both) => both,
+        Err(error) => return fail(&error.to_string()),
     };
-    let outcome = &evidence.outcome;
+    let outcome = &outcome;
     note_ignored_input(args, outcome);
     let mut status = exit_status(outcome);
     if evidence.losses.is_none() && outcome.end.is_loaded() {
@@ -74,6 +67,13 @@ pub fn run(args: &Args, opened: OpenedStore) -> ExitCode {
         Ok(()) => ExitCode::from(status),
         Err(error) => fail(&error),
     }
+}
+
+/// Returns the evidence for a report or a capsule, and the outcome that decides the exit status.
+pub fn evidence_and_outcome(
+    analysis: &mut Analysis,
+) -> Result<(Evidence, Outcome), SimulationError> {
+    with_read_progress(|progress| Ok((analysis.evidence(progress)?, analysis.outcome(progress)?)))
 }
 
 /// Returns the Markdown link target of a report's picture. The angle brackets allow spaces in the name.

@@ -7,6 +7,7 @@ use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::Sentence;
 use storescope::recovery::result::advice::AdvisedAction;
+use storescope::recovery::result::basis::Basis;
 use storescope::view_model::Tone;
 use storescope::view_model::compare::release_chips;
 use storescope::view_model::navigation::route::{Navigation, View};
@@ -43,10 +44,13 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
     };
     let details = html! {
         <>
+            if let Some(branches) = &summary.branches { <p id="branches">{ sentence::render_sentence(branches) }</p> }
+            { render_replicas_prompt(view) }
             { line("cause", "banner.cause", summary.cause.as_ref()) }
             { line("fix", "banner.fix", summary.fix.as_ref()) }
             { for summary.conditions.iter().map(|condition| html! { <p class="condition">{ sentence::render_sentence(condition) }</p> }) }
             { render_release_prompt(view) }
+            <p id="basis" class="quiet"><b>{ language.text("banner.basis") }</b>{ " " }{ sentence::render_sentence(&summary.basis) }</p>
         </>
     };
     // Omit the button for the best repair plan if the analysis is incomplete, because no plan is recommended then.
@@ -115,6 +119,36 @@ fn render_plan_button(view: &ViewProps) -> Html {
         ),
     };
     html! { <button id="to-plans" class="primary" onclick={view.navigate_on_click(route)}>{ view.language.text(label) }</button> }
+}
+
+/// Asks whether the node has replicas, if the answer decides the action or has already been given. This is the page's `--replicas`.
+fn render_replicas_prompt(view: &ViewProps) -> Html {
+    let chosen = view.route.asked.replicas;
+    if chosen.is_none()
+        && !Basis::of(&view.loaded.outcome, view.repair_plans())
+            .role
+            .is_decisive
+    {
+        return html! {};
+    }
+    let button = |id: &'static str, label: &'static str, copies: u32| {
+        let is_chosen = chosen.is_some_and(|chosen| (chosen == 1) == (copies == 1));
+        let options = RecoveryOptions {
+            replicas: (!is_chosen).then_some(copies),
+            ..view.route.asked.clone()
+        };
+        html! {
+            <button {id} class="small" aria-pressed={is_chosen.to_string()} onclick={view.navigate_on_click(view.route.with_options(options))}>
+                { view.language.text(label) }
+            </button>
+        }
+    };
+    html! {
+        <p id="which-role">
+            { view.language.text("ask.replicas") }{ " " }
+            { button("only-copy", "ask.replicas.none", 1) }{ " " }{ button("has-replicas", "ask.replicas.some", 2) }
+        </p>
+    }
 }
 
 /// Asks the user for the broker version, if the version was guessed and another version would give a different result.

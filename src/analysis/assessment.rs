@@ -1,0 +1,151 @@
+//! The plans for a store with the losses that their search found, in a size that is bounded however many messages are lost.
+
+use super::Analysis;
+use crate::broker::RecoveryResult;
+use crate::contents::loss_table::{LostTopic, LostTopics};
+use crate::recovery::result::losses::Loss;
+use crate::recovery::result::outcome::EndKind;
+use crate::recovery::result::plan::Plan;
+use crate::recovery::{Outcome, Progress};
+use crate::what_if::SimulationError;
+use crate::what_if::assessment::assess;
+use std::collections::BTreeMap;
+
+/// The number of lost messages that are kept individually. Further ones are merged into ranges of consecutive offsets per queue.
+const MAX_INDIVIDUAL_LOSSES: usize = 10_000;
+/// The number of further destroyed messages that are kept individually beyond [`MAX_INDIVIDUAL_LOSSES`], so that a report shows where the
+/// damage is.
+const MAX_EXTRA_DESTROYED: usize = 1000;
+
+/// The plans for a store, and the losses of starting it as it is.
+pub(super) struct Assessment {
+    pub plans: Result<Vec<Plan>, SimulationError>,
+    /// After the first [`MAX_INDIVIDUAL_LOSSES`], consecutive losses are merged.
+    pub losses: Vec<Loss>,
+    pub lost_topics: Vec<LostTopic>,
+}
+
+impl Assessment {
+    /// Assesses the startup of `analysis`.
+    pub fn new(
+        analysis: &Analysis,
+        started: &RecoveryResult,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Self {
+        let mut lost = LossRunCollector::new(&started.outcome);
+        let plans = match started.outcome.end.kind {
+            EndKind::Unreadable => Ok(Vec::new()),
+            _ => analysis.other_versions(progress).and_then(|others| {
+                let (store, options) = (analysis.store(), analysis.options());
+                let visit = &mut |loss| lost.add(loss);
+                assess(
+                    store,
+                    started,
+                    options,
+                    analysis.scope,
+                    others,
+                    visit,
+                    progress,
+                )
+            }),
+        };
+        Self {
+            plans,
+            lost_topics: lost.topics(),
+            losses: lost.into_rows(),
+        }
+    }
+}
+
+/// Collects lost messages in bounded memory: the first ones individually, and the rest as ranges of consecutive offsets per queue.
+#[derive(Default)]
+pub(super) struct LossRunCollector {
+    /// The totals of lost user messages per topic. They are counted before losses are merged into offset ranges, because merging drops the
+    /// timestamps.
+    topics: LostTopics,
+    clock: Vec<(i64, i64)>,
+    first: Vec<Loss>,
+    /// The most recent loss. It is kept separately, so that its position and time show where the losses end.
+    last: Option<Loss>,
+    /// The losses that were merged into ranges of consecutive offsets, by topic and queue.
+    others: BTreeMap<(String, i32), Vec<Loss>>,
+}
+
+impl LossRunCollector {
+    pub fn new(outcome: &Outcome) -> Self {
+        Self {
+            clock: outcome.map.clock.clone(),
+            ..Self::default()
+        }
+    }
+
+    pub fn add(&mut self, loss: Loss) {
+        if loss.is_user_message() {
+            self.topics.add(&loss, &self.clock);
+        }
+        let extra = if loss.readable {
+            0
+        } else {
+            MAX_EXTRA_DESTROYED
+        };
+        if self.first.len() < MAX_INDIVIDUAL_LOSSES.saturating_add(extra) {
+            self.first.push(loss);
+        } else if let Some(previous) = self.last.replace(loss) {
+            self.add_to_run(previous);
+        }
+    }
+
+    fn add_to_run(&mut self, loss: Loss) {
+        let runs = self
+            .others
+            .entry((loss.topic.clone(), loss.slot.queue_number()));
+        let runs = runs.or_default();
+        match runs.last_mut() {
+            Some(run) if extends_loss_range(run, &loss) => {
+                run.more = run.more.saturating_add(loss.more).saturating_add(1);
+            }
+            // Start a new range of losses, with only the fields that all messages in a range share.
+            _ => runs.push(Loss {
+                fate: loss.fate,
+                evidence: loss.evidence,
+                readable: loss.readable,
+                internal: loss.internal,
+                kind: loss.kind,
+                consumed: loss.consumed,
+                refetched: loss.refetched,
+                more: loss.more,
+                ..Loss::bare(loss.topic, loss.slot)
+            }),
+        }
+    }
+
+    pub fn topics(&self) -> Vec<LostTopic> {
+        self.topics.top_by_losses(usize::MAX)
+    }
+
+    pub fn into_rows(self) -> Vec<Loss> {
+        let others = self.others.into_values().flatten();
+        self.first
+            .into_iter()
+            .chain(others)
+            .chain(self.last)
+            .collect()
+    }
+}
+
+/// Returns true if `next` directly follows the lost messages of `run` in their queue, and is lost in the same way.
+fn extends_loss_range(run: &Loss, next: &Loss) -> bool {
+    let run_length = run.more.saturating_add(1);
+    let alike = |loss: &Loss| {
+        (
+            loss.fate,
+            loss.evidence,
+            loss.readable,
+            loss.kind,
+            loss.consumed,
+            loss.refetched,
+        )
+    };
+    alike(run) == alike(next)
+        && run.slot.offset().checked_add_unsigned(run_length) == Some(next.slot.offset())
+}

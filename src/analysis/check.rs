@@ -1,0 +1,112 @@
+//! Searches the store for damage, and adds the findings on which the advice rests.
+
+use super::Analysis;
+use crate::broker::BadRequest;
+use crate::brokers;
+use crate::facts;
+use crate::recovery::result::advice::AdvisedAction;
+use crate::recovery::result::basis::Basis;
+use crate::recovery::result::check_report::CheckReport;
+use crate::recovery::result::plan::Plan;
+use crate::recovery::{Finding, Outcome, Progress, Severity};
+use crate::view_model::text;
+
+impl Analysis {
+    /// Reads the entire store and reports all damage, including damage that startup does not look for.
+    pub fn damage(&self, progress: &mut dyn FnMut(Progress)) -> Result<&CheckReport, BadRequest> {
+        let outcome = &self.startup(progress)?.outcome;
+        let search =
+            || brokers::check_store_with_outcome(self.store(), &self.options, outcome, progress);
+        self.answers
+            .damage
+            .get_or_init(search)
+            .as_ref()
+            .map_err(Clone::clone)
+    }
+
+    /// Returns the [`Self::damage`] with the advice. Unless the advice is to start the broker, there is at least one warning or error.
+    pub fn check(&self, progress: &mut dyn FnMut(Progress)) -> Result<CheckReport, BadRequest> {
+        let mut report = self.damage(progress)?.clone();
+        let outcome = self.outcome(progress)?;
+        // If the plans failed, the outcome has a finding that says why.
+        let plans = self.assessment(progress)?.plans.as_deref().unwrap_or(&[]);
+        report
+            .findings
+            .splice(0..0, self.opened.findings.iter().cloned());
+        for ground in grounds_of_advice(&outcome, plans) {
+            let is_known =
+                |known: &Finding| known.id == ground.id && known.severity <= ground.severity;
+            if !report.findings.iter().any(is_known) {
+                report.findings.push(ground);
+            }
+        }
+        if report.problem_count() == 0 {
+            report
+                .findings
+                .extend(consequence_of_startup(&outcome, plans));
+        }
+        report.findings.sort_by_key(|finding| finding.severity);
+        text::fill_finding_sentences(&mut report.findings);
+        Ok(CheckReport {
+            losses: outcome.losses,
+            advice: outcome.advice,
+            ..report
+        })
+    }
+}
+
+/// Returns the findings that limit the advice, stop the startup or call for a step before it, and one for each decisive premise.
+fn grounds_of_advice(outcome: &Outcome, plans: &[Plan]) -> Vec<Finding> {
+    let findings = outcome.findings.iter();
+    let decisive = findings.filter(|finding| {
+        finding.limits && finding.severity < Severity::Info || finding.blocks_startup()
+    });
+    let mut grounds: Vec<Finding> = decisive.cloned().collect();
+    let unrepaired = plans.iter().filter(|plan| plan.is_unrepaired());
+    let prerequisites = plans.first().into_iter().chain(unrepaired);
+    for prerequisite in prerequisites.filter_map(|plan| plan.prerequisite.as_ref()) {
+        let mut finding = prerequisite.finding.clone();
+        // A precaution, such as one against retention, is no fault of the store.
+        if prerequisite.action == AdvisedAction::Start {
+            finding.severity = Severity::Info;
+        }
+        grounds.push(finding);
+    }
+    let Basis { role, version, .. } = Basis::of(outcome, Some(plans));
+    for (id, premise) in [("depends-on-role", role), ("depends-on-version", version)] {
+        if premise.is_decisive {
+            grounds.push(Finding::new(id, Severity::Warning, None, premise.facts));
+        }
+    }
+    grounds
+}
+
+/// Says why the store should not be started as it is, for a store in which no file fails a check.
+fn consequence_of_startup(outcome: &Outcome, plans: &[Plan]) -> Option<Finding> {
+    // Without advice, a limiting finding is already there, unless an earlier version of storescope saved the plans.
+    if let AdvisedAction::Start | AdvisedAction::Unknown = AdvisedAction::of(outcome, Some(plans)) {
+        return None;
+    }
+    let stopped_at = outcome
+        .trace
+        .steps
+        .iter()
+        .rev()
+        .find_map(|step| step.place.as_ref());
+    let losses = plans.iter().flat_map(|plan| &plan.first_losses);
+    let lost_at = losses.filter_map(|loss| loss.place.as_ref()).next();
+    let (id, place) = match (outcome.end.gets_ready(), stopped_at, lost_at) {
+        (false, Some(place), _) => ("startup-stops", place),
+        (true, _, Some(place)) => ("startup-loses", place),
+        _ => {
+            return Some(Finding::new(
+                "startup-harms",
+                Severity::Warning,
+                None,
+                facts! {},
+            ));
+        }
+    };
+    let facts = facts! { path = &place.file };
+    Some(Finding::new(id, Severity::Error, Some(place.clone()), facts).decisive())
+}

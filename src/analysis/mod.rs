@@ -1,0 +1,277 @@
+//! [`Analysis`] holds an opened store with its options, and answers every question about its next startup.
+//!
+//! | module | responsibility |
+//! |---|---|
+//! | `assessment` | Keeps the plans, and the losses in a bounded size. |
+//! | `check` | Adds the grounds of the advice to the search for damage. |
+//! | `evidence` | Collects all answers for a report or a capsule. |
+
+mod assessment;
+mod check;
+mod evidence;
+
+pub use evidence::{collect_evidence, collect_evidence_in_scope};
+
+use crate::broker::salvage::{ExportSelection, ExportSummary};
+use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
+use crate::brokers::{self, OpenedStore};
+use crate::contents::consumer_offsets::ConsumerOffsets;
+use crate::recovery::result::check_report::CheckReport;
+use crate::recovery::result::losses::{Loss, LossCount};
+use crate::recovery::result::outcome::AlternativeReleases;
+use crate::recovery::result::plan::Plan;
+use crate::recovery::retention::RetentionForecast;
+use crate::recovery::{Outcome, Progress};
+use crate::salvage;
+use crate::store::{ReadError, Store};
+use crate::view_model::text;
+use crate::what_if::assessment::{AssessmentScope, record_assessment};
+use crate::what_if::{self, SimulationError};
+use assessment::Assessment;
+use std::cell::OnceCell;
+use std::rc::Rc;
+
+/// How long plans stay valid. They expire because the files that retention deletes depend on the current time.
+const ASSESSMENT_LIFETIME_MS: u64 = 10 * 60 * 1000;
+
+/// One store under one set of options.
+///
+/// Each answer is computed on first use and then kept, so that all callers see the same figures. The exceptions are [`Self::losses`] and
+/// [`Self::export`], whose rows may not fit into memory. Every `progress` argument receives the number of bytes read.
+pub struct Analysis {
+    opened: Rc<OpenedStore>,
+    /// The store before the user's edits, if there are any. Losses are counted against it.
+    unedited: Option<Rc<Store>>,
+    options: RecoveryOptions,
+    scope: AssessmentScope,
+    with_state: bool,
+    answers: Answers,
+}
+
+/// The answers that have been computed.
+#[derive(Default)]
+struct Answers {
+    startup: OnceCell<Result<Rc<RecoveryResult>, BadRequest>>,
+    other_versions: OnceCell<Result<Vec<AlternativeReleases>, SimulationError>>,
+    damage: OnceCell<Result<CheckReport, BadRequest>>,
+    assessment: OnceCell<Rc<Assessment>>,
+    consumer_offsets: OnceCell<Result<ConsumerOffsets, ReadError>>,
+}
+
+impl Analysis {
+    /// Prepares the analysis of a store. The settings of its configuration file apply where `options` has none.
+    pub fn new(opened: OpenedStore, options: &RecoveryOptions, scope: AssessmentScope) -> Self {
+        Self {
+            options: options.with_config(opened.conf.as_ref()),
+            opened: Rc::new(opened),
+            unedited: None,
+            scope,
+            with_state: false,
+            answers: Answers::default(),
+        }
+    }
+
+    /// Makes the outcome include the broker's in-memory state after each stage.
+    pub fn with_state(self, with_state: bool) -> Self {
+        Self { with_state, ..self }
+    }
+
+    /// Counts losses against `unedited`, the store before the user edited it. They then include the messages that the edits destroyed.
+    pub(crate) fn with_unedited_store(self, unedited: Store) -> Self {
+        Self {
+            unedited: Some(Rc::new(unedited)),
+            ..self
+        }
+    }
+
+    /// Changes the options, and forgets all answers.
+    pub(crate) fn restart(&mut self, options: &RecoveryOptions) {
+        self.options = options.with_config(self.opened.conf.as_ref());
+        self.answers = Answers::default();
+    }
+
+    /// Changes the scope. The plans are kept if they are recent, and if the new scope asks for nothing more.
+    pub(crate) fn set_scope(&mut self, scope: AssessmentScope) {
+        let is_recent = match (self.scope.now_ms, scope.now_ms) {
+            _ if self.options.at.is_some() => true,
+            (Some(then), Some(now)) => then.abs_diff(now) < ASSESSMENT_LIFETIME_MS,
+            (then, now) => then == now,
+        };
+        if !is_recent {
+            self.answers.consumer_offsets.take();
+        }
+        if !is_recent || !self.scope.includes(scope) {
+            self.answers.assessment.take();
+            self.scope = scope;
+        }
+    }
+
+    /// Returns the analysis with the scope's current time as its startup time, unless the options give one. The plans are shared, because
+    /// they already assume that time.
+    pub(crate) fn starting_now(&self) -> Self {
+        Self {
+            opened: self.opened.clone(),
+            unedited: self.unedited.clone(),
+            options: self.options_with_startup_time(),
+            answers: Answers {
+                other_versions: self.answers.other_versions.clone(),
+                assessment: self.answers.assessment.clone(),
+                consumer_offsets: self.answers.consumer_offsets.clone(),
+                ..Answers::default()
+            },
+            ..*self
+        }
+    }
+
+    /// Returns the store with the other inputs that concern it.
+    pub fn opened(&self) -> &OpenedStore {
+        &self.opened
+    }
+
+    /// Returns the files that the broker starts on.
+    pub fn store(&self) -> &Store {
+        &self.opened.store
+    }
+
+    /// Returns the files against which losses are counted.
+    pub(crate) fn baseline(&self) -> &Store {
+        self.unedited.as_deref().unwrap_or(self.store())
+    }
+
+    /// Returns the options, including the settings of the configuration file.
+    pub fn options(&self) -> &RecoveryOptions {
+        &self.options
+    }
+
+    fn options_with_startup_time(&self) -> RecoveryOptions {
+        RecoveryOptions {
+            at: self.options.at.or(self.scope.now_ms),
+            ..self.options.clone()
+        }
+    }
+
+    /// Simulates the next startup. The findings begin with those from opening the store.
+    pub fn startup(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<&Rc<RecoveryResult>, BadRequest> {
+        let startup = self.answers.startup.get_or_init(|| {
+            let mut started =
+                brokers::recover(self.store(), &self.options, self.with_state, progress)?;
+            started
+                .outcome
+                .findings
+                .splice(0..0, self.opened.findings.iter().cloned());
+            Ok(Rc::new(started))
+        });
+        startup.as_ref().map_err(Clone::clone)
+    }
+
+    /// Returns the startup if it has already been simulated.
+    pub(crate) fn known_startup(&self) -> Option<&Rc<RecoveryResult>> {
+        self.answers.startup.get()?.as_ref().ok()
+    }
+
+    /// Simulates the startup under the other versions that could have written the files.
+    fn other_versions(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<&[AlternativeReleases], SimulationError> {
+        let outcome = &self.startup(progress)?.outcome;
+        let simulate =
+            || what_if::try_other_releases(self.store(), &self.options, outcome, progress);
+        let others = self.answers.other_versions.get_or_init(simulate);
+        others.as_deref().map_err(Clone::clone)
+    }
+
+    fn assessment(&self, progress: &mut dyn FnMut(Progress)) -> Result<&Assessment, BadRequest> {
+        let started = self.startup(progress)?;
+        let assess = || Rc::new(Assessment::new(self, started, progress));
+        Ok(self.answers.assessment.get_or_init(assess))
+    }
+
+    /// Returns the ways to start the broker, best first. There are none if the startup could not be simulated.
+    pub fn plans(&self, progress: &mut dyn FnMut(Progress)) -> Result<&[Plan], SimulationError> {
+        self.assessment(progress)?
+            .plans
+            .as_deref()
+            .map_err(Clone::clone)
+    }
+
+    /// Returns the startup with its counts of losses, its advice and the results under other versions. If a file could not be read for the
+    /// plans, the advice is "unknown" and a finding says why.
+    pub fn outcome(&self, progress: &mut dyn FnMut(Progress)) -> Result<Outcome, BadRequest> {
+        let started = self.startup(progress)?;
+        let mut outcome = started.outcome.clone();
+        self.record_assessment(&mut outcome, progress)?;
+        if let Some(at) = self.options.at
+            && let Some(forecast) = self.retention(at)
+        {
+            outcome.add_retention(at, forecast);
+        }
+        text::fill_sentences(&mut outcome);
+        Ok(outcome)
+    }
+
+    fn record_assessment(
+        &self,
+        outcome: &mut Outcome,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<(), BadRequest> {
+        let assessment = self.assessment(progress)?;
+        // An error under another version is also the error of the plans, and is recorded with them.
+        if let Ok(others) = self.other_versions(progress) {
+            outcome.candidates = others.to_vec();
+        }
+        brokers::add_failed_read_findings(self.store(), &mut outcome.findings);
+        record_assessment(outcome, assessment.plans.as_deref());
+        Ok(())
+    }
+
+    /// Predicts what retention deletes in the first hour after a startup at `at`. Returns `None` before the startup was simulated.
+    pub(crate) fn retention(&self, at: i64) -> Option<RetentionForecast> {
+        brokers::first_hour_retention(self.baseline(), self.known_startup()?, &self.options, at)
+    }
+
+    /// Works out where each consumer group resumes.
+    pub fn consumer_offsets(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<&ConsumerOffsets, SimulationError> {
+        let started = self.startup(progress)?;
+        let offsets = self.answers.consumer_offsets.get_or_init(|| {
+            brokers::consumer_offsets(self.baseline(), started, &self.options_with_startup_time())
+        });
+        Ok(offsets.as_ref().map_err(Clone::clone)?)
+    }
+
+    /// Reads the entire log, and passes every lost message to `visit`. Returns the counts, or `None` if the broker does not start.
+    pub fn losses(
+        &self,
+        visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Option<LossCount>, SimulationError> {
+        let started = self.startup(progress)?;
+        Ok(brokers::losses(
+            self.baseline(),
+            started,
+            &self.options,
+            visit,
+            progress,
+        )?)
+    }
+
+    /// Passes each selected intact message to `write`, as one line of JSON.
+    pub fn export(
+        &self,
+        selection: &ExportSelection,
+        write: &mut dyn FnMut(&str),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<ExportSummary, SimulationError> {
+        let started = self.startup(progress)?;
+        let (store, options) = (self.baseline(), &self.options);
+        Ok(salvage::export_intact_messages(
+            store, started, options, selection, write, progress,
+        )?)
+    }
+}
