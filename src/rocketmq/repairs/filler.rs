@@ -57,12 +57,13 @@ pub(super) fn min_filler_size(topic: &str, with_property_crc: bool) -> i64 {
     } else {
         0
     };
-    // An op record needs two more bytes for its shortest body, `-1`. A topic longer than 127 bytes needs a wider length field.
+    // A record that is delivered needs a body, because the 4.9 client throws on an empty one and skips the rest of its pull. The shortest
+    // body of an op record is `-1`. A topic longer than 127 bytes needs a wider length field.
     let variable = topic.len().saturating_add(required_properties(topic).len());
     let extra = if topic == topics::OP || topic.len() > 127 {
         2
     } else {
-        0
+        i64::from(!topic.is_empty())
     };
     MIN_RECORD_SIZE
         .saturating_add(long_len(variable))
@@ -211,6 +212,30 @@ fn transaction_op_record_body(decided: &[i64], len: usize) -> Vec<u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::recovery::result::losses::Slot;
+
+    #[test]
+    fn a_filler_in_a_queue_has_a_body_at_every_size() {
+        let slot = Slot::Queue {
+            queue_id: 0,
+            queue_offset: 7,
+        };
+        for topic in ["Orders", topics::SCHEDULE, topics::HALF, &"T".repeat(200)] {
+            let message = Loss::bare(topic.to_owned(), slot);
+            for (spare, with_property_crc) in (0..40).flat_map(|n| [(n, false), (n, true)]) {
+                let filler = Filler {
+                    offset: 0,
+                    size: min_filler_size(topic, with_property_crc) + spare,
+                    store_timestamp: 1,
+                    message: Some(&message),
+                    decided: &[],
+                    with_property_crc,
+                };
+                let front = filler.patch(&[]).front;
+                assert_ne!(front[HEADER_LEN - 4..HEADER_LEN], [0; 4], "{topic} {spare}");
+            }
+        }
+    }
 
     #[test]
     fn an_op_body_fills_its_space_and_parses_to_the_offsets_that_fit() {
