@@ -34,6 +34,8 @@ pub fn infer_slot_and_entry_counts(
 
 /// Finds the slot and entry counts of a small index file by trying every pair that matches its size. The slot count is right if, for every
 /// entry, slot `hash % slots` holds the number of that entry or of a later one.
+///
+/// Entries are tested from the newest, which only one slot can hold, so nearly every wrong pair fails at its first entry.
 fn search_slot_and_entry_counts(
     store: &Store,
     path: &StorePath,
@@ -57,6 +59,8 @@ fn search_slot_and_entry_counts(
         Some(i32::from_be_bytes(four.try_into().ok()?))
     };
     let max_entries = body / ENTRY;
+    // A crafted file could make many pairs fail late. This limit keeps the search linear in the size of the file.
+    let mut tests_left = max_entries.saturating_mul(8);
     (pos_of(used)..=max_entries)
         .rev()
         .filter(|entries| (body.saturating_sub(entries.saturating_mul(ENTRY))) % SLOT == 0)
@@ -66,7 +70,11 @@ fn search_slot_and_entry_counts(
         })
         .find(|(slots, _)| {
             let entries_at = HEADER.saturating_add(slots.saturating_mul(SLOT));
-            (1..used).all(|number| {
+            (1..used).rev().all(|number| {
+                tests_left = tests_left.saturating_sub(1);
+                if tests_left == 0 {
+                    return false;
+                }
                 let at = entries_at.saturating_add(pos_of(number).saturating_mul(ENTRY));
                 let (Some(hash), Some(prev)) = (int(at), int(at.saturating_add(16))) else {
                     return false;
