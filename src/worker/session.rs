@@ -422,7 +422,8 @@ impl StoreSession {
         let mut top = notice.as_deref().into_iter().chain(lines.head());
         let mut written = top.try_for_each(|line| writeln!(text, "{line}"));
         let write = &mut |run: Loss| {
-            if written.is_ok() {
+            // The file is for the producers. Like `losses --user-messages`, it omits the broker's own records and aborted ones.
+            if written.is_ok() && run.is_user_message() {
                 written = run
                     .each()
                     .try_for_each(|loss| writeln!(text, "{}", lines.row(&loss)));

@@ -38,6 +38,8 @@ pub struct Args {
     pub json: bool,
     pub csv: bool,
     pub excel: bool,
+    /// `losses`: list only the user messages that count as lost.
+    pub user_messages: bool,
     /// `export`: select only the lost messages.
     pub only_lost: bool,
     /// `export`: the filter as it was typed.
@@ -278,6 +280,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         json: has("json"),
         csv: has("csv") || has("excel") && spec.uses_option("excel"),
         excel: has("excel"),
+        user_messages: has("user-messages"),
         only_lost: has("lost"),
         filter: last("filter").unwrap_or_default().to_owned(),
         sh: has("sh"),

@@ -86,11 +86,11 @@ does not start; 3 the store could not be read, or the arguments are wrong.",
         name: "losses",
         about: "List every message that consumers would not receive",
         paths: "PATH...",
-        options: &["json", "csv", "excel", "language", "output"],
+        options: &["json", "csv", "excel", "user-messages", "language", "output"],
         details: "\
 Examples:
   storescope losses /data/store
-  storescope losses /data/store --csv --excel -o lost.csv
+  storescope losses /data/store --user-messages --csv --excel -o lost.csv
 
 Exit status: 0 nothing is lost; 1 messages are lost; 2 the broker does not start; 3 the store could
 not be read, or the arguments are wrong.",
@@ -215,7 +215,7 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 28] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 29] = [
     (
         "verbose",
         None,
@@ -242,6 +242,11 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 28] = [
         "excel",
         None,
         "With --csv: keep long numbers and Chinese intact in a spreadsheet",
+    ),
+    (
+        "user-messages",
+        None,
+        "List only lost user messages: no internal, aborted or expired ones",
     ),
     (
         "sh",

@@ -98,6 +98,11 @@ impl Loss {
             .map_or(!self.internal, |kind| kind == LossKind::User)
     }
 
+    /// Returns true for a user message that counts as lost, so not for one that retention deleted.
+    pub fn is_lost_user_message(&self) -> bool {
+        self.is_user_message() && self.fate.is_loss()
+    }
+
     /// Sets `consumed` from `committed`, the lowest committed offset on the queue, and passes the loss to `visit`. If that offset is among
     /// the lost messages, the loss is split into a consumed and an unconsumed part.
     pub(crate) fn split_at_committed(self, committed: Option<i64>, visit: &mut dyn FnMut(Self)) {

@@ -35,6 +35,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     }
     let line = losses::line_formatter(args.language);
     let mut show = |loss: Loss| match lines {
+        _ if args.user_messages && !loss.is_lost_user_message() => {}
         Some(_) if args.excel => output.write_line(&spreadsheet_row(&loss)),
         Some(lines) => output.write_line(&lines.row(&loss)),
         // Messages that retention deleted are not losses, so the text output omits them. JSON and CSV list them with that reason.

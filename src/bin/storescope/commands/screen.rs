@@ -181,9 +181,11 @@ impl SummaryScreen {
             AdvisedAction::Repair if !is_capsule => {
                 ("screen.next.script", "plan", &["--sh", "> plan.sh"])
             }
-            AdvisedAction::Start if has_losses => {
-                ("screen.next.losses", "losses", &["--csv", "> lost.csv"])
-            }
+            AdvisedAction::Start if has_losses => (
+                "screen.next.losses",
+                "losses",
+                &["--user-messages", "--csv", "> lost.csv"],
+            ),
             AdvisedAction::Start => ("screen.next.offsets", "offsets", &[]),
             AdvisedAction::Unknown => ("screen.next.check", "check", &[]),
             _ if has_options => ("screen.next.plan", "plan", &[]),

@@ -41,7 +41,10 @@ fn lost_messages_are_counted_listed_filtered_and_saved_with_their_names() -> Res
     };
     browser.wait_for("the file", |browser| Ok(!saved(browser)?.is_empty()))?;
     let saved = saved(&browser)?;
-    assert_eq!(saved.lines().count().to_string(), readable);
+    let losses = browser.outcome()?["losses"].take();
+    let count = |name: &str| losses[name].as_u64().unwrap_or(0);
+    let user_messages = count("readable") - count("readableOther");
+    assert_eq!(saved.lines().count() as u64, user_messages);
     let first: Value = serde_json::from_str(saved.lines().next().unwrap_or(""))?;
     let named = format!(
         "{}/{} #{}",
