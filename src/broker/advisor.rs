@@ -36,6 +36,22 @@ pub trait StartupImpactAnalyzer {
         BrokerPremises::unknown()
     }
 
+    /// Makes a proposed repair smaller where it would delete something that the broker cannot rebuild. Repairs of a large log are
+    /// proposed without its old files, but `store` has all of them.
+    fn narrow_repair(
+        &self,
+        _store: &Store,
+        _request: &RecoveryOptions,
+        _repair: &mut Repair,
+    ) -> Result<(), ReadError> {
+        Ok(())
+    }
+
+    /// Returns the number of log bytes that a startup reads.
+    fn bytes_read(&self, started: &RecoveryResult) -> u64 {
+        started.outcome.ledger.read_bytes()
+    }
+
     /// Returns the broker's path settings, such as `log.dirs`, that must be changed to start it on a copy of the store. Each setting comes
     /// with its path relative to the copy's root.
     fn path_settings(&self, store: &Store, request: &RecoveryOptions) -> Vec<(String, StorePath)>;

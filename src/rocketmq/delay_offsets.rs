@@ -8,10 +8,13 @@
 
 use super::analysis::losses::records::{self, RecordDetail, ScanItem};
 use super::contents::running::RunningBroker;
+use super::early_delivery;
 use super::format::message::property_value;
 use super::format::{layout, topics};
+use super::options::Options;
 use super::release::{Release, SupportedRelease};
 use super::startup::metadata::config;
+use super::startup::record::delay_levels::DelayLevels;
 use crate::broker::RecoveryResult;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -30,9 +33,10 @@ pub(super) fn add_wrong_delay_offset_findings(
     original: &Store,
     started: &mut RecoveryResult,
     release: &Release,
+    options: &Options,
 ) -> Result<(), ReadError> {
     let running = RunningBroker::new(started, release).filter(|running| running.serves);
-    let Some(running) = running.filter(|_| original.is_dir(&layout::config_dir())) else {
+    let Some(running) = running.filter(|_| layout::has_config(original)) else {
         return Ok(());
     };
     let outcome = &started.outcome;
@@ -48,9 +52,11 @@ pub(super) fn add_wrong_delay_offset_findings(
     let is_file_lost = outcome
         .hazards()
         .any(|hazard| hazard.id == "hazard-delivered-again");
+    let levels = DelayLevels::parse_until_error(&options.message_delay_level);
     let mut correct_offsets = BTreeMap::new();
     for queue in queues.map(|queue| queue.id).filter(|_| !is_truncated) {
-        if is_file_lost || is_delay_offset_implausible(&running, queue, offset(queue), last_write)?
+        if is_file_lost
+            || is_delay_offset_implausible(&running, &levels, queue, offset(queue), last_write)?
         {
             correct_offsets.insert(queue, None);
         }
@@ -99,16 +105,16 @@ pub(super) fn add_wrong_delay_offset_findings(
 /// it points to a message that was long overdue.
 fn is_delay_offset_implausible(
     running: &RunningBroker<'_>,
+    levels: &DelayLevels,
     queue: i32,
     offset: i64,
     last_write: Option<i64>,
 ) -> Result<bool, ReadError> {
     let ends = running.offset_range(topics::SCHEDULE, queue);
-    // In these queues the tag hash of an entry is the time at which its message is due.
     let due_after_last_write = |offset: i64| {
-        let entry = running.unit(topics::SCHEDULE, queue, offset)?;
-        let both = entry.zip(last_write).filter(|_| offset >= ends.min_offset);
-        Ok::<_, ReadError>(both.map_or(0, |(entry, time)| entry.tags_code.saturating_sub(time)))
+        let due = early_delivery::due_time(running, levels, queue, offset)?;
+        let both = due.zip(last_write).filter(|_| offset >= ends.min_offset);
+        Ok::<_, ReadError>(both.map_or(0, |(due, time)| due.saturating_sub(time)))
     };
     Ok(offset > ends.max_offset
         || offset > 0 && due_after_last_write(offset.saturating_sub(1))? > TOLERANCE_MS

@@ -15,6 +15,8 @@
 //! | [`timer`] | recovery of the timer wheel, and its effect on scheduled messages |
 //! | [`consumer_offsets`] | the offsets at which consumers resume |
 //! | `redelivery` | delayed and transactional messages that are delivered twice after a crash |
+//! | `early_delivery` | delayed messages that are delivered before they are due |
+//! | `offset_resets` | queues that restart at offset 0 |
 //! | `delay_offsets` | whether `delayOffset.json` agrees with the log |
 //! | [`check`] | validation of the entire store, including the parts that recovery skips |
 //! | [`repairs`] | repairs that reduce message loss when applied before startup |
@@ -31,7 +33,9 @@ pub mod check;
 pub mod consumer_offsets;
 pub mod contents;
 mod delay_offsets;
+mod early_delivery;
 pub mod format;
+mod offset_resets;
 pub mod open;
 pub mod options;
 mod redelivery;
@@ -103,6 +107,9 @@ impl broker::Broker for RocketMq {
         let setting = request.settings.get(options::LOG_FOLDERS);
         let (mut store, mut findings) =
             open::log_roots::merge_log_folders(input, folder, setting.map(String::as_str));
+        findings.retain(|finding| {
+            finding.id != "log-root-missing" || !open::parts::needs_no_log_folder(&store)
+        });
         open::client_offsets::import_client_offsets(input, &mut store);
         findings.extend(open::parts::missing_symlink_finding(&store));
         (store, findings)
@@ -197,10 +204,23 @@ impl broker::Broker for RocketMq {
         // Ignore read errors in these additional analyses, so that the result of the startup is still reported.
         let _ = timer::simulate_recovery(store, &mut recovered, request, &release);
         let _ = redelivery::add_duplicate_delivery_findings(store, &mut recovered, &release);
-        let is_slave =
-            open::replication::is_fixed_slave(store, request, &options_of(store, request));
+        let options = options_of(store, request);
+        let is_slave = open::replication::is_fixed_slave(store, request, &options);
         if !is_slave {
-            let _ = delay_offsets::add_wrong_delay_offset_findings(store, &mut recovered, &release);
+            let _ = delay_offsets::add_wrong_delay_offset_findings(
+                store,
+                &mut recovered,
+                &release,
+                &options,
+            );
+        }
+        // Without a startup time, or if the count fails, the finding keeps its upper bound.
+        if request.at.is_some()
+            && let Ok(early) = early_delivery::count_early_deliveries(
+                store, &recovered, &release, &options, request.at,
+            )
+        {
+            early_delivery::narrow_finding(&mut recovered.outcome.findings, early);
         }
         let findings = &mut recovered.outcome.findings;
         if is_slave {
@@ -347,10 +367,12 @@ impl broker::Broker for RocketMq {
         request: &RecoveryOptions,
         outcome: &Outcome,
     ) -> Option<Repair> {
-        let needed = repairs::required_repair(store, outcome, &options_of(store, request)).ok()?;
+        let options = options_of(store, request);
+        let needed = repairs::required_repair(store, outcome, &options).ok()?;
         let release = Release::parse(&outcome.broker.release).ok()?;
         let mut remedy = needed
             .or_else(|| delay_offsets::delay_offset_file_repair(store, outcome, release.known))?;
+        repairs::keep_idle_queues(store, &options, &mut remedy).ok()?;
         for edit in &mut remedy.edits {
             if let Edit::Set { setting, .. } = edit
                 && let Some(old) = options::file::legacy_setting_name(setting, &release)

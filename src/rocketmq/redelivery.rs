@@ -39,14 +39,15 @@ pub(crate) const MASTER_ONLY_FINDINGS: [&str; 6] = [
 /// few seconds of messages.
 const MAX_STAGED_MESSAGES: i64 = 200_000;
 
-/// Adds a finding to the outcome for each kind of message that will be delivered twice.
+/// Adds a finding to the outcome for each kind of message that will be delivered twice. Without `config/` the progress of the
+/// broker is unknown, so nothing is claimed.
 pub(crate) fn add_duplicate_delivery_findings(
     original: &Store,
     started: &mut RecoveryResult,
     release: &Release,
 ) -> Result<(), ReadError> {
-    let Some(running) = RunningBroker::new(started, release).filter(|running| running.serves)
-    else {
+    let running = RunningBroker::new(started, release).filter(|running| running.serves);
+    let Some(running) = running.filter(|_| layout::has_config(original)) else {
         return Ok(());
     };
     let mut reader = QueueReader {

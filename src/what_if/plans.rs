@@ -6,7 +6,7 @@
 use super::SimulationError;
 use super::ranking::{dominates, has_no_avoidable_harm, rank_plans};
 use super::trial::{PlanSimulator, SimulatedPlan, without_files};
-use crate::broker::{RecoveryOptions, RecoveryResult};
+use crate::broker::{Broker, RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::facts;
 use crate::recovery::edit::Edit;
@@ -40,7 +40,30 @@ pub fn available_repairs(
         &mut |loss| collect_if_damaged(&mut damaged, &loss),
         &mut |_| {},
     )?;
-    Ok(brokers::broker_for(store, request).remedies(store, request, &damaged)?)
+    propose_repairs(
+        brokers::broker_for(store, request),
+        store,
+        store,
+        request,
+        &damaged,
+    )
+}
+
+/// Returns the broker's optional repairs for `store`. `examined` is that store without the log files that need not be searched.
+fn propose_repairs(
+    broker: &dyn Broker,
+    store: &Store,
+    examined: &Store,
+    request: &RecoveryOptions,
+    damaged: &[Loss],
+) -> Result<Vec<Repair>, SimulationError> {
+    let mut repairs = broker.remedies(examined, request, damaged)?;
+    if let Some(advisor) = broker.advisor() {
+        for repair in &mut repairs {
+            advisor.narrow_repair(store, request, repair)?;
+        }
+    }
+    Ok(repairs)
 }
 
 /// The data directory that the shell script for a repair plan copies and edits.
@@ -240,10 +263,8 @@ impl PlanSearch<'_> {
     ) -> Result<u64, SimulationError> {
         let (edited, request) = self.simulator.apply_repairs(&base.remedies)?;
         let examined = without_files(&edited, &self.simulator.skipped);
-        let remedies = self
-            .simulator
-            .broker
-            .remedies(&examined, &request, damaged)?;
+        let remedies =
+            propose_repairs(self.simulator.broker, &edited, &examined, &request, damaged)?;
         let losses = base.expect.losses.unwrap_or_default();
         let destroyed = damaged
             .iter()

@@ -148,7 +148,9 @@ impl PlanSimulator<'_> {
                 losses,
                 rebuilt: outcome.counts.rebuilt(),
                 index_lost: outcome.counts.index_entries_lost,
-                bytes_read: outcome.ledger.read_bytes(),
+                bytes_read: advisor.map_or(outcome.ledger.read_bytes(), |advisor| {
+                    advisor.bytes_read(started)
+                }),
                 delivered_twice: losses.and(advisor).map(|_| impact.effects.redelivered),
                 effects: advisor.map(|_| impact.effects),
                 unexamined_bytes: total_log_bytes(outcome, self.original)

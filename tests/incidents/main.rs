@@ -16,6 +16,8 @@ mod released;
 #[cfg(unix)]
 mod replicas;
 #[cfg(unix)]
+mod rocketmq_history;
+#[cfg(unix)]
 mod salvage;
 mod scratch;
 mod screen;

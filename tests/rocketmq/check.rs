@@ -322,6 +322,12 @@ fn an_empty_index_is_reported_but_is_not_damage() {
     assert_eq!(find(&checked, "zero-length").severity, Severity::Warning);
 }
 
+#[test]
+fn messages_before_the_first_index_file_are_reported() {
+    let checked = check_modified(|store| drop(store.files.remove(INDEX)));
+    assert_eq!(find(&checked, "index-lost").severity, Severity::Warning);
+}
+
 /// A file begins before the previous one ends, so its records are duplicated or not at their stored offsets.
 #[test]
 fn files_that_overlap_are_found() {
@@ -447,6 +453,7 @@ fn every_kind_of_finding_has_a_test() {
         missing_queue_entries_are_classified_by_their_location,
         index_entries_and_chains_are_checked_against_the_log_and_each_other,
         an_empty_index_is_reported_but_is_not_damage,
+        messages_before_the_first_index_file_are_reported,
         a_long_list_ends_and_says_so,
         check_includes_the_findings_of_recovery,
         check_reports_auxiliary_stores,
@@ -508,6 +515,7 @@ fn every_kind_of_finding_has_a_test() {
                 "several-stores",
                 "stale-entries",
                 "store-read-only",
+                "files-ignored",
             ]
             .contains(&id)
             || ["log-copy", "log-elsewhere", "log-root-missing", "log-roots"].contains(&id)

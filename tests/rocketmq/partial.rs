@@ -7,7 +7,6 @@ use crate::support::{
 use storescope::language::Language;
 use storescope::recovery::{Finding, Outcome, Severity};
 use storescope::rocketmq::startup::PROCESS_OFFSET;
-use storescope::view_model::text;
 
 fn is_log(dir: &str) -> bool {
     dir == "commitlog" || dir.starts_with("dledger-") && dir.ends_with("/data")
@@ -160,14 +159,13 @@ fn after_a_clean_shutdown_three_files_decide() {
 #[test]
 fn files_that_retention_may_have_deleted_cause_no_warning() {
     let case = case("clean-shutdown");
-    let outcome = recover_copy(&case, &keep_last_files(1, |_| true, &case.store()));
-    assert!(!outcome.is_limited());
-    assert!(finding_with_id(&outcome, "partial-perhaps").is_some());
-    let said = text::outcome_lines(&outcome, Language::English).join("\n");
-    assert!(
-        said.contains("Next: If the broker has older files"),
-        "{said}"
-    );
+    let mut part = keep_last_files(1, |_| true, &case.store());
+    assert_eq!(recover_copy(&case, &part).limits().count(), 0);
+    // Without `lock`, the files may also be the newest of a longer log.
+    part.files.remove("lock");
+    let outcome = recover_copy(&case, &part);
+    let note = finding_with_id(&outcome, "partial-perhaps").unwrap();
+    assert_eq!(note.severity, Severity::Info);
 }
 
 #[test]

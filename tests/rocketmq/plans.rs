@@ -11,6 +11,7 @@ use storescope::language::Language;
 use storescope::recovery::Severity;
 use storescope::recovery::edit::{self, Edit};
 use storescope::recovery::result::plan::{NEVER_READY, Plan};
+use storescope::store::StorePath;
 use storescope::view_model::results::plans as words;
 
 fn best_and_plain(case: &Case) -> (Plan, Plan) {
@@ -60,6 +61,23 @@ fn a_deleted_queue_comes_back_when_all_queues_are_deleted() {
     assert_eq!(best.expect.lost(), Some(0));
 }
 
+/// Only the last log file is left, so the log cannot rebuild the queues that have no message in it.
+#[test]
+fn the_optional_rebuild_keeps_the_queues_that_retention_has_emptied() {
+    let case = case("clean-shutdown");
+    let (mut files, asked) = (case.store(), recovery_options(&case));
+    let is_old_log = |path: &str| ("commitlog/".."commitlog/00000000000000065536").contains(&path);
+    files.files.retain(|path, _| !is_old_log(path));
+    let store = store_of(files);
+    let started = brokers::recover(&store, &asked, false, &mut |_| {}).unwrap();
+    let repairs = storescope::what_if::plans::available_repairs(&store, &started, &asked).unwrap();
+    let rebuild = repairs.last().unwrap();
+    assert_eq!(rebuild.id, "queues-except-idle");
+    let copy = edit::apply(&store, &rebuild.edits).unwrap();
+    let has_queue = |name| copy.is_dir(&StorePath::new("consumequeue").join(name));
+    assert!(has_queue("Order_topic/1") && !has_queue("Order_topic/0"));
+}
+
 /// From 5.4 on, recovery rebuilds queues from only the last ten log files. This store has fourteen.
 #[test]
 fn deleted_queues_of_a_long_log_are_rebuilt_completely() {
@@ -107,7 +125,7 @@ fn a_cleanly_shut_down_store_needs_no_repair() {
     assert_eq!(plans[0].expect.lost(), Some(0));
 }
 
-/// The copy contains only valid messages, but its fillers still show what was destroyed.
+/// The copy contains only valid messages, so it loses nothing more. Its fillers still show what was destroyed.
 #[test]
 fn a_repaired_copy_reports_its_filler_messages() {
     let case = case("clean-zero-page-mid");
@@ -117,10 +135,7 @@ fn a_repaired_copy_reports_its_filler_messages() {
     let copy = edit::apply(&found, &steps(&best)).unwrap();
     let checked = brokers::check(&copy, &asked, &mut |_| {}).unwrap();
     assert!(best.expect.lost() > Some(0));
-    assert_eq!(
-        checked.losses.map(|losses| losses.lost()),
-        best.expect.lost()
-    );
+    assert_eq!(checked.losses.map(|losses| losses.lost()), Some(0));
     let told: BTreeSet<&str> = checked
         .findings
         .iter()

@@ -6,14 +6,14 @@ mod unaffected;
 use super::analysis::losses::{self, QueueDefects};
 use super::consumer_offsets::tables::ConfigTables;
 use super::contents::inspect::options_of;
-use super::contents::running::RunningBroker;
+use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use super::format::{layout, topics};
 use super::open::detect_version::detect_version;
 use super::open::replication;
 use super::options::Options;
 use super::release::Release;
 use super::startup::metadata::config;
-use super::{consumer_offsets, repairs};
+use super::{consumer_offsets, early_delivery, offset_resets, repairs};
 use crate::broker::advisor::{
     BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
 };
@@ -24,7 +24,7 @@ use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::recovery::result::losses::{Loss, LossCount, LossFate};
-use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS};
+use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS, Repair};
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Finding, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
@@ -57,11 +57,12 @@ const CONSUMER_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     ("positions-unread-goes", AdvisedAction::Configure),
     ("positions-none", AdvisedAction::Restore),
     ("positions-topics-gone", AdvisedAction::Restore),
-    ("positions-backup", AdvisedAction::Restore),
     ("positions-file-damaged", AdvisedAction::Restore),
     ("positions-old", AdvisedAction::Restore),
     ("positions-delayed-twice", AdvisedAction::Start),
     ("hazard-delivered-again", AdvisedAction::Restore),
+    ("positions-backup", AdvisedAction::Start),
+    ("positions-backup-uncounted", AdvisedAction::Start),
     ("delay-offset-stuck", AdvisedAction::Start),
     ("positions-topic-gone", AdvisedAction::Start),
     ("positions-queues-hidden", AdvisedAction::Start),
@@ -147,21 +148,19 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             replication,
             ReplicationRole::Source | ReplicationRole::Elected | ReplicationRole::Unknown
         );
-        let early = outcome
-            .hazards()
-            .find(|hazard| hazard.id == "hazard-delivery-time");
+        let resets = offset_resets::count_offset_resets(trial, &release, &options)?;
         let effects = StartupSideEffects {
             redelivered: if delivers {
                 consumer_offsets::count_redelivered(trial.found, &positions, started, &release)?
             } else {
                 0
             },
-            delivered_early: early
-                .and_then(|hazard| hazard.hazard.as_ref()?.messages)
-                .unwrap_or(0),
+            delivered_early: early_delivery::count_early_deliveries(
+                edited, started, &release, &options, request.at,
+            )?,
             transactions_stuck: defects.blocking_transactions,
             transactions_changed: undecided,
-            offsets_shifted: defects.shifted,
+            offsets_shifted: defects.shifted.saturating_add(resets.offsets),
             internal_offsets_shifted: defects.internal_shifted,
             fillers: defects.fillers,
             deleted_by_retention: clean_up.log_files_deleted(),
@@ -178,7 +177,8 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             .iter()
             .chain(&write_limit)
             .chain(&clean_up.findings)
-            .chain(offset_findings);
+            .chain(offset_findings)
+            .filter(|finding| !config::is_covered_by_backup(finding));
         let missing = ManualPrerequisite::most_urgent(MISSING_DATA_PREREQUISITES, findings.clone());
         let is_short = missing.is_some();
         let missing = missing
@@ -209,6 +209,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             notes: note
                 .map(|id| Finding::new(id, Severity::Warning, None, facts! {}))
                 .into_iter()
+                .chain(resets.note)
                 .collect(),
             prerequisite: missing
                 .or_else(|| {
@@ -233,6 +234,23 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         options: &RecoveryOptions,
     ) -> BrokerPremises {
         premises::premises(store, started, options)
+    }
+
+    fn narrow_repair(
+        &self,
+        store: &Store,
+        request: &RecoveryOptions,
+        repair: &mut Repair,
+    ) -> Result<(), ReadError> {
+        repairs::keep_idle_queues(store, &options_of(store, request), repair)
+    }
+
+    /// Returns the longer of the recovery scan and the dispatch after it, which both end where the log does. Without queues, dispatch
+    /// reads the entire log.
+    fn bytes_read(&self, started: &RecoveryResult) -> u64 {
+        let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
+        let dispatched = memory.map_or(0, |memory| memory.dispatched_bytes);
+        started.outcome.ledger.read_bytes().max(dispatched)
     }
 
     /// Returns the path settings for a broker that runs on this store. Each path is explicit, because `broker.conf` can place it outside

@@ -9,11 +9,13 @@
 //! | `index_lost` | counts the index entries that recovery loses |
 //! | `membership` | checks the epochs and the identity of a broker in controller mode |
 //! | [`losses`] | lists the messages that consumers will not receive |
+//! | `idle_queues` | finds the queues whose messages retention has all deleted |
 //! | `partial` | names older files that recovery would read but that were not provided |
 //! | `state` | dumps the broker's state for comparison with real brokers |
 
 pub(crate) mod file_fates;
 pub(crate) mod hazards;
+pub(crate) mod idle_queues;
 pub(crate) mod index_lost;
 pub(crate) mod ledger;
 pub mod losses;
@@ -23,7 +25,7 @@ pub(crate) mod retention;
 pub(crate) mod state;
 
 use super::contents::running::BrokerStateAfterStartup;
-use super::format::layout::{FileRole, Layout};
+use super::format::layout::{self, FileRole, Layout};
 use super::open::{auxiliary, preflight};
 use super::options;
 use super::release::{BROKER_INFO, Release};
@@ -31,6 +33,7 @@ use super::startup::common::store_log::SimulatedBrokerLog;
 use super::startup::{StartupContext, StartupError, StartupResult, TIMER_TOPIC};
 use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::LogEnds;
+use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
 use crate::recovery::result::outcome::{
@@ -38,7 +41,7 @@ use crate::recovery::result::outcome::{
 };
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity};
-use crate::store::Store;
+use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -136,7 +139,12 @@ pub fn simulate_startup(
         .recorder
         .append_log_to_last_step(broker.store_log.take());
     let (trace, rules) = broker.recorder.finish();
+    let observed = &broker.observations;
+    let dispatched = observed.reput_from_at_start.zip(observed.reput_from);
     let memory = BrokerStateAfterStartup {
+        dispatched_bytes: dispatched.map_or(0, |(from, to)| {
+            pos_of(to.saturating_sub(from.max(broker.log.min_offset())))
+        }),
         reput_from: broker.observations.reput_from,
         timer_queue: broker.observations.timer_queue,
         undelivered: BTreeSet::new(),
@@ -268,6 +276,7 @@ fn ignored_setting_and_file_findings(
             ));
         } else if size == 0
             && !matches!(role, FileRole::Abort | FileRole::Lock | FileRole::Beside(_))
+            && !may_be_empty_in_rocksdb(path)
         {
             findings.push(Finding::new(
                 "zero-length",
@@ -278,6 +287,14 @@ fn ignored_setting_and_file_findings(
         }
     }
     findings
+}
+
+/// Returns true for the lock file, the write-ahead logs and the text logs of a RocksDB database in `config/`.
+fn may_be_empty_in_rocksdb(path: &StorePath) -> bool {
+    let inside = path.below(&layout::config_dir());
+    let name = path.name();
+    inside.is_some_and(|inside| inside.contains('/'))
+        && (name == "LOCK" || name.starts_with("LOG") || name.ends_with(".log"))
 }
 
 impl StartupContext<'_> {

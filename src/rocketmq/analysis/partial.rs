@@ -68,10 +68,14 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         if findings.is_empty() {
             return vec![self.missing_files_finding("partial-unread", all)];
         }
-        let mut limit = self.cause_of_missing_files().limit(&self.dir);
-        // A `lock` file suggests that the user provided the entire store, so lower the severity. The log files are then probably missing
-        // because the broker stopped during retention, before it deleted the matching queue files.
+        let cause = self.cause_of_missing_files();
+        let mut limit = cause.limit(&self.dir);
+        // A `lock` file suggests that the user provided the entire store. If retention explains the missing files, there is nothing to ask
+        // for. Otherwise the broker probably stopped during retention, before it deleted the matching queue files.
         if self.broker.store.get(&layout::lock_file()).is_some() {
+            if cause == MissingLogFilesCause::Unexplained {
+                return findings;
+            }
             limit.severity = Severity::Info;
         }
         findings.insert(0, limit);

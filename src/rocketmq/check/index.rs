@@ -33,6 +33,10 @@ pub(super) struct IndexChecker<'s> {
     /// The number of messages after the last entry, which are not indexed yet.
     unindexed: u64,
     first_unindexed: i64,
+    /// True if every message with a key should be in one of `files`.
+    expects_full_index: bool,
+    /// The number of messages with keys before the first index file, and the offset of the first of them.
+    uncovered: Option<(u64, i64)>,
 }
 
 struct IndexFile<'s> {
@@ -138,8 +142,12 @@ impl<'s> IndexChecker<'s> {
             }
             files.push(file);
         }
-        if files.is_empty() && context.options.message_index_enable {
-            let dir = layout::index_dir();
+        // Only a broker that keeps an index creates its directory, and a store without `lock` may be a copy of only the newest files.
+        let dir = layout::index_dir();
+        let expects_full_index = context.options.message_index_enable
+            && context.store.is_dir(&dir)
+            && context.store.get(&layout::lock_file()).is_some();
+        if files.is_empty() && context.options.message_index_enable && !expects_full_index {
             notes.add(
                 "index-none",
                 Severity::Info,
@@ -159,6 +167,8 @@ impl<'s> IndexChecker<'s> {
             expired: 0,
             unindexed: 0,
             first_unindexed: -1,
+            expects_full_index,
+            uncovered: None,
         };
         entries.begin_file();
         Ok(entries)
@@ -323,10 +333,11 @@ impl<'s> IndexChecker<'s> {
         message: &LogMessage<'_>,
         notes: &mut FindingCollector,
     ) -> Result<(), ReadError> {
-        let Some(first) = self.files.first() else {
+        let first = self.files.first();
+        if first.is_none() && !self.expects_full_index {
             return Ok(());
-        };
-        let covered = message.offset >= first.header.begin_phy_offset;
+        }
+        let covered = first.is_some_and(|first| message.offset >= first.header.begin_phy_offset);
         let KeyHashes { mut wanted, of_tag } = key_hashes(message);
         while let Some(entry) = self.peek(context, notes)? {
             if entry.phy_offset > message.offset {
@@ -348,6 +359,10 @@ impl<'s> IndexChecker<'s> {
                 None => self.report_unmatched_entry(entry, message, notes),
             }
             self.consume_entry(context, entry, notes);
+        }
+        if !wanted.is_empty() && !covered && self.expects_full_index {
+            let (messages, _) = self.uncovered.get_or_insert((0, message.offset));
+            *messages = messages.saturating_add(1);
         }
         let rest_is_empty = self.current >= self.files.len();
         if wanted.is_empty() || !covered || !context.options.message_index_enable {
@@ -431,6 +446,11 @@ impl<'s> IndexChecker<'s> {
         while let Some(entry) = self.peek(context, notes)? {
             self.report_entry_pointing_too_far(entry, notes);
             self.consume_entry(context, entry, notes);
+        }
+        if let Some((messages, first)) = self.uncovered {
+            let place = Location::whole(&layout::index_dir(), 0);
+            let facts = facts! { messages = messages, first = first };
+            notes.add("index-lost", Severity::Warning, place, facts);
         }
         if self.unindexed > 0
             && let Some(last) = self.files.last()

@@ -106,7 +106,7 @@ pub fn validate(
         .fold(0u64, |sum, file| sum.saturating_add(file.size()));
     let mut context = CheckContext {
         store,
-        delays: DelayLevels::parse(&chosen.options.message_delay_level).unwrap_or_default(),
+        delays: DelayLevels::parse_until_error(&chosen.options.message_delay_level),
         options: chosen.options,
         stopped_cleanly: store.get(&layout::abort_file()).is_none(),
         progress: Progress { bytes: 0, of },

@@ -4,7 +4,6 @@
 
 use crate::contents::consumer_offsets::{ConsumerOffsetFile, GroupProgress};
 use crate::contents::rows::Explanation;
-use crate::decode::num::java_int;
 use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Location, Severity};
@@ -23,6 +22,8 @@ pub struct BroadcastClient {
     pub group: String,
     /// The offsets, by topic and queue id.
     pub offsets: BTreeMap<String, BTreeMap<i32, i64>>,
+    /// The position of the syntax error, if the file is corrupt.
+    error_at: Option<usize>,
 }
 
 impl BroadcastClient {
@@ -57,7 +58,10 @@ impl BroadcastClient {
         ConsumerOffsetFile {
             path: self.path.clone(),
             taken: false,
-            why: Explanation::new("client", facts! {}),
+            why: match self.error_at {
+                Some(at) => Explanation::new("unreadable", facts! { at = at }),
+                None => Explanation::new("client", facts! {}),
+            },
         }
     }
 }
@@ -90,11 +94,14 @@ pub fn read_client_offset_files(original: &Store) -> Result<Vec<BroadcastClient>
             continue;
         };
         let text = config::read_text(original, path)?.unwrap_or_default();
-        let json = fastjson::parse(&text).unwrap_or_default();
+        let json = fastjson::parse(&text);
         clients.push(BroadcastClient {
             path: path.clone(),
             group: format!("{group}@{client}"),
-            offsets: parse_client_offsets(&json),
+            offsets: json
+                .as_ref()
+                .map_or_else(|_| BTreeMap::new(), parse_client_offsets),
+            error_at: json.err(),
         });
     }
     Ok(clients)
@@ -107,8 +114,8 @@ fn parse_client_offsets(json: &Value) -> BTreeMap<String, BTreeMap<i32, i64>> {
     for (queue, offset) in table.into_iter().flatten() {
         let queue: Value = serde_json::from_str(queue).unwrap_or_default();
         let topic = queue.get("topic").and_then(Value::as_str);
-        let id = queue.get("queueId").and_then(Value::as_i64).map(java_int);
-        if let (Some(topic), Some(id), Some(offset)) = (topic, id, offset.as_i64()) {
+        let id = queue.get("queueId").and_then(fastjson::int);
+        if let (Some(topic), Some(id), Some(offset)) = (topic, id, fastjson::long(offset)) {
             offsets
                 .entry(topic.to_owned())
                 .or_default()

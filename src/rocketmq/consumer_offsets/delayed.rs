@@ -2,7 +2,6 @@
 //!
 //! A delivered message appears in the log a second time, under its real topic and with the same unique key.
 
-use crate::decode::num::java_int;
 use crate::facts;
 use crate::recovery::{Finding, Location, Severity};
 use crate::rocketmq::analysis::losses::records::{self, RecordDetail, ScanItem};
@@ -11,7 +10,6 @@ use crate::rocketmq::startup::metadata::config::LoadedConfig;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
 use crate::store::{ReadError, Store};
-use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The default `flushDelayOffsetInterval` in milliseconds. After any crash the file may be this old.
@@ -27,7 +25,7 @@ pub fn delayed_redelivery_finding(
     let Some(path) = &delivered.taken else {
         return Ok(None);
     };
-    let from = overdue_delay_queue_offsets(running, &delivered.said, last_write)?;
+    let from = overdue_delay_queue_offsets(running, &delivered.delay_queue_offsets(), last_write)?;
     if from.is_empty() {
         return Ok(None);
     }
@@ -69,19 +67,15 @@ pub fn delayed_redelivery_finding(
 /// Returns the delay queues whose next message was due well before `last_write`, with the offset at which delivery resumes.
 fn overdue_delay_queue_offsets(
     running: &RunningBroker<'_>,
-    delivered: &Value,
+    delivered: &BTreeMap<i32, i64>,
     last_write: i64,
 ) -> Result<BTreeMap<i32, i64>, ReadError> {
-    let table = delivered.get("offsetTable");
     let mut from = BTreeMap::new();
     for queue in running
         .queues()
         .filter(|queue| queue.topic == SCHEDULE_TOPIC)
     {
-        let level = java_int(i64::from(queue.id).saturating_add(1)).to_string();
-        let stored = table
-            .and_then(|table| table.get(&level))
-            .and_then(Value::as_i64);
+        let stored = delivered.get(&queue.id).copied();
         let next = stored
             .unwrap_or(0)
             .max(running.offset_range(SCHEDULE_TOPIC, queue.id).min_offset);

@@ -11,7 +11,7 @@ use crate::recovery::Finding;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::rocketmq::contents::look_up;
 use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::layout;
+use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
@@ -48,9 +48,12 @@ pub(crate) fn count_redelivered(
     started: &RecoveryResult,
     release: &Release,
 ) -> Result<u64, ReadError> {
-    let of_groups = match offsets.groups.is_empty() {
-        true => redelivered_to_caught_up_consumer(original, started, release)?,
-        false => offsets.delivered_twice(),
+    let of_groups = if are_committed_offsets_lost(offsets) {
+        redelivered_without_offsets(started, release)?.saturating_add(offsets.delivered_twice())
+    } else if offsets.groups.is_empty() {
+        redelivered_to_caught_up_consumer(original, started, release)?
+    } else {
+        offsets.delivered_twice()
     };
     let findings = || offsets.findings.iter().chain(&started.outcome.findings);
     let messages =
@@ -66,6 +69,40 @@ pub(crate) fn count_redelivered(
         .filter_map(messages)
         .fold(delayed.unwrap_or(0), u64::saturating_add);
     Ok(of_groups.saturating_add(delayed))
+}
+
+/// Returns true if the broker had committed offsets and will load none.
+fn are_committed_offsets_lost(offsets: &ConsumerOffsets) -> bool {
+    let sources = offsets.sources.iter();
+    let mut copies = sources.filter(|file| file.path.parent() == layout::config_dir());
+    let is_unusable = copies.clone().next().is_some() && copies.all(|file| !file.taken);
+    let mut findings = offsets.findings.iter();
+    is_unusable || findings.any(|finding| finding.id == "positions-none")
+}
+
+/// Counts the messages that one group with default settings receives again if it had read every queue and has lost its offsets. A queue
+/// also counts if the broker's memory decides where the group starts, so the result is an upper bound.
+fn redelivered_without_offsets(
+    started: &RecoveryResult,
+    release: &Release,
+) -> Result<u64, ReadError> {
+    let Some(running) = RunningBroker::new(started, release) else {
+        return Ok(0);
+    };
+    let mut messages = 0u64;
+    for queue in running.queues() {
+        let (topic, id) = (queue.topic.as_str(), queue.id);
+        if topics::is_internal(topic) || topic.starts_with("%DLQ%") {
+            continue;
+        }
+        let next = resume::resume_point(&running, release, topic, id, None)?;
+        let may_start_at_zero = ["cache-decides", "memory-decides"].contains(&next.why.id.as_str());
+        if let Some(from) = next.offset.or(may_start_at_zero.then_some(0)) {
+            let end = running.offset_range(topic, id).max_offset;
+            messages = messages.saturating_add(running.count_deliverable(topic, id, from..end)?);
+        }
+    }
+    Ok(messages)
 }
 
 fn redelivered_to_caught_up_consumer(

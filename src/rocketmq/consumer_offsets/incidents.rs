@@ -45,7 +45,7 @@ pub fn diagnose_consumer_offset_problems(
             |path| Location::whole(path, original.get(path).map_or(0, |file| file.size())),
         );
         report_offsets_backup_used(original, running, file, offsets, &mut notes)?;
-        if has_any_config_file(original) {
+        if layout::has_config(original) {
             report_missing_offsets(tables, &place, &mut notes);
         }
         // Every broker writes the topic and group files. If neither exists, they were not provided, so the topics cannot be checked.
@@ -65,7 +65,7 @@ pub fn diagnose_consumer_offset_problems(
     // drop the general one if both exist.
     let is_reported = findings
         .iter()
-        .any(|finding| finding.id == "positions-backup");
+        .any(|finding| finding.id.starts_with("positions-backup"));
     let positions_file = layout::config_dir().join(layout::CONSUMER_OFFSETS);
     let is_other = |finding: &Finding| {
         let place = finding.place.as_ref();
@@ -98,12 +98,6 @@ pub fn diagnose_consumer_offset_problems(
     )?);
     offsets.findings = findings;
     Ok(())
-}
-
-fn has_any_config_file(original: &Store) -> bool {
-    original
-        .list(&layout::config_dir())
-        .is_some_and(|entries| !entries.is_empty())
 }
 
 fn has_config_file(original: &Store, name: &str) -> bool {
@@ -143,12 +137,11 @@ fn report_offsets_backup_used(
     }
     let facts = facts! { path = &path, messages = messages };
     let size = original.get(&path).map_or(0, |file| file.size());
-    notes.add(
-        "positions-backup",
-        Severity::Warning,
-        Location::whole(&path, size),
-        facts,
-    );
+    let id = match messages {
+        0 => "positions-backup-uncounted",
+        _ => "positions-backup",
+    };
+    notes.add(id, Severity::Warning, Location::whole(&path, size), facts);
     Ok(())
 }
 
@@ -213,8 +206,8 @@ fn report_missing_topics(
         *messages = messages.saturating_add(pos_of(count));
     }
     let file = loaded.iter().find(|file| file.name == layout::TOPICS);
-    if file.is_some_and(|file| !file.unreadable.is_empty()) {
-        return; // The file is corrupt, which has its own finding.
+    if file.is_some_and(|file| !file.unreadable.is_empty() && file.taken.is_none()) {
+        return; // The file is corrupt and has no usable backup, which has its own finding.
     }
     let path = file
         .and_then(|file| file.taken.clone())

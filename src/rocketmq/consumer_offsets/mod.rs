@@ -155,7 +155,7 @@ pub fn analyse_offsets(
 
 /// Returns the sort key of a finding. Lost messages come first, then redelivered ones, then problems that predate this startup.
 fn finding_rank(finding: &Finding) -> usize {
-    const IDS_BY_PRIORITY: [&str; 13] = [
+    const IDS_BY_PRIORITY: [&str; 14] = [
         "positions-cleaned",
         "positions-disk-was-full",
         "positions-unread-goes",
@@ -164,6 +164,7 @@ fn finding_rank(finding: &Finding) -> usize {
         "positions-topic-gone",
         "positions-unconfirmed",
         "positions-backup",
+        "positions-backup-uncounted",
         "positions-beyond-again",
         "positions-beyond",
         "positions-old",

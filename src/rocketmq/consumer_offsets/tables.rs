@@ -1,8 +1,6 @@
 //! Parses the topics, the groups and the committed offsets from the broker's files in `config/`.
 
-use crate::decode::java;
-use crate::decode::num::java_int;
-use crate::rocketmq::format::layout;
+use crate::rocketmq::format::{fastjson, layout};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::config::LoadedConfig;
 use serde_json::Value;
@@ -40,8 +38,8 @@ impl ConfigTables {
         };
         let topic = |config: &Value| {
             let number = |key| {
-                let number = config.get(key).and_then(Value::as_i64);
-                java_int(number.unwrap_or(DEFAULT_QUEUES).clamp(0, MAX_QUEUES))
+                let number = config.get(key).and_then(fastjson::int);
+                number.unwrap_or(DEFAULT_QUEUES).clamp(0, MAX_QUEUES)
             };
             let (read, write) = (number("readQueueNums"), number("writeQueueNums"));
             TopicQueueCounts {
@@ -68,9 +66,9 @@ impl ConfigTables {
 }
 
 /// The default number of queues (`TopicConfig.defaultReadQueueNums`).
-const DEFAULT_QUEUES: i64 = 16;
+const DEFAULT_QUEUES: i32 = 16;
 /// Limits the number of queues, in case the configured value is corrupt.
-const MAX_QUEUES: i64 = 1 << 16;
+const MAX_QUEUES: i32 = 1 << 16;
 
 /// Parses the contents of `consumerOffset.json`, such as `{"offsetTable":{"TopicA@group":{0:12}}}`.
 pub fn parse_committed_offsets(json: &Value) -> CommittedOffsets {
@@ -85,8 +83,8 @@ pub fn parse_committed_offsets(json: &Value) -> CommittedOffsets {
             continue;
         };
         let queues = queues.as_object().into_iter().flatten();
-        let queues =
-            queues.filter_map(|(id, offset)| Some((java::parse_int(id)?, offset.as_i64()?)));
+        let queues = queues
+            .filter_map(|(id, offset)| Some((fastjson::int_key(id)?, fastjson::long(offset)?)));
         offsets.insert((group.to_owned(), topic.to_owned()), queues.collect());
     }
     offsets

@@ -29,6 +29,8 @@ pub(crate) struct BrokerStateAfterStartup {
     pub in_rocksdb: bool,
     /// The log offset that dispatch reached.
     pub reput_from: Option<i64>,
+    /// The number of log bytes that dispatch read after the recovery scan.
+    pub dispatched_bytes: u64,
     /// The offsets of the timer topic's queue after `load()`, or `None` if there was no such queue.
     pub timer_queue: Option<LogEnds>,
     /// The log offsets of the timer messages that are never delivered.

@@ -1,7 +1,9 @@
 //! Parses the files in `config/` as the broker's JSON library (fastjson) does: `{"offsetTable":{"TopicA@group":{0:12}}}`.
 //!
-//! Numeric keys are unquoted. A byte order mark, single quotes and missing commas are accepted, but characters after the value are not.
+//! Numeric keys are unquoted. A byte order mark, comments, single quotes and missing commas are accepted, but characters after the value
+//! are not. A number may be quoted or have a fraction, so numbers must be read with `long` or `int`.
 
+use crate::decode::java;
 use serde_json::{Map, Value};
 
 /// Parses a JSON object; blank text gives null. An error holds the byte offset at which the broker's parser fails.
@@ -19,6 +21,32 @@ pub fn parse(text: &str) -> Result<Value, usize> {
         _ if value.is_object() || value.is_null() => Ok(value),
         _ => Err(0),
     }
+}
+
+/// Converts a value to a Java `Long`, or returns `None` where fastjson throws. A string may have thousands separators but no fraction.
+pub(crate) fn long(value: &Value) -> Option<i64> {
+    match value {
+        Value::String(text) => java::parse_long(&text.replace(',', "")),
+        Value::Bool(is_true) => Some((*is_true).into()),
+        _ => value.as_i64(),
+    }
+}
+
+/// Converts a value to a Java `Integer`. Unlike a `Long`, it may be a string with a fraction of zeros.
+pub(crate) fn int(value: &Value) -> Option<i32> {
+    match value {
+        Value::String(text) => int_key(text),
+        _ => i32::try_from(long(value)?).ok(),
+    }
+}
+
+/// Converts the key of a member to a Java `Integer`.
+pub(crate) fn int_key(key: &str) -> Option<i32> {
+    let digits = match key.split_once('.') {
+        Some((digits, fraction)) if fraction.bytes().all(|digit| digit == b'0') => digits,
+        _ => key,
+    };
+    java::parse_int(&digits.replace(',', ""))
 }
 
 /// fastjson treats this character as the end of input.
@@ -67,11 +95,26 @@ impl<'t> Parser<'t> {
         self.at = self.at.saturating_add(1);
     }
 
-    /// Skips whitespace. NUL counts as whitespace, so a file that a crash padded with zeros still parses.
+    /// Skips whitespace and comments. NUL counts as whitespace, so a file that a crash padded with zeros still parses.
     fn skip_whitespace(&mut self) {
-        while matches!(self.peek(), Some(0..=0x19 | 0x1b..=b' ' | 0x7f)) {
-            self.advance();
+        loop {
+            match self.text.as_bytes().get(self.at..) {
+                Some([0..=0x19 | 0x1b..=b' ' | 0x7f, ..]) => self.advance(),
+                Some([b'/', b'/', ..]) => self.skip_comment("\n"),
+                Some([b'/', b'*', ..]) => self.skip_comment("*/"),
+                _ => return,
+            }
         }
+    }
+
+    /// Skips the comment that begins here. Without its `end`, a comment runs to the end of the text.
+    fn skip_comment(&mut self, end: &str) {
+        let inside = self.text.get(self.at.saturating_add(2)..);
+        let rest = inside.and_then(|inside| inside.split_once(end));
+        self.at = self
+            .text
+            .len()
+            .saturating_sub(rest.map_or(0, |(_, rest)| rest.len()));
     }
 
     fn parse_value(&mut self, depth: u32) -> ParseResult<Value> {
@@ -84,7 +127,7 @@ impl<'t> Parser<'t> {
             Some(b'{') => self.parse_object(depth),
             Some(b'[') => self.parse_array(depth),
             Some(quote @ (b'"' | b'\'')) => self.parse_string(quote).map(Value::String),
-            Some(b'-' | b'0'..=b'9' | b'a'..=b'z' | b'A'..=b'Z') => {
+            Some(b'-' | b'+' | b'0'..=b'9' | b'a'..=b'z' | b'A'..=b'Z') => {
                 Ok(bare_token_value(self.parse_bare_token()))
             }
             Some(_) => Err(()),
@@ -210,10 +253,20 @@ fn bare_token_value(word: &str) -> Value {
         "true" => Value::Bool(true),
         "false" => Value::Bool(false),
         "null" => Value::Null,
-        _ => word
-            .parse::<i64>()
-            .map_or_else(|_| Value::String(word.to_owned()), Value::from),
+        _ => integer_part(word).map_or_else(|| Value::String(word.to_owned()), Value::from),
     }
+}
+
+/// Parses a number such as `12`, `12L`, `12.0` or `1.2e1`. The fraction is discarded, because all numbers that recovery uses are integers.
+fn integer_part(word: &str) -> Option<i64> {
+    let number = word.strip_suffix(['L', 'S', 'B', 'F', 'D']).unwrap_or(word);
+    if number.contains(['e', 'E']) {
+        let value: f64 = number.parse().ok()?;
+        return format!("{:.0}", value.trunc()).parse().ok();
+    }
+    let (digits, fraction) = number.split_once('.').unwrap_or((number, ""));
+    let is_number = fraction.bytes().all(|digit| digit.is_ascii_digit());
+    digits.parse().ok().filter(|_| is_number)
 }
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
@@ -222,8 +275,32 @@ pub use self::parse as read;
 
 #[cfg(test)]
 mod tests {
-    use super::{parse, salvage};
+    use super::{int, long, parse, salvage};
     use serde_json::json;
+
+    /// The expected values are those of fastjson 1.2.83.
+    #[test]
+    fn numbers_and_comments_are_read_as_the_broker_reads_them() {
+        let member = |text: &str| parse(&format!("// a\n{{0:/* b */{text}// c\n}}/* d")).unwrap();
+        for text in [
+            "12", "'12'", "\"+12\"", "12.0", "12.7", "1.2e1", "12L", "+12", "\"1,2\"",
+        ] {
+            assert_eq!(long(&member(text)["0"]), Some(12), "{text}");
+        }
+        for text in [
+            "\"12.0\"",
+            "\"\"",
+            "null",
+            "abc",
+            "\" 12\"",
+            "[1]",
+            "99999999999999999999",
+        ] {
+            assert_eq!(long(&member(text)["0"]), None, "{text}");
+        }
+        assert_eq!(int(&member("\"4.0\"")["0"]), Some(4));
+        assert!(parse("// only a comment\n").is_err());
+    }
 
     #[test]
     fn accepts_unquoted_keys_and_rejects_torn_text() {

@@ -159,6 +159,12 @@ pub fn config_dir() -> StorePath {
     StorePath::new("config")
 }
 
+/// Returns true if the input includes the broker's metadata files. Without them nothing shows what was delivered or consumed.
+pub(crate) fn has_config(store: &Store) -> bool {
+    let entries = store.list(&config_dir());
+    entries.is_some_and(|entries| !entries.is_empty())
+}
+
 /// Returns the path of `delayOffset.json`.
 pub fn delay_offset_file() -> StorePath {
     config_dir().join(DELAY_OFFSETS)
@@ -259,7 +265,17 @@ pub fn is_root(store: &Store, dir: &StorePath) -> bool {
     let has = |inner: StorePath| store.is_dir(&dir.join(inner.as_str()));
     let is_node =
         |name: &str| name.starts_with("dledger-") && has(StorePath::new(name).join(dledger::DATA));
+    // Before 5.0, a broker creates no log or queue directory until it receives a message. Log files in `dir` itself are loose files.
+    let is_unused_store = || {
+        let has_file = |name: StorePath| store.get(&dir.join(name.as_str())).is_some();
+        let mut entries = store.list(dir).into_iter().flatten();
+        has(config_dir())
+            && has_file(checkpoint_file())
+            && has_file(lock_file())
+            && entries.all(|entry| java::parse_long(&entry.name).is_none())
+    };
     has(commit_log_dir())
+        || is_unused_store()
         || has(consume_queue_dir())
         || store
             .list(dir)

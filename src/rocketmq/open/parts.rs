@@ -30,14 +30,13 @@ pub fn paths_omitted_from_input(store: &Store) -> Vec<StorePath> {
 /// and browsers and some copy tools leave links out.
 pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
     let (log, queues) = (layout::log_dir(store), layout::consume_queue_dir());
-    let has_files = |dir: &StorePath| store.files().any(|(path, _)| path.below(dir).is_some());
     let is_absent =
         |dir: &StorePath| !store.is_dir(dir) && store.unlisted().all(|(path, _)| path != dir);
     let finding = |severity, path: &StorePath| {
         Finding::new("possibly-linked", severity, None, facts! { path = path })
     };
     store.get(&layout::lock_file())?;
-    if is_absent(&log) && has_files(&queues) {
+    if is_absent(&log) && (has_files(store, &queues) || is_absent(&queues) && !is_unused(store)) {
         return Some(finding(Severity::Warning, &log).limiting());
     }
     // A missing `consumequeue/` is reported only as information: operators also delete the folder on purpose, and RocksDB queues may use
@@ -47,8 +46,32 @@ pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
             .dirs()
             .any(|dir| dir.as_str().contains("consumequeue"))
     };
-    (is_absent(&queues) && has_files(&log) && !has_other_queues())
+    (is_absent(&queues) && has_files(store, &log) && !has_other_queues())
         .then(|| finding(Severity::Info, &queues))
+}
+
+/// Returns true if the broker cannot have any file in `storePathCommitLog`, so that the directory need not be provided. That holds if it
+/// has never stored a message, or has used DLedger from offset 0.
+pub(crate) fn needs_no_log_folder(store: &Store) -> bool {
+    let first_file = layout::log_dir(store).join(&layout::file_name(0));
+    let is_all_dledger = layout::dledger_dir(store).is_some() && store.get(&first_file).is_some();
+    is_all_dledger || is_unused(store)
+}
+
+/// Returns true for a complete store that has no queue or index file, and whose checkpoint has no store time.
+fn is_unused(store: &Store) -> bool {
+    let mut time = [0; 8];
+    let checkpoint = store.get(&layout::checkpoint_file());
+    let mut dirs = [layout::consume_queue_dir(), layout::index_dir()].into_iter();
+    store.get(&layout::lock_file()).is_some()
+        && !dirs.any(|dir| has_files(store, &dir))
+        && checkpoint
+            .is_some_and(|file| file.size() >= 8 && file.read_exact_at(0, &mut time).is_ok())
+        && time == [0; 8]
+}
+
+fn has_files(store: &Store, dir: &StorePath) -> bool {
+    store.files().any(|(path, _)| path.below(dir).is_some())
 }
 
 /// Returns true if a finding still holds when the consume queues were left out of the input. Most predictions of lost or repeated messages

@@ -6,6 +6,7 @@
 mod bridge;
 mod dledger;
 mod filler;
+mod idle_queues;
 mod neighbours;
 mod queues;
 mod record;
@@ -13,6 +14,7 @@ mod refetch;
 mod required;
 
 pub(crate) use bridge::BRIDGE;
+pub(crate) use idle_queues::keep_idle_queues;
 pub use required::required_repair;
 
 use super::analysis::losses::records;

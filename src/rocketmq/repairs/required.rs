@@ -13,6 +13,7 @@ use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message;
 use crate::rocketmq::options::{self, Options};
 use crate::rocketmq::rules;
+use crate::rocketmq::startup::FILES_IGNORED;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -42,7 +43,13 @@ pub fn required_repair(
         return repair("log-name-right", renamed);
     }
     let Some(rule) = outcome.end.rule.as_deref() else {
-        return Ok(None);
+        // Up to 4.9.2 a file of the wrong size does not stop startup, but it needs the same repair.
+        let mut findings = outcome.findings.iter();
+        let ignored = findings.find(|finding| finding.id == FILES_IGNORED);
+        return match ignored.and_then(|finding| finding.place.as_ref()) {
+            Some(place) => repair_for_file(store, place.file.clone(), options),
+            None => Ok(None),
+        };
     };
     if let Some(folder) = layout::dledger_dir(store).filter(|_| rule.starts_with("dledger.")) {
         return Ok(dledger::required_repair(store, &folder, &outcome.end));
@@ -81,9 +88,19 @@ pub fn required_repair(
             bridge::restore_or_fill_damaged_ranges(store, &[], options.force_verify_prop_crc, 1)?;
         return Ok(Some(bridge).filter(|bridge| !bridge.edits.is_empty()));
     }
-    let Some(path) = path else {
-        return Ok(None);
-    };
+    match path {
+        Some(path) => repair_for_file(store, path, options),
+        None => Ok(None),
+    }
+}
+
+/// Returns the smallest repair for a file or folder that the broker cannot load.
+fn repair_for_file(
+    store: &Store,
+    path: StorePath,
+    options: &Options,
+) -> Result<Option<Repair>, ReadError> {
+    let repair = |id, edits| Ok(Some(Repair::new(id, edits)));
     let Some(file) = store.get(&path) else {
         if store.is_dir(&path) {
             return repair("folder-away", vec![Edit::delete(path)]);
@@ -135,7 +152,8 @@ pub fn required_repair(
             let length = u64::try_from(wanted).unwrap_or(0);
             repair("file-length", vec![Edit::Truncate { path, length }])
         }
-        FileRole::Queue { .. } => {
+        // An empty or misnamed file is deleted alone. The queues are then rebuilt only if messages would be lost otherwise.
+        FileRole::Queue { start: Some(_), .. } if file.size() > 0 => {
             let away = Edit::delete(layout::consume_queue_dir());
             repair("queues-anew", vec![away])
         }

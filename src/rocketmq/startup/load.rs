@@ -3,9 +3,11 @@
 //! The order is: `abort`, commit log files, consume queue files, checkpoint, index files, recovery and delay levels (which 5.x parses
 //! first). The first failure ends startup, and the recorded steps show everything that was written until then.
 
+use super::FILES_IGNORED;
 use super::common::mapped_file_queue::OFF_MAP;
 use super::common::store_log::{format_timestamp, lines};
 use super::metadata::config;
+use super::metadata::config_types;
 use super::record::delay_levels::DelayLevels;
 use super::recover::RecoveryMode;
 use super::{
@@ -17,7 +19,6 @@ use crate::facts;
 use crate::recovery::replay::trace::Change;
 use crate::recovery::{Fact, Finding, Location, Rule, Severity};
 use crate::rocketmq::format::checkpoint::{self, Checkpoint};
-use crate::rocketmq::format::fastjson;
 use crate::rocketmq::format::layout::{self, QueueKey};
 use crate::rocketmq::release::{CleanShutdownScanStart, DelayLevelsLoadPhase};
 use crate::rocketmq::rules;
@@ -345,8 +346,29 @@ impl StartupContext<'_> {
         }
         self.print_wrong_length(path, found);
         let facts = facts! { path = path, found = found, expected = expected };
-        self.record_step(rule, Some(Location::whole(path, found)), facts, Vec::new());
+        let place = Some(Location::whole(path, found));
+        if self.has_data_files_from(path) {
+            let finding = Finding::new(
+                FILES_IGNORED,
+                Severity::Warning,
+                place.clone(),
+                facts.clone(),
+            );
+            self.observations.findings.push(finding);
+        }
+        self.record_step(rule, place, facts, Vec::new());
         true
+    }
+
+    /// Returns true if `first` or a later file of its directory is named after an offset and is not empty.
+    fn has_data_files_from(&self, first: &StorePath) -> bool {
+        let dir = first.parent();
+        let entries = self.store.list(&dir).into_iter().flatten();
+        let mut later = entries.skip_while(|entry| entry.name != first.name());
+        later.any(|entry| {
+            let file = self.store.get(&dir.join(&entry.name));
+            java::parse_long(&entry.name).is_some() && file.is_some_and(|file| file.size() > 0)
+        })
     }
 
     fn print_number_format_exception(&mut self, name: &str) {
@@ -708,7 +730,9 @@ impl StartupContext<'_> {
             self.delay_rule_for_release(&rules::FIRST_DELAY_OFFSETS, &rules::DELAY_OFFSETS);
         let path = layout::delay_offset_file();
         let bad = match config::read_text(self.store, &path)? {
-            Some(text) if !text.is_empty() => fastjson::parse(&text).err(),
+            Some(text) if !text.is_empty() => {
+                config_types::parse(layout::DELAY_OFFSETS, &text).err()
+            }
             _ => Some(0),
         };
         let Some(position) = bad.filter(|_| self.is_rule_enabled(backed_up)) else {
@@ -725,7 +749,7 @@ impl StartupContext<'_> {
                 Vec::new(),
             );
         }
-        let bad = text.and_then(|text| fastjson::parse(&text).err());
+        let bad = text.and_then(|text| config_types::parse(layout::DELAY_OFFSETS, &text).err());
         if let Some(position) = bad.filter(|_| self.is_rule_enabled(refused)) {
             return Err(self.record_startup_failure(
                 refused,

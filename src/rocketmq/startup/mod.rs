@@ -76,6 +76,9 @@ use rocksdb_store::double_write::RocksDbQueueCopy;
 use rocksdb_store::rocksdb_queues::RocksDbQueues;
 use std::collections::BTreeMap;
 
+/// The id of the finding that the broker ignores a file of the wrong size and all later ones.
+pub(crate) const FILES_IGNORED: &str = "files-ignored";
+
 pub const PROCESS_OFFSET: Mark = Mark::new("processOffset");
 pub const MIN_OFFSET: Mark = Mark::new("minOffset");
 pub const MAX_OFFSET: Mark = Mark::new("maxOffset");

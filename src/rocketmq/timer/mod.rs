@@ -19,6 +19,7 @@ pub(crate) use recover::read_checkpoint;
 use super::contents::inspect::options_of;
 use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use super::format::auxiliary::AuxiliaryStore;
+use super::format::layout;
 use super::format::timer::WHEEL_LENGTH;
 use super::open::auxiliary;
 use super::options::Options;
@@ -119,6 +120,14 @@ fn recover_and_predict_deliveries(
         "flushedWhere": timer.process_offset,
         "slots": slots.collect::<Vec<_>>(),
     });
+    // The timer's progress is in `config/timercheck`. Without it, every delivered message would seem to be delivered again.
+    if !original.is_dir(&layout::config_dir()) {
+        return Ok(TimerOutcome {
+            state,
+            ends,
+            ..TimerOutcome::default()
+        });
+    }
     // Also check the messages that were due in the minute before the last write: recovery may have truncated their delivered copies, and
     // the timer may have been running some seconds late.
     const DELIVERY_MARGIN_MS: i64 = 60_000;

@@ -126,12 +126,11 @@ pub(crate) fn scan_losses(
             .iter()
             .map(|(path, _, written)| (path, *written)),
     );
+    // A file that the broker has not loaded has no write position, and does not extend the log.
     let log_end = records::commit_log_files(&ready)
         .iter()
-        .fold(0, |end, (start, path)| {
-            let written = written.get(path).copied().unwrap_or(0);
-            end.max(start.saturating_add(long_of(written)))
-        });
+        .filter_map(|(start, path)| Some(start.saturating_add(long_of(*written.get(path)?))))
+        .fold(0, i64::max);
     let mut queues = open_queues_before_and_after(original, &ready, &written, log_end)?;
     let log_start = records::commit_log_files(original)
         .first()
@@ -151,6 +150,7 @@ pub(crate) fn scan_losses(
         special_queues: RocksDbAndBatchQueues::detect(&Layout::of(original), options),
         max_overshoot: i64::from(options.mapped_file_size_commit_log),
         undelivered: memory.map(|memory| &memory.undelivered),
+        unidentified_tail: Vec::new(),
         defects: QueueDefects::default(),
         kinds: LossClassifier::new(
             config::read_delay_queue_offsets(original, options.release)?,
@@ -167,7 +167,7 @@ pub(crate) fn scan_losses(
             }
             ScanItem::Record(record) => {
                 finder.read_transaction_decisions(original, &record)?;
-                finder.report_record_if_lost(&mut queues, &record)?;
+                finder.report_record_if_lost(original, &mut queues, &record)?;
                 read = read.saturating_add(record.place.length);
                 if read % PROGRESS_INTERVAL_BYTES < record.place.length {
                     progress(Progress {
@@ -179,6 +179,9 @@ pub(crate) fn scan_losses(
         }
         Ok(())
     })?;
+    for loss in std::mem::take(&mut finder.unidentified_tail) {
+        finder.report_loss_without_record(loss);
+    }
     finder.kinds.report_remaining_pending_losses();
     let furthest = queues.furthest();
     for no in 0..queues.len() {
@@ -319,6 +322,8 @@ struct LossFinder<'a, 's> {
     max_overshoot: i64,
     /// The log offsets of the messages that the timer wheel never delivers.
     undelivered: Option<&'a BTreeSet<i64>>,
+    /// The torn records after the last identified one. An earlier one is not listed here, because a gap in its queue can show it.
+    unidentified_tail: Vec<Loss>,
     defects: QueueDefects,
     kinds: LossClassifier<'a>,
 }
@@ -326,14 +331,11 @@ struct LossFinder<'a, 's> {
 impl<'s> LossFinder<'_, 's> {
     fn report_record_if_lost(
         &mut self,
+        original: &Store,
         queues: &mut RecordQueueResolver<'s>,
         record: &Record<'_>,
     ) -> Result<(), ReadError> {
-        let is_filler = record.stored.sys_flag == message::FILLER_FLAG;
-        if record.has_valid_lengths
-            && record.has_intact_body
-            && (is_filler || !record.belongs_in_queue())
-        {
+        if record.has_valid_lengths && record.has_intact_body && !record.belongs_in_queue() {
             if message::is_repair_filler(record.stored.sys_flag) {
                 self.corrupt.add(record.offset..record.end());
             }
@@ -344,9 +346,13 @@ impl<'s> LossFinder<'_, 's> {
             queues.identify_queue_of_record(record, &self.corrupt, self.log_start)?
         else {
             self.corrupt.add(record.offset..record.end());
+            self.unidentified_tail.extend(self.torn_record_loss(record));
             return Ok(());
         };
-        if !queue.add_message(offset, record) {
+        self.unidentified_tail.clear();
+        // The message that a filler replaces was lost before this startup, which therefore cannot lose it.
+        let is_filler = record.stored.sys_flag == message::FILLER_FLAG;
+        if !queue.add_message(offset, record) || is_filler {
             return Ok(());
         }
         let number = queue.ready.number_of(record.offset)?;
@@ -358,7 +364,7 @@ impl<'s> LossFinder<'_, 's> {
         if is_reached
             && is_before_end
             && is_delivered
-            && has_identity
+            && (has_identity || is_followed_by_filler(original, record)?)
             && self.served.has_original_body(record)?
         {
             if let Some(number) =
@@ -401,6 +407,33 @@ impl<'s> LossFinder<'_, 's> {
         };
         self.kinds.add(loss, record.properties);
         Ok(())
+    }
+
+    /// Returns the loss of a record whose header was written but whose topic was not. Its topic is empty, because the queue id and the
+    /// queue offset fit several queues or none.
+    fn torn_record_loss(&self, record: &Record<'_>) -> Option<Loss> {
+        let stored = record.stored;
+        let is_torn = record.topic.is_none()
+            && record.belongs_in_queue()
+            && stored.physical_offset == record.offset
+            && records::is_queue_id(stored.queue_id)
+            && stored.queue_offset >= 0;
+        let queue = QueueKey {
+            topic: String::new(),
+            id: stored.queue_id,
+        };
+        is_torn.then(|| Loss {
+            fate: match record.end() <= self.log_end {
+                true => LossFate::Damaged,
+                false => LossFate::Cut,
+            },
+            evidence: LossEvidence::Record,
+            physical_offset: Some(record.offset),
+            size: Some(pos_of(record.size)),
+            store_timestamp: record.store_timestamp.filter(|time| *time > 0),
+            place: Some(record.place.clone()),
+            ..loss_without_details(&queue, stored.queue_offset)
+        })
     }
 
     /// Reads the body of an op record if it may commit or roll back a lost half message. The log scan does not provide bodies, so this
@@ -612,6 +645,20 @@ impl<'s> LossFinder<'_, 's> {
     fn report_loss_without_record(&mut self, loss: Loss) {
         self.kinds.add(loss, &[]);
     }
+}
+
+/// Returns true if a filler begins where `record` ends. Zeros in the record's last properties then belong to the damage that an earlier
+/// repair bridged, and are no new loss.
+fn is_followed_by_filler(original: &Store, record: &Record<'_>) -> Result<bool, ReadError> {
+    let Location { file, offset, .. } = &record.place;
+    let Some(data) = original.get(file) else {
+        return Ok(false);
+    };
+    let mut window = ReadWindow::for_point_reads(&**data);
+    let start = record.offset.saturating_sub(long_of(*offset));
+    let next = records::read_record_at(&mut window, file, start, record.end());
+    let next = next.map_err(|error| error.in_file(file.as_str()))?;
+    Ok(next.is_some_and(|next| message::is_repair_filler(next.stored.sys_flag)))
 }
 
 /// Creates the loss of a message of which only the queue and the queue offset are known.

@@ -3,7 +3,7 @@
 //! The files are read in order, and an unreadable one prevents startup. The store's own `load()` does not use them. A broker that keeps
 //! this metadata in RocksDB reads it there, and merges in a JSON file that has a newer data version.
 
-use super::config_in_rocksdb;
+use super::{config_in_rocksdb, config_types};
 use crate::decode::java;
 use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
@@ -81,12 +81,24 @@ pub struct LoadedConfig {
 
 /// Returns a finding for each metadata file or backup that cannot be parsed.
 pub fn unparsable_config_findings(loaded: &[LoadedConfig]) -> impl Iterator<Item = Finding> {
-    let places = loaded.iter().flat_map(|file| &file.unreadable);
-    places.map(|place| {
-        let facts = facts! { path = &place.file, at = place.offset };
-        let place = Some(place.clone());
-        Finding::new("positions-file-damaged", Severity::Error, place, facts)
+    loaded.iter().flat_map(|file| {
+        file.unreadable.iter().map(|place| {
+            let mut facts = facts! { path = &place.file, at = place.offset };
+            facts.extend(
+                file.taken
+                    .iter()
+                    .flat_map(|backup| facts! { backup = backup }),
+            );
+            Finding::new(FILE_DAMAGED, Severity::Error, Some(place.clone()), facts)
+        })
     })
+}
+
+const FILE_DAMAGED: &str = "positions-file-damaged";
+
+/// Returns true if the finding is about a corrupt file whose `.bak` the broker loads instead. Nothing needs to be restored then.
+pub(crate) fn is_covered_by_backup(finding: &Finding) -> bool {
+    finding.id == FILE_DAMAGED && finding.facts.get("backup").is_some()
 }
 
 /// Returns the metadata directory if it uses the RocksDB format that storescope cannot read (`configManagerVersion=v2`).
@@ -123,12 +135,7 @@ pub(crate) fn read_delay_queue_offsets(
     store: &Store,
     release: SupportedRelease,
 ) -> Result<BTreeMap<i32, i64>, ReadError> {
-    let file = load_one(store, release, layout::DELAY_OFFSETS)?;
-    let levels = file.said.get("offsetTable").and_then(Value::as_object);
-    let queues = levels.into_iter().flatten().filter_map(|(level, offset)| {
-        Some((level.parse::<i32>().ok()?.checked_sub(1)?, offset.as_i64()?))
-    });
-    Ok(queues.collect())
+    Ok(load_one(store, release, layout::DELAY_OFFSETS)?.delay_queue_offsets())
 }
 
 /// Loads a table from RocksDB and merges in the JSON file if that has a newer data version (`merge`).
@@ -163,6 +170,18 @@ fn load_from_rocksdb(
 }
 
 impl LoadedConfig {
+    /// Returns the contents of `delayOffset.json` by queue id, which is one less than the delay level.
+    pub(crate) fn delay_queue_offsets(&self) -> BTreeMap<i32, i64> {
+        let levels = self.said.get("offsetTable").and_then(Value::as_object);
+        let queues = levels.into_iter().flatten().filter_map(|(level, offset)| {
+            Some((
+                fastjson::int_key(level)?.checked_sub(1)?,
+                fastjson::long(offset)?,
+            ))
+        });
+        queues.collect()
+    }
+
     fn without_content(name: &'static str) -> Self {
         Self {
             name,
@@ -234,7 +253,7 @@ fn parse_file(
         let at = u64_of(at).min(size);
         ConfigParseResult::Unreadable(Location::before(path, at, size.saturating_sub(at).min(1)))
     };
-    Ok(match fastjson::parse(&text) {
+    Ok(match config_types::parse(name, &text) {
         Ok(Value::Null) if release.policy().config.wants_text.contains(&name) => unreadable(0),
         Ok(content) => ConfigParseResult::Parsed(content),
         Err(at) => unreadable(at),

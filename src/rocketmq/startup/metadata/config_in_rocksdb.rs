@@ -151,5 +151,5 @@ fn parse_json(bytes: &[u8]) -> Option<Value> {
 
 /// Returns the change counter of a `DataVersion`.
 pub fn version_counter(version: &Value) -> i64 {
-    version.get("counter").and_then(Value::as_i64).unwrap_or(0)
+    version.get("counter").and_then(fastjson::long).unwrap_or(0)
 }

@@ -5,9 +5,11 @@
 //! | module | purpose |
 //! |---|---|
 //! | `config_in_rocksdb` | Reads the metadata from RocksDB. |
+//! | `config_types` | Checks that offsets and queue counts are numbers. |
 //! | [`config`] | Reads the files in `config/`. |
 //! | [`membership`] | Reads the epochs and the identity of a node in controller mode. |
 
 pub mod config;
 pub(crate) mod config_in_rocksdb;
+pub(crate) mod config_types;
 pub mod membership;
