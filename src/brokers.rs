@@ -1,6 +1,6 @@
-//! The entry point of the library: lists the supported brokers, finds the store in the input files and runs operations on it.
+//! Lists the supported brokers, finds the store in the input files and runs operations on it.
 //!
-//! Call [`open`], then [`recover`], then any of [`losses`], [`consumer_offsets`] and [`check_store_with_outcome`].
+//! Call [`open`], and pass its result to [`crate::Analysis`], which runs the operations and keeps their results.
 
 mod archives;
 mod directories;

@@ -3,9 +3,13 @@
 #[cfg(unix)]
 mod advice;
 #[cfg(unix)]
+mod basis;
+#[cfg(unix)]
 mod failed_reads;
 #[cfg(unix)]
 mod input;
+#[cfg(unix)]
+mod invariants;
 #[cfg(unix)]
 mod kafka_production;
 #[cfg(unix)]

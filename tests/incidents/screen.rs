@@ -1,6 +1,7 @@
 //! Tests the terminal result and the report on stores that complete brokers wrote.
 
 use crate::scratch::{STARTUP_TIME, Scratch, cases, stdout};
+use rayon::prelude::*;
 use std::fs;
 use std::process::Command;
 use textwrap::core::display_width;
@@ -13,7 +14,7 @@ fn the_result_of_every_store_fits_one_screen_and_says_what_to_type_next() {
         .filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned()))
         .collect();
     assert!(names.len() >= 12);
-    for name in names {
+    names.par_iter().for_each(|name| {
         let store = Scratch::unpack(&format!("incidents/{name}"));
         for language in ["en", "zh"] {
             let mut command = Command::new(env!("CARGO_BIN_EXE_storescope"));
@@ -51,7 +52,7 @@ fn the_result_of_every_store_fits_one_screen_and_says_what_to_type_next() {
                 assert!(cause.split_whitespace().any(is_file), "{name}:\n{text}");
             }
         }
-    }
+    });
 }
 
 #[cfg(unix)]

@@ -3,6 +3,7 @@
 use super::{SummaryContext, join_sentences};
 use crate::facts;
 use crate::language::{Language, Sentence};
+use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::basis::{Basis, StatedPremise};
 
 /// Returns every premise in a few words, as one line.
@@ -35,7 +36,11 @@ pub fn stated_premises(basis: &Basis, language: Language) -> Vec<StatedPremise> 
 /// need no branches, because they leave no advice at all.
 pub(super) fn branches(context: &SummaryContext<'_>) -> Option<Sentence> {
     let Basis { role, version, .. } = &context.basis;
-    let of_role = (role.is_decisive && context.advised_plan().is_some())
+    if context.action == AdvisedAction::Unknown {
+        return None;
+    }
+    let of_role = role
+        .is_decisive
         .then(|| context.sentence(&format!("branches.{}", role.id), &role.facts));
     let of_version = version
         .is_decisive

@@ -360,7 +360,8 @@ impl<'s> LossFinder<'_, 's> {
         let is_before_end = record.end() <= self.log_end;
         let undelivered = self.undelivered;
         let is_delivered = undelivered.is_none_or(|lost| !lost.contains(&record.offset));
-        let has_identity = !record.has_zeroed_key_properties();
+        let has_identity =
+            !record.has_zeroed_key_properties() || self.served.has_restored_properties(record)?;
         if is_reached
             && is_before_end
             && is_delivered

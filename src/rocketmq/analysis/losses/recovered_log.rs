@@ -61,6 +61,18 @@ impl<'s> RecoveredLog<'s> {
         })
     }
 
+    /// Returns true if a repair has restored the properties of an input record, in which zeros had overwritten them.
+    pub fn has_restored_properties(&mut self, record: &Record<'_>) -> Result<bool, ReadError> {
+        let Some(which) = self.file_at(record.offset) else {
+            return Ok(false);
+        };
+        self.record_satisfies(which, record.offset, |recovered| {
+            recovered.size == record.size
+                && recovered.body_crc == record.body_crc
+                && !recovered.has_zeroed_key_properties()
+        })
+    }
+
     /// Returns true if a client can decode the bytes that a queue entry points to. The lengths and ports must be valid, and a compressed
     /// body must be intact.
     pub fn is_decodable(&mut self, unit: Unit) -> Result<bool, ReadError> {

@@ -10,6 +10,7 @@ mod docs;
 mod kafka_archive;
 
 mod accessibility;
+mod basis;
 mod boot;
 mod client;
 mod consumer_offsets;

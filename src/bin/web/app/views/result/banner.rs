@@ -121,7 +121,7 @@ fn render_plan_button(view: &ViewProps) -> Html {
     html! { <button id="to-plans" class="primary" onclick={view.navigate_on_click(route)}>{ view.language.text(label) }</button> }
 }
 
-/// Asks whether the node has replicas, if the answer decides the action or has already been given. This is the page's `--replicas`.
+/// Offers to say whether the node has replicas, if the answer decides the action or has already been given. This is the page's `--replicas`.
 fn render_replicas_prompt(view: &ViewProps) -> Html {
     let chosen = view.route.asked.replicas;
     if chosen.is_none()
@@ -145,7 +145,6 @@ fn render_replicas_prompt(view: &ViewProps) -> Html {
     };
     html! {
         <p id="which-role">
-            { view.language.text("ask.replicas") }{ " " }
             { button("only-copy", "ask.replicas.none", 1) }{ " " }{ button("has-replicas", "ask.replicas.some", 2) }
         </p>
     }

@@ -1,0 +1,73 @@
+//! The page gives the same advice as the command line, on the same basis.
+
+use crate::stores;
+use e2e::{Browser, Page, Result, command_line};
+use serde_json::Value;
+use std::path::Path;
+use std::process::Command;
+
+fn dropped(store: &Path) -> Result<Browser> {
+    let browser = Browser::at_full_speed()?;
+    browser.goto(Page::shared()?.url())?;
+    browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
+    browser.drop_store(store)?;
+    browser.advice()?;
+    Ok(browser)
+}
+
+/// Returns the action and the premises, without the two that a browser cannot see.
+fn comparable(advice: &Value) -> Vec<&Value> {
+    let premises = advice["basis"].as_array().into_iter().flatten();
+    let visible =
+        premises.filter(|premise| premise["subject"] != "space" && premise["subject"] != "owners");
+    visible
+        .chain([&advice["action"], &advice["dependsOn"]])
+        .collect()
+}
+
+#[test]
+fn a_dropped_store_gets_the_advice_and_basis_of_the_command_line() -> Result<()> {
+    for name in [
+        "kafka-one-of-two-dirs",
+        "kafka-log-ends-below-high-watermark",
+        "rocketmq-idle-queue-expired",
+    ] {
+        let store = stores::incident(name)?;
+        let output = Command::new(command_line()?)
+            .args(["recover", "--json"])
+            .arg(&store.0)
+            .output()?;
+        let expected: Value = serde_json::from_slice(&output.stdout)?;
+        let browser = dropped(&store.0)?;
+        assert_eq!(
+            browser.data("#advice", "action")?,
+            expected["advice"]["action"],
+            "{name}"
+        );
+        assert!(
+            browser.text("#basis")?.contains("free space not checked"),
+            "{name}"
+        );
+        let outcome = browser.outcome()?;
+        assert_eq!(comparable(&outcome["advice"]).len(), 6, "{name}");
+        assert_eq!(
+            comparable(&outcome["advice"]),
+            comparable(&expected["advice"]),
+            "{name}"
+        );
+    }
+    Ok(())
+}
+
+#[test]
+fn a_button_settles_the_role_and_the_link_keeps_it() -> Result<()> {
+    let store = stores::incident("kafka-zookeeper-rf3-follower")?;
+    let browser = dropped(&store.0)?;
+    assert_eq!(browser.data("#advice", "action")?, "start");
+    assert!(browser.exists("#branches")?);
+    browser.click("#only-copy")?;
+    browser.wait_data("#advice", "action", "repair")?;
+    assert!(browser.hash()?.contains("replicas=1"));
+    assert!(browser.text("#basis")?.contains("no replicas"));
+    Ok(())
+}
