@@ -50,7 +50,7 @@ pub(super) fn repair_for_loaded_broker(
             corrupt.push(Edit::delete(place.file.clone()));
         }
     }
-    Ok((!corrupt.is_empty()).then(|| Repair::new("file-away", corrupt)))
+    Ok((!corrupt.is_empty()).then(|| Repair::new("checkpoints-away", corrupt)))
 }
 
 /// Returns a repair that deletes a damaged metadata snapshot, if the older files hold all its metadata.
