@@ -214,6 +214,9 @@ impl Brokers {
             opened.findings.extend(finding);
         }
         opened.store.failed_reads = failed_reads;
+        if let Some(conf) = &conf {
+            opened.store.host_settings = conf.host_settings.clone().into();
+        }
         let cache = Cache::wrap_store_files(&mut opened.store);
         let opened = OpenedStore {
             conf,

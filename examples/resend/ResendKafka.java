@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -19,13 +21,31 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  *
  * <pre>java -cp "$KAFKA_HOME/libs/*" ResendKafka.java localhost:9092 lost.jsonl</pre>
  *
- * <p>A record keeps its key, value, headers and timestamp, and its partition if the topic still has
- * it. It gets a new offset. Records of undecided transactions are skipped.
+ * <p>A record keeps its key, value, headers, timestamp and compression, and its partition if the
+ * topic still has it. It gets a new offset. Records of undecided transactions are skipped.
  */
 public final class ResendKafka {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = mapper();
 
     private ResendKafka() {
+    }
+
+    /** From 2.15, Jackson refuses long strings by default. Older versions lack that setting. */
+    private static ObjectMapper mapper() {
+        ObjectMapper mapper = new ObjectMapper();
+        try {
+            Class<?> type = Class.forName("com.fasterxml.jackson.core.StreamReadConstraints");
+            Object builder = type.getMethod("builder").invoke(null);
+            builder.getClass().getMethod("maxStringLength", int.class)
+                .invoke(builder, Integer.MAX_VALUE);
+            mapper.getFactory().getClass().getMethod("setStreamReadConstraints", type)
+                .invoke(mapper.getFactory(), builder.getClass().getMethod("build").invoke(builder));
+        } catch (ClassNotFoundException hasNoLimit) {
+            return mapper;
+        } catch (ReflectiveOperationException error) {
+            throw new IllegalStateException(error);
+        }
+        return mapper;
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -36,7 +56,9 @@ public final class ResendKafka {
         settings.put("acks", "all");
         settings.put("enable.idempotence", "true");
         // The broker has accepted these records before, so only its own limit should apply.
-        settings.put("max.request.size", Integer.toString(32 << 20));
+        // The producer applies these two limits before compression.
+        settings.put("max.request.size", Integer.toString(256 << 20));
+        settings.put("buffer.memory", Integer.toString(256 << 20));
         if (arguments.length == 3) {
             try (InputStream file = new FileInputStream(arguments[2])) {
                 settings.load(file);
@@ -45,12 +67,12 @@ public final class ResendKafka {
         settings.put("bootstrap.servers", arguments[0]);
 
         var input = arguments[1].equals("-") ? System.in : new FileInputStream(arguments[1]);
-        var bytes = new ByteArraySerializer();
+        Map<String, Producer<byte[], byte[]>> producers = new HashMap<>();
+        Producer<byte[], byte[]> previous = null;
         var failure = new AtomicReference<String>();
         long number = 0;
         long undecided = 0;
-        try (var lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8));
-            var producer = new KafkaProducer<>(settings, bytes, bytes)) {
+        try (var lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
             String text;
             while (failure.get() == null && (text = lines.readLine()) != null) {
                 String where = "Line " + ++number + " was not sent: ";
@@ -60,6 +82,14 @@ public final class ResendKafka {
                         undecided++;
                         continue;
                     }
+                    // An older export does not name the codec. Every client can read gzip.
+                    var producer = producers.computeIfAbsent(
+                        line.path("compression").asText("gzip"), codec -> open(settings, codec));
+                    if (previous != null && previous != producer) {
+                        // The records of two producers must not overtake each other.
+                        previous.flush();
+                    }
+                    previous = producer;
                     producer.send(record(line, producer), (result, error) -> {
                         if (error != null) {
                             failure.compareAndSet(null, where + error);
@@ -69,12 +99,22 @@ public final class ResendKafka {
                     failure.compareAndSet(null, where + error);
                 }
             }
+        } finally {
+            producers.values().forEach(Producer::close);
         }
-        // Closing the producer has waited for every acknowledgement.
+        // Closing the producers has waited for every acknowledgement.
         if (failure.get() != null) {
             exit(failure.get() + "\nOther lines up to line " + number + " may have been sent.");
         }
         System.out.println("Sent: " + (number - undecided) + ". Undecided, skipped: " + undecided);
+    }
+
+    /** The broker's size limit applies after compression, so a record may need its codec to fit. */
+    private static Producer<byte[], byte[]> open(Properties common, String codec) {
+        Properties settings = new Properties();
+        settings.put("compression.type", codec);
+        settings.putAll(common);
+        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     private static ProducerRecord<byte[], byte[]> record(

@@ -1,5 +1,6 @@
 import com.alibaba.fastjson.JSON;
 import com.alibaba.fastjson.JSONObject;
+import com.alibaba.fastjson.parser.Feature;
 import java.io.BufferedReader;
 import java.io.FileInputStream;
 import java.io.InputStreamReader;
@@ -7,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.MQVersion;
@@ -20,8 +22,9 @@ import org.apache.rocketmq.common.message.MessageQueue;
  *
  * <pre>java -cp "$ROCKETMQ_HOME/lib/*" ResendRocketMq.java localhost:9876 lost.jsonl</pre>
  *
- * <p>A message keeps its id, keys, tag, flag, user properties and body, and its queue id if the
- * topic still has it. It gets new timestamps. Messages of undecided transactions are skipped.
+ * <p>A message keeps its id, keys, tag, flag, user properties, body and broker, and its queue id if
+ * the topic still has it. It gets new timestamps. Messages of undecided transactions are skipped.
+ * A third argument names the broker, in place of the {@code brokerName} of each line.
  */
 public final class ResendRocketMq {
     /** These properties describe an earlier delay, transaction, retry or stored record. */
@@ -37,31 +40,39 @@ public final class ResendRocketMq {
     private static final int[] LEVEL_SECONDS =
         {1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200};
 
+    private static boolean hasWarnedOfBrokers;
+
     private ResendRocketMq() {
     }
 
     public static void main(String[] arguments) throws Exception {
-        if (arguments.length != 2) {
-            exit("Usage: ResendRocketMq.java NAME_SERVER FILE|-");
+        if (arguments.length < 2 || arguments.length > 3) {
+            exit("Usage: ResendRocketMq.java NAME_SERVER FILE|- [BROKER_NAME]");
         }
         var input = arguments[1].equals("-") ? System.in : new FileInputStream(arguments[1]);
         DefaultMQProducer producer = new DefaultMQProducer("storescope-resend");
         producer.setNamesrvAddr(arguments[0]);
         producer.setSendMsgTimeout(30_000);
+        // The client checks the size before it compresses, so only the broker's limit should apply.
+        producer.setMaxMessageSize(Integer.MAX_VALUE);
         producer.start();
         long sent = 0;
         long undecided = 0;
         long compressed = 0;
         try (var lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
             for (String text = lines.readLine(); text != null; text = lines.readLine()) {
-                JSONObject line = JSON.parseObject(text);
+                // Otherwise a property named @type or $ref would be taken as an instruction.
+                JSONObject line = JSON.parseObject(text, Feature.DisableSpecialKeyDetect);
+                if (arguments.length == 3) {
+                    line.put("brokerName", arguments[2]);
+                }
                 if (line.containsKey("transaction")) {
                     undecided++;
                 } else if (line.containsKey("compressed")) {
                     compressed++;
                 } else {
                     SendStatus status = producer
-                        .send(message(line), ResendRocketMq::queue, line.getIntValue("queueId"))
+                        .send(message(line), ResendRocketMq::queue, line)
                         .getSendStatus();
                     if (status != SendStatus.SEND_OK) {
                         throw new IllegalStateException("The broker answered " + status);
@@ -71,7 +82,8 @@ public final class ResendRocketMq {
             }
         } catch (Exception error) {
             long number = sent + undecided + compressed + 1;
-            exit("Stopped at line " + number + ". The lines before it are done. " + error);
+            exit("Stopped at line " + number + ". The lines before it are done. " + error
+                + (error.getCause() == null ? "" : "\n" + error.getCause()));
         }
         producer.shutdown();
         System.out.println("Sent: " + sent + ". Undecided, skipped: " + undecided
@@ -109,9 +121,24 @@ public final class ResendRocketMq {
     }
 
     /** Messages from one queue go to one queue, so that they stay in order. */
-    private static MessageQueue queue(List<MessageQueue> queues, Message message, Object id) {
-        return queues.stream().filter(queue -> id.equals(queue.getQueueId())).findFirst()
-            .orElse(queues.get((Integer) id % queues.size()));
+    private static MessageQueue queue(List<MessageQueue> all, Message message, Object argument) {
+        JSONObject line = (JSONObject) argument;
+        String first = all.get(0).getBrokerName();
+        String broker = (String) line.getOrDefault("brokerName", first);
+        List<MessageQueue> queues = all.stream()
+            .filter(queue -> queue.getBrokerName().equals(broker)).collect(Collectors.toList());
+        if (queues.isEmpty()) {
+            throw new IllegalStateException(broker + " has no writable queue of "
+                + message.getTopic() + ". Start it, or name another broker as the third argument.");
+        }
+        if (!line.containsKey("brokerName") && queues.size() < all.size() && !hasWarnedOfBrokers) {
+            hasWarnedOfBrokers = true;
+            System.err.println("Lines without a brokerName go to the first broker of their topic, "
+                + "such as " + first + ". The third argument names another.");
+        }
+        int id = line.getIntValue("queueId");
+        return queues.stream().filter(queue -> queue.getQueueId() == id).findFirst()
+            .orElse(queues.get(Math.floorMod(id, queues.size())));
     }
 
     private static void exit(String message) {

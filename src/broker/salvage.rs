@@ -36,6 +36,11 @@ pub trait Salvager {
     /// Returns this node's copy of each replicated log, by the log's name.
     fn log_copies(&self, store: &Store, request: &RecoveryOptions) -> Result<LogCopies, ReadError>;
 
+    /// Returns the group of nodes that a store belongs to, if its files or its settings file show it.
+    fn group_identity(&self, _store: &Store) -> Result<GroupIdentity, ReadError> {
+        Ok(GroupIdentity::new())
+    }
+
     /// Returns the offset at which each log ends after a successful startup.
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64>;
 
@@ -71,7 +76,29 @@ pub struct ExportSummary {
     pub refetched: u64,
     /// Lost user messages that are not intact. They are counted only if lost messages are selected.
     pub destroyed: u64,
+    /// Selected messages that have a valid checksum, but could not be decompressed or decoded.
+    #[serde(default)]
+    pub undecoded: u64,
+    /// Damaged parts of the log that were skipped. They are counted only if all messages are selected.
+    #[serde(default)]
+    pub damaged_ranges: u64,
 }
+
+impl ExportSummary {
+    /// Returns true if every selected message was exported in a form that can be sent again.
+    pub fn is_complete(&self) -> bool {
+        [
+            self.destroyed,
+            self.still_compressed,
+            self.undecoded,
+            self.damaged_ranges,
+        ] == [0; 4]
+    }
+}
+
+/// The names that all nodes of one RocketMQ broker group or one Kafka cluster share, by the broker's term for each, such as `brokerName`.
+/// It is empty if the group is unknown.
+pub type GroupIdentity = BTreeMap<&'static str, String>;
 
 /// The logs of one node, by name: `commitlog`, or a partition such as `orders-2`.
 pub type LogCopies = BTreeMap<String, Box<dyn LogCopy>>;
@@ -83,6 +110,11 @@ pub type LogEntryIterator<'l> = Box<dyn Iterator<Item = Result<LogEntryOrDamage,
 pub trait LogCopy {
     /// Returns the start offset and the replication properties of this copy of the log, without reading its entries.
     fn info(&self) -> LogReplicationInfo;
+
+    /// Returns the id that tells this log from an earlier one of the same name, if the broker assigns one.
+    fn id(&self) -> Option<&str> {
+        None
+    }
 
     /// Reads the copy from its start, past any damage.
     fn items(&self) -> Result<LogEntryIterator<'_>, ReadError>;
@@ -128,8 +160,10 @@ pub struct LogEntry {
     pub end: i64,
     /// The number of messages in this entry. It is zero for a transaction marker.
     pub messages: u64,
-    /// A hash of the entry's content, by which the copies on different nodes are compared.
+    /// A hash that identifies the entry: copies that differ in it hold different messages.
     pub hash: u64,
+    /// A hash that covers the bytes that no checksum protects. Copies that differ only in this hash hold one message, and one is damaged.
+    pub unprotected_hash: u64,
     /// The leader epoch or term in which the entry was written, or 0 if the log has no epochs.
     pub epoch: i64,
     pub time_ms: i64,

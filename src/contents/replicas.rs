@@ -12,6 +12,12 @@ pub struct ReplicaComparison {
     pub logs: Vec<ComparedLog>,
     /// True for Kafka, whose logs are partitions.
     pub has_partitions: bool,
+    /// True if neither a name nor a shared message shows that all nodes are replicas of each other.
+    #[serde(default)]
+    pub is_unconfirmed: bool,
+    /// The partitions whose copies have different topic ids. Only copies with the same id were compared.
+    #[serde(default)]
+    pub recreated: Vec<String>,
 }
 
 /// One node of a comparison.
@@ -39,6 +45,12 @@ pub struct ComparedLog {
     pub elected: bool,
     /// The log is the cluster's metadata, which the controllers reconcile by themselves.
     pub metadata: bool,
+    /// The number of entries that several nodes have, but with different bytes where no checksum shows which copy is damaged.
+    #[serde(default)]
+    pub altered: u64,
+    /// The offset of the first of those entries.
+    #[serde(default)]
+    pub altered_at: Option<i64>,
 }
 
 /// One node's copy of a log.
@@ -98,7 +110,14 @@ impl ReplicaComparison {
     /// Returns true if the nodes differ in a way that their end offsets alone do not show.
     pub fn differs_in_content(&self) -> bool {
         let is_hidden = |copy: &ReplicaLogStatus| copy.damaged > 0 || copy.fix > ReplicaFix::Fetch;
-        self.differing_logs()
-            .any(|log| log.diverges_at.is_some() || log.nodes.iter().any(is_hidden))
+        self.has_unexplained_difference()
+            || self
+                .differing_logs()
+                .any(|log| log.diverges_at.is_some() || log.nodes.iter().any(is_hidden))
+    }
+
+    /// Returns true if copies differ in a way that does not show which of them is right.
+    pub fn has_unexplained_difference(&self) -> bool {
+        !self.recreated.is_empty() || self.logs.iter().any(|log| log.altered > 0)
     }
 }

@@ -1,5 +1,6 @@
 //! Compares the logs of several nodes entry by entry, and works out which node should lead and whether the others can catch up.
 
+use super::identity::{are_connected, ensure_same_group, group_of, unread};
 use super::merge::{LockstepLogReader, ReplicaLogCursor};
 use super::salvager_for;
 use crate::broker::RecoveryOptions;
@@ -47,12 +48,6 @@ pub fn compare(
     nodes: &[Node],
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison, Explanation> {
-    let unread = |error: ReadError| {
-        Explanation::new(
-            "unread",
-            facts! { path = Fact::path(error.file.as_str()), why = error.why },
-        )
-    };
     let mut comparison = ReplicaComparison::default();
     let mut logs: Vec<(LogCopies, BTreeMap<String, i64>)> = Vec::new();
     let mut first_family = None;
@@ -82,6 +77,9 @@ pub fn compare(
                 "other-broker",
                 facts! { left = Fact::word(family.clone()), right = Fact::word(broker.family.clone()) },
             ));
+        }
+        for earlier in nodes.iter().take(logs.len()) {
+            ensure_same_group([(&earlier.name, &earlier.store), (name, store)])?;
         }
         let salvager = salvager_for(store, request).map_err(unread)?;
         let ends = end.gets_ready().then(|| salvager.log_ends(&started));
@@ -119,12 +117,25 @@ pub fn compare(
                 ))
             },
         );
-        let (replicas, copies): (Vec<ReplicaStats>, Vec<&dyn LogCopy>) = replicas.unzip();
-        let tally =
-            CopiesComparison::compare_copies(replicas, &copies, &mut on_entry).map_err(unread)?;
-        has_shared_log |= copies.len() > 1;
-        tallies.push((name, tally));
+        let replicas: Vec<_> = replicas.collect();
+        has_shared_log |= replicas.len() > 1;
+        // A topic that was deleted and created again while a node was down has the same name there, but it is another log.
+        let ids: BTreeSet<&str> = replicas.iter().filter_map(|(_, copy)| copy.id()).collect();
+        if ids.len() > 1 {
+            comparison.recreated.push(name.clone());
+        }
+        let mut by_id: BTreeMap<_, (Vec<ReplicaStats>, Vec<&dyn LogCopy>)> = BTreeMap::new();
+        for (replica, copy) in replicas {
+            let id = copy.id().filter(|_| ids.len() > 1);
+            by_id.entry(id).or_default().extend([(replica, copy)]);
+        }
+        for (replicas, copies) in by_id.into_values() {
+            let tally = CopiesComparison::compare_copies(replicas, &copies, &mut on_entry);
+            tallies.push((name, tally.map_err(unread)?));
+        }
     }
+    let compared = || tallies.iter().map(|(_, tally)| tally);
+    comparison.is_unconfirmed = !are_known_replicas(nodes, compared()).map_err(unread)?;
     // Break ties between equally good copies of a log by preferring the node that has a worse copy in the fewest other logs. One node then
     // leads all logs where possible.
     let worse_copies = |node| {
@@ -142,6 +153,24 @@ pub fn compare(
         true => Ok(comparison),
         false => Err(Explanation::new("nothing-shared", facts! {})),
     }
+}
+
+/// Returns true if the name of their group, or a message that they share, connects all nodes that have messages.
+fn are_known_replicas<'c>(
+    nodes: &[Node],
+    logs: impl Iterator<Item = &'c CopiesComparison> + Clone,
+) -> Result<bool, ReadError> {
+    let groups = nodes.iter().map(|node| group_of(&node.store));
+    let groups = groups.collect::<Result<Vec<_>, _>>()?;
+    let is_named = |node: usize| groups.get(node).is_some_and(|names| !names.is_empty());
+    let copies = logs.clone().flat_map(|log| &log.replicas);
+    let with_messages: BTreeSet<usize> = copies
+        .filter_map(|copy| copy.last.is_some().then_some(copy.node))
+        .collect();
+    let sharing: BTreeSet<_> = logs.flat_map(|log| &log.sharing).collect();
+    Ok(are_connected(&Vec::from_iter(with_messages), |a, b| {
+        is_named(a) && is_named(b) || sharing.contains(&(a.min(b), a.max(b)))
+    }))
 }
 
 /// The state of one node's copy of a log, accumulated while the copies are compared.
@@ -260,6 +289,30 @@ impl ReplicaStats {
 struct CopiesComparison {
     replicas: Vec<ReplicaStats>,
     diverges_at: Option<i64>,
+    /// The pairs of nodes that have an entry in common, the lower index first.
+    sharing: BTreeSet<(usize, usize)>,
+    /// The entries whose copies differ only in bytes without a checksum.
+    altered: EntryCount,
+    /// For each pair of nodes, the latest entries whose copies differ in their epoch. A producer may have sent them again to a new leader,
+    /// so they count as altered only once the pair agrees again.
+    in_other_epoch: BTreeMap<(usize, usize), EntryCount>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct EntryCount {
+    count: u64,
+    first_offset: Option<i64>,
+}
+
+impl EntryCount {
+    fn add(&mut self, other: Self) {
+        self.count = self.count.saturating_add(other.count);
+        self.first_offset = self
+            .first_offset
+            .into_iter()
+            .chain(other.first_offset)
+            .min();
+    }
 }
 
 impl CopiesComparison {
@@ -277,6 +330,9 @@ impl CopiesComparison {
         let mut tally = Self {
             replicas,
             diverges_at: None,
+            sharing: BTreeSet::new(),
+            altered: EntryCount::default(),
+            in_other_epoch: BTreeMap::new(),
         };
         let mut merge = LockstepLogReader::new(
             copies
@@ -298,13 +354,14 @@ impl CopiesComparison {
                     replica.has_several_files |=
                         entry.offset.abs_diff(replica.info.start) != entry.place.offset;
                 }
+                let mut earlier = merge.copies.iter().zip(&nodes).take(index).rev();
+                let twin = earlier.find(|(copy, _)| copy.has_entry(entry));
+                let twin = twin.and_then(|(copy, other)| Some((copy.entry_at(offset)?, *other)));
+                if let Some((twin, other)) = twin {
+                    tally.compare_bytes((other, *node), twin, entry);
+                }
                 if offset >= compacted_to {
-                    let is_counted = merge
-                        .copies
-                        .iter()
-                        .take(index)
-                        .any(|earlier| earlier.has_entry(entry));
-                    tally.compare_entry(*node, entry, is_counted, &merge);
+                    tally.compare_entry(*node, entry, twin.is_some(), &merge);
                 }
             }
         }
@@ -332,6 +389,23 @@ impl CopiesComparison {
                 (cursor.damaged, cursor.first_damage, cursor.latest);
         }
         Ok(tally)
+    }
+
+    /// Compares the copies that two nodes have of one entry.
+    fn compare_bytes(&mut self, pair: (usize, usize), ours: &LogEntry, theirs: &LogEntry) {
+        self.sharing.insert(pair);
+        let entry = EntryCount {
+            count: 1,
+            first_offset: Some(ours.offset),
+        };
+        if ours.unprotected_hash == theirs.unprotected_hash {
+            self.altered
+                .add(self.in_other_epoch.remove(&pair).unwrap_or_default());
+        } else if ours.epoch == theirs.epoch {
+            self.altered.add(entry);
+        } else {
+            self.in_other_epoch.entry(pair).or_default().add(entry);
+        }
     }
 
     /// Records which other copies of the log lack `entry` of the copy on `node`. `is_counted` is true if the same entry was already counted
@@ -430,6 +504,8 @@ impl CopiesComparison {
             nodes: (0..worse_copies.len()).map(copy).collect(),
             elected: leader.info.is_elected,
             metadata: leader.info.is_metadata,
+            altered: self.altered.count,
+            altered_at: self.altered.first_offset,
         })
     }
 }

@@ -1,11 +1,13 @@
 //! Gets data back: exports messages, compares replicas, and repairs one node from another.
 
 mod compare;
+mod identity;
 mod merge;
 mod repair;
 
 pub(crate) use compare::compare_nodes_in_input;
 pub use compare::{Node, compare};
+pub use identity::ensure_same_group;
 pub(crate) use repair::plan_repair_from_replicas;
 
 use crate::broker::repaired_copy::CopyLayout;

@@ -2,6 +2,7 @@
 //!
 //! A range is copied only if both logs agree up to it, so a node with a different history is never used as a source.
 
+use super::identity::{first_conflict, group_of};
 use super::merge::LockstepLogReader;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{LogCopy, LogGap};
@@ -24,12 +25,23 @@ pub(crate) fn plan_repair_from_replicas(
     };
     let mut repair = Repair::new(FROM_REPLICA, Vec::new());
     let mut budget = MAX_COPIED_BYTES;
+    let group = group_of(store)?;
     for replica in store.replicas.iter() {
+        if first_conflict(&group, &group_of(replica)?).is_some() {
+            continue;
+        }
         let sources = salvager.log_copies(replica, request)?;
         for (name, copy) in salvager.log_copies(&edit::apply(store, &repair.edits)?, request)? {
             let Some(source) = sources.get(&name) else {
                 continue;
             };
+            if copy
+                .id()
+                .zip(source.id())
+                .is_some_and(|(ours, theirs)| ours != theirs)
+            {
+                continue;
+            }
             for gap in fillable_gaps(&*copy, &**source, &mut budget)? {
                 let Some(edits) = copy.fill(&gap, replica)? else {
                     continue;

@@ -148,6 +148,8 @@ pub struct Store {
     pub(crate) accesses: access::OwnershipMap,
     /// The stores of other nodes with the same logs. A repair plan may copy data from them.
     pub(crate) replicas: Rc<[Store]>,
+    /// The settings that name the broker, from the file that was found with this store. They show whether another store is a replica.
+    pub(crate) host_settings: Rc<BTreeMap<String, String>>,
     /// If this store combines several directories, the input path and the files of each one. Empty for a store in a single directory.
     pub(crate) directories: Rc<[(StorePath, Store)]>,
     /// The reads that have failed since the input was opened.

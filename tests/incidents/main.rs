@@ -5,6 +5,8 @@ mod advice;
 #[cfg(unix)]
 mod basis;
 #[cfg(unix)]
+mod export;
+#[cfg(unix)]
 mod failed_reads;
 #[cfg(unix)]
 mod input;
@@ -17,6 +19,8 @@ mod live;
 #[cfg(unix)]
 mod reads;
 mod released;
+#[cfg(unix)]
+mod replica_identity;
 #[cfg(unix)]
 mod replicas;
 #[cfg(unix)]

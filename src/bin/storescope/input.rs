@@ -13,6 +13,7 @@ use storescope::capsule::NAMES_FILE_SUFFIX;
 use storescope::language::Language;
 use storescope::recovery::{Finding, Outcome, Severity};
 use storescope::store::{Store, disk};
+use storescope::view_model::compare::nodes::explain_why_not_comparable;
 
 /// Lists the files of one store, which is at one path or in several directories. `listed` receives the number of files found so far.
 pub fn list_input_files(paths: &[PathBuf], listed: &mut dyn FnMut(usize)) -> Result<Store, String> {
@@ -65,6 +66,15 @@ fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String> {
     };
     let open_replica = |paths: &Vec<PathBuf>| {
         let replica = open_paths(paths, &mut RecoveryOptions::default())?;
+        let name = paths[0].display().to_string();
+        let stores = [
+            (opened.store.name(), &opened.store),
+            (name.as_str(), &replica.store),
+        ];
+        if family(&replica.store) == family(&opened.store) {
+            storescope::salvage::ensure_same_group(stores)
+                .map_err(|why| explain_why_not_comparable(&why, args.language))?;
+        }
         match !replica.stores.is_empty()
             && replica.capsule.is_none()
             && family(&replica.store) == family(&opened.store)

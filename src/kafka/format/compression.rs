@@ -13,6 +13,7 @@ use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 use std::io::Read;
+use std::ops::RangeInclusive;
 
 /// A compression codec of Kafka.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,13 +63,47 @@ const MAX_OUTPUT_BYTES: usize = 128 << 20;
 /// The error for a stream that exceeds storescope's decompression limit.
 pub const TOO_LARGE: &str = "the decompressed size exceeds storescope's limit";
 
-/// Returns the output limit for zstd, which can expand its input many thousand times. The other codecs reach a few hundred at most.
-fn zstd_output_limit(compressed: usize) -> usize {
-    compressed
-        .saturating_mul(1000)
-        .saturating_add(1 << 20)
-        .min(MAX_OUTPUT_BYTES)
+/// The most that one zstd block can expand to.
+const ZSTD_BLOCK_BYTES: usize = 128 << 10;
+
+/// Returns the least and the most that a zstd stream expands to, from the block headers of its first frame.
+///
+/// A few bytes of zstd can expand without a practical bound, also in real data. Readers therefore charge this size to a budget.
+pub(crate) fn zstd_size_bounds(stream: &[u8]) -> RangeInclusive<usize> {
+    const RAW: u8 = 0;
+    const ONE_BYTE_REPEATED: u8 = 1;
+    let mut rest = skip_zstd_frame_header(stream).unwrap_or(&[]);
+    let (mut least, mut most) = (0usize, 0usize);
+    while let Some((&[low, middle, high], after)) = rest.split_first_chunk() {
+        let size = num::usize_of(u64::from(u32::from_le_bytes([low, middle, high, 0]) >> 3));
+        let (stored, known) = match low >> 1 & 3 {
+            RAW => (size, Some(size.min(after.len()))),
+            ONE_BYTE_REPEATED => (1, Some(size.min(ZSTD_BLOCK_BYTES))),
+            _ => (size, None),
+        };
+        least = least.saturating_add(known.unwrap_or(0));
+        most = most.saturating_add(known.unwrap_or(ZSTD_BLOCK_BYTES));
+        rest = after.get(stored..).unwrap_or(&[]);
+        if low & 1 == 1 {
+            break;
+        }
+    }
+    // Further frames may follow, and four bytes are enough for a block.
+    let later = rest.len().div_ceil(4).saturating_mul(ZSTD_BLOCK_BYTES);
+    least.min(MAX_OUTPUT_BYTES)..=most.saturating_add(later).min(MAX_OUTPUT_BYTES)
 }
+
+/// Returns the bytes after the header of a zstd frame (RFC 8878, 3.1.1.1).
+fn skip_zstd_frame_header(stream: &[u8]) -> Option<&[u8]> {
+    let (flags, rest) = stream.strip_prefix(&ZSTD_MAGIC)?.split_first()?;
+    let is_single_segment = flags & 0x20 != 0;
+    let dictionary_id = *[0, 1, 2, 4].get(usize::from(flags & 3))?;
+    let content_size = *[usize::from(is_single_segment), 2, 4, 8].get(usize::from(flags >> 6))?;
+    let rest = rest.get(usize::from(!is_single_segment)..)?;
+    rest.get(dictionary_id..)?.get(content_size..)
+}
+
+const ZSTD_MAGIC: [u8; 4] = [0x28, 0xb5, 0x2f, 0xfd];
 
 /// How a release's zstd library handles trailing bytes that are shorter than a frame header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -383,7 +418,11 @@ fn decompress_zstd(
     checks: ZstdTrailingBytesHandling,
     out: &mut Vec<u8>,
 ) -> DecompressionStatus {
-    let most = zstd_output_limit(bytes.len());
+    // A stream that is certain to exceed the limit can only show whether its first records are valid.
+    let most = match *zstd_size_bounds(bytes).start() {
+        MAX_OUTPUT_BYTES => ZSTD_BLOCK_BYTES,
+        _ => MAX_OUTPUT_BYTES,
+    };
     let mut rest = bytes;
     loop {
         let mut decoder =
@@ -447,7 +486,7 @@ fn is_zstd_frame_prefix(bytes: &[u8]) -> bool {
         [] => return true,
         [first, rest @ ..] => first & 0xf0 == 0x50 && [0x2a, 0x4d, 0x18].starts_with(rest),
     };
-    skipped || [0x28, 0xb5, 0x2f, 0xfd].starts_with(bytes)
+    skipped || ZSTD_MAGIC.starts_with(bytes)
 }
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
@@ -581,12 +620,15 @@ mod tests {
     /// Each four-byte zstd block in this test expands to 128 KiB of one repeated byte.
     #[test]
     fn a_decompression_bomb_hits_the_limit() {
-        let mut frame = vec![0x28, 0xb5, 0x2f, 0xfd, 0, 0x58];
-        for _ in 0..1000 {
-            frame.extend([0x02, 0x00, 0x10, b'a']);
-        }
-        frame.extend([0x03, 0x00, 0x10, b'a']);
-        let decompressed = decompress_stream(Codec::Zstd, &frame, CodecChecks::NEWEST);
+        let decompress = |blocks: usize| {
+            let mut frame = vec![0x28, 0xb5, 0x2f, 0xfd, 0, 0x58];
+            frame.extend([0x02, 0x00, 0x10, b'a'].repeat(blocks - 1));
+            frame.extend([0x03, 0x00, 0x10, b'a']);
+            decompress_stream(Codec::Zstd, &frame, CodecChecks::NEWEST)
+        };
+        let large = decompress(32);
+        assert_eq!((large.bytes.len(), large.fault), (4 << 20, None));
+        let decompressed = decompress(2000);
         assert_eq!(decompressed.fault, Some(TOO_LARGE));
         assert!(decompressed.bytes.len() < 6 << 20);
     }

@@ -128,6 +128,17 @@ pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling)
     RecordReader::new(&header, &decompressed, true).read_records(count)
 }
 
+/// Returns how many bytes decompressing a zstd batch can produce at most, or 0 for any other batch.
+pub(crate) fn zstd_expansion(batch: &[u8]) -> u64 {
+    match BatchHeader::new(batch).attributes() {
+        Ok(attributes) if attributes & batch::CODEC_MASK == batch::ZSTD => {
+            let payload = batch.get(batch::HEADER..).unwrap_or(&[]);
+            num::u64_of(*super::compression::zstd_size_bounds(payload).end())
+        }
+        _ => 0,
+    }
+}
+
 struct RecordReader<'a> {
     unpacked: &'a DecompressedData,
     is_stream: bool,

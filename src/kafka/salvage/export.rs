@@ -5,7 +5,7 @@ use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::{Filter, RecordBytes};
 use crate::contents::rows::{BatchRecord, MessageRow, RecoveredLogState, RowContent};
-use crate::decode::num::long_of;
+use crate::decode::num::{long_of, pos_of, u64_of};
 use crate::kafka::analysis::consumer::LoadedBroker;
 use crate::kafka::analysis::coordinator_log::TransactionCoordinatorLog;
 use crate::kafka::analysis::losses;
@@ -13,7 +13,10 @@ use crate::kafka::analysis::offset_evidence::{InputSegment, OffsetEvidence, scan
 use crate::kafka::analysis::offset_set::OffsetSet;
 use crate::kafka::analysis::transactions::{TransactionHistory, TransactionOutcome};
 use crate::kafka::contents::records::batch_summary;
-use crate::kafka::contents::walk::{decode_batch_records, requested_release};
+use crate::kafka::contents::walk::{
+    batch_compression_codec, decode_batch_records, requested_release,
+};
+use crate::kafka::format::compression::Codec;
 use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::format::record::Record;
 use crate::kafka::release::SegmentReadMode;
@@ -39,6 +42,8 @@ struct ExportedRecord<'r> {
     key: Option<String>,
     value: Option<String>,
     headers: Vec<ExportedHeader<'r>>,
+    /// The codec of the record's batch. A large record may fit the broker's size limit only with it.
+    compression: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     transaction: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -220,6 +225,7 @@ impl Exporter<'_> {
         // A damaged log can hold the same offsets twice.
         let mut exported = OffsetSet::default();
         let mut reader: Option<BatchReader<'_>> = None;
+        let mut is_in_damage = false;
         let is_selected = |first, last| {
             source.offsets.is_none_or(|offsets| {
                 offsets
@@ -236,8 +242,19 @@ impl Exporter<'_> {
             let (OffsetEvidence::Batch(path, batch) | OffsetEvidence::Neighbours(path, batch)) =
                 &range.by
             else {
+                // A gap without bytes is left by compaction.
+                let is_damage = !matches!(range.by, OffsetEvidence::Gap(None));
+                if is_damage
+                    && !is_in_damage
+                    && source.offsets.is_none()
+                    && range.last >= source.start
+                {
+                    self.summary.damaged_ranges = self.summary.damaged_ranges.saturating_add(1);
+                    is_in_damage = true;
+                }
                 continue;
             };
+            is_in_damage = false;
             self.read.bytes = self.read.bytes.saturating_add(batch.size).min(self.read.of);
             (self.progress)(self.read);
             let transaction = match history.outcome_of(batch) {
@@ -260,13 +277,25 @@ impl Exporter<'_> {
             } else {
                 0
             };
-            for mut record in decode_batch_records(reader, batch)?.records {
+            let decoded = decode_batch_records(reader, batch)?;
+            if decoded.fault.is_some()
+                && range.last >= source.start
+                && !exported.contains(range.last)
+            {
+                let count = match batch.header.count() {
+                    Ok(count) if batch.is_v2() => pos_of(count.into()),
+                    _ => range.last.abs_diff(range.first).saturating_add(1),
+                };
+                let missing = count.saturating_sub(u64_of(decoded.records.len())).max(1);
+                self.summary.undecoded = self.summary.undecoded.saturating_add(missing);
+            }
+            for mut record in decoded.records {
                 record.offset = record.offset.wrapping_add(shift);
                 let is_wanted = record.offset >= source.start
                     && is_selected(record.offset, record.offset)
                     && !exported.contains(record.offset);
                 if is_wanted && self.passes_filter(source, reader, batch, &record)? {
-                    self.write_record_json(source, path, &record, transaction);
+                    self.write_record_json(source, path, batch, &record, transaction);
                 }
             }
             exported.add(range.first, range.last);
@@ -314,6 +343,7 @@ impl Exporter<'_> {
         &mut self,
         source: &SegmentsToExport<'_>,
         path: &StorePath,
+        batch: &LocatedBatchHeader,
         record: &Record,
         transaction: Option<&'static str>,
     ) {
@@ -333,11 +363,16 @@ impl Exporter<'_> {
                     value: encode(value),
                 })
                 .collect(),
+            compression: batch_compression_codec(batch).unwrap_or(Codec::None).name(),
             transaction,
             consumed: source.committed.map(|committed| record.offset < committed),
             file: source.is_out_of_service.then_some(path.as_str()),
         };
-        (self.line)(&serde_json::to_string(&exported).unwrap_or_default());
+        let Ok(json) = serde_json::to_string(&exported) else {
+            self.summary.undecoded = self.summary.undecoded.saturating_add(1);
+            return;
+        };
+        (self.line)(&json);
         self.summary.exported = self.summary.exported.saturating_add(1);
         self.summary.undecided = self
             .summary

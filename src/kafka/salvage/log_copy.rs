@@ -1,5 +1,6 @@
 //! Reads a partition as one of several replicas. Replicas have the same batches, but each rolls and compacts its own segments.
 
+use super::read_if_present;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{
     LogCopies, LogCopy, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplicationInfo,
@@ -16,7 +17,6 @@ use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::Location;
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::effects::ReplicationRole;
@@ -27,6 +27,7 @@ struct PartitionReplica {
     segments: Vec<InputSegment>,
     reading: SegmentReadMode,
     info: LogReplicationInfo,
+    topic_id: Option<String>,
 }
 
 /// Returns this node's copy of each partition, for comparison with other replicas.
@@ -51,8 +52,8 @@ pub(super) fn read_partition_replicas(
         .map(|(topic, _, number, _)| StorePath::new(&format!("{topic}-{number}")))
         .chain(present.cloned())
         .collect();
-    let [compacted, deleted] = [layout::CLEANER_OFFSETS, layout::LOG_START_OFFSETS]
-        .map(|name| read_checkpoint_offsets(store, name));
+    let compacted = read_checkpoint_offsets(store, layout::CLEANER_OFFSETS)?;
+    let deleted = read_checkpoint_offsets(store, layout::LOG_START_OFFSETS)?;
     let mut copies = LogCopies::new();
     for dir in dirs {
         let segments = losses::input_segments(store, reading, &dir)?;
@@ -74,29 +75,44 @@ pub(super) fn read_partition_replicas(
                 segments,
                 reading,
                 info,
+                topic_id: read_topic_id(store, &dir)?,
             }),
         );
     }
     Ok(copies)
 }
 
-/// Returns the offsets in the checkpoint file `name`, by partition. A missing or corrupt file gives an empty map.
-fn read_checkpoint_offsets(store: &Store, name: &str) -> BTreeMap<String, i64> {
-    let bytes = store
-        .get(&StorePath::new(name))
-        .and_then(|file| read_small_file(&**file).ok());
-    let entries =
-        bytes.and_then(|bytes| checkpoint::entries(&bytes, checkpoint::offset_entry).ok());
-    entries
-        .into_iter()
-        .flatten()
+/// Returns the offsets in the checkpoint file `name`, by partition. A missing or corrupt file gives an empty map, so that the entire log is
+/// compared.
+fn read_checkpoint_offsets(store: &Store, name: &str) -> Result<BTreeMap<String, i64>, ReadError> {
+    let bytes = read_if_present(store, &StorePath::new(name))?;
+    let Some(Ok(entries)) =
+        bytes.map(|bytes| checkpoint::entries(&bytes, checkpoint::offset_entry))
+    else {
+        return Ok(BTreeMap::new());
+    };
+    let entries = entries.into_iter();
+    Ok(entries
         .map(|(topic, partition, offset)| (format!("{topic}-{partition}"), offset))
-        .collect()
+        .collect())
+}
+
+/// Returns the id in a partition's `partition.metadata`. A corrupt file shows none, and recovery reports it.
+fn read_topic_id(store: &Store, dir: &StorePath) -> Result<Option<String>, ReadError> {
+    let bytes = read_if_present(store, &dir.join(layout::PARTITION_METADATA))?;
+    match bytes.map(|bytes| checkpoint::topic_id(&bytes, true)) {
+        Some(Ok(id)) => Ok(Some(id)),
+        Some(Err(_)) | None => Ok(None),
+    }
 }
 
 impl LogCopy for PartitionReplica {
     fn info(&self) -> LogReplicationInfo {
         self.info
+    }
+
+    fn id(&self) -> Option<&str> {
+        self.topic_id.as_deref()
     }
 
     fn items(&self) -> Result<LogEntryIterator<'_>, ReadError> {
@@ -193,6 +209,8 @@ fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
             pos_of(records)
         },
         hash: u64::from(crc.unwrap_or(0)) | batch.size.wrapping_shl(32),
+        // The checksum covers everything else, except the offset and the length.
+        unprotected_hash: epoch.cast_unsigned().into(),
         epoch: epoch.into(),
         time_ms: header.max_timestamp().unwrap_or(0),
         // Recognize a filler batch from a repair: it is empty or a marker, and lacks the leader epoch that every real batch has.

@@ -7,14 +7,17 @@ mod truncation;
 
 use super::analysis::consumer::LoadedBroker;
 use super::analysis::history_patterns;
+use super::format::layout::META_PROPERTIES;
+use super::startup::batches::read_small_file;
 use crate::broker::repaired_copy::CopyLayout;
-use crate::broker::salvage::{ExportSelection, ExportSummary, LogCopies, Salvager};
+use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogCopies, Salvager};
 use crate::broker::{RecoveryOptions, RecoveryResult};
+use crate::decode::properties::properties;
 use crate::facts;
 use crate::recovery::history::{MAX_LISTED, PARTITION_LOGGED};
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Facts, Finding, Progress, Severity, server_log};
-use crate::store::{ReadError, Store};
+use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
 pub(super) struct KafkaSalvager;
@@ -75,6 +78,15 @@ impl Salvager for KafkaSalvager {
         repaired_copy::copy_layout(store, request, plan, location)
     }
 
+    fn group_identity(&self, store: &Store) -> Result<GroupIdentity, ReadError> {
+        const SETTING: &str = "cluster.id";
+        let bytes = read_if_present(store, &StorePath::new(META_PROPERTIES))?;
+        let name = bytes.and_then(|bytes| properties(&bytes).remove(SETTING));
+        Ok(GroupIdentity::from_iter(
+            name.map(|name| (SETTING, name.trim().to_owned())),
+        ))
+    }
+
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64> {
         let partitions = started
             .memory
@@ -91,4 +103,12 @@ impl Salvager for KafkaSalvager {
             .filter_map(|fate| Some((fate.name.clone(), fate.log_end.after?)));
         fates.chain(ends).collect()
     }
+}
+
+/// Reads a small file, or returns `None` if it is absent.
+fn read_if_present(store: &Store, path: &StorePath) -> Result<Option<Vec<u8>>, ReadError> {
+    let bytes = store.get(path).map(|file| read_small_file(&**file));
+    bytes
+        .transpose()
+        .map_err(|error| error.in_file(path.as_str()))
 }

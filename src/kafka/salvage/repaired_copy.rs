@@ -221,7 +221,10 @@ struct ConfiguredDirectories<'r> {
 impl<'r> ConfiguredDirectories<'r> {
     /// Returns `None` if the settings do not give the list, or leave it to a config provider.
     fn of(request: &'r RecoveryOptions) -> Option<Self> {
-        let get = |key| request.host_settings.get(key).map(|value| value.trim());
+        let get = |key| {
+            let value = request.settings.get(key).or(request.host_settings.get(key));
+            value.map(|value| value.trim())
+        };
         let list = get(LOG_DIRS).or_else(|| get("log.dir"))?;
         let mut paths: Vec<&str> = split_list(list).filter(|path| !path.is_empty()).collect();
         let log_dir_count = paths.len();

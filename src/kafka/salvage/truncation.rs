@@ -20,7 +20,7 @@ use crate::kafka::format::group_record::{self, GroupValue};
 use crate::kafka::format::layout::{self, GROUPS_TOPIC};
 use crate::kafka::format::{checkpoint, schema};
 use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::{BatchReader, read_small_file};
+use crate::kafka::startup::batches::BatchReader;
 use crate::recovery::history::{DELETED_SEGMENTS, MAX_LISTED, PARTITION};
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Fact, Finding, Location, Severity};
@@ -36,15 +36,13 @@ const MAX_DATED_EPOCHS: usize = 4;
 struct LeaderEpochs(Vec<(i32, i64)>);
 
 impl LeaderEpochs {
-    fn read(store: &Store, dir: &StorePath) -> Self {
-        let bytes = store
-            .get(&dir.join(layout::LEADER_EPOCHS))
-            .and_then(|file| read_small_file(&**file).ok());
-        Self(
-            bytes
-                .and_then(|bytes| checkpoint::entries(&bytes, checkpoint::epoch_entry).ok())
-                .unwrap_or_default(),
-        )
+    /// A missing or corrupt file shows no epochs. Recovery and `check` report the corruption.
+    fn read(store: &Store, dir: &StorePath) -> Result<Self, ReadError> {
+        let bytes = super::read_if_present(store, &dir.join(layout::LEADER_EPOCHS))?;
+        match bytes.map(|bytes| checkpoint::entries(&bytes, checkpoint::epoch_entry)) {
+            Some(Ok(epochs)) => Ok(Self(epochs)),
+            Some(Err(_)) | None => Ok(Self(Vec::new())),
+        }
     }
 
     /// Returns the offset at which an epoch ended, or `None` if it is the current one.
@@ -85,7 +83,7 @@ pub(super) fn earlier_truncation_findings(
     let mut findings = Vec::new();
     for dir in store.dirs().filter(is_of_users) {
         findings.extend(deleted_segments_finding(store, dir, reading)?);
-        epochs.insert(dir.as_str(), LeaderEpochs::read(store, dir));
+        epochs.insert(dir.as_str(), LeaderEpochs::read(store, dir)?);
     }
     findings.extend(commits_past_truncations(store, request, &epochs)?);
     findings.truncate(MAX_LISTED);
@@ -257,7 +255,7 @@ fn for_each_offset_commit(
         if layout::parse_dir_name(dir.as_str(), &[]).is_none_or(|name| name.topic != GROUPS_TOPIC) {
             continue;
         }
-        let coordinators = LeaderEpochs::read(store, &dir);
+        let coordinators = LeaderEpochs::read(store, &dir)?;
         let (mut batches, mut search) = (segment.batches(0), segment.intact_batch_finder());
         loop {
             let batch = match segment.next_item(&mut batches, &mut search)? {
@@ -336,8 +334,9 @@ pub(super) fn truncated_segments(
         let epoch = first
             .filter(|batch| batch.is_v2())
             .and_then(|batch| batch.header.leader_epoch().ok());
+        let epochs = LeaderEpochs::read(store, dir)?;
         if epoch
-            .and_then(|epoch| LeaderEpochs::read(store, dir).epoch_end_offset(epoch.into()))
+            .and_then(|epoch| epochs.epoch_end_offset(epoch.into()))
             .is_some_and(|end| end <= base)
         {
             truncated.push(InputSegment {

@@ -2,7 +2,7 @@
 
 use super::parallel_crc::VerifiedBatches;
 use super::{BrokerException, ExceptionDetails, StartupResult, fatal_exception_at};
-use crate::decode::num::usize_of;
+use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
 use crate::kafka::format::batch::{self, BatchHeader, TruncatedFieldError};
 use crate::kafka::format::compression::ZstdTrailingBytesHandling;
@@ -383,7 +383,18 @@ impl<'f> BatchReader<'f> {
             let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
             legacy::records(message, offset, inner, i32::MAX)
         };
-        let opened = records.records.iter().map(Record::size);
+        // A batch that fails yields no records, but decompressing it was work too.
+        let failed = (is_v2 && records.fault.is_some()).then(|| record::zstd_expansion(bytes));
+        let headers = records.records.iter().flat_map(|record| &record.headers);
+        let headers = headers.map(|(key, value)| {
+            u64_of(key.len().saturating_add(value.as_ref().map_or(0, Vec::len)))
+        });
+        let opened = records
+            .records
+            .iter()
+            .map(Record::size)
+            .chain(headers)
+            .chain(failed);
         self.decoded_bytes = opened.fold(self.decoded_bytes, u64::saturating_add);
         Ok(records)
     }

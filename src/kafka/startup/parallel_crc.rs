@@ -157,6 +157,10 @@ impl StripeScanner for BatchDecodeScanner {
 fn decodes_record_for_every_offset(header: &BatchHeader, bytes: &[u8]) -> Option<bool> {
     let first = header.offset().ok()?;
     let last = first.checked_add(header.last_offset_delta().ok()?.into())?;
+    // Leave a batch that may expand very much to the sequential reader, which has a budget for decompression.
+    if record::zstd_expansion(bytes) > 4 << 20 {
+        return None;
+    }
     // Use the strictest zstd mode, so that an accepted batch is valid for every release that supports zstd.
     let read = record::decode_records_until_error(bytes, ZstdTrailingBytesHandling::ToTheEnd);
     let offsets = read.records.iter().map(|record| record.offset);

@@ -6,6 +6,10 @@ use crate::decode::properties::has_malformed_unicode_escape;
 use crate::rocketmq::options::{FLUSH_TYPE, SYNC_FLUSH, UNSIMULATED_SETTINGS, file};
 use crate::store::{ReadAt, Store, StorePath};
 
+/// The setting that names the broker group. Only the nodes of one group have the same queues.
+pub(crate) const BROKER_NAME: &str = "brokerName";
+pub(crate) const CLUSTER_NAME: &str = "brokerClusterName";
+
 /// Every real `broker.conf` has at least one of these keys, which distinguishes it from other configuration files.
 const TYPICAL_KEYS: [&str; 5] = [
     "brokerName",
@@ -39,6 +43,8 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     let is_brokers = all
         .keys()
         .any(|key| is_known(key) || TYPICAL_KEYS.contains(&key.as_str()));
+    let mut host_settings = all.clone();
+    host_settings.retain(|key, _| key == BROKER_NAME || key == CLUSTER_NAME);
     let settings = all
         .into_iter()
         .filter(|(key, value)| {
@@ -47,7 +53,10 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
                 || file::is_nonpositive_pool_size(key, value)
         })
         .collect();
-    is_brokers.then_some(BrokerConf::new(file, settings))
+    is_brokers.then(|| BrokerConf {
+        host_settings,
+        ..BrokerConf::new(file, settings)
+    })
 }
 
 /// Returns true if a `broker.conf` setting may affect recovery or the advice. An unsimulated feature that is set to `false` does not, and

@@ -1,9 +1,9 @@
 //! Writes the intact messages of a commit log as JSON Lines, each once and under the topic that its producer sent it to.
 
-use super::is_intact;
 use super::progress::ProgressMeter;
-use super::staged::{StagedMessageStatus, StagedMessages, key_hash};
+use super::staged::{StagedMessageStatus, StagedMessages};
 use super::truncation::EarlierLogTruncation;
+use super::{group_identity, is_intact};
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
@@ -14,12 +14,14 @@ use crate::recovery::Progress;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::losses::Loss;
 use crate::rocketmq::advisor::{LowestCommittedOffsets, visit_annotated_losses};
+use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::consumer_offsets::tables::ConfigTables;
 use crate::rocketmq::contents::inspect::options_of;
 use crate::rocketmq::contents::look_up::look_up;
 use crate::rocketmq::format::message::{self, Transaction, property_value};
 use crate::rocketmq::format::{body, topics};
+use crate::rocketmq::open::broker_conf::BROKER_NAME;
 use crate::rocketmq::options::Options;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::config;
@@ -38,6 +40,8 @@ use std::collections::{BTreeMap, HashSet};
 #[serde(rename_all = "camelCase")]
 struct ExportedMessage<'m> {
     topic: &'m str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    broker_name: Option<&'m str>,
     queue_id: i32,
     /// The queue offset, or null for a message that has not reached its real queue.
     queue_offset: Option<i64>,
@@ -100,6 +104,7 @@ impl LostRanges {
 struct Exporter<'e> {
     store: &'e Store,
     selection: &'e ExportSelection,
+    broker_name: Option<String>,
     options: Options,
     delays: DelayLevels,
     /// For each queue of the schedule topic, the offset up to which it was delivered.
@@ -112,9 +117,9 @@ struct Exporter<'e> {
     staged: StagedMessages,
     lost: LostRanges,
     survivors_from: i64,
-    /// The `UNIQ_KEY` hashes of the messages that the log has more than once and that have already been exported.
+    /// The identities of the messages that the log has more than once and that have already been exported.
     exported: HashSet<u64>,
-    /// The `UNIQ_KEY` hashes of the messages that the log has more than once and that consumers can still receive.
+    /// The identities of the messages that the log has more than once and that consumers can still receive.
     served: HashSet<u64>,
     summary: ExportSummary,
 }
@@ -146,6 +151,10 @@ pub(super) fn export(
     let mut exporter = Exporter {
         store,
         selection,
+        broker_name: match request.host_settings.get(BROKER_NAME) {
+            Some(name) => Some(name.trim().to_owned()),
+            None => group_identity(store)?.remove(BROKER_NAME),
+        },
         delays: DelayLevels::parse(&options.message_delay_level).unwrap_or_default(),
         delay_offsets: config::read_delay_queue_offsets(store, release.known)?,
         timer_read_ms: timer::read_checkpoint(&Overlay::over(store))?.last_read_time_ms,
@@ -164,15 +173,33 @@ pub(super) fn export(
         lost,
     };
     let mut meter = ProgressMeter::new(store, progress);
+    // Bytes without a record are damage only if a record follows them. Otherwise they are the unwritten end of the log.
+    let (mut damaged, mut follows_damage) = (0u64, false);
+    let mut ends_in_damage = false;
     records::scan_log(store, RecordDetail::Bytes, &mut |piece| match piece {
-        ScanItem::Record(record)
-            if is_intact(&record) && !message::is_repair_filler(record.stored.sys_flag) =>
-        {
+        ScanItem::Record(record) if is_intact(&record) => {
+            damaged = damaged.saturating_add(std::mem::take(&mut follows_damage).into());
+            ends_in_damage = false;
+            if message::is_repair_filler(record.stored.sys_flag) {
+                return Ok(());
+            }
             meter.add(&record);
             exporter.export_record_if_selected(&record, line)
         }
-        _ => Ok(()),
+        ScanItem::Record(record) => {
+            let is_damaged = !message::is_repair_filler(record.stored.sys_flag);
+            follows_damage |= is_damaged;
+            ends_in_damage |= is_damaged;
+            Ok(())
+        }
+        ScanItem::Corrupt(_) => {
+            follows_damage = true;
+            Ok(())
+        }
     })?;
+    if !selection.only_lost {
+        exporter.summary.damaged_ranges = damaged.saturating_add(ends_in_damage.into());
+    }
     Ok(exporter.summary)
 }
 
@@ -202,23 +229,36 @@ impl Exporter<'_> {
             || record.offset >= self.survivors_from
             || form.has_destroyed_copy;
         let is_selected = is_lost || !self.selection.only_lost;
-        if let Some(key) = key_hash(record).filter(|key| self.staged.repeated.contains(key)) {
-            // Export a lost retry message even if the original survives, because the consumer group is still waiting for the retry.
-            let is_retry = topics::is_retry_or_dead_letter(&form.real_topic);
-            let is_duplicate = match is_selected {
-                true => !is_retry && self.served.contains(&key) || !self.exported.insert(key),
-                false => !is_retry && self.served.insert(key),
-            };
-            if is_duplicate {
+        let repeated = Some(record)
+            .filter(|_| !self.staged.repeated.is_empty())
+            .and_then(MessageForm::of)
+            .filter(|stored| self.staged.repeated.contains(&stored.id()));
+        let id = repeated
+            .map(|stored| stored.id_in_topic(&self.original_topic(record, &form.real_topic)));
+        let is_retry = topics::is_retry_or_dead_letter(&form.real_topic);
+        if !is_selected {
+            self.served.extend(id.filter(|_| !is_retry));
+            return Ok(());
+        }
+        // A record that a producer sent is never a duplicate. A lost retry is exported even if the original survives, because the consumer
+        // group is still waiting for the retry.
+        let is_redelivery = self.staged.redeliveries.contains(&record.offset);
+        let is_duplicate = id.is_some_and(|id| {
+            (is_retry || is_redelivery) && self.exported.contains(&id)
+                || is_redelivery && !is_retry && self.served.contains(&id)
+        });
+        if is_duplicate {
+            return Ok(());
+        }
+        let message = match self.encode_if_passes_filter(record, &form) {
+            Ok(Some(message)) => message,
+            Ok(None) => return Ok(()),
+            Err(Undecodable) => {
+                self.summary.undecoded = self.summary.undecoded.saturating_add(1);
                 return Ok(());
             }
-        }
-        let Some(message) = is_selected
-            .then(|| self.encode_if_passes_filter(record, &form))
-            .flatten()
-        else {
-            return Ok(());
         };
+        self.exported.extend(id);
         let summary = &mut self.summary;
         for (count, applies) in [
             (&mut summary.exported, true),
@@ -358,10 +398,11 @@ impl Exporter<'_> {
         &self,
         record: &Record<'_>,
         form: &RecordDeliveryState<'_>,
-    ) -> Option<EncodedMessage> {
+    ) -> Result<Option<EncodedMessage>, Undecodable> {
         let mut cursor = Cursor::whole(record.bytes);
-        message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
-        let header = message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok()?;
+        message::parse_size_and_magic(&mut cursor, &mut ()).map_err(|_| Undecodable)?;
+        let header = message::parse_header_and_body(&mut cursor, None, true, &mut ())
+            .map_err(|_| Undecodable)?;
         let topic = self.original_topic(record, &form.real_topic);
         let real_queue = form
             .is_staged
@@ -375,6 +416,7 @@ impl Exporter<'_> {
             .filter(|_| record.offset < self.survivors_from);
         let mut message = ExportedMessage {
             topic: &topic,
+            broker_name: self.broker_name.as_deref(),
             queue_id: real_queue.unwrap_or(header.queue_id),
             queue_offset: (!form.is_staged).then_some(header.queue_offset),
             stored_topic: (form.stored_topic != topic).then_some(&form.stored_topic),
@@ -395,15 +437,15 @@ impl Exporter<'_> {
             body: String::new(),
         };
         if !self.passes_filter(record, &message) {
-            return None;
+            return Ok(None);
         }
         let body = body::decompress_body(header.body, header.sys_flag);
         message.compressed = body.is_none();
         message.body = BASE64_STANDARD.encode(body.as_deref().unwrap_or(header.body));
-        Some(EncodedMessage {
-            json: serde_json::to_string(&message).ok()?,
+        Ok(Some(EncodedMessage {
+            json: serde_json::to_string(&message).map_err(|_| Undecodable)?,
             is_still_compressed: message.compressed,
-        })
+        }))
     }
 
     fn passes_filter(&self, record: &Record<'_>, message: &ExportedMessage<'_>) -> bool {
@@ -430,6 +472,9 @@ impl Exporter<'_> {
         *filter == Filter::default() || filter.matches_row(&row(), |name| property(record, name))
     }
 }
+
+/// The error for an intact record that has no line in the export.
+struct Undecodable;
 
 struct EncodedMessage {
     json: String,

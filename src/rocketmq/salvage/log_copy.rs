@@ -1,7 +1,7 @@
 //! Reads a commit log as one of several replicas. Every replica has the same bytes at the same physical offsets.
 
-use super::is_intact;
 use super::truncation::EarlierLogTruncation;
+use super::{is_intact, read_start};
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{
     LogCopy, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplicationInfo,
@@ -43,10 +43,15 @@ impl ReplicaCommitLog {
                 .get(key)
                 .is_some()
         });
-        let epochs = layout::EPOCHS.iter().find_map(|name| {
-            let file = store.get(&StorePath::new(name))?;
-            epoch_file::parse_epochs(&read_range(&**file, 0..file.size().min(1 << 20)).ok()?).ok()
-        });
+        // The broker falls back on the second file if the first is missing or corrupt.
+        let mut epochs = None;
+        for name in layout::EPOCHS {
+            let parsed = read_start(store, name)?.map(|bytes| epoch_file::parse_epochs(&bytes));
+            if let Some(Ok(parsed)) = parsed {
+                epochs = Some(parsed);
+                break;
+            }
+        }
         Ok(Self {
             info: LogReplicationInfo {
                 start: files.first().map_or(0, |(start, _)| *start),
@@ -219,6 +224,7 @@ fn comparable_log_entry(record: &Record<'_>, epoch: i64) -> LogEntry {
         end: record.end(),
         messages: 1,
         hash: FixedState::default().hash_one((record.size, record.body_crc, record.topic, time_ms)),
+        unprotected_hash: FixedState::default().hash_one(record.bytes),
         epoch,
         time_ms,
         is_filler: message::is_repair_filler(record.stored.sys_flag),

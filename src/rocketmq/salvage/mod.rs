@@ -9,12 +9,14 @@ mod truncation;
 
 use super::analysis::losses::records::Record;
 use super::contents::running::BrokerStateAfterStartup;
-use crate::broker::salvage::{ExportSelection, ExportSummary, LogCopies, Salvager};
+use super::format::{broker_identity, layout};
+use super::open::broker_conf::{BROKER_NAME, CLUSTER_NAME};
+use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogCopies, Salvager};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::facts;
 use crate::recovery::history::{LOGGED, MAX_LISTED};
 use crate::recovery::{Fact, Finding, Progress, Severity, server_log};
-use crate::store::{ReadError, Store};
+use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::BTreeMap;
 use truncation::EarlierLogTruncation;
 
@@ -73,6 +75,10 @@ impl Salvager for RocketMqSalvager {
         Ok(copies)
     }
 
+    fn group_identity(&self, store: &Store) -> Result<GroupIdentity, ReadError> {
+        group_identity(store)
+    }
+
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64> {
         let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
         memory
@@ -88,4 +94,26 @@ fn is_intact(record: &Record<'_>) -> bool {
         && record.has_intact_body
         && record.topic.is_some()
         && !record.has_zeroed_key_properties()
+}
+
+/// Returns the names of the broker group and its cluster, from the identity file of controller mode or else from the store's settings file.
+fn group_identity(store: &Store) -> Result<GroupIdentity, ReadError> {
+    let [name, _] = layout::IDENTITY;
+    let stored = read_start(store, name)?;
+    if let Some(stored) = stored.and_then(|bytes| broker_identity::parse_identity(&bytes, false)) {
+        return Ok([(BROKER_NAME, stored.broker), (CLUSTER_NAME, stored.cluster)].into());
+    }
+    let configured = |key| Some((key, store.host_settings.get(key)?.trim().to_owned()));
+    // A cluster has many groups, so its name alone identifies none.
+    Ok(match configured(BROKER_NAME) {
+        Some(name) => [name].into_iter().chain(configured(CLUSTER_NAME)).collect(),
+        None => GroupIdentity::new(),
+    })
+}
+
+/// Reads up to 1 MiB of a small file, or returns `None` if it is absent.
+fn read_start(store: &Store, name: &str) -> Result<Option<Vec<u8>>, ReadError> {
+    let file = store.get(&StorePath::new(name));
+    let bytes = file.map(|file| read_range(&**file, 0..file.size().min(1 << 20)));
+    bytes.transpose().map_err(|error| error.in_file(name))
 }

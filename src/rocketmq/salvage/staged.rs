@@ -1,6 +1,6 @@
 //! Decides which stored form of a delayed, timer, transactional or retried message is exported.
 //!
-//! Such a message is stored several times with the same `UNIQ_KEY`: first in a staging topic, then under its real topic, and again for
+//! Such a message is stored several times: first in a staging topic, then under its real topic, and again for
 //! each retry. A staged record is exported only if no intact later form exists and the message was neither rolled back nor recalled.
 
 use super::is_intact;
@@ -8,13 +8,13 @@ use super::progress::ProgressMeter;
 use super::truncation::EarlierLogTruncation;
 use crate::decode::num::long_of;
 use crate::recovery::Progress;
+use crate::rocketmq::analysis::losses::identity::{MessageForm, WaitingMessages};
 use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, ScanItem};
-use crate::rocketmq::format::message::{self, property_value};
+use crate::rocketmq::format::message;
 use crate::rocketmq::format::topics;
 use crate::store::{ReadError, ReadWindow, Store};
 use foldhash::quality::FixedState;
-use std::collections::{BTreeMap, HashMap, HashSet};
-use std::hash::BuildHasher;
+use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
 
 /// What a first pass over the log finds out about delayed, timer, transactional and retried messages, so that each is exported only once.
@@ -22,8 +22,10 @@ use std::ops::Range;
 pub(super) struct StagedMessages {
     /// The delayed, timer and half messages that have no later copy in the log, by log offset.
     pub last_forms: BTreeMap<i64, StagedMessageStatus>,
-    /// The `UNIQ_KEY` hashes of the messages that are stored under a real or retry topic more than once.
+    /// The [`MessageForm::id`] of each message that is stored under a real or retry topic more than once.
     pub repeated: HashSet<u64, FixedState>,
+    /// The log offsets of the records with which the broker delivered a staged message for a second time.
+    pub redeliveries: HashSet<i64, FixedState>,
     /// The ranges of the log in which messages are destroyed.
     pub destroyed: Vec<Range<i64>>,
     /// The store time of the newest record.
@@ -39,24 +41,15 @@ pub(super) enum StagedMessageStatus {
     Ended,
 }
 
-/// Returns the hash of a record's `UNIQ_KEY`.
-pub(super) fn key_hash(record: &Record<'_>) -> Option<u64> {
-    property_value(record.properties, "UNIQ_KEY").map(hash)
-}
-
-fn hash(key: &[u8]) -> u64 {
-    FixedState::default().hash_one(key)
-}
-
 /// The state of the log scan that matches delayed, timer and half messages with their later copies.
 #[derive(Default)]
 struct StagedMessageScanner {
     result: StagedMessages,
-    /// The log offset of the latest record of each undelivered delayed, timer or half message, by `UNIQ_KEY` hash.
-    waiting: HashMap<u64, i64, FixedState>,
+    /// The log offset of the latest record of each undelivered delayed, timer or half message.
+    waiting: WaitingMessages<i64>,
     /// The log offset of each undecided half message, by its queue offset.
     halves: BTreeMap<i64, i64>,
-    /// The `UNIQ_KEY` hashes of the delayed, timer and half messages that were delivered to their real topic.
+    /// The identities of the delayed, timer and half messages that were delivered to their real topic.
     delivered: HashSet<u64, FixedState>,
 }
 
@@ -107,49 +100,47 @@ impl StagedMessageScanner {
             return self.apply_transaction_op_record(store, record);
         }
         let is_staged = topics::is_deferred_delivery_topic(&topic);
-        if let Some(recalled) = property_value(record.properties, "TIMER_DEL_UNIQKEY") {
-            // Since 5.3.2 the key of a recalled timer message is prefixed with its topic and a plus sign.
-            let key = recalled
-                .rsplit(|byte| *byte == b'+')
-                .next()
-                .unwrap_or(recalled);
-            self.forget_staged_record(hash(key));
+        if let Some(recalled) = self.waiting.take_recalled(record) {
+            for offset in recalled {
+                self.result.last_forms.remove(&offset);
+            }
             return Ok(());
         }
-        let key = key_hash(record);
-        let was_staged = key.is_some_and(|key| self.forget_staged_record(key));
-        if is_staged && key.is_none_or(|key| !self.delivered.contains(&key) || was_staged) {
+        let form = MessageForm::of(record);
+        let earlier = form.and_then(|form| self.waiting.take_predecessor(&form));
+        if let Some(offset) = earlier {
+            self.result.last_forms.remove(&offset);
+        }
+        // After a crash the broker repeats its last steps, so it can copy a staged message that it has already delivered.
+        let is_repeated_step = form.is_some_and(|form| {
+            form.is_broker_copy
+                && earlier.is_none()
+                && self.delivered.contains(&form.id_in_destination())
+        });
+        if is_staged && !is_repeated_step {
             self.result
                 .last_forms
                 .insert(record.offset, StagedMessageStatus::Pending);
-            self.waiting.extend(key.map(|key| (key, record.offset)));
+            if let Some(form) = form {
+                self.waiting.insert(form, record.offset, record.offset);
+            }
             if topic == topics::HALF {
                 self.halves
                     .insert(record.stored.queue_offset, record.offset);
             }
         }
-        if let Some(key) = key {
-            let real_topic =
-                property_value(record.properties, "REAL_TOPIC").map(message::decode_text);
-            let is_retry = topics::is_retry_or_dead_letter(
-                real_topic
-                    .as_deref()
-                    .filter(|_| is_staged)
-                    .unwrap_or(&topic),
-            );
-            let is_second_delivery =
-                !is_staged && (was_staged || real_topic.is_some()) && !self.delivered.insert(key);
-            if is_retry || is_second_delivery {
-                self.result.repeated.insert(key);
-            }
+        let Some(form) = form else { return Ok(()) };
+        if !is_staged && form.is_broker_copy && !topics::is_internal(&topic) {
+            self.delivered.insert(form.id_in_destination());
+        }
+        let is_redelivery = is_repeated_step && !is_staged;
+        if is_redelivery {
+            self.result.redeliveries.insert(record.offset);
+        }
+        if form.is_retry || is_redelivery {
+            self.result.repeated.insert(form.id());
         }
         Ok(())
-    }
-
-    /// Drops the pending delayed, timer or half record with this `UNIQ_KEY` hash. Returns true if there was one.
-    fn forget_staged_record(&mut self, key: u64) -> bool {
-        let offset = self.waiting.remove(&key);
-        offset.is_some_and(|offset| self.result.last_forms.remove(&offset).is_some())
     }
 
     fn apply_transaction_op_record(

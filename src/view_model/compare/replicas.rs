@@ -36,6 +36,15 @@ pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> Rep
         language,
     };
     let logs = comparison.differing_logs();
+    if comparison.is_unconfirmed && logs.clone().any(|log| log.diverges_at.is_some()) {
+        return ReplicaAdvice {
+            action: AdvisedAction::Unknown,
+            tone: Tone::Warn,
+            headline: language.sentence("replicas.unrelated", &facts! {}),
+            steps: vec![writer.broker_sentence("replicas.confirm", &facts! {})],
+            leader: None,
+        };
+    }
     let copies = logs.clone().flat_map(|log| &log.nodes);
     let leaders: BTreeSet<usize> = logs.clone().map(|log| log.leader).collect();
     let leader = leaders.first().copied().filter(|_| leaders.len() == 1);
@@ -49,11 +58,13 @@ pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> Rep
         Some(ReplicaFix::Repair) => AdvisedAction::Repair,
         Some(ReplicaFix::Replace) => AdvisedAction::Restore,
         _ if comparison.nodes.iter().any(|node| !node.starts) => AdvisedAction::Unknown,
+        _ if comparison.has_unexplained_difference() => AdvisedAction::Unknown,
         _ if must_appoint => AdvisedAction::Configure,
         _ => AdvisedAction::Start,
     };
     let is_complete = logs.clone().all(|log| log.best.contains(&log.leader));
     let key = match (leaders.len(), is_complete) {
+        (0, _) if comparison.has_unexplained_difference() => "replicas.not-equal",
         (0, _) => "replicas.same",
         (1, true) => "replicas.leader",
         (1, false) => "replicas.leader-incomplete",
@@ -91,6 +102,8 @@ pub fn json(comparison: &ReplicaComparison) -> serde_json::Value {
     serde_json::json!({
         "nodes": comparison.nodes,
         "logs": comparison.logs,
+        "confirmed": !comparison.is_unconfirmed,
+        "recreated": comparison.recreated,
         "advice": { "action": action, "sentence": sentence, "leader": leader },
     })
 }
@@ -148,6 +161,51 @@ impl AdviceWriter<'_> {
         )
     }
 
+    /// Returns a node's path as one word of a shell command.
+    fn argument(&self, node: usize) -> String {
+        let name = self
+            .comparison
+            .nodes
+            .get(node)
+            .map_or("", |node| node.name.as_str());
+        let is_plain = |c: char| c.is_alphanumeric() || "/._-+:=,@%".contains(c);
+        match name.chars().all(is_plain) {
+            true => name.to_owned(),
+            false => format!("'{}'", name.replace('\'', "'\\''")),
+        }
+    }
+
+    fn list_of_logs(&self, logs: &[&str]) -> String {
+        let names = logs.get(..MAX_NAMED_LOGS).unwrap_or(logs).join(", ");
+        match logs.len().saturating_sub(MAX_NAMED_LOGS) {
+            0 => names,
+            more => self
+                .language
+                .plain("replicas.more-logs", &facts! { names = names, n = more }),
+        }
+    }
+
+    /// Returns what the operator must find out before any copy is replaced.
+    fn things_to_settle_first(&self) -> Vec<Sentence> {
+        let comparison = self.comparison;
+        let mut steps = Vec::new();
+        if comparison.is_unconfirmed {
+            steps.push(self.broker_sentence("replicas.confirm", &facts! {}));
+        }
+        if !comparison.recreated.is_empty() {
+            let logs: Vec<&str> = comparison.recreated.iter().map(String::as_str).collect();
+            let facts = facts! { logs = self.list_of_logs(&logs) };
+            steps.push(self.language.sentence("replicas.recreated", &facts));
+        }
+        let altered = comparison.logs.iter().filter_map(|log| {
+            let facts =
+                facts! { log = Fact::path(&log.name), n = log.altered, offset = log.altered_at? };
+            Some(self.broker_sentence("replicas.altered", &facts))
+        });
+        steps.extend(altered.take(MAX_NAMED_LOGS));
+        steps
+    }
+
     /// Returns the localized text for `key`, filled with `facts`. For Kafka nodes, the text `<key>.partitions` is used instead if it
     /// exists.
     fn broker_sentence(&self, key: &str, facts: &Facts) -> Sentence {
@@ -159,11 +217,10 @@ impl AdviceWriter<'_> {
 
     fn advice_steps(&self) -> Vec<Sentence> {
         let comparison = self.comparison;
-        let mut steps: Vec<Sentence> = comparison
-            .differing_logs()
-            .flat_map(|log| self.export_advice_for_diverged_nodes(log))
-            .take(MAX_NAMED_LOGS)
-            .collect();
+        let mut steps = self.things_to_settle_first();
+        let logs = comparison.differing_logs();
+        let exports = logs.flat_map(|log| self.export_advice_for_diverged_nodes(log));
+        steps.extend(exports.take(MAX_NAMED_LOGS));
         steps.extend(
             self.sentences_by_node_and_leader("replicas.repair", |_, copy| {
                 copy.fix == ReplicaFix::Repair
@@ -180,7 +237,10 @@ impl AdviceWriter<'_> {
             .enumerate()
             .filter(|(_, node)| !node.starts);
         steps.extend(failing.map(|(node, _)| {
-            self.broker_sentence("replicas.fails", &facts! { node = self.node_name(node) })
+            self.broker_sentence(
+                "replicas.fails",
+                &facts! { node = self.node_name(node), path = self.argument(node) },
+            )
         }));
         let is_appointed = |log: &ComparedLog, copy: &ReplicaLogStatus| {
             !log.elected
@@ -224,7 +284,7 @@ impl AdviceWriter<'_> {
             };
             let facts = facts! {
                 node = self.node_name(node), leader = self.node_name(log.leader), log = Fact::path(&log.name), offset = offset,
-                n = copy.forked, filter = filter,
+                n = copy.forked, filter = filter, path = self.argument(node),
             };
             Some(self.broker_sentence("replicas.export", &facts))
         };
@@ -252,20 +312,15 @@ impl AdviceWriter<'_> {
             }
         }
         let sentence = |((node, leader), logs): ((usize, usize), Vec<&str>)| {
-            let mut names = logs.get(..MAX_NAMED_LOGS).unwrap_or(&logs).join(", ");
-            if let more @ 1.. = logs.len().saturating_sub(MAX_NAMED_LOGS) {
-                names = self
-                    .language
-                    .plain("replicas.more-logs", &facts! { names = names, n = more });
-            }
+            let names = self.list_of_logs(&logs);
             let others = self
                 .comparison
                 .nodes
                 .iter()
                 .enumerate()
                 .filter(|(other, _)| *other != node);
-            let others: Vec<&str> = others.map(|(_, other)| other.name.as_str()).collect();
-            let facts = facts! { node = self.node_name(node), leader = self.node_name(leader), logs = names, others = others.join(" ") };
+            let others: Vec<String> = others.map(|(other, _)| self.argument(other)).collect();
+            let facts = facts! { node = self.node_name(node), leader = self.node_name(leader), logs = names, path = self.argument(node), others = others.join(" ") };
             self.broker_sentence(key, &facts)
         };
         groups.into_iter().map(sentence).collect()

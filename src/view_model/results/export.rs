@@ -8,6 +8,8 @@ use crate::language::{Language, Sentence};
 pub fn sentences(summary: &ExportSummary, language: Language) -> Vec<Sentence> {
     let caveats = [
         ("exported.destroyed", summary.destroyed),
+        ("exported.undecoded", summary.undecoded),
+        ("exported.damaged", summary.damaged_ranges),
         ("exported.undecided", summary.undecided),
         ("exported.refetched", summary.refetched),
         ("exported.compressed", summary.still_compressed),

@@ -12,7 +12,7 @@ use storescope::recovery::Outcome;
 use storescope::view_model::browse::message_filter;
 use storescope::view_model::results::export;
 
-/// Prints the selected messages. The status is 1 if some lost messages are too damaged to be exported.
+/// Prints the selected messages. The status is 1 if some of them could not be exported.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     let names = message_filter::fields_for_broker(outcome);
     let parsed = message_filter::parse(&args.filter, names);
@@ -52,7 +52,5 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         queue_note(args.language.text("exported.no-startup"));
         return answer.finish(2);
     }
-    answer.finish(u8::from(
-        summary.destroyed > 0 || summary.still_compressed > 0,
-    ))
+    answer.finish(u8::from(!summary.is_complete()))
 }

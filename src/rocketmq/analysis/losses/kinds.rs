@@ -1,29 +1,56 @@
 //! Decides whether a lost record is a user message, the broker's bookkeeping or a rolled-back transaction.
 //!
-//! A delayed, timer or transactional message is stored in a staging topic first and under its real topic later, with the same `UNIQ_KEY`.
+//! A delayed, timer or transactional message is stored in a staging topic first and under its real topic later; see [`super::identity`].
 //! Only the last stored form counts as the user's message. A lost record of a staging topic is therefore not classified until the scan
 //! reaches a later form, the transaction's op record or the end of the log.
 
+use super::identity::{MessageForm, StagedKey, WaitingMessages, possible_original_topics};
 use super::records::Record;
 use crate::recovery::result::losses::{Loss, LossKind};
 use crate::rocketmq::format::message::{self, property_value};
 use crate::rocketmq::format::topics;
 use foldhash::fast::FixedState;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
-use std::hash::BuildHasher;
+
+/// A lost user message, unless it turns out to be a retry of one that is already listed.
+struct UserLoss {
+    loss: Loss,
+    /// The message's identity in the topic that it is in or on its way to.
+    id: Option<u64>,
+    /// For a retry, the identities that its original may have. Otherwise it is empty.
+    original_ids: Vec<u64>,
+}
+
+impl UserLoss {
+    fn new(loss: Loss, form: Option<&MessageForm>, destination: &str, properties: &[u8]) -> Self {
+        let original_ids = match form {
+            Some(form) if form.is_retry => possible_original_topics(properties, destination)
+                .map(|topic| form.id_in_topic(&topic))
+                .chain([form.id_in_destination()])
+                .collect(),
+            _ => Vec::new(),
+        };
+        Self {
+            loss,
+            id: original_ids
+                .first()
+                .copied()
+                .or(form.map(MessageForm::id_in_destination)),
+            original_ids,
+        }
+    }
+}
 
 /// Classifies each lost record as a user message, broker bookkeeping or a rolled-back transaction, and passes it to a visitor.
 pub(super) struct LossClassifier<'v> {
-    /// Lost delayed, timer and half messages that are not classified yet, by `UNIQ_KEY`. The flag is true if the message's destination is a
-    /// retry topic.
-    staged: BTreeMap<String, (Loss, bool)>,
-    /// The `UNIQ_KEY` of each lost half message, by its queue offset.
-    halves: BTreeMap<i64, String>,
+    /// Lost delayed, timer and half messages that are not classified yet.
+    staged: WaitingMessages<UserLoss>,
+    /// The lost half messages, by queue offset.
+    halves: BTreeMap<i64, StagedKey>,
     /// The queue offsets of the half messages that op records mark as committed or rolled back. Op records before the first damage are not
     /// read.
     decided: BTreeSet<i64>,
-    /// Hashes of the `UNIQ_KEY`s that were already reported as lost user messages. Hashes take a fraction of the memory that the keys
-    /// would.
+    /// The identities of the messages that were already reported as lost user messages.
     listed: HashSet<u64, FixedState>,
     /// For each queue of the schedule topic, the offset up to which the broker has delivered it.
     delivered: BTreeMap<i32, i64>,
@@ -34,7 +61,7 @@ impl<'v> LossClassifier<'v> {
     /// Creates a classifier. `delivered` has the offset up to which each delay queue was delivered, by queue id.
     pub fn new(delivered: BTreeMap<i32, i64>, visit: &'v mut dyn FnMut(Loss)) -> Self {
         Self {
-            staged: BTreeMap::new(),
+            staged: WaitingMessages::default(),
             halves: BTreeMap::new(),
             decided: BTreeSet::new(),
             listed: HashSet::default(),
@@ -54,9 +81,12 @@ impl<'v> LossClassifier<'v> {
         if self.staged.is_empty() {
             return;
         }
-        let key = property_value(record.properties, "UNIQ_KEY").map(message::decode_text);
-        if let Some((earlier, _)) = key.and_then(|key| self.staged.remove(&*key)) {
-            self.emit(earlier, LossKind::Internal);
+        let superseded = self.staged.take_recalled(record).unwrap_or_else(|| {
+            let form = MessageForm::of(record);
+            Vec::from_iter(form.and_then(|form| self.staged.take_predecessor(&form)))
+        });
+        for earlier in superseded {
+            self.emit(earlier.loss, LossKind::Internal);
         }
     }
 
@@ -66,21 +96,23 @@ impl<'v> LossClassifier<'v> {
         for offset in topics::parse_resolved_half_offsets(body) {
             self.decided.insert(offset);
             let key = self.halves.remove(&offset);
-            if let Some((half, _)) = key.and_then(|key| self.staged.remove(&key)) {
-                self.emit(half, LossKind::Aborted);
+            if let Some(half) = key.and_then(|key| self.staged.remove(&key)) {
+                self.emit(half.loss, LossKind::Aborted);
             }
         }
     }
 
     /// Classifies and reports a lost message. A delayed, timer or half message is held back, because a later copy may follow in the log.
-    /// `properties` are empty if the record is destroyed.
-    pub fn add(&mut self, loss: Loss, properties: &[u8]) {
+    /// `record` is `None` if it is destroyed.
+    pub fn add(&mut self, loss: Loss, record: Option<&Record<'_>>) {
+        let properties = record.map_or(&[][..], |record| record.properties);
+        let form = record.and_then(MessageForm::of);
         if !topics::is_deferred_delivery_topic(&loss.topic) {
             return match topics::is_internal(&loss.topic) {
                 true => self.emit(loss, LossKind::Internal),
                 false => {
-                    let is_retry = topics::is_retry_or_dead_letter(&loss.topic);
-                    self.emit_user_loss(loss, is_retry);
+                    let topic = loss.topic.clone();
+                    self.emit_user_loss(UserLoss::new(loss, form.as_ref(), &topic, properties));
                 }
             };
         }
@@ -94,7 +126,7 @@ impl<'v> LossClassifier<'v> {
             return self.emit(loss, LossKind::Internal);
         }
         let offset = loss.slot.offset();
-        let Some(key) = loss.uniq_key.clone() else {
+        let Some((form, record)) = form.zip(record) else {
             let is_done = match loss.topic.as_str() {
                 topics::HALF => self.decided.contains(&offset),
                 topics::SCHEDULE => self
@@ -112,38 +144,31 @@ impl<'v> LossClassifier<'v> {
                 },
             );
         };
-        if loss.topic == topics::HALF {
-            self.halves.insert(offset, key.clone());
+        let is_half = loss.topic == topics::HALF;
+        let pending = UserLoss::new(loss, Some(&form), &real_topic, properties);
+        let key = self.staged.insert(form, record.offset, pending);
+        if is_half {
+            self.halves.insert(offset, key);
         }
-        self.staged
-            .insert(key, (loss, topics::is_retry_or_dead_letter(&real_topic)));
     }
 
     /// Reports the lost delayed, timer and half messages that have no later copy in the log. They had not been delivered, so they count as
     /// user messages.
     pub fn report_remaining_pending_losses(&mut self) {
         let mut pending: Vec<_> = std::mem::take(&mut self.staged).into_values().collect();
-        pending.sort_by_key(|(loss, _)| loss.physical_offset);
-        for (loss, is_retry) in pending {
-            self.emit_user_loss(loss, is_retry);
+        pending.sort_by_key(|pending| pending.loss.physical_offset);
+        for loss in pending {
+            self.emit_user_loss(loss);
         }
     }
 
     /// Emits the loss of a user message. A retry counts as internal if the original message is already listed.
-    fn emit_user_loss(&mut self, loss: Loss, is_retry: bool) {
-        let hash = loss
-            .uniq_key
-            .as_ref()
-            .map(|key| FixedState::default().hash_one(key));
-        let is_listed = hash.is_some_and(|hash| !self.listed.insert(hash));
-        self.emit(
-            loss,
-            if is_retry && is_listed {
-                LossKind::Internal
-            } else {
-                LossKind::User
-            },
-        );
+    fn emit_user_loss(&mut self, lost: UserLoss) {
+        if lost.original_ids.iter().any(|id| self.listed.contains(id)) {
+            return self.emit(lost.loss, LossKind::Internal);
+        }
+        self.listed.extend(lost.id);
+        self.emit(lost.loss, LossKind::User);
     }
 
     fn emit(&mut self, loss: Loss, kind: LossKind) {

@@ -17,6 +17,7 @@
 mod corrupt_ranges;
 mod entry_index;
 pub(crate) mod file_names;
+pub(crate) mod identity;
 mod kinds;
 mod queues;
 pub(crate) mod records;
@@ -406,7 +407,7 @@ impl<'s> LossFinder<'_, 's> {
             place: Some(record.place.clone()),
             ..loss_without_details(&queue.key, offset)
         };
-        self.kinds.add(loss, record.properties);
+        self.kinds.add(loss, Some(record));
         Ok(())
     }
 
@@ -644,7 +645,7 @@ impl<'s> LossFinder<'_, 's> {
     }
 
     fn report_loss_without_record(&mut self, loss: Loss) {
-        self.kinds.add(loss, &[]);
+        self.kinds.add(loss, None);
     }
 }
 
