@@ -17,7 +17,8 @@ use crate::view_model::results::verdict::{
 const OTHER_PLAN_NOTES: [&str; 3] = ["plan-if-slave", "plan-if-follower", ONLY_WITHOUT_REPLICAS];
 /// The IDs of findings that a repair can fix, so the summary does not advise restoring from a backup for them. If a plan leaves such a
 /// finding unfixed, the plan lists it as a prerequisite instead.
-const REPAIRABLE_FINDINGS: [&str; 4] = [
+const REPAIRABLE_FINDINGS: [&str; 5] = [
+    "k-metadata-hole",
     "k-metadata-cut",
     "k-not-here",
     "k-not-here-deleted",
