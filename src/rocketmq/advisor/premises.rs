@@ -30,14 +30,16 @@ pub(super) fn premises(
     let may_lack_messages = store.get(&layout::abort_file()).is_some()
         && flush_type.is_none_or(|value| value != SYNC_FLUSH)
         && role != ReplicationRole::Follower;
-    let times = started.outcome.map.clock.iter().map(|(_, time)| *time);
+    let mut times = started.outcome.map.clock.iter().map(|(_, time)| *time);
     BrokerPremises {
         role: premise,
         files: match store.is_dir(&layout::config_dir()) {
             true => Premise::new(PremiseState::Read, "files.complete"),
             false => Premise::new(PremiseState::Unknown, "files.no-config"),
         },
-        unflushed_after: times.last().filter(|time| may_lack_messages && *time > 0),
+        unflushed_after: times
+            .next_back()
+            .filter(|time| may_lack_messages && *time > 0),
     }
 }
 
