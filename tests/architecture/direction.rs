@@ -8,7 +8,7 @@ fn root() -> &'static Path {
 }
 
 /// Returns the path from the repository root and the text of every Rust file under a directory.
-fn sources(folder: &str) -> Vec<(String, String)> {
+pub fn sources(folder: &str) -> Vec<(String, String)> {
     let mut sources = Vec::new();
     let mut todo: Vec<PathBuf> = vec![root().join(folder)];
     while let Some(path) = todo.pop() {

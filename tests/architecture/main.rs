@@ -4,6 +4,7 @@
 mod support;
 
 mod direction;
+mod discarded_errors;
 mod docs;
 mod former_paths;
 mod language;

@@ -119,19 +119,12 @@ fn the_log_directories_of_one_broker_are_one_store() {
 
 #[test]
 fn the_script_for_several_paths_is_that_for_their_folder() {
-    let (store, [first, second]) = two_log_directories();
-    crate::advice::overwrite(
-        &second.join("orders-0/00000000000000000000.log"),
-        100,
-        &[0; 64],
-    );
-    let options = [second.display().to_string()];
-    let script = run("plan --sh --plan 2", &first, &options);
-    let expected = store.run("plan --sh --plan 2");
-    assert_eq!(
-        (script.status, stdout(&script)),
-        (expected.status, stdout(&expected))
-    );
+    let store = incident("kafka-metadata-dir-script");
+    let folder = store.store.join("metadata-dir-script");
+    let [apart, together] = ["data meta", "."]
+        .map(|paths| shell(&folder, &format!("$S plan {paths} --sh --broker 4.1.1")));
+    assert!(stdout(&apart).starts_with("#!"), "{apart:?}");
+    assert_eq!(stdout(&apart), stdout(&together));
 }
 
 #[test]
