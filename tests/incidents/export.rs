@@ -73,6 +73,14 @@ fn skipped_damage_sets_the_status() {
     assert!(String::from_utf8_lossy(&output.stderr).contains("1\u{a0}damaged range"));
 }
 
+/// The offsets of a compacted log have gaps anyway, so only the bytes show the damage.
+#[test]
+fn skipped_damage_in_a_compacted_log_sets_the_status() {
+    let output = incident("kafka-compacted-page").run("export --filter topic:none");
+    assert_eq!(output.status.code(), Some(1));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("1\u{a0}damaged range"));
+}
+
 #[test]
 fn the_broker_name_is_exported_if_it_is_known() {
     let store = shared_ids();

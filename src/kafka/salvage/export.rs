@@ -1,5 +1,6 @@
 //! Writes the intact records of a log directory as JSON Lines, partition by partition, without markers and aborted records.
 
+use super::skipped::SkippedRanges;
 use super::truncation::truncated_segments;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -225,7 +226,7 @@ impl Exporter<'_> {
         // A damaged log can hold the same offsets twice.
         let mut exported = OffsetSet::default();
         let mut reader: Option<BatchReader<'_>> = None;
-        let mut is_in_damage = false;
+        let mut skipped = SkippedRanges::default();
         let is_selected = |first, last| {
             source.offsets.is_none_or(|offsets| {
                 offsets
@@ -242,19 +243,12 @@ impl Exporter<'_> {
             let (OffsetEvidence::Batch(path, batch) | OffsetEvidence::Neighbours(path, batch)) =
                 &range.by
             else {
-                // A gap without bytes is left by compaction.
-                let is_damage = !matches!(range.by, OffsetEvidence::Gap(None));
-                if is_damage
-                    && !is_in_damage
-                    && source.offsets.is_none()
-                    && range.last >= source.start
-                {
-                    self.summary.damaged_ranges = self.summary.damaged_ranges.saturating_add(1);
-                    is_in_damage = true;
+                if !matches!(range.by, OffsetEvidence::Gap(None)) && range.last >= source.start {
+                    skipped.add_damaged_offsets();
                 }
                 continue;
             };
-            is_in_damage = false;
+            skipped.add_batch(path, batch);
             self.read.bytes = self.read.bytes.saturating_add(batch.size).min(self.read.of);
             (self.progress)(self.read);
             let transaction = match history.outcome_of(batch) {
@@ -299,6 +293,10 @@ impl Exporter<'_> {
                 }
             }
             exported.add(range.first, range.last);
+        }
+        if source.offsets.is_none() {
+            let count = skipped.count(source.segments)?;
+            self.summary.damaged_ranges = self.summary.damaged_ranges.saturating_add(count);
         }
         Ok(())
     }

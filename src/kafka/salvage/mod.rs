@@ -3,6 +3,7 @@
 mod export;
 mod log_copy;
 mod repaired_copy;
+mod skipped;
 mod truncation;
 
 use super::analysis::consumer::LoadedBroker;
