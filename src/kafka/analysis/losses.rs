@@ -213,6 +213,7 @@ pub(crate) fn scan_losses_as_consumer(
             markers: delivered.markers,
             stops: delivered.stops,
             uncounted: &mut defects.uncounted,
+            decoded_bytes: BTreeMap::new(),
             visit,
         };
         for range in uncounted {
@@ -271,6 +272,8 @@ struct LossCollector<'a, 's> {
     markers: OffsetSet,
     stops: OffsetSet,
     uncounted: &'a mut Vec<Location>,
+    /// How much of each segment's decompression budget is used.
+    decoded_bytes: BTreeMap<StorePath, u64>,
     visit: &'a mut dyn FnMut(Loss),
 }
 
@@ -528,7 +531,7 @@ impl LossCollector<'_, '_> {
     }
 
     fn decode_records(
-        &self,
+        &mut self,
         path: &StorePath,
         batch: &LocatedBatchHeader,
     ) -> Result<DecodedRecords, ReadError> {
@@ -539,7 +542,8 @@ impl LossCollector<'_, '_> {
         let mut batches =
             BatchReader::with_small_buffer(&**file, path, batch.position, batch.end())
                 .with_read_mode(self.broker.policy.read_mode);
-        match batches.records(batch) {
+        let used = self.decoded_bytes.entry(path.clone()).or_default();
+        match batches.records_within_budget(batch, used) {
             Ok(read) => Ok(read),
             Err(BrokerException::Read(error)) => Err(error),
             Err(_) => Ok(DecodedRecords::default()),

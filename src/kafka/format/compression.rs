@@ -93,6 +93,20 @@ pub(crate) fn zstd_size_bounds(stream: &[u8]) -> RangeInclusive<usize> {
     least.min(MAX_OUTPUT_BYTES)..=most.saturating_add(later).min(MAX_OUTPUT_BYTES)
 }
 
+/// Returns a frame with only the first block of a zstd stream. The decoder would otherwise fill the stream's entire window before it
+/// returns a byte.
+fn first_zstd_block_as_frame(stream: &[u8]) -> Option<Vec<u8>> {
+    const ONE_BYTE_REPEATED: u8 = 0b010;
+    const WINDOW_OF_ONE_BLOCK: u8 = 0x38;
+    let (&[low, middle, high], rest) = skip_zstd_frame_header(stream)?.split_first_chunk()?;
+    let size = match low & 0b110 {
+        ONE_BYTE_REPEATED => 1,
+        _ => num::usize_of(u64::from(u32::from_le_bytes([low, middle, high, 0]) >> 3)),
+    };
+    let headers = [0, WINDOW_OF_ONE_BLOCK, low | 1, middle, high];
+    Some([ZSTD_MAGIC.as_slice(), headers.as_slice(), rest.get(..size)?].concat())
+}
+
 /// Returns the bytes after the header of a zstd frame (RFC 8878, 3.1.1.1).
 fn skip_zstd_frame_header(stream: &[u8]) -> Option<&[u8]> {
     let (flags, rest) = stream.strip_prefix(&ZSTD_MAGIC)?.split_first()?;
@@ -154,6 +168,11 @@ pub fn decompress_stream(codec: Codec, bytes: &[u8], checks: CodecChecks) -> Dec
         Codec::Gzip => decompress_gzip(bytes, &mut out.bytes),
         Codec::Snappy => decompress_snappy(bytes, checks.snappy, &mut out.bytes),
         Codec::Lz4 => decompress_lz4(bytes, checks.lz4_header, &mut out.bytes),
+        // A stream that is certain to exceed the limit can only show whether its first records are valid.
+        Codec::Zstd if *zstd_size_bounds(bytes).start() == MAX_OUTPUT_BYTES => {
+            let first = first_zstd_block_as_frame(bytes).unwrap_or_default();
+            decompress_zstd(&first, checks.zstd, &mut out.bytes).and(Err(TOO_LARGE))
+        }
         Codec::Zstd => decompress_zstd(bytes, checks.zstd, &mut out.bytes).or_else(|fault| {
             let plain = rewrite_empty_zstd_blocks(bytes).ok_or(fault)?;
             out.bytes.clear();
@@ -418,19 +437,14 @@ fn decompress_zstd(
     checks: ZstdTrailingBytesHandling,
     out: &mut Vec<u8>,
 ) -> DecompressionStatus {
-    // A stream that is certain to exceed the limit can only show whether its first records are valid.
-    let most = match *zstd_size_bounds(bytes).start() {
-        MAX_OUTPUT_BYTES => ZSTD_BLOCK_BYTES,
-        _ => MAX_OUTPUT_BYTES,
-    };
     let mut rest = bytes;
     loop {
         let mut decoder =
             ruzstd::decoding::StreamingDecoder::new(&mut rest).map_err(|_| "zstd: no frame")?;
-        let limit = num::u64_of(most.saturating_sub(out.len())).saturating_add(1);
+        let limit = num::u64_of(MAX_OUTPUT_BYTES.saturating_sub(out.len())).saturating_add(1);
         let mut limited = (&mut decoder).take(limit);
         limited.read_to_end(out).map_err(|_| "zstd: broken")?;
-        if out.len() > most {
+        if out.len() > MAX_OUTPUT_BYTES {
             return Err(TOO_LARGE);
         }
         let frame = &decoder.decoder;

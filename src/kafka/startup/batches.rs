@@ -358,6 +358,18 @@ impl<'f> BatchReader<'f> {
         self.decode_with(batch, record::decode_records_until_error)
     }
 
+    /// Like [`Self::records`], for a caller that makes a reader for each batch. `used` carries the file's decompression budget.
+    pub(crate) fn records_within_budget(
+        &mut self,
+        batch: &LocatedBatchHeader,
+        used: &mut u64,
+    ) -> StartupResult<DecodedRecords> {
+        self.decoded_bytes = *used;
+        let records = self.records(batch);
+        *used = self.decoded_bytes;
+        records
+    }
+
     fn decode_with(
         &mut self,
         batch: &LocatedBatchHeader,

@@ -12,6 +12,7 @@
 //! | `entry_index` | finds a queue's entries by the log offsets that they point to |
 //! | `queues` | identifies the queue and queue offset of a record whose header may be damaged |
 //! | `recovered_log` | reads the recovered log |
+//! | `identity` | recognises the stored forms of one message |
 //! | `kinds` | decides whether a lost record is a user message |
 
 mod corrupt_ranges;
