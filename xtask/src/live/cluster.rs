@@ -3,7 +3,7 @@
 use super::{
     files,
     java::{self, Installation},
-    options::Setup,
+    layout::{Setup, Topology},
     sandbox::{Process, Sandbox},
     settings::{self, Settings},
 };
@@ -17,6 +17,7 @@ use std::{
 
 pub const EVENTS_FILE: &str = "events.tsv";
 pub const NEW_TRAFFIC_FILE: &str = "new-traffic.tsv";
+const COORDINATOR_CONF: &str = "coordinator.conf";
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(150);
 const KAFKA_CLUSTER_ID: &str = "q1Sh-9_ISia_zwGINzRvyQ";
 
@@ -25,11 +26,19 @@ pub fn store_of(folder: &Path, node: usize) -> PathBuf {
     folder.join(format!("store{node}"))
 }
 
+/// Returns where ZooKeeper or the separate controller keeps its data in the folder of a run.
+pub fn coordinator_of(folder: &Path) -> PathBuf {
+    folder.join("coordinator")
+}
+
 pub struct Cluster<'a> {
     setup: &'a Setup,
     installation: &'a Installation,
     folder: &'a Path,
     sandbox: Sandbox,
+    /// The clients make this node the leader.
+    pub damaged_node: usize,
+    pub peers_first: bool,
 }
 
 impl<'a> Cluster<'a> {
@@ -39,8 +48,14 @@ impl<'a> Cluster<'a> {
         fs::write(folder.join("hosts"), format!("127.0.0.1 localhost {host}"))?;
         let conf = folder.join("home/conf");
         fs::create_dir_all(&conf)?;
+        let coordinator = settings::of_coordinator(setup, &coordinator_of(folder));
+        if !coordinator.is_empty() {
+            fs::write(
+                folder.join(COORDINATOR_CONF),
+                settings::to_text(&coordinator),
+            )?;
+        }
         if setup.broker == Broker::RocketMq {
-            fs::write(folder.join("namesrv.conf"), "listenPort=9876\n")?;
             for name in ["logback_broker.xml", "logback_namesrv.xml"] {
                 fs::copy(
                     java::sources().join("rocketmq/logback.xml"),
@@ -53,6 +68,8 @@ impl<'a> Cluster<'a> {
             installation,
             folder,
             sandbox: Sandbox::new()?,
+            damaged_node: 0,
+            peers_first: setup.fails_over(),
         })
     }
 
@@ -61,12 +78,31 @@ impl<'a> Cluster<'a> {
         self
     }
 
+    /// Lets every later process see the mounts of a namespace.
+    pub fn use_mounts(&mut self, namespace: PathBuf) {
+        self.sandbox.mounts = Some(namespace);
+    }
+
     /// Starts the client `Traffic`, `Drain` or `Resume`, which first pauses at the stage `ready`.
     pub fn start_client(&self, class: &str, arguments: &[&str]) -> Result<Process> {
-        let release = format!("-Dlive.release={}", self.setup.release);
-        let nodes = format!("-Dlive.nodes={}", self.setup.nodes());
-        let main = [&release, &nodes, class, EVENTS_FILE];
-        self.java("client", &[&main, arguments].concat())
+        let setup = self.setup;
+        let mut layout = vec![
+            format!("-Dlive.release={}", setup.release),
+            format!("-Dlive.topology={}", setup.topology.name()),
+            format!("-Dlive.nodes={}", setup.nodes()),
+            format!("-Dlive.damaged={}", self.damaged_node),
+            format!("-Dlive.peersFirst={}", self.peers_first),
+        ];
+        layout.extend(
+            setup
+                .history_name()
+                .map(|it| format!("-Dlive.history={it}")),
+        );
+        let layout: Vec<&str> = layout.iter().map(String::as_str).collect();
+        self.java(
+            "client",
+            &[&layout, &[class, EVENTS_FILE][..], arguments].concat(),
+        )
     }
 
     /// Starts the example producer on a file of exported lines.
@@ -83,11 +119,22 @@ impl<'a> Cluster<'a> {
 
     /// Prepares the empty log directory of a new Kafka node.
     pub fn format(&self, node: usize, settings: &Settings) -> Result<()> {
-        let conf = self.write_conf(node, settings)?;
+        self.format_with(&self.write_conf(node, settings)?)
+    }
+
+    /// Prepares the directory of a separate Kafka controller, if there is one.
+    pub fn format_controller(&self) -> Result<()> {
+        if self.setup.has_separate_controller() {
+            self.format_with(COORDINATOR_CONF)?;
+        }
+        Ok(())
+    }
+
+    fn format_with(&self, conf: &str) -> Result<()> {
         let tool = "kafka.tools.StorageTool";
         self.java(
             "format",
-            &[tool, "format", "-t", KAFKA_CLUSTER_ID, "-c", &conf],
+            &[tool, "format", "-t", KAFKA_CLUSTER_ID, "-c", conf],
         )?
         .finish()
     }
@@ -113,6 +160,7 @@ impl<'a> Cluster<'a> {
     pub fn started_message(&self) -> &'static str {
         match self.setup.broker {
             Broker::RocketMq => "boot success",
+            Broker::Kafka if self.setup.topology == Topology::ZooKeeper => "] started",
             Broker::Kafka => "Kafka Server started",
         }
     }
@@ -146,6 +194,8 @@ impl<'a> Cluster<'a> {
             arguments.extend([
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn".into(),
                 "-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info".into(),
+                "-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaServer=info".into(),
+                "-Dorg.slf4j.simpleLogger.showDateTime=true".into(),
             ]);
         }
         arguments.extend(main.iter().map(|&argument| argument.to_owned()));

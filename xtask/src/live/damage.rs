@@ -9,10 +9,17 @@ use fastrand::Rng;
 use std::{
     fs::{self, File},
     io::{Seek, SeekFrom, Write},
-    path::Path,
+    path::{Path, PathBuf},
 };
 
 const PAGE_BYTES: usize = 4096;
+const STATE_FILES: [&str; 5] = [
+    "checkpoint",
+    "config/consumerOffset.json",
+    "config/delayOffset.json",
+    "recovery-point-offset-checkpoint",
+    "replication-offset-checkpoint",
+];
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Damage {
@@ -22,13 +29,17 @@ pub enum Damage {
     TornTail,
     DeletedIndexes,
     DeletedConsumeQueues,
+    /// The first page of a consume queue is zeroed.
+    ZeroedQueuePage,
+    /// A checkpoint or a file of offsets keeps its length, but has only zeros.
+    ZeroedStateFile,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Target {
     Message,
     TransactionDecision,
-    /// The target is a Kafka segment that has rolled, which recovery usually does not read.
+    /// The target is a log file that has rolled, which recovery usually does not read.
     ClosedSegment,
     MetadataLog,
 }
@@ -68,7 +79,35 @@ impl Damage {
             Self::TornTail => "torn tail".into(),
             Self::DeletedIndexes => "deleted indexes".into(),
             Self::DeletedConsumeQueues => "deleted consume queues".into(),
+            Self::ZeroedQueuePage => "zeroed queue page".into(),
+            Self::ZeroedStateFile => "zeroed state file".into(),
         }
+    }
+
+    /// Returns true if a directory, whose log files are `logs`, has something to damage this way.
+    pub fn is_possible(self, broker: Broker, store: &Path, logs: &[LogFile]) -> Result<bool> {
+        Ok(match self {
+            Self::None => true,
+            Self::ZeroedPage(target) | Self::FlippedBit(target) => {
+                !target.candidates(logs).is_empty()
+            }
+            Self::TornTail => !tails(logs).is_empty(),
+            _ => !self.files(broker, store)?.is_empty(),
+        })
+    }
+
+    /// Returns the files that a kind of damage other than to the log can hit.
+    fn files(self, broker: Broker, store: &Path) -> Result<Vec<PathBuf>> {
+        let mut all = files::below(store)?;
+        all.retain(|file| match (self, broker) {
+            (Self::DeletedIndexes, Broker::RocketMq) => file.starts_with(store.join("index")),
+            (Self::DeletedIndexes, Broker::Kafka) => {
+                files::has_extension(file, "index") || files::has_extension(file, "timeindex")
+            }
+            (Self::ZeroedStateFile, _) => STATE_FILES.iter().any(|name| *file == store.join(name)),
+            _ => file.starts_with(store.join("consumequeue")),
+        });
+        Ok(all)
     }
 
     /// Damages `store`, whose undamaged log files are `logs`, and says exactly what was done.
@@ -98,19 +137,30 @@ impl Damage {
             }
             Self::TornTail => tear(broker, store, logs, &mut random),
             Self::DeletedIndexes => {
-                let mut indexes = files::below(store)?;
-                indexes.retain(|file| {
-                    file.starts_with(store.join("index"))
-                        || ["index", "timeindex"]
-                            .iter()
-                            .any(|it| files::has_extension(file, it))
-                });
+                let indexes = self.files(broker, store)?;
                 indexes.iter().try_for_each(fs::remove_file)?;
                 Ok(format!("deleted all index files ({})", indexes.len()))
             }
             Self::DeletedConsumeQueues => {
                 fs::remove_dir_all(store.join("consumequeue"))?;
                 Ok("deleted consumequeue/".into())
+            }
+            Self::ZeroedQueuePage | Self::ZeroedStateFile => {
+                let file = random
+                    .choice(self.files(broker, store)?)
+                    .ok_or("no file to zero")?;
+                let mut length = usize::try_from(file.metadata()?.len())?;
+                if self == Self::ZeroedQueuePage {
+                    length = length.min(PAGE_BYTES);
+                }
+                File::options()
+                    .write(true)
+                    .open(&file)?
+                    .write_all(&vec![0; length])?;
+                Ok(format!(
+                    "zeroed bytes 0..{length} of {}",
+                    file.strip_prefix(store)?.display()
+                ))
             }
         }
     }
@@ -131,6 +181,11 @@ impl Target {
         logs: &'a [LogFile],
         random: &mut Rng,
     ) -> Result<(&'a LogFile, &'a Record)> {
+        let chosen = random.choice(self.candidates(logs));
+        Ok(chosen.ok_or_else(|| format!("the store has no target of the kind {self:?}"))?)
+    }
+
+    fn candidates(self, logs: &[LogFile]) -> Vec<(&LogFile, &Record)> {
         let matches = |log: &LogFile, record: &Record| match self {
             Self::Message => matches!(record.role, Role::Deliverable | Role::Held),
             Self::TransactionDecision => record.role == Role::TransactionDecision,
@@ -142,8 +197,7 @@ impl Target {
             .flat_map(|log| log.records.iter().map(move |record| (log, record)))
             .collect();
         candidates.retain(|(log, record)| !record.payload.is_empty() && matches(log, record));
-        let chosen = random.choice(candidates);
-        Ok(chosen.ok_or_else(|| format!("the store has no target of the kind {self:?}"))?)
+        candidates
     }
 }
 
@@ -153,16 +207,21 @@ fn is_last(log: &LogFile, logs: &[LogFile]) -> bool {
         .any(|other| other.path.parent() == log.path.parent() && other.path > log.path)
 }
 
-/// Removes the last few pages of a log, as a power failure does.
-fn tear(broker: Broker, store: &Path, logs: &[LogFile], random: &mut Rng) -> Result<String> {
+/// Returns the last file of each log, if it has messages.
+fn tails(logs: &[LogFile]) -> Vec<&LogFile> {
     let mut candidates: Vec<&LogFile> = logs.iter().filter(|log| is_last(log, logs)).collect();
     candidates.retain(|log| {
         log.records
             .iter()
             .any(|record| record.role == Role::Deliverable)
     });
+    candidates
+}
+
+/// Removes the last few pages of a log, as a power failure does.
+fn tear(broker: Broker, store: &Path, logs: &[LogFile], random: &mut Rng) -> Result<String> {
     let log = random
-        .choice(candidates)
+        .choice(tails(logs))
         .ok_or("the store has no messages")?;
     let end = log.records.last().map_or(0, |record| record.bytes.end);
     let start = end.saturating_sub(random.usize(1..8 * PAGE_BYTES)) / PAGE_BYTES * PAGE_BYTES;

@@ -68,6 +68,8 @@ pub struct Traffic {
     pub subscribers: HashMap<String, Vec<String>>,
     /// Each element is a group and a message id.
     pub received: HashSet<(String, String)>,
+    /// Maps a group and a queue to the highest offset that the group received from it.
+    pub progress: HashMap<(String, String), i64>,
     /// Maps each partition of a Kafka cluster to the index of the node that led it last.
     pub leaders: HashMap<String, usize>,
 }
@@ -100,7 +102,12 @@ impl Traffic {
                     traffic.leaders.insert(partition.into(), node.parse()?);
                 }
                 ["state", id, state] => traffic.sent(id)?.state = State::parse(state)?,
-                ["received", group, id, _, _] => {
+                ["received", group, id, queue, offset] => {
+                    let highest = traffic
+                        .progress
+                        .entry((group.into(), queue.into()))
+                        .or_insert(-1);
+                    *highest = offset.parse::<i64>()?.max(*highest);
                     traffic.received.insert((group.into(), id.into()));
                 }
                 _ => return Err(format!("unknown event {cells:?}").into()),
@@ -132,7 +139,7 @@ pub struct Position {
 }
 
 /// What the clients saw after a restart.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Observation {
     pub running: bool,
     pub stored: HashMap<String, Copies>,

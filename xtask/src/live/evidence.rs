@@ -4,7 +4,7 @@ use super::{
     events::{Observation, Place, Traffic},
     files,
     prediction::LossRow,
-    records::{FIRST_FILE, LogFile, Record, Role},
+    records::{self, FIRST_FILE, LogFile, Record, Role},
 };
 use crate::{Result, oracle::Broker};
 use std::{collections::HashMap, path::Path};
@@ -46,16 +46,25 @@ impl Evidence {
             .collect();
         let mut copies = Vec::new();
         for log in logs {
-            let now = files::read_written(&damaged.join(&log.path))?;
+            let file = damaged.join(&log.path);
+            // A power failure can lose an entire file.
+            let now = if file.exists() {
+                files::read_written(&file)?
+            } else {
+                Vec::new()
+            };
             let same = |start, end| now.get(start..end) == log.bytes.get(start..end);
             for record in &log.records {
                 let intact = same(record.bytes.start, record.bytes.end);
                 let traced = same(record.bytes.start, record.payload.start)
-                    || broker == Broker::RocketMq && has_queue_entry(damaged, record)?;
+                    || broker == Broker::RocketMq && has_queue_entry(&file, record)?;
                 for offset in record.offsets.clone() {
                     let place = (record.queue.clone(), offset);
                     let (id, physical_offset) = match broker {
-                        Broker::RocketMq => (record.keys.clone(), Some(record.bytes.start as u64)),
+                        Broker::RocketMq => (
+                            record.keys.clone(),
+                            Some(records::first_offset(&file)? + record.bytes.start as u64),
+                        ),
                         Broker::Kafka => (ids.get(&place).map(|&id| id.clone()), None),
                     };
                     copies.push(StoredCopy {
@@ -149,7 +158,14 @@ impl Evidence {
     }
 }
 
-fn has_queue_entry(store: &Path, record: &Record) -> Result<bool> {
+fn has_queue_entry(log_file: &Path, record: &Record) -> Result<bool> {
+    let Some(store) = log_file
+        .ancestors()
+        .take(4)
+        .find(|it| it.join("consumequeue").exists())
+    else {
+        return Ok(false);
+    };
     let (topic, number) = record
         .queue
         .rsplit_once('-')

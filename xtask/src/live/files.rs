@@ -38,9 +38,11 @@ pub fn modified_millis(file: &Path) -> Result<u64> {
     Ok(since_epoch.as_millis().try_into()?)
 }
 
-pub fn remove(folder: &Path) -> Result<()> {
-    if folder.exists() {
-        fs::remove_dir_all(folder)?;
+pub fn remove(path: &Path) -> Result<()> {
+    if path.is_dir() {
+        fs::remove_dir_all(path)?;
+    } else if path.exists() {
+        fs::remove_file(path)?;
     }
     Ok(())
 }
@@ -53,6 +55,15 @@ pub fn recreate(folder: &Path) -> Result<()> {
 /// Replaces `to` with a copy that keeps holes and modification times.
 pub fn copy_store(from: &Path, to: &Path) -> Result<()> {
     remove(to)?;
+    copy(from, to)
+}
+
+/// Copies everything in a folder into another one that exists.
+pub fn copy_contents(from: &Path, to: &Path) -> Result<()> {
+    copy(&from.join("."), to)
+}
+
+fn copy(from: &Path, to: &Path) -> Result<()> {
     output_of(
         Command::new("cp")
             .args(["-a", "--sparse=always"])

@@ -1,12 +1,13 @@
 //! Fetches a broker release, compiles the clients against it, and builds Java command lines.
 
-use super::{files, options::Setup};
+use super::{files, layout::Setup};
 use crate::{Result, oracle::Broker, workspace};
 use std::{
     collections::HashSet,
     env, fs,
     path::{Path, PathBuf},
     process::Command,
+    sync::Mutex,
 };
 
 /// Runs are short, so startup time matters more than peak speed.
@@ -47,6 +48,8 @@ pub struct Installation {
     folder: PathBuf,
     broker: Broker,
     libraries: String,
+    /// Recordings of one release end in parallel, and only one may build the archive.
+    archiving: Mutex<()>,
 }
 
 impl Installation {
@@ -70,6 +73,7 @@ impl Installation {
             folder,
             broker: setup.broker,
             libraries: libraries.to_string_lossy().into_owned(),
+            archiving: Mutex::new(()),
         };
         installation.compile()?;
         Ok(installation)
@@ -145,6 +149,7 @@ impl Installation {
 
     /// Builds a class-data archive from the class lists in `folder`, to shorten every later start.
     pub fn archive_classes(&self, folder: &Path) -> Result<()> {
+        let _only_one = self.archiving.lock();
         if self.archive().exists() {
             return Ok(());
         }
@@ -168,16 +173,15 @@ impl Installation {
         }
         let list = self.folder.join("merged.classlist");
         fs::write(&list, merged)?;
+        // A JVM that starts meanwhile must not find half of an archive.
+        let partial = self.folder.join("classes.partial");
         files::output_of(
             Command::new("java")
                 .args(["-Xshare:dump", "-cp", &self.libraries])
                 .arg(format!("-XX:SharedClassListFile={}", list.display()))
-                .arg(format!(
-                    "-XX:SharedArchiveFile={}",
-                    self.archive().display()
-                )),
+                .arg(format!("-XX:SharedArchiveFile={}", partial.display())),
         )?;
-        Ok(())
+        Ok(fs::rename(partial, self.archive())?)
     }
 
     /// Returns the JVM arguments for the process `name`, which writes only inside `folder`.
@@ -187,6 +191,8 @@ impl Installation {
         arguments
             .extend(OPENED_PACKAGES.map(|it| format!("--add-opens=java.base/{it}=ALL-UNNAMED")));
         arguments.extend([
+            "-XX:+UnlockDiagnosticVMOptions".into(),
+            "-XX:-BytecodeVerificationRemote".into(),
             "-Xms192m".into(),
             "-Xmx768m".into(),
             "-Dfile.encoding=UTF-8".into(),

@@ -8,6 +8,8 @@ use super::{
     records::Role,
 };
 
+const DIVERGED: &str = "diverged logs";
+
 /// The intact user messages that starting as it is would lose, and how many of them a plan saves.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rescue {
@@ -35,11 +37,28 @@ pub struct Judge<'a> {
 impl Judge<'_> {
     /// Finds the respects in which following the advice is worse than starting as it is.
     pub fn harm(&self, advised: &Outcome) -> Vec<String> {
-        let baseline = self.as_it_is;
+        self.disadvantages(advised, self.as_it_is)
+    }
+
+    /// Finds the respects in which another plan beats the advice, unless it pays for them with harm
+    /// of its own. Diverged logs are a fair price for messages, as duplicates are for anything.
+    pub fn advantages(&self, other: &Outcome, advised: &Outcome) -> Vec<String> {
+        let mut price = self.disadvantages(other, advised);
+        if other.unavailable().len() < advised.unavailable().len() {
+            price.retain(|harm| !harm.starts_with(DIVERGED));
+        }
+        if price.is_empty() {
+            self.disadvantages(advised, other)
+        } else {
+            Vec::new()
+        }
+    }
+
+    fn disadvantages(&self, advised: &Outcome, baseline: &Outcome) -> Vec<String> {
         let (seen, seen_before) = (&advised.seen, &baseline.seen);
         match (seen_before.running, seen.running) {
             (true, false) => {
-                return vec!["the node runs as it is, but not after the advice".into()];
+                return vec!["the node does not run after the advice, but does otherwise".into()];
             }
             // Any service is better than none, and unannounced effects are judged separately.
             (false, _) if seen_before.stored.is_empty() => return Vec::new(),
@@ -65,7 +84,7 @@ impl Judge<'_> {
                 &seen.transactions_dead,
                 &seen_before.transactions_dead,
             ),
-            ("diverged logs", &seen.diverged, &seen_before.diverged),
+            (DIVERGED, &seen.diverged, &seen_before.diverged),
         ];
         // Duplicates are an acceptable price for any gain, but not for none.
         if !self.refetches
@@ -135,11 +154,12 @@ impl Judge<'_> {
     }
 
     fn may_be_listed(&self, id: &str) -> bool {
-        let Some(message) = self.traffic.messages.get(id) else {
-            return false;
-        };
         let outcome = self.as_it_is;
         let copies = outcome.seen.stored.get(id);
+        // The messages of the history are not logged.
+        let Some(message) = self.traffic.messages.get(id) else {
+            return self.refetches || copies.is_none();
+        };
         let pending = message.due > self.now
             || matches!(
                 message.state,

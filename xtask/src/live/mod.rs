@@ -5,14 +5,19 @@
 
 mod cluster;
 mod damage;
+mod disk;
 mod events;
 mod evidence;
+mod faults;
 mod files;
 mod java;
 mod judge;
+mod layout;
+mod operator;
 mod options;
 mod outcome;
 mod prediction;
+mod recorder;
 mod recording;
 mod records;
 mod replicas;
@@ -29,7 +34,9 @@ pub use options::Options;
 
 use crate::{Result, oracle, prerequisites, program, workspace};
 use java::Installation;
-use options::{Kind, Setup};
+use layout::Setup;
+use options::Kind;
+use recorder::Tools;
 use recording::Recording;
 use salvage::{replicated, resend};
 use std::{
@@ -44,7 +51,10 @@ use std::{
 };
 
 pub fn run(options: &Options) -> Result<ExitCode> {
-    let first_seed = options.seed_base.map_or_else(oracle::fresh_seed, Ok)?;
+    let first_seed = match options.seed_base {
+        Some(seed) => seed,
+        None => oracle::fresh_seed()?.next_multiple_of(layout::SEEDS_PER_DRAW),
+    };
     let trials = options.trials(first_seed)?;
     println!(
         "Trials: {} (repeat with --seed-base {first_seed})",
@@ -68,28 +78,34 @@ pub fn run(options: &Options) -> Result<ExitCode> {
     for setup in &setups {
         installations.insert(setup.release_name(), Installation::prepare(&work, setup)?);
     }
+    let tools = Tools {
+        storescope: &storescope,
+        power_failures: options.power_failures && options.kind == Kind::Plans,
+    };
     if options.kind == Kind::Startup {
         let installed = |setup: &Setup| &installations[&setup.release_name()];
         for setup in &setups {
-            startup::prepare(&work, setup, installed(setup))?;
+            startup::prepare(&work, setup, installed(setup), tools)?;
         }
         let rows = in_parallel(&trials, options.jobs, |(setup, seed)| {
             startup::run(&storescope, &work, setup, installed(setup), *seed)
         });
         return Ok(exit_code(table::report(startup::HEADER, &rows)));
     }
-    let mut recordings = BTreeMap::new();
-    for recording in in_parallel(&setups, options.jobs, |setup| {
-        Recording::load_or_record(&work, setup, &installations[&setup.release_name()])
+    let recorded = in_parallel(&setups, options.jobs, |setup| {
+        Recording::load_or_record(&work, setup, &installations[&setup.release_name()], tools)
             .map_err(|error| format!("cannot record {}: {error}", setup.name()))
-    }) {
-        let recording = recording?;
-        recordings.insert(recording.setup.name(), recording);
-    }
+    });
+    let recordings: BTreeMap<_, _> = setups.iter().map(|it| it.name()).zip(recorded).collect();
+    // A recording that has failed fails its own trials, and the others still run.
+    let recording_of = |setup: &Setup| recordings[&setup.name()].as_ref();
 
     let salvage = |header, trial: fn(&Path, &Recording, u32) -> table::Row| {
         let rows = in_parallel(&trials, options.jobs, |(setup, seed)| {
-            trial(&storescope, &recordings[&setup.name()], *seed)
+            match recording_of(setup) {
+                Ok(recording) => trial(&storescope, recording, *seed),
+                Err(error) => table::Row::of(setup, *seed, &work, |_| Err(error.as_str().into())),
+            }
         });
         table::report(header, &rows)
     };
@@ -97,7 +113,15 @@ pub fn run(options: &Options) -> Result<ExitCode> {
         Kind::Resend => salvage(resend::HEADER, resend::run),
         Kind::Replicas => salvage(replicated::HEADER, replicated::run),
         _ => report::print(&in_parallel(&trials, options.jobs, |(setup, seed)| {
-            let verdict = trial::run(&storescope, &recordings[&setup.name()], *seed);
+            let mut verdict = match recording_of(setup) {
+                Ok(recording) => trial::run(&storescope, recording, *seed),
+                Err(error) => {
+                    let mut verdict = report::Verdict::new(setup, *seed, 0, &work);
+                    verdict.error = Some(error.clone());
+                    verdict
+                }
+            };
+            verdict.repeat = options.to_repeat(setup, *seed);
             eprintln!("{}", verdict.describe());
             verdict
         })),

@@ -1,5 +1,6 @@
 //! The command line of `cargo xtask live`, and the trials that it selects.
 
+use super::layout::{SEEDS_PER_DRAW, Setup, Topology};
 use crate::{Result, oracle::Broker};
 use std::path::PathBuf;
 
@@ -28,7 +29,7 @@ impl Kind {
 
     fn default_seeds(self, broker: Broker) -> u32 {
         match (self, broker) {
-            (Self::Plans, _) => 20,
+            (Self::Plans, _) => SEEDS_PER_DRAW,
             (Self::Startup, _) => 60,
             (Self::Resend, _) => 10,
             (Self::Replicas, Broker::RocketMq) => 5,
@@ -46,49 +47,6 @@ impl Kind {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Topology {
-    Single,
-    /// A RocketMQ master with one slave, or three Kafka nodes.
-    Replicated,
-}
-
-/// A broker release in one topology. Traffic is recorded once for each setup.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Setup {
-    pub broker: Broker,
-    pub release: String,
-    pub topology: Topology,
-}
-
-impl Setup {
-    /// Returns the release as storescope's `--broker` option takes it.
-    pub fn release_name(&self) -> String {
-        format!("{}-{}", self.broker.name(), self.release)
-    }
-
-    pub fn name(&self) -> String {
-        format!("{}-{}", self.release_name(), self.topology.name())
-    }
-
-    pub fn nodes(&self) -> usize {
-        match (self.topology, self.broker) {
-            (Topology::Single, _) => 1,
-            (Topology::Replicated, Broker::RocketMq) => 2,
-            (Topology::Replicated, Broker::Kafka) => 3,
-        }
-    }
-}
-
-impl Topology {
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Single => "single",
-            Self::Replicated => "replicated",
-        }
-    }
-}
-
 /// Returns a single node of each broker's oldest default release, which has the fewest APIs.
 pub fn oldest_setups() -> [Setup; 2] {
     [
@@ -99,6 +57,7 @@ pub fn oldest_setups() -> [Setup; 2] {
         broker,
         release: releases[0].to_owned(),
         topology: Topology::Single,
+        history: None,
     })
 }
 
@@ -108,6 +67,7 @@ pub struct Options {
     broker: Option<Broker>,
     releases: Vec<String>,
     topology: Option<Topology>,
+    pub power_failures: bool,
     seeds: Option<u32>,
     pub seed_base: Option<u32>,
     pub jobs: usize,
@@ -121,6 +81,7 @@ impl Default for Options {
             broker: None,
             releases: Vec::new(),
             topology: None,
+            power_failures: true,
             seeds: None,
             seed_base: None,
             jobs: 4,
@@ -136,6 +97,7 @@ impl Options {
             "--broker",
             "--release",
             "--topology",
+            "--power-failures",
             "--seeds",
             "--seed-base",
             "--jobs",
@@ -154,12 +116,13 @@ impl Options {
             "--kind" => self.kind = Kind::named(value)?,
             "--broker" => self.broker = Some(Broker::named(Some(value))?),
             "--release" => self.releases.push(value.to_owned()),
-            "--topology" => {
-                self.topology = Some(match value {
-                    "single" => Topology::Single,
-                    "replicated" => Topology::Replicated,
-                    _ => return Err("--topology needs single or replicated".into()),
-                })
+            "--topology" => self.topology = Some(Topology::named(value)?),
+            "--power-failures" => {
+                self.power_failures = match value {
+                    "on" => true,
+                    "off" => false,
+                    _ => return Err("--power-failures needs on or off".into()),
+                }
             }
             "--seeds" => self.seeds = Some(positive()?),
             "--seed-base" => self.seed_base = Some(positive()?),
@@ -186,32 +149,40 @@ impl Options {
             let end = first_seed
                 .checked_add(self.seeds.unwrap_or(self.kind.default_seeds(broker)))
                 .ok_or("--seed-base is too large")?;
-            trials.extend((first_seed..end).map(|seed| (self.setup(broker, seed), seed)));
+            for seed in first_seed..end {
+                trials.push((self.setup(broker, seed)?, seed));
+            }
         }
+        // The brokers take turns, so that an interrupted run has results for both.
+        trials.sort_by_key(|(_, seed)| *seed);
         Ok(trials)
     }
 
-    fn setup(&self, broker: Broker, seed: u32) -> Setup {
-        let defaults = self.kind.default_releases(broker);
-        let replicated = match (self.kind, broker) {
-            (Kind::Plans, Broker::RocketMq) => seed % 5 == 4,
-            (Kind::Plans, Broker::Kafka) => matches!(seed % 10, 2 | 5 | 9),
-            (kind, _) => kind == Kind::Replicas,
-        };
-        let release = match self.releases.as_slice() {
-            [] => defaults[seed as usize % defaults.len()],
-            chosen => &chosen[seed as usize % chosen.len()],
-        };
-        let by_seed = if replicated {
-            Topology::Replicated
-        } else {
-            Topology::Single
-        };
-        Setup {
-            broker,
-            release: release.to_owned(),
-            topology: self.topology.unwrap_or(by_seed),
+    fn setup(&self, broker: Broker, seed: u32) -> Result<Setup> {
+        let mut releases: Vec<&str> = self.releases.iter().map(String::as_str).collect();
+        if releases.is_empty() {
+            releases.extend(self.kind.default_releases(broker));
         }
+        let topology = match self.kind {
+            Kind::Plans => return Setup::draw(broker, &releases, self.topology, seed),
+            Kind::Replicas => Topology::Replicated,
+            Kind::Startup | Kind::Resend => Topology::Single,
+        };
+        Ok(Setup {
+            broker,
+            release: releases[seed as usize % releases.len()].to_owned(),
+            topology,
+            history: None,
+        })
+    }
+
+    /// Returns the options that repeat the plan trial of one seed on the same layout.
+    pub fn to_repeat(&self, setup: &Setup, seed: u32) -> String {
+        let mut words = vec![format!("--broker {}", setup.broker.name())];
+        words.extend(self.releases.iter().map(|it| format!("--release {it}")));
+        words.extend(self.topology.map(|it| format!("--topology {}", it.name())));
+        words.extend((!self.power_failures).then(|| "--power-failures off".into()));
+        format!("{} --seed-base {seed} --seeds 1", words.join(" "))
     }
 }
 
@@ -220,18 +191,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn any_twenty_seeds_include_four_slaves_and_six_kafka_clusters() -> Result<()> {
-        for first_seed in [1, 10_007, 123_456] {
-            let trials = Options::default().trials(first_seed)?;
-            let replicated = |broker| {
-                let setups = trials.iter().map(|(setup, _)| setup);
-                setups
-                    .filter(|setup| setup.broker == broker && setup.topology != Topology::Single)
-                    .count()
-            };
-            assert_eq!(trials.len(), 40);
-            assert_eq!(replicated(Broker::RocketMq), 4);
-            assert_eq!(replicated(Broker::Kafka), 6);
+    fn a_seed_has_the_same_layout_alone_as_in_a_run() -> Result<()> {
+        let trials = Options::default().trials(3000)?;
+        assert_eq!(trials.len(), 60);
+        for (setup, seed) in trials {
+            let mut options = Options::default();
+            let repeat = options.to_repeat(&setup, seed);
+            for pair in repeat.split(' ').collect::<Vec<_>>().chunks(2) {
+                options.set(pair[0], Some(pair[1]))?;
+            }
+            assert_eq!(options.trials(seed)?, [(setup, seed)]);
         }
         Ok(())
     }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 /// Message ids, or descriptions of consumers.
 pub type Items = BTreeSet<String>;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Outcome {
     pub seen: Observation,
     /// These acknowledged messages can no longer be read intact.
@@ -95,7 +95,9 @@ impl Outcome {
                 .flatten();
             if groups.any(|group| {
                 let delivery = (group.clone(), id.to_owned());
-                !traffic.received.contains(&delivery) && !self.seen.received.contains(&delivery)
+                !traffic.received.contains(&delivery)
+                    && !self.seen.received.contains(&delivery)
+                    && !was_passed_before_the_crash(traffic, group, message)
             }) {
                 self.skipped.insert(id.into());
             }
@@ -118,6 +120,18 @@ impl Outcome {
             }
         }
     }
+}
+
+/// A new group can start after the first messages of a queue, which no recovery can change.
+fn was_passed_before_the_crash(traffic: &Traffic, group: &str, message: &Message) -> bool {
+    let has_final_offset = message.state == State::Plain && message.due == 0;
+    message
+        .acknowledged_at
+        .as_ref()
+        .is_some_and(|(queue, offset)| {
+            let progress = traffic.progress.get(&(group.to_owned(), queue.clone()));
+            has_final_offset && progress.is_some_and(|highest| offset < highest)
+        })
 }
 
 #[cfg(test)]

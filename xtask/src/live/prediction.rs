@@ -9,6 +9,7 @@ use crate::Result;
 use serde::Deserialize;
 use serde_json::Value;
 use std::{
+    collections::BTreeSet,
     ffi::OsString,
     fs,
     path::{Path, PathBuf},
@@ -65,27 +66,51 @@ impl Plan {
     }
 }
 
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Advice {
+    pub action: String,
+    pub sentence: String,
+    #[serde(default)]
+    depends_on: Vec<String>,
+}
+
+impl Advice {
+    pub fn depends_on_role(&self) -> bool {
+        self.depends_on.iter().any(|subject| subject == "role")
+    }
+}
+
 pub struct Prediction {
-    /// The action is absent if the program gives no advice.
-    pub action: Option<String>,
-    /// This is true if `recover` and `plan` give the same advice.
+    pub advice: Advice,
+    /// This is false if `recover` and `plan` give different advice for the same input.
     pub consistent: bool,
     pub plans: Vec<Plan>,
     pub losses: Vec<LossRow>,
 }
 
 impl Prediction {
-    pub fn first_local_plan(&self) -> Option<usize> {
-        self.plans.iter().position(Plan::is_local)
+    /// Returns the plan that an operator follows who has nothing, or nothing more, to restore.
+    pub fn local_choice(&self) -> Result<usize> {
+        let mut plans = self.plans.iter();
+        Ok(if self.advice.action == "start" {
+            let found = plans.position(Plan::is_as_it_is);
+            found.ok_or("the advice is to start, but no plan starts the store as it is")?
+        } else {
+            plans.position(Plan::is_local).ok_or("no plan is local")?
+        })
     }
 
-    /// Returns the plan that an operator would follow, unless the advice cannot be followed here.
-    pub fn advised_plan(&self) -> Option<usize> {
-        match self.action.as_deref() {
-            Some("start") => self.plans.iter().position(Plan::is_as_it_is),
-            Some("restore" | "unknown") => None,
-            _ => self.first_local_plan(),
+    /// Returns the paths of the `restore` steps, and whatever the advice to restore quotes.
+    pub fn paths_to_restore(&self) -> Vec<String> {
+        let steps = self.plans.iter().flat_map(|plan| &plan.steps);
+        let restores = steps.filter(|step| step["do"] == "restore");
+        let mut paths: BTreeSet<&str> = restores.filter_map(|it| it["path"].as_str()).collect();
+        let has_own_plan = self.plans.first().is_some_and(|plan| !plan.is_local());
+        if self.advice.action == "restore" && !has_own_plan {
+            paths.extend(self.advice.sentence.split('`').skip(1).step_by(2));
         }
+        paths.into_iter().map(String::from).collect()
     }
 }
 
@@ -94,6 +119,8 @@ pub struct Storescope<'a> {
     pub program: &'a Path,
     pub store: &'a Path,
     pub options: Vec<OsString>,
+    /// The commands `plan` and `replicas` also get these stores of other nodes.
+    pub peers: Vec<PathBuf>,
 }
 
 impl Storescope<'_> {
@@ -107,10 +134,10 @@ impl Storescope<'_> {
         let recovery: Value = serde_json::from_str(&ask("recover")?)?;
         let mut plan: Value = serde_json::from_str(&ask("plan")?)?;
         let losses = ask("losses")?;
-        let action = &recovery["advice"]["action"];
+        let advice: Advice = serde_json::from_value(plan["advice"].take())?;
         Ok(Prediction {
-            action: action.as_str().map(String::from),
-            consistent: *action == plan["advice"]["action"],
+            consistent: !self.peers.is_empty() || recovery["advice"]["action"] == advice.action,
+            advice,
             plans: serde_json::from_value(plan["plans"].take())?,
             losses: losses
                 .lines()
@@ -136,16 +163,29 @@ impl Storescope<'_> {
         }
         let script: PathBuf = folder.join("plan.sh");
         fs::write(&script, text)?;
-        let printed = files::output_of(Command::new("sh").args([&script, self.store, copy]))?;
+        // With an empty first argument, the script copies the folder that it was made for.
+        let printed = files::output_of(Command::new("sh").arg(&script).arg("").arg(copy))?;
         fs::write(folder.join("plan.log"), &printed)?;
         Ok(settings::parse(&printed))
     }
 
+    fn arguments(&self, command: &str) -> Vec<OsString> {
+        let mut all = vec![command.into(), self.store.into()];
+        if matches!(command, "plan" | "replicas") {
+            all.extend(self.peers.iter().map(OsString::from));
+        }
+        all.extend(self.options.iter().cloned());
+        all
+    }
+
+    pub fn command_line(&self, command: &str) -> String {
+        let arguments = self.arguments(command).join(" ".as_ref());
+        format!("storescope {}", arguments.display())
+    }
+
     pub fn output(&self, command: &str, flags: &[&str]) -> Result<Output> {
         Ok(Command::new(self.program)
-            .arg(command)
-            .arg(self.store)
-            .args(&self.options)
+            .args(self.arguments(command))
             .args(flags)
             .output()
             .map_err(|error| format!("cannot start {}: {error}", self.program.display()))?)

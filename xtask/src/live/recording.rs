@@ -1,12 +1,12 @@
-//! Records traffic on new brokers and kills them. All trials of a setup share one recording.
+//! The stores and events that killed brokers left. All trials of a setup share one recording.
 
 use super::{
-    cluster::{self, Cluster, EVENTS_FILE},
+    cluster::{self, EVENTS_FILE},
     events::Traffic,
     files,
     java::Installation,
-    options::{Setup, Topology},
-    settings,
+    layout::Setup,
+    recorder::{self, Tools},
 };
 use crate::{Result, oracle::Broker};
 use std::{
@@ -35,20 +35,20 @@ impl<'a> Recording<'a> {
         work: &Path,
         setup: &'a Setup,
         installation: &'a Installation,
+        tools: Tools,
     ) -> Result<Self> {
         let setup_folder = work.join(setup.name());
         let folder = setup_folder.join("recording");
         let stamp = folder.join(STAMP_FILE);
-        let key = installation
-            .checksum_without(&["Drain.java", "Resume.java"])?
-            .to_string();
+        let clients = installation.checksum_without(&["Drain.java", "Resume.java"])?;
+        let key = format!("{clients} {}", tools.power_failures);
         let reusable = fs::read_to_string(&stamp).is_ok_and(|stored| stored == key)
             && remaining_life(setup.broker, &stamp)? > EXPECTED_RUN_TIME;
         if !reusable {
             eprintln!("Recording traffic on {}", setup.name());
             files::remove(&setup_folder)?;
             fs::create_dir_all(&folder)?;
-            record(setup, installation, &folder)?;
+            recorder::record(setup, installation, tools, &folder)?;
             if setup.broker == Broker::RocketMq {
                 thread::sleep(LONGEST_SHORT_DELAY);
             }
@@ -88,42 +88,4 @@ fn remaining_life(broker: Broker, stamp: &Path) -> Result<Duration> {
     };
     let age = stamp.metadata()?.modified()?.elapsed().unwrap_or_default();
     Ok(Duration::from_secs(minutes * 60).saturating_sub(age))
-}
-
-fn record(setup: &Setup, installation: &Installation, folder: &Path) -> Result<()> {
-    let cluster = Cluster::new(setup, installation, folder)?;
-    let settings_of = |node| {
-        let mut all = settings::of_node(setup, node, &cluster::store_of(folder, node));
-        all.extend(settings::for_recording(setup.broker));
-        all
-    };
-    let mut client = cluster.start_client("Traffic", &[])?;
-    if setup.broker == Broker::Kafka {
-        for node in 0..setup.nodes() {
-            cluster.format(node, &settings_of(node))?;
-        }
-    }
-    client.reach("ready")?;
-    let mut nodes = Vec::new();
-    for node in 0..setup.nodes() {
-        let mut process = cluster.start_node(node, &settings_of(node))?;
-        // A slave that starts before its master looks for it again only after 30 s.
-        if setup.broker == Broker::RocketMq {
-            cluster.require_started(&mut process)?;
-        }
-        nodes.push(process);
-    }
-    for node in &mut nodes {
-        cluster.require_started(node)?;
-    }
-    client.resume()?;
-    client.reach("loaded")?;
-    drop(nodes.remove(0));
-    match (setup.broker, setup.topology) {
-        (Broker::RocketMq, _) => client.finish()?,
-        // The client still has to record the responses that it has received.
-        (Broker::Kafka, Topology::Single) => thread::sleep(Duration::from_secs(1)),
-        (Broker::Kafka, Topology::Replicated) => client.reach("failed-over")?,
-    }
-    Ok(())
 }

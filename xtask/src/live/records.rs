@@ -13,14 +13,17 @@
 use super::files;
 use crate::{Result, oracle::Broker};
 use std::{
+    fs,
     ops::Range,
     path::{Path, PathBuf},
 };
 
-/// The recorded traffic fits in the first file of the commit log and of every consume queue.
+/// The recorded traffic fits in the first file of every consume queue.
 pub const FIRST_FILE: &str = "00000000000000000000";
 const MESSAGE_MAGIC: [u8; 4] = [0xda, 0xa3, 0x20, 0xa7];
 const MESSAGE_HEADER_BYTES: usize = 88;
+/// DLedger puts each message into an entry, whose size is at offset 4.
+const ENTRY_HEADER_BYTES: usize = 48;
 const BATCH_HEADER_BYTES: usize = 61;
 const CONTROL_BATCH: u8 = 0x20;
 
@@ -62,7 +65,11 @@ pub struct LogFile {
 /// Reads every log file of an undamaged store that has records.
 pub fn read_store(broker: Broker, store: &Path) -> Result<Vec<LogFile>> {
     let paths = match broker {
-        Broker::RocketMq => vec![(String::new(), store.join("commitlog").join(FIRST_FILE))],
+        Broker::RocketMq => Vec::from_iter(
+            commit_log_files(store)?
+                .into_iter()
+                .map(|it| (String::new(), it)),
+        ),
         Broker::Kafka => segments(store)?,
     };
     let mut logs = Vec::new();
@@ -84,6 +91,29 @@ pub fn read_store(broker: Broker, store: &Path) -> Result<Vec<LogFile>> {
     Ok(logs)
 }
 
+/// Returns the files of the commit log or the DLedger log below a folder, sorted.
+pub fn commit_log_files(store: &Path) -> Result<Vec<PathBuf>> {
+    let mut found = Vec::new();
+    for entry in fs::read_dir(store)? {
+        let path = entry?.path();
+        match path.file_name().and_then(|name| name.to_str()) {
+            Some("store") => found.extend(commit_log_files(&path)?),
+            Some("commitlog") => found.extend(files::below(&path)?),
+            Some(name) if name.starts_with("dledger-") => {
+                found.extend(files::below(&path.join("data"))?)
+            }
+            _ => {}
+        }
+    }
+    Ok(found)
+}
+
+/// Returns the offset at which a commit log file starts, which is its name.
+pub fn first_offset(file: &Path) -> Result<u64> {
+    let name = file.file_name().unwrap_or_default();
+    Ok(name.to_string_lossy().parse()?)
+}
+
 /// Returns the partition and the path of every segment in a Kafka log directory.
 pub fn segments(store: &Path) -> Result<Vec<(String, PathBuf)>> {
     let logs = files::below(store)?
@@ -99,8 +129,8 @@ pub fn is_user_partition(folder: &str) -> bool {
 }
 
 pub fn in_commit_log(log: &[u8]) -> Vec<Record> {
-    let next = |previous: &Record| message_at(log, previous.bytes.end);
-    std::iter::successors(message_at(log, 0), next).collect()
+    let at = |start| message_at(log, start).or_else(|| in_entry_at(log, start));
+    std::iter::successors(at(0), |previous| at(previous.bytes.end)).collect()
 }
 
 pub fn in_segment(partition: &str, log: &[u8]) -> Vec<Record> {
@@ -114,6 +144,15 @@ fn field<const N: usize>(bytes: &[u8], at: usize) -> Option<[u8; N]> {
 
 fn number(bytes: &[u8], at: usize) -> Option<usize> {
     Some(u32::from_be_bytes(field(bytes, at)?) as usize)
+}
+
+/// Returns the message of a DLedger entry, or of the next one if the entry only starts a term.
+fn in_entry_at(log: &[u8], start: usize) -> Option<Record> {
+    match (number(log, start)?, number(log, start + 4)?) {
+        (1, ENTRY_HEADER_BYTES) => in_entry_at(log, start + ENTRY_HEADER_BYTES),
+        (1, _) => message_at(log, start + ENTRY_HEADER_BYTES),
+        _ => None,
+    }
 }
 
 fn message_at(log: &[u8], start: usize) -> Option<Record> {

@@ -15,16 +15,19 @@ const CATCH_UP_TIME: Duration = Duration::from_secs(10);
 type Logs = BTreeMap<String, BTreeSet<(i64, u32)>>;
 
 /// Returns one line for each log that still differs after the replicas had time to catch up.
-pub fn differences(broker: Broker, log_folders: &[PathBuf]) -> Result<Vec<String>> {
-    if log_folders.len() < 2 {
+pub fn differences(broker: Broker, directories: &[PathBuf]) -> Result<Vec<String>> {
+    if directories.len() < 2 {
         return Ok(Vec::new());
     }
     let deadline = Instant::now() + CATCH_UP_TIME;
     loop {
-        let nodes = log_folders.iter().map(|folder| read(broker, folder));
-        let found = compare(&nodes.collect::<Result<Vec<_>>>()?);
-        if found.is_empty() || Instant::now() > deadline {
-            return Ok(found);
+        let nodes = directories.iter().map(|folder| read(broker, folder));
+        // A running broker can delete a file while it is read, so an error gets another try too.
+        let found = nodes
+            .collect::<Result<Vec<_>>>()
+            .map(|nodes| compare(&nodes));
+        if found.as_ref().is_ok_and(Vec::is_empty) || Instant::now() > deadline {
+            return found;
         }
         thread::sleep(Duration::from_millis(700));
     }
@@ -35,12 +38,12 @@ fn read(broker: Broker, folder: &Path) -> Result<Logs> {
     match broker {
         Broker::RocketMq => {
             let log = logs.entry("commitlog".into()).or_default();
-            let file = folder.join(records::FIRST_FILE);
-            if file.exists() {
+            for file in records::commit_log_files(folder)? {
                 let bytes = files::read_written(&file)?;
+                let first = i64::try_from(records::first_offset(&file)?)?;
                 for record in records::in_commit_log(&bytes) {
                     log.insert((
-                        record.bytes.start as i64,
+                        first + record.bytes.start as i64,
                         crc32fast::hash(&bytes[record.bytes]),
                     ));
                 }
@@ -48,7 +51,8 @@ fn read(broker: Broker, folder: &Path) -> Result<Logs> {
         }
         Broker::Kafka => {
             for (partition, file) in records::segments(folder)? {
-                if !records::is_user_partition(&partition) {
+                // Each replica compacts at its own time.
+                if !records::is_user_partition(&partition) || partition == "profiles-0" {
                     continue;
                 }
                 let bytes = files::read_written(&file)?;

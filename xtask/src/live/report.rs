@@ -1,6 +1,6 @@
 //! Collects the judgements of each trial and prints them as one table.
 
-use super::{damage::Damage, judge::Rescue, options::Setup, table};
+use super::{faults::Applied, judge::Rescue, layout::Setup, prediction::Advice, table};
 use std::{
     path::{Path, PathBuf},
     time::Duration,
@@ -9,12 +9,15 @@ use std::{
 /// The violations that a judgement found, or `None` if it could not be made.
 type Findings = Option<Vec<String>>;
 
-const HEADER: [&str; 14] = [
+const HEADER: [&str; 18] = [
     "release",
+    "topology",
+    "history",
     "node",
     "seed",
-    "damage",
+    "faults",
     "advice",
+    "followed",
     "plans",
     "lost as is",
     "lost as advised",
@@ -23,16 +26,24 @@ const HEADER: [&str; 14] = [
     "(c) saved",
     "(d) list",
     "(e) effects",
+    "(f) best",
     "time",
 ];
 
 pub struct Verdict {
     setup: Setup,
     seed: u32,
-    role: &'static str,
+    node: usize,
     folder: PathBuf,
-    pub damage_detail: String,
-    pub action: Option<String>,
+    /// These are the options that repeat this trial.
+    pub repeat: String,
+    pub faults: Applied,
+    pub command: String,
+    pub advice: Option<Advice>,
+    /// This is the label of the plan that following the advice led to.
+    pub followed: Option<String>,
+    /// This says which files came from a replica, and what was advised then.
+    pub restored: Option<String>,
     pub plans: Vec<String>,
     pub lost_as_it_is: Option<usize>,
     pub lost_as_advised: Option<usize>,
@@ -43,19 +54,24 @@ pub struct Verdict {
     pub unsaved: String,
     pub loss_list: Findings,
     pub unnamed_effects: Findings,
+    pub better_plans: Findings,
     pub error: Option<String>,
     pub duration: Duration,
 }
 
 impl Verdict {
-    pub fn new(setup: &Setup, seed: u32, role: &'static str, folder: &Path) -> Self {
+    pub fn new(setup: &Setup, seed: u32, node: usize, folder: &Path) -> Self {
         Self {
             setup: setup.clone(),
             seed,
-            role,
+            node,
             folder: folder.to_owned(),
-            damage_detail: String::new(),
-            action: None,
+            repeat: String::new(),
+            faults: Applied::default(),
+            command: String::new(),
+            advice: None,
+            followed: None,
+            restored: None,
             plans: Vec::new(),
             lost_as_it_is: None,
             lost_as_advised: None,
@@ -65,6 +81,7 @@ impl Verdict {
             unsaved: String::new(),
             loss_list: None,
             unnamed_effects: None,
+            better_plans: None,
             error: None,
             duration: Duration::ZERO,
         }
@@ -76,6 +93,7 @@ impl Verdict {
             ('b', &self.original_changed),
             ('d', &self.loss_list),
             ('e', &self.unnamed_effects),
+            ('f', &self.better_plans),
         ];
         let mut failures: Vec<_> = self
             .error
@@ -104,7 +122,11 @@ impl Verdict {
         if !self.needs_attention() {
             return format!("{title}: passed");
         }
-        let mut lines = vec![format!("{title} ({}): {}", self.role, self.damage_detail)];
+        let mut lines = vec![format!(
+            "{title} (node {}): {}",
+            self.node,
+            self.faults.details.join("; ")
+        )];
         lines.extend(self.failures());
         if let Some(rescue) = self.rescue.filter(|rescue| !rescue.is_enough()) {
             lines.push(format!(
@@ -113,22 +135,24 @@ impl Verdict {
                 self.unsaved
             ));
         }
+        lines.push(self.command.clone());
+        lines.extend(
+            self.advice
+                .iter()
+                .map(|it| format!("{}: {}", it.action, it.sentence)),
+        );
         lines.extend(self.plans.iter().cloned());
+        lines.extend(self.restored.iter().map(|it| format!("restore: {it}")));
+        lines.extend(self.followed.iter().map(|it| format!("followed: {it}")));
         lines.push(format!(
             "store, answers and logs: {}",
             self.folder.display()
         ));
-        lines.push(format!(
-            "repeat with: --broker {} --release {} --topology {} --seed-base {} --seeds 1",
-            self.setup.broker.name(),
-            self.setup.release,
-            self.setup.topology.name(),
-            self.seed
-        ));
+        lines.push(format!("repeat with: {}", self.repeat));
         lines.join("\n    ")
     }
 
-    fn row(&self) -> [String; 14] {
+    fn row(&self) -> [String; 18] {
         let or_dash = |cell: Option<String>| cell.unwrap_or_else(|| "-".into());
         let count = |count: Option<usize>| or_dash(count.map(|count| count.to_string()));
         let mark = |findings: &Findings| match findings {
@@ -139,10 +163,13 @@ impl Verdict {
         };
         [
             self.setup.release_name(),
-            self.role.into(),
+            self.setup.topology.name().into(),
+            or_dash(self.setup.history_name()),
+            self.node.to_string(),
             self.seed.to_string(),
-            Damage::of(self.setup.broker, self.seed).name(),
-            or_dash(self.action.clone()),
+            self.faults.names.join(", "),
+            or_dash(self.advice.as_ref().map(|advice| advice.action.clone())),
+            or_dash(self.followed.clone()),
             self.plans.len().to_string(),
             count(self.lost_as_it_is),
             count(self.lost_as_advised),
@@ -151,6 +178,7 @@ impl Verdict {
             or_dash(self.rescue.map(share)),
             mark(&self.loss_list),
             mark(&self.unnamed_effects),
+            mark(&self.better_plans),
             format!("{} s", self.duration.as_secs()),
         ]
     }
@@ -179,6 +207,14 @@ pub fn print(verdicts: &[Verdict]) -> bool {
     println!(
         "\nTrials: {} passed, {failed} failed.",
         verdicts.len() - failed
+    );
+    let found = |findings: &Findings| findings.as_ref().is_some_and(|all| !all.is_empty());
+    let count = |test: &dyn Fn(&Verdict) -> bool| verdicts.iter().filter(|it| test(it)).count();
+    println!(
+        "The advice was worse than starting as it is in {}, and worse than another plan in {}. Errors: {}.",
+        count(&|verdict| found(&verdict.harm)),
+        count(&|verdict| found(&verdict.better_plans)),
+        count(&|verdict| verdict.error.is_some()),
     );
     println!(
         "Intact messages saved on single nodes: {} (95% are required).",

@@ -2,15 +2,14 @@
 
 use super::{
     cluster::{self, Cluster, EVENTS_FILE},
-    events::Observation,
     files,
-    options::Topology,
+    layout::Topology,
     recording::Recording,
     replicas,
     sandbox::Process,
     settings::{self, Settings},
 };
-use crate::{Result, oracle::Broker};
+use crate::Result;
 use std::{
     fs,
     path::{Path, PathBuf},
@@ -21,35 +20,55 @@ pub struct Restart<'a> {
     pub recording: &'a Recording<'a>,
     pub folder: &'a Path,
     pub damaged_node: usize,
+    /// The operator starts the damaged node before the others, so that it is elected.
+    pub damaged_first: bool,
     pub settings: Settings,
 }
 
 impl Restart<'_> {
-    /// Leaves the events and logs in the folder, and deletes the stores there.
-    pub fn observe(&self) -> Result<Observation> {
+    /// Leaves the events and logs in the folder, and deletes the other nodes' stores there.
+    pub fn observe(&self) -> Result<()> {
         let setup = self.recording.setup;
-        let cluster = Cluster::new(setup, self.recording.installation, self.folder)?;
-        let mut client = cluster.start_client("Drain", &[])?;
-        for node in (0..setup.nodes()).filter(|&node| node != self.damaged_node) {
-            let copy = cluster::store_of(self.folder, node);
-            files::copy_store(&self.recording.store(node), &copy)?;
+        let mut cluster = Cluster::new(setup, self.recording.installation, self.folder)?;
+        cluster.damaged_node = self.damaged_node;
+        cluster.peers_first &= !self.damaged_first;
+        let mut copies = vec![(
+            cluster::coordinator_of(&self.recording.folder()),
+            cluster::coordinator_of(self.folder),
+        )];
+        copies.retain(|(coordinator, _)| coordinator.exists());
+        for node in self.peers() {
+            copies.push((
+                self.recording.store(node),
+                cluster::store_of(self.folder, node),
+            ));
         }
+        for (recorded, copy) in &copies {
+            files::copy_store(recorded, copy)?;
+        }
+        let mut client = cluster.start_client("Drain", &[])?;
         client.reach("ready")?;
-        let own_events = match (setup.broker, setup.topology) {
-            (Broker::Kafka, Topology::Replicated) => self.run_peers_first(&cluster, client)?,
-            _ => self.run_in_order(&cluster, client)?,
+        let own_events = if cluster.peers_first {
+            self.run_peers_first(&cluster, client)?
+        } else if self.damaged_first {
+            self.run_damaged_first(&cluster, client)?
+        } else {
+            self.run_in_order(&cluster, client)?
         };
         let file = self.folder.join(EVENTS_FILE);
         let events = fs::read_to_string(&file)? + &own_events;
         fs::write(file, &events)?;
-        for node in 0..setup.nodes() {
-            files::remove(&cluster::store_of(self.folder, node))?;
-        }
-        files::remove(&self.folder.join("home"))?;
-        Observation::parse(&events)
+        copies
+            .iter()
+            .try_for_each(|(_, copy)| files::remove(copy))?;
+        files::remove(&self.folder.join("home"))
     }
 
-    /// Starts a single node, or a master and then its slave.
+    fn peers(&self) -> impl Iterator<Item = usize> {
+        (0..self.recording.setup.nodes()).filter(|&node| node != self.damaged_node)
+    }
+
+    /// Starts a single node, or the only possible leader and then its follower.
     fn run_in_order(&self, cluster: &Cluster, mut client: Process) -> Result<String> {
         let mut nodes = Vec::new();
         for node in 0..self.recording.setup.nodes() {
@@ -64,15 +83,9 @@ impl Restart<'_> {
         self.drain(&mut client, &mut nodes[self.damaged_node])
     }
 
-    /// Starts the damaged node when the others lead, as they did when the recording ended.
+    /// Starts the damaged node when the others lead.
     fn run_peers_first(&self, cluster: &Cluster, mut client: Process) -> Result<String> {
-        let mut peers = Vec::new();
-        for node in (0..self.recording.setup.nodes()).filter(|&node| node != self.damaged_node) {
-            peers.push(cluster.start_node(node, &self.settings_of(node))?);
-        }
-        for peer in &mut peers {
-            cluster.require_started(peer)?;
-        }
+        let _peers = self.start_peers(cluster)?;
         client.resume()?;
         client.reach("peers-lead")?;
         let node = self.damaged_node;
@@ -82,17 +95,41 @@ impl Restart<'_> {
         Ok(if started { events } else { String::new() })
     }
 
+    /// Starts the others when the damaged node leads.
+    fn run_damaged_first(&self, cluster: &Cluster, mut client: Process) -> Result<String> {
+        let node = self.damaged_node;
+        let mut damaged = cluster.start_node(node, &self.settings_of(node))?;
+        if !cluster.has_started(&mut damaged)? {
+            return Ok(String::new());
+        }
+        client.resume()?;
+        client.reach("damaged-leads")?;
+        let _peers = self.start_peers(cluster)?;
+        self.drain(&mut client, &mut damaged)
+    }
+
+    fn start_peers(&self, cluster: &Cluster) -> Result<Vec<Process>> {
+        let start = |node| cluster.start_node(node, &self.settings_of(node));
+        let mut peers = self.peers().map(start).collect::<Result<Vec<_>>>()?;
+        for peer in &mut peers {
+            cluster.require_started(peer)?;
+        }
+        Ok(peers)
+    }
+
     /// Returns the events that the client cannot see: whether the node is up and has diverged.
     fn drain(&self, client: &mut Process, damaged: &mut Process) -> Result<String> {
         client.resume()?;
-        let drained = client.reach("done");
+        // The application waits in vain for a node that has exited, unless another one leads.
+        let is_needed = !self.recording.setup.fails_over();
+        let drained = client.reach_while("done", || Ok(!is_needed || damaged.is_running()?));
         if !damaged.is_running()? {
             return Ok(String::new());
         }
         drained?;
         let setup = self.recording.setup;
         let stores: Vec<PathBuf> = (0..setup.nodes())
-            .map(|node| self.log_folder(node))
+            .map(|node| self.directory(node))
             .collect();
         let mut events = String::from("running\n");
         for difference in replicas::differences(setup.broker, &stores)? {
@@ -104,6 +141,12 @@ impl Restart<'_> {
     fn settings_of(&self, node: usize) -> Settings {
         let setup = self.recording.setup;
         let mut all = settings::for_restart(setup.broker);
+        if setup.topology == Topology::DLedger {
+            all.insert(
+                "preferredLeaderId".into(),
+                format!("n{}", self.damaged_node),
+            );
+        }
         all.extend(if node == self.damaged_node {
             self.settings.clone()
         } else {
@@ -112,11 +155,8 @@ impl Restart<'_> {
         all
     }
 
-    fn log_folder(&self, node: usize) -> PathBuf {
-        let key = match self.recording.setup.broker {
-            Broker::RocketMq => "storePathCommitLog",
-            Broker::Kafka => "log.dirs",
-        };
+    fn directory(&self, node: usize) -> PathBuf {
+        let key = settings::directory_key(self.recording.setup.broker);
         self.settings_of(node)
             .remove(key)
             .unwrap_or_default()

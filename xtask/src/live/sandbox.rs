@@ -13,38 +13,72 @@ use std::{
     time::{Duration, Instant},
 };
 
+const STAGE_SECONDS: u32 = 360;
+
+/// A process that keeps new namespaces alive until this value is dropped or xtask ends.
+pub struct Holder(Child);
+
+impl Holder {
+    /// Runs an `unshare` that prints `ready` and then reads its input. `needs` explains a failure.
+    pub fn start(command: &mut Command, needs: &str) -> Result<Self> {
+        let child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+        let mut holder =
+            Self(child.map_err(|error| format!("cannot start unshare ({error}); {needs}"))?);
+        let mut line = String::new();
+        if let Some(output) = holder.0.stdout.as_mut() {
+            BufReader::new(output).read_line(&mut line)?;
+        }
+        if line.trim() != "ready" {
+            return Err(format!("cannot prepare a namespace; {needs}").into());
+        }
+        Ok(holder)
+    }
+
+    pub fn id(&self) -> u32 {
+        self.0.id()
+    }
+}
+
+impl Drop for Holder {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
 pub struct Sandbox {
-    /// This process keeps the namespace alive until its input is closed.
-    holder: Child,
+    holder: Holder,
     /// Processes run as this user, which only root can arrange, or else as the caller.
     pub user: Option<u32>,
+    /// Processes join the mount namespace of this file, which only root can arrange.
+    pub mounts: Option<PathBuf>,
 }
 
 impl Sandbox {
     pub fn new() -> Result<Self> {
-        const NEEDS: &str = "live trials need Linux user namespaces, util-linux and iproute2";
-        let holder = Command::new("unshare")
-            .args(["--map-root-user", "--net", "sh", "-c"])
-            .arg("PATH=$PATH:/usr/sbin:/sbin; ip link set lo up && echo ready && exec cat")
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .spawn()
-            .map_err(|error| format!("cannot start unshare ({error}); {NEEDS}"))?;
-        let mut sandbox = Self { holder, user: None };
-        let mut line = String::new();
-        if let Some(output) = sandbox.holder.stdout.as_mut() {
-            BufReader::new(output).read_line(&mut line)?;
-        }
-        if line.trim() != "ready" {
-            return Err(format!("cannot create a network namespace; {NEEDS}").into());
-        }
-        Ok(sandbox)
+        let holder = Holder::start(
+            Command::new("unshare")
+                .args(["--map-root-user", "--net", "sh", "-c"])
+                .arg("PATH=$PATH:/usr/sbin:/sbin; ip link set lo up && echo ready && exec cat"),
+            "live trials need Linux user namespaces, util-linux and iproute2",
+        )?;
+        Ok(Self {
+            holder,
+            user: None,
+            mounts: None,
+        })
     }
 
     /// Starts Java in the folder of `log`. The kernel kills it if the calling thread ends first.
     pub fn java(&self, arguments: &[String], log: &Path) -> Result<Process> {
         let output = File::create(log)?;
+        let folder = log.parent().ok_or("a log needs a folder")?;
         let mut command = Command::new("nsenter");
+        if let Some(mounts) = &self.mounts {
+            // Joining a mount namespace resets the working directory.
+            command.arg(format!("--mount={}", mounts.display()));
+            command.args(["env", "-C"]).arg(folder).arg("nsenter");
+        }
         command.args(["--target", &self.holder.id().to_string(), "--net"]);
         match self.user {
             Some(id) => command
@@ -55,20 +89,13 @@ impl Sandbox {
         let child = command
             .args(["--pdeathsig", "KILL", "java"])
             .args(arguments)
-            .current_dir(log.parent().ok_or("a log needs a folder")?)
+            .current_dir(folder)
             .stdin(Stdio::piped())
             .stderr(output.try_clone()?)
             .stdout(output)
             .spawn()?;
         let log = log.to_owned();
         Ok(Process { child, log })
-    }
-}
-
-impl Drop for Sandbox {
-    fn drop(&mut self) {
-        let _ = self.holder.kill();
-        let _ = self.holder.wait();
     }
 }
 
@@ -96,8 +123,22 @@ impl Process {
 
     /// Waits until a client announces a stage through `Harness.java`.
     pub fn reach(&mut self, stage: &str) -> Result<()> {
-        if self.prints(&format!("STAGE {stage}"), Duration::from_secs(420))? {
-            return Ok(());
+        self.reach_while(stage, || Ok(true))
+    }
+
+    /// Waits for a stage, but no longer than `is_possible` returns true.
+    pub fn reach_while(
+        &mut self,
+        stage: &str,
+        mut is_possible: impl FnMut() -> Result<bool>,
+    ) -> Result<()> {
+        for _ in 0..STAGE_SECONDS {
+            if self.prints(&format!("STAGE {stage}"), Duration::from_secs(1))? {
+                return Ok(());
+            }
+            if !self.is_running()? || !is_possible()? {
+                break;
+            }
         }
         Err(self.failure(&format!("did not reach the stage `{stage}`")))
     }

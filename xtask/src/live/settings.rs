@@ -1,66 +1,183 @@
 //! The configuration of each node. Settings that are not listed here keep the broker's default.
 
-use super::options::Setup;
-use crate::oracle::Broker;
-use std::{collections::BTreeMap, path::Path};
+use super::layout::{Setup, Topology};
+use crate::{Result, oracle::Broker};
+use std::{collections::BTreeMap, fs, path::Path};
 
 pub type Settings = BTreeMap<String, String>;
 
+const SEPARATE_CONTROLLER: &str = "controller.quorum.voters=9@127.0.0.1:9099
+                                   controller.listener.names=CONTROLLER";
+
 /// Returns the settings that an operator would have for the node with this zero-based index.
-pub fn of_node(setup: &Setup, node: usize, store: &Path) -> Settings {
-    let store = store.display();
-    parse(&match setup.broker {
-        Broker::RocketMq => format!(
-            "brokerName=broker-a
-             brokerId={node}
-             brokerRole={role}
-             namesrvAddr=127.0.0.1:9876
-             brokerIP1=127.0.0.1
-             brokerIP2=127.0.0.1
-             listenPort={port}
-             storePathRootDir={store}
-             storePathCommitLog={store}/commitlog",
-            role = if node == 0 { "ASYNC_MASTER" } else { "SLAVE" },
-            port = 10911 + 10 * node,
+pub fn of_node(setup: &Setup, node: usize, folder: &Path) -> Settings {
+    let directories = setup.directories(folder);
+    let directories: Vec<_> = directories
+        .iter()
+        .map(|it| it.display().to_string())
+        .collect();
+    match setup.broker {
+        Broker::RocketMq => of_rocketmq_node(setup, node, &directories[0]),
+        Broker::Kafka => of_kafka_node(setup, node, &directories),
+    }
+}
+
+/// Writes the settings file into the folder of a node, where storescope should find it.
+pub fn write_file(setup: &Setup, node: usize, folder: &Path) -> Result<()> {
+    let name = match setup.broker {
+        Broker::RocketMq => "broker.conf",
+        Broker::Kafka => "server.properties",
+    };
+    let text = to_text(&of_node(setup, node, folder));
+    Ok(fs::write(folder.join(name), text)?)
+}
+
+/// Returns the setting that names the directory of a node that has only one.
+pub fn directory_key(broker: Broker) -> &'static str {
+    match broker {
+        Broker::RocketMq => "storePathRootDir",
+        Broker::Kafka => "log.dirs",
+    }
+}
+
+fn of_rocketmq_node(setup: &Setup, node: usize, store: &str) -> Settings {
+    let mut all = parse(&format!(
+        "brokerName=broker-a
+         namesrvAddr=127.0.0.1:9876
+         brokerIP1=127.0.0.1
+         brokerIP2=127.0.0.1
+         listenPort={port}
+         storePathRootDir={store}
+         storePathCommitLog={store}/commitlog",
+        port = 10911 + 10 * node,
+    ));
+    all.extend(parse(&match setup.topology {
+        Topology::DLedger => format!(
+            "enableDLegerCommitLog=true
+             dLegerGroup=broker-a
+             dLegerPeers=n0-127.0.0.1:40911;n1-127.0.0.1:40912;n2-127.0.0.1:40913
+             dLegerSelfId=n{node}
+             timerWheelEnable=false"
         ),
-        Broker::Kafka => {
-            let nodes = setup.nodes();
-            let voters: Vec<_> = (1..=nodes)
-                .map(|id| format!("{id}@127.0.0.1:{}", 9091 + 2 * id))
-                .collect();
-            let id = node + 1;
-            format!(
-                "process.roles=broker,controller
-                 node.id={id}
-                 controller.quorum.voters={voters}
-                 controller.listener.names=CONTROLLER
-                 listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller_port}
-                 log.dirs={store}
-                 offsets.topic.replication.factor={nodes}
-                 offsets.topic.num.partitions=3
-                 transaction.state.log.replication.factor={nodes}
-                 transaction.state.log.num.partitions=3
-                 transaction.state.log.min.isr={min_isr}
-                 min.insync.replicas={min_isr}
-                 log.cleaner.dedupe.buffer.size=4194304",
-                voters = voters.join(","),
-                port = 9090 + 2 * id,
-                controller_port = 9091 + 2 * id,
-                min_isr = nodes.min(2),
-            )
+        Topology::Controller => format!(
+            "enableControllerMode=true
+             controllerAddr=127.0.0.1:9878
+             brokerId=-1
+             brokerRole=SLAVE
+             allAckInSyncStateSet=true
+             haListenPort={}
+             timerWheelEnable=false",
+            10912 + 10 * node
+        ),
+        _ if node == 0 => "brokerId=0\nbrokerRole=ASYNC_MASTER".into(),
+        _ => format!("brokerId={node}\nbrokerRole=SLAVE"),
+    }));
+    if setup.is_drawn() {
+        // The commit log rolls, and a script has few bytes to verify.
+        all.extend(parse(
+            "mappedFileSizeCommitLog=262144
+             mappedFileSizeConsumeQueue=60000
+             mappedFileSizeTimerLog=1048576
+             maxHashSlotNum=5000
+             maxIndexNum=50000",
+        ));
+    }
+    all
+}
+
+fn of_kafka_node(setup: &Setup, node: usize, directories: &[String]) -> Settings {
+    let (id, nodes) = (node + 1, setup.nodes());
+    let listener = format!("PLAINTEXT://127.0.0.1:{}", 9090 + 2 * id);
+    let mut all = parse(&format!(
+        "listeners={listener}
+         log.dirs={directories}
+         default.replication.factor={nodes}
+         offsets.topic.replication.factor={nodes}
+         offsets.topic.num.partitions=3
+         transaction.state.log.replication.factor={nodes}
+         transaction.state.log.num.partitions=3
+         transaction.state.log.min.isr={min_isr}
+         min.insync.replicas={min_isr}
+         log.cleaner.dedupe.buffer.size=4194304",
+        directories = directories.join(","),
+        min_isr = nodes.div_ceil(2),
+    ));
+    let controller = |id| format!("127.0.0.1:{}", 9091 + 2 * id);
+    let voters = Vec::from_iter((1..=nodes).map(|id| format!("{id}@{}", controller(id))));
+    all.extend(parse(&match setup.topology {
+        Topology::ZooKeeper => format!("broker.id={id}\nzookeeper.connect=127.0.0.1:2181"),
+        _ if setup.has_separate_controller() => {
+            format!("process.roles=broker\nnode.id={id}\n{SEPARATE_CONTROLLER}")
         }
+        _ => format!(
+            "process.roles=broker,controller
+             node.id={id}
+             controller.quorum.voters={}
+             controller.listener.names=CONTROLLER
+             listeners={listener},CONTROLLER://{}",
+            voters.join(","),
+            controller(id)
+        ),
+    }));
+    if let (Topology::Separate, [data, metadata]) = (setup.topology, directories) {
+        all.extend(parse(&format!(
+            "log.dirs={data}\nmetadata.log.dir={metadata}"
+        )));
+    }
+    all
+}
+
+/// Returns the settings of the name server, ZooKeeper or the separate controller, if there is one.
+pub fn of_coordinator(setup: &Setup, directory: &Path) -> Settings {
+    let directory = directory.display();
+    parse(&match (setup.broker, setup.topology) {
+        (_, Topology::Controller) => format!(
+            "listenPort=9876
+             enableControllerInNamesrv=true
+             controllerDLegerGroup=controllers
+             controllerDLegerPeers=n0-127.0.0.1:9878
+             controllerDLegerSelfId=n0
+             controllerStorePath={directory}
+             mappedFileSize=1048576"
+        ),
+        (Broker::RocketMq, _) => "listenPort=9876".into(),
+        (_, Topology::ZooKeeper) => format!(
+            "dataDir={directory}
+             clientPort=2181
+             clientPortAddress=127.0.0.1
+             maxSessionTimeout=10000
+             preAllocSize=64
+             admin.enableServer=false
+             4lw.commands.whitelist=dump"
+        ),
+        _ if setup.has_separate_controller() => format!(
+            "process.roles=controller
+             node.id=9
+             listeners=CONTROLLER://127.0.0.1:9099
+             log.dirs={directory}
+             {SEPARATE_CONTROLLER}"
+        ),
+        (Broker::Kafka, _) => String::new(),
     })
 }
 
 /// Returns the settings that make a store look after seconds as it would after minutes.
-pub fn for_recording(broker: Broker) -> Settings {
-    parse(match broker {
-        Broker::RocketMq => "",
+pub fn for_recording(setup: &Setup) -> Settings {
+    parse(&match setup.broker {
+        // Retention may run at any hour. Only DLedger has a preferred leader.
+        Broker::RocketMq => format!(
+            "deleteWhen={}
+             cleanResourceInterval=1000
+             transactionMetricFlushInterval=500
+             preferredLeaderId=n0",
+            Vec::from_iter((0..24).map(|hour| format!("{hour:02}"))).join(";")
+        ),
         // Without a recovery point, recovery would read the closed segments too.
-        Broker::Kafka => {
-            "log.initial.task.delay.ms=1000
-             log.flush.offset.checkpoint.interval.ms=1000"
-        }
+        Broker::Kafka => "log.initial.task.delay.ms=1000
+                          log.flush.offset.checkpoint.interval.ms=1000
+                          log.retention.check.interval.ms=1000
+                          log.cleaner.backoff.ms=1000"
+            .into(),
     })
 }
 

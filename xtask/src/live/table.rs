@@ -1,6 +1,6 @@
 //! Prints the results of trials as a Markdown table.
 
-use super::options::Setup;
+use super::layout::Setup;
 use crate::Result;
 use std::path::{Path, PathBuf};
 

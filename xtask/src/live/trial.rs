@@ -1,22 +1,22 @@
 //! One trial: damages a recorded store, asks storescope, carries out each plan, and judges it.
 
 use super::{
-    cluster::{self, EVENTS_FILE},
-    damage::Damage,
+    cluster::EVENTS_FILE,
     events::Observation,
     evidence::Evidence,
+    faults::Faults,
     files::{self, Fingerprint},
     judge::{self, Judge},
-    options::Topology,
+    operator::Operator,
     outcome::Outcome,
-    prediction::{Prediction, Storescope},
+    prediction::{Plan, Prediction, Storescope},
     recording::Recording,
-    records::{self, LogFile},
+    records,
     report::Verdict,
     restart::Restart,
     settings::{self, Settings},
 };
-use crate::{Result, oracle::Broker};
+use crate::Result;
 use std::{
     fs,
     path::{Path, PathBuf},
@@ -25,29 +25,34 @@ use std::{
 
 struct Trial<'a> {
     recording: &'a Recording<'a>,
-    seed: u32,
-    node: usize,
-    folder: PathBuf,
-    /// This is the damaged store, which neither storescope nor a plan may change.
+    operator: Operator<'a>,
+    faults: Faults,
+    folder: &'a Path,
+    /// This is the damaged node's folder, which neither storescope nor a plan may change.
     original: PathBuf,
-    logs: Vec<LogFile>,
+    /// This describes the clients and the faults, on which every run of the brokers depends.
+    cache_key: String,
     now: u64,
 }
+
+/// The outcome of each way to proceed that was carried out, by its label.
+type Outcomes = Vec<(String, Outcome)>;
 
 /// Runs a trial. An error fails this trial and leaves the others running.
 pub fn run(program: &Path, recording: &Recording, seed: u32) -> Verdict {
     let began = Instant::now();
-    let setup = recording.setup;
-    let (node, role) = match (setup.broker, setup.topology) {
-        (_, Topology::Single) => (0, "single"),
-        (Broker::Kafka, _) => (0, "1 of 3"),
-        (Broker::RocketMq, _) if seed.is_multiple_of(2) => (0, "master"),
-        (Broker::RocketMq, _) => (1, "slave"),
-    };
+    let faults = Faults::draw(recording, seed);
     let folder = recording.setup_folder.join(format!("seed-{seed}"));
-    let mut verdict = Verdict::new(setup, seed, role, &folder);
-    let result = Trial::new(recording, seed, node, folder).and_then(|trial| {
-        trial.run(program, &mut verdict)?;
+    let mut verdict = Verdict::new(recording.setup, seed, faults.node, &folder);
+    let recording_folder = recording.folder();
+    let operator = Operator {
+        program,
+        setup: recording.setup,
+        node: faults.node,
+        recording: &recording_folder,
+    };
+    let result = Trial::new(recording, operator, faults, &folder, &mut verdict).and_then(|trial| {
+        trial.run(&mut verdict)?;
         if !verdict.needs_attention() {
             files::remove(&trial.original)?;
         }
@@ -59,50 +64,52 @@ pub fn run(program: &Path, recording: &Recording, seed: u32) -> Verdict {
 }
 
 impl<'a> Trial<'a> {
-    fn new(recording: &'a Recording, seed: u32, node: usize, folder: PathBuf) -> Result<Self> {
+    fn new(
+        recording: &'a Recording,
+        operator: Operator<'a>,
+        faults: Faults,
+        folder: &'a Path,
+        verdict: &mut Verdict,
+    ) -> Result<Self> {
         recording.require_unexpired()?;
-        fs::create_dir_all(&folder)?;
-        // Only the run without a plan is independent of the program under test.
-        for entry in fs::read_dir(&folder)? {
-            let entry = entry?;
-            if entry.file_name().to_string_lossy().starts_with("plan-") {
-                files::remove(&entry.path())?;
-            }
-        }
+        fs::create_dir_all(folder)?;
+        let original = folder.join("damaged");
+        verdict.faults = faults.apply(recording, &original)?;
+        let unused = ["Traffic.java", "History.java", "Resume.java"];
+        let clients = recording.installation.checksum_without(&unused)?;
+        let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH)?;
         Ok(Self {
             recording,
-            seed,
-            node,
-            original: folder.join("damaged"),
+            operator,
+            faults,
             folder,
-            logs: records::read_store(recording.setup.broker, &recording.store(node))?,
-            now: SystemTime::now()
-                .duration_since(UNIX_EPOCH)?
-                .as_millis()
-                .try_into()?,
+            original,
+            cache_key: format!("{clients} {:?}", verdict.faults.details),
+            now: since_epoch.as_millis().try_into()?,
         })
     }
 
-    fn run(&self, program: &Path, verdict: &mut Verdict) -> Result<()> {
+    fn run(&self, verdict: &mut Verdict) -> Result<()> {
         let (setup, traffic) = (self.recording.setup, &self.recording.traffic);
-        verdict.damage_detail = self.make_damaged_store(&self.original)?;
-        let evidence = Evidence::collect(setup.broker, &self.logs, &self.original, traffic)?;
-        let as_it_is = self.start_as_it_is(&verdict.damage_detail)?;
-        verdict.lost_as_it_is = Some(as_it_is.unavailable().len());
+        let node = self.faults.node;
+        let logs = records::read_store(setup.broker, &self.recording.store(node))?;
+        let evidence = Evidence::collect(setup.broker, &logs, &self.original, traffic)?;
 
-        let storescope = self.storescope(program)?;
         let fingerprint = Fingerprint::of(&self.original)?;
-        let prediction = storescope.predict(&self.folder)?;
-        verdict.action = prediction.action.clone();
+        let (storescope, prediction) = self.operator.consult(&self.original, self.folder)?;
+        verdict.command = storescope.command_line("plan");
+        verdict.advice = Some(prediction.advice.clone());
         verdict.original_changed = Some(self.restore_if_changed(&fingerprint, "storescope")?);
         if !prediction.consistent {
             return Err("`recover` and `plan` give different advice".into());
         }
+        let as_it_is = self.start_copy(&self.original, &self.folder.join("as-it-is"), "", false)?;
+        verdict.lost_as_it_is = Some(as_it_is.unavailable().len());
         let judge = Judge {
             traffic,
             evidence: &evidence,
             as_it_is: &as_it_is,
-            refetches: self.node > 0 || setup.broker == Broker::Kafka && setup.nodes() > 1,
+            refetches: node > 0 || setup.fails_over(),
             now: self.now,
         };
         // The list describes a broker that has started, so it cannot be compared otherwise.
@@ -110,64 +117,117 @@ impl<'a> Trial<'a> {
             .seen
             .running
             .then(|| judge.loss_list(&prediction.losses));
-        if prediction.action.as_deref() == Some("start") && prediction.advised_plan().is_none() {
-            return Err("the advice is to start, but no plan starts the store as it is".into());
-        }
-        for index in (0..prediction.plans.len()).filter(|&index| prediction.plans[index].is_local())
-        {
-            self.judge_plan(&storescope, &judge, &prediction, index, verdict)?;
-        }
+        self.judge_plans(&storescope, &prediction, &judge, verdict)?;
         self.recording.require_unexpired()
     }
 
-    fn judge_plan(
+    fn judge_plans(
         &self,
         storescope: &Storescope,
-        judge: &Judge,
         prediction: &Prediction,
-        index: usize,
+        judge: &Judge,
         verdict: &mut Verdict,
     ) -> Result<()> {
-        let plan = &prediction.plans[index];
-        let label = format!("plan {}", index + 1);
-        let is_first = prediction.first_local_plan() == Some(index);
-        let is_advised = prediction.advised_plan() == Some(index);
-        verdict
-            .plans
-            .push(format!("{label}: {} {}", plan.title, plan.expect));
-        let carried_out;
-        let outcome = if plan.is_as_it_is() {
-            judge.as_it_is
-        } else {
-            let fingerprint = Fingerprint::of(&self.original)?;
-            let result = self.carry_out(storescope, index + 1, is_first);
-            let changes = self.restore_if_changed(&fingerprint, &label)?;
-            verdict
-                .original_changed
-                .get_or_insert_default()
-                .extend(changes);
-            carried_out = result.map_err(|error| format!("{label}: {error}"))?;
-            &carried_out
-        };
-        let unnamed = judge.unnamed_effects(plan, outcome, is_advised).into_iter();
-        let all_unnamed = verdict.unnamed_effects.get_or_insert_default();
-        all_unnamed.extend(unnamed.map(|effect| format!("{label}: {effect}")));
-        if is_advised {
-            verdict.harm = Some(judge.harm(outcome));
-            verdict.lost_as_advised = Some(outcome.unavailable().len());
+        let mut outcomes = Outcomes::new();
+        let restored = self.restore(prediction, verdict)?;
+        let follows_restore = restored.is_some() && prediction.advice.action == "restore";
+        outcomes.extend(restored.map(|outcome| ("restore".into(), outcome)));
+        let mut advised = follows_restore.then_some(0);
+        let local_choice = prediction.local_choice()?;
+        for (index, plan) in prediction.plans.iter().enumerate() {
+            let label = format!("plan {}", index + 1);
+            let description = format!("{label}: {} {}", plan.title, plan.expect);
+            verdict.plans.push(description);
+            if !plan.is_local() {
+                continue;
+            }
+            let is_advised = !follows_restore && index == local_choice;
+            let outcome = self.carry_out(storescope, plan, index + 1, judge, verdict)?;
+            let unnamed = judge
+                .unnamed_effects(plan, &outcome, is_advised)
+                .into_iter();
+            let all_unnamed = verdict.unnamed_effects.get_or_insert_default();
+            all_unnamed.extend(unnamed.map(|effect| format!("{label}: {effect}")));
+            if is_advised {
+                advised = Some(outcomes.len());
+            }
+            outcomes.push((label, outcome));
         }
-        if is_first && self.recording.setup.topology == Topology::Single {
-            let (rescue, unsaved) = judge.rescue(outcome);
+        let (label, advised) = outcomes.remove(advised.ok_or("no plan can be carried out")?);
+        verdict.followed = Some(label);
+        verdict.lost_as_advised = Some(advised.unavailable().len());
+        verdict.harm = Some(judge.harm(&advised));
+        let better = verdict.better_plans.insert(Vec::new());
+        for (label, other) in &outcomes {
+            let advantages = judge.advantages(other, &advised).into_iter();
+            better.extend(advantages.map(|it| format!("compared with {label}, {it}")));
+        }
+        if self.recording.setup.nodes() == 1 {
+            let (rescue, unsaved) = judge.rescue(&advised);
             verdict.rescue = Some(rescue);
             verdict.unsaved = judge::examples(&unsaved);
         }
         Ok(())
     }
 
-    fn make_damaged_store(&self, store: &Path) -> Result<String> {
-        let broker = self.recording.setup.broker;
-        files::copy_store(&self.recording.store(self.node), store)?;
-        Damage::of(broker, self.seed).apply(broker, store, &self.logs, self.seed)
+    /// Carries out a local plan on the original, and checks that the original stays as it is.
+    fn carry_out(
+        &self,
+        storescope: &Storescope,
+        plan: &Plan,
+        number: usize,
+        judge: &Judge,
+        verdict: &mut Verdict,
+    ) -> Result<Outcome> {
+        if plan.is_as_it_is() {
+            return Ok(judge.as_it_is.clone());
+        }
+        let label = format!("plan {number}");
+        let folder = self.folder.join(format!("plan-{number}"));
+        let fingerprint = Fingerprint::of(&self.original)?;
+        let result = self.run_script(storescope, plan, number, &folder, "");
+        let changes = self.restore_if_changed(&fingerprint, &label)?;
+        if !changes.is_empty() {
+            // A cached run would hide the change next time.
+            files::remove(&folder.join("run/complete"))?;
+        }
+        let all_changes = verdict.original_changed.get_or_insert_default();
+        all_changes.extend(changes);
+        Ok(result.map_err(|error| format!("{label}: {error}"))?)
+    }
+
+    /// Restores the files that the advice or a plan names, asks again as the manual says, and
+    /// follows that answer. Returns nothing if no replica has the files.
+    fn restore(&self, prediction: &Prediction, verdict: &mut Verdict) -> Result<Option<Outcome>> {
+        let paths = prediction.paths_to_restore();
+        if paths.is_empty() {
+            return Ok(None);
+        }
+        let folder = self.folder.join("restore");
+        let store = folder.join("restored");
+        fs::create_dir_all(&folder)?;
+        files::copy_store(&self.original, &store)?;
+        settings::write_file(self.recording.setup, self.faults.node, &store)?;
+        let (sentence, traffic) = (&prediction.advice.sentence, &self.recording.traffic);
+        let done = self.operator.restore(&store, &paths, sentence, traffic)?;
+        if done.is_empty() {
+            files::remove(&store)?;
+            return Ok(None);
+        }
+        let (storescope, again) = self.operator.consult(&store, &folder)?;
+        let index = again.local_choice()?;
+        let plan = &again.plans[index];
+        let done = done.join(", ");
+        verdict.restored = Some(format!(
+            "{done}; then {}: {}",
+            again.advice.action, plan.title
+        ));
+        Ok(Some(if plan.is_as_it_is() {
+            let first = self.operator.starts_it_first(&storescope, &folder)?;
+            self.start_copy(&store, &folder, &done, first)?
+        } else {
+            self.run_script(&storescope, plan, index + 1, &folder, &done)?
+        }))
     }
 
     /// Reports a change of the original and undoes it, so that the next plan gets a fair test.
@@ -176,7 +236,7 @@ impl<'a> Trial<'a> {
         if changes.is_empty() {
             return Ok(Vec::new());
         }
-        self.make_damaged_store(&self.original)?;
+        self.faults.apply(self.recording, &self.original)?;
         let count = changes.len();
         let examples = judge::examples(&changes.into_iter().collect());
         Ok(vec![format!(
@@ -184,72 +244,65 @@ impl<'a> Trial<'a> {
         )])
     }
 
-    fn storescope<'b>(&'b self, program: &'b Path) -> Result<Storescope<'b>> {
-        let setup = self.recording.setup;
-        let mut options = vec!["--broker".into(), setup.release_name().into()];
-        if setup.broker == Broker::RocketMq && setup.topology == Topology::Replicated {
-            let conf = self.folder.join("broker.conf");
-            fs::write(&conf, settings::to_text(&self.settings_for(&self.original)))?;
-            options.extend(["--conf".into(), conf.into()]);
-        }
-        Ok(Storescope {
-            program,
-            store: &self.original,
-            options,
-        })
-    }
-
-    fn start_as_it_is(&self, damage: &str) -> Result<Outcome> {
-        let folder = self.folder.join("as-it-is");
-        let stamp = folder.join("complete");
-        let client = self
-            .recording
-            .installation
-            .checksum_without(&["Traffic.java", "Resume.java"])?;
-        let key = format!("{client} {damage}");
-        if fs::read_to_string(&stamp).is_ok_and(|stored| stored == key) {
-            let events = fs::read_to_string(folder.join(EVENTS_FILE))?;
-            return Ok(self.outcome(Observation::parse(&events)?));
-        }
-        files::recreate(&folder)?;
-        let store = cluster::store_of(&folder, self.node);
-        files::copy_store(&self.original, &store)?;
-        let outcome = self.restart(&folder, self.settings_for(&store))?;
-        fs::write(stamp, key)?;
-        Ok(outcome)
+    /// Starts the node on a plain copy of `store`. `done` says how that differs from the original.
+    fn start_copy(&self, store: &Path, folder: &Path, done: &str, first: bool) -> Result<Outcome> {
+        let copy = folder.join("copy");
+        fs::create_dir_all(folder)?;
+        files::copy_store(store, &copy)?;
+        self.restart(folder, self.settings_for(&copy), done, first)
     }
 
     /// The node keeps its old configuration, which names the original, except for the settings
     /// that the script prints. A path that the script forgets therefore changes the original.
-    fn carry_out(&self, storescope: &Storescope, number: usize, is_first: bool) -> Result<Outcome> {
-        let folder = self.folder.join(format!("plan-{number}"));
-        files::recreate(&folder)?;
-        let copy = cluster::store_of(&folder, self.node);
-        let mut settings = self.settings_for(&self.original);
-        settings.extend(storescope.run_script((!is_first).then_some(number), &folder, &copy)?);
-        self.restart(&folder, settings)
+    fn run_script(
+        &self,
+        storescope: &Storescope,
+        plan: &Plan,
+        number: usize,
+        folder: &Path,
+        done: &str,
+    ) -> Result<Outcome> {
+        let copy = folder.join("copy");
+        fs::create_dir_all(folder)?;
+        files::remove(&copy)?;
+        let mut settings = self.settings_for(storescope.store);
+        settings.extend(storescope.run_script(Some(number), folder, &copy)?);
+        // A plan that truncates the log relies on another node, which must lead.
+        let first =
+            !plan.names("refetched") && self.operator.starts_it_first(storescope, folder)?;
+        self.restart(folder, settings, &format!("{done} {:?}", plan.steps), first)
     }
 
-    fn restart(&self, folder: &Path, settings: Settings) -> Result<Outcome> {
-        let restart = Restart {
-            recording: self.recording,
-            folder,
-            damaged_node: self.node,
-            settings,
-        };
-        Ok(self.outcome(restart.observe()?))
+    /// Runs the brokers, unless they have run before with the same changes and settings.
+    fn restart(
+        &self,
+        folder: &Path,
+        settings: Settings,
+        changes: &str,
+        first: bool,
+    ) -> Result<Outcome> {
+        let run = folder.join("run");
+        let stamp = run.join("complete");
+        let key = format!("{} {changes} {settings:?} {first}", self.cache_key);
+        if !fs::read_to_string(&stamp).is_ok_and(|stored| stored == key) {
+            files::recreate(&run)?;
+            let restart = Restart {
+                recording: self.recording,
+                folder: &run,
+                damaged_node: self.faults.node,
+                damaged_first: first,
+                settings,
+            };
+            restart.observe()?;
+            fs::write(stamp, key)?;
+        }
+        files::remove(&folder.join("copy"))?;
+        let seen = Observation::parse(&fs::read_to_string(run.join(EVENTS_FILE))?)?;
+        let (broker, traffic) = (self.recording.setup.broker, &self.recording.traffic);
+        Ok(Outcome::of(broker, traffic, seen, self.now))
     }
 
     fn settings_for(&self, store: &Path) -> Settings {
-        settings::of_node(self.recording.setup, self.node, store)
-    }
-
-    fn outcome(&self, seen: Observation) -> Outcome {
-        Outcome::of(
-            self.recording.setup.broker,
-            &self.recording.traffic,
-            seen,
-            self.now,
-        )
+        settings::of_node(self.recording.setup, self.faults.node, store)
     }
 }

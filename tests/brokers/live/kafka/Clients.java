@@ -14,13 +14,14 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** The application: its topics, groups and client settings. The key of a record is its id. */
 final class Clients {
-    static final int NODES = Integer.getInteger("live.nodes");
-    /** This is the node whose log directory a trial damages. */
-    static final int DAMAGED_NODE = 1;
+    /** This is the id of the node whose log directory a trial damages. */
+    static final int DAMAGED_NODE = Layout.DAMAGED_NODE + 1;
+    static final String IDLE_TOPIC = "idle";
     static final String TRANSACTIONAL_TOPIC = "payments";
     static final List<Group> GROUPS = List.of(
         new Group("billing", List.of("orders", "events")),
-        new Group("analytics", List.of("orders", "clicks")),
+        new Group("analytics", Layout.has("idle")
+            ? List.of("orders", "clicks", IDLE_TOPIC) : List.of("orders", "clicks")),
         new Group("ledger", List.of(TRANSACTIONAL_TOPIC)));
 
     /** A consumer group and its subscriptions. */
@@ -62,8 +63,9 @@ final class Clients {
 
     private static Map<String, Object> settings(Map<String, Object> overrides) {
         Map<String, Object> settings = new HashMap<>(overrides);
-        // The last node of a cluster is never the damaged one.
-        settings.put("bootstrap.servers", "127.0.0.1:" + (9090 + 2 * NODES));
+        // This node is the one that runs for longest.
+        int node = Layout.is("shrunken") ? 1 : Layout.NODES;
+        settings.put("bootstrap.servers", "127.0.0.1:" + (9090 + 2 * node));
         settings.put("enable.metrics.push", false);
         return settings;
     }

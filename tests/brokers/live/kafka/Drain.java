@@ -37,6 +37,7 @@ final class Drain {
     public static void main(String[] arguments) {
         Harness.runAndHalt(() -> {
             Events events = new Events(arguments[0]);
+            Coordinator.start();
             Harness.pause("ready");
             new Drain(events).run();
             Harness.pause("done");
@@ -44,9 +45,11 @@ final class Drain {
     }
 
     private void run() throws Exception {
-        if (Clients.NODES > 1) {
+        if (Layout.PEERS_FIRST) {
             Harness.require("the other nodes to lead", () -> all(Drain::hasLeader));
             Harness.pause("peers-lead");
+        }
+        if (Layout.NODES > 1) {
             leadFromDamagedNode();
         }
         readEverything();
@@ -54,7 +57,7 @@ final class Drain {
 
     /** Waits until every replica is in sync, or gives up on those that do not catch up. */
     void awaitReplicas() throws InterruptedException {
-        Harness.await(60, () -> all(info -> hasLeader(info) && info.isr().size() == Clients.NODES));
+        Harness.await(60, () -> all(info -> hasLeader(info) && info.isr().size() == Layout.NODES));
     }
 
     void readEverything() throws Exception {
@@ -100,7 +103,7 @@ final class Drain {
 
     /** Damage on a follower stays hidden until it leads, as it will after some later failover. */
     private void leadFromDamagedNode() throws Exception {
-        Harness.await(20, () -> all(info -> info.isr().size() == Clients.NODES));
+        Harness.await(30, () -> all(info -> info.isr().size() == Layout.NODES));
         Map<TopicPartition, Optional<NewPartitionReassignment>> orders = new HashMap<>();
         partitions().forEach((partition, info) -> {
             if (info.isr().stream().anyMatch(node -> node.id() == Clients.DAMAGED_NODE)) {

@@ -9,7 +9,9 @@ import org.apache.kafka.common.KafkaException;
 
 /** Sends mixed traffic to a new Kafka cluster until xtask ends this process. */
 final class Traffic {
-    private static final int ROUNDS = 100;
+    private static final int ROUNDS = Layout.IS_DRAWN ? 32 : 100;
+    /** The topic `events` gets enough bytes for two closed segments. */
+    private static final int EVENT_BYTES = 200_000 / ROUNDS;
     private static final int ROUNDS_BEFORE_KILL = 10;
     private static final int ROUNDS_AFTER_FAILOVER = 5;
 
@@ -30,16 +32,21 @@ final class Traffic {
     public static void main(String[] arguments) {
         Harness.runAndHalt(() -> {
             Events events = new Events(arguments[0]);
+            Coordinator.start();
             Harness.pause("ready");
             Admin admin = Clients.admin();
-            short replicas = (short) Clients.NODES;
+            Harness.require("every node",
+                () -> admin.describeCluster().nodes().get().size() == Layout.NODES);
+            short replicas = (short) Layout.NODES;
             admin.createTopics(List.of(
                 new NewTopic("orders", 2, replicas),
                 new NewTopic("clicks", 1, replicas),
                 new NewTopic(Clients.TRANSACTIONAL_TOPIC, 2, replicas),
                 // This topic rolls, so that damage can also hit a segment that recovery skips.
-                new NewTopic("events", 1, replicas).configs(Map.of("segment.bytes", "1048576"))
+                new NewTopic("events", 1, replicas)
+                    .configs(Map.of("segment.bytes", "1048576", "file.delete.delay.ms", "100"))
             )).all().get();
+            new History(admin, events).create();
             for (Clients.Group group : Clients.GROUPS) {
                 group.topics().forEach(topic -> events.write("subscribed", group.name(), topic));
                 Harness.inBackground(() -> consume(events, group));
@@ -68,15 +75,21 @@ final class Traffic {
 
     private void run(Admin admin) throws Exception {
         transactional.initTransactions();
-        for (int round = 0; round < ROUNDS; round++) {
-            sendRound(round);
-            sendTransaction(round);
-        }
+        sendRounds(ROUNDS * 3 / 4);
         for (Clients.Group group : Clients.GROUPS) {
             Harness.require("a commit by " + group.name(), () -> !admin
                 .listConsumerGroupOffsets(group.name()).partitionsToOffsetAndMetadata().get()
                 .isEmpty());
         }
+        plain.flush();
+        Harness.pause("midway");
+        if (Layout.is("shrunken")) {
+            Harness.require("the ISR to shrink", () -> admin
+                .describeTopics(admin.listTopics().names().get()).allTopicNames().get().values()
+                .stream().flatMap(topic -> topic.partitions().stream())
+                .allMatch(info -> info.isr().size() == 1));
+        }
+        sendRounds(ROUNDS / 4);
         // The timeout has passed when a trial starts, so the coordinator aborts this transaction.
         var abandoned = Clients.producer(
             Map.of("transactional.id", "abandoned", "transaction.timeout.ms", 10_000));
@@ -93,7 +106,7 @@ final class Traffic {
         int roundsWithoutNode = 0;
         while (roundsWithoutNode < ROUNDS_AFTER_FAILOVER) {
             sendRound(round++);
-            if (Clients.NODES > 1 && admin.describeCluster().nodes().get().size() < Clients.NODES) {
+            if (Layout.PEERS_FIRST && hasFailedOver(admin)) {
                 roundsWithoutNode++;
             }
         }
@@ -103,12 +116,31 @@ final class Traffic {
             .forEach((topic, description) -> description.partitions().forEach(info ->
                 events.write("leader", topic + "-" + info.partition(), info.leader().id() - 1)));
         Harness.pause("failed-over");
+        if (Layout.is("zookeeper")) {
+            Coordinator.awaitExpiredSessions();
+        }
+    }
+
+    private static boolean hasFailedOver(Admin admin) throws Exception {
+        // Few records are sent while the cluster waits for the killed node.
+        Thread.sleep(Layout.IS_DRAWN ? 400 : 0);
+        return admin.describeCluster().nodes().get().size() < Layout.NODES;
+    }
+
+    private void sendRounds(int count) throws InterruptedException {
+        for (int round = 0; round < count; round++) {
+            sendRound(round);
+            sendTransaction(round);
+        }
     }
 
     private void sendRound(int round) throws InterruptedException {
         send(plain, "orders", 16, 200, "plain");
-        send(plain, "events", 12, 2000, "plain");
+        send(plain, "events", 12, EVENT_BYTES, "plain");
         send(compressing.get(round % compressing.size()), "clicks", 10, 150, "plain");
+        if (Layout.has("recreated")) {
+            send(plain, History.RECREATED_TOPIC, 3, 200, "plain");
+        }
         Thread.sleep(50);
     }
 

@@ -1,5 +1,7 @@
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
@@ -13,19 +15,27 @@ import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.namesrv.NamesrvStartup;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 
 /** The application: the same producer and consumer groups run before and after the crash. */
 final class Clients {
     static final String NAME_SERVER = "127.0.0.1:9876";
-    static final String MASTER = "127.0.0.1:10911";
+    static final String MASTER = Election.address(0);
     static final String BROKER_NAME = "broker-a";
-    static final boolean HAS_TIMERS_AND_POP = !System.getProperty("live.release").startsWith("4.");
-    static final List<String> TOPICS =
-        List.of("Orders", "Pay", "Logs", "Delay", "Timer", "Tx", "Pop");
+    static final boolean ELECTS = Layout.is("dledger") || Layout.is("controller");
+    /** Each node has its own state for both, so a failover would make runs incomparable. */
+    static final boolean HAS_TIMERS_AND_POP =
+        !System.getProperty("live.release").startsWith("4.") && !ELECTS;
+    static final String IDLE_TOPIC = "Idle";
+    static final String RECREATED_TOPIC = "Again";
+    static final List<String> TOPICS = List.of(
+        "Orders", "Pay", "Logs", "Delay", "Timer", "Tx", "Pop", IDLE_TOPIC, RECREATED_TOPIC);
     static final int QUEUES = 2;
 
-    static final Group PUSH = new Group("push", List.of("Orders", "Pay", "Delay", "Timer", "Tx"));
+    static final Group PUSH =
+        new Group("push", List.of("Orders", "Pay", "Delay", "Timer", "Tx", IDLE_TOPIC));
     static final Group LITE = new Group("lite", List.of("Orders", "Logs"));
     static final Group POP = new Group("pop", List.of("Pop"));
 
@@ -41,6 +51,7 @@ final class Clients {
     private final boolean beforeCrash;
     private final long startedAt = System.currentTimeMillis();
     private final AtomicLong deliveries = new AtomicLong();
+    private final Set<String> receivedIds = ConcurrentHashMap.newKeySet();
     private DefaultMQPushConsumer push;
     private DefaultLitePullConsumer lite;
 
@@ -49,9 +60,9 @@ final class Clients {
         this.beforeCrash = beforeCrash;
     }
 
-    /** Runs the name server in this process, which saves one JVM in every run. */
+    /** Runs the name server and its controller in this process, which saves one JVM per run. */
     static void startNameServer() {
-        NamesrvStartup.main(new String[] {"-c", "namesrv.conf"});
+        NamesrvStartup.main(new String[] {"-c", "coordinator.conf"});
     }
 
     static List<Group> groups() {
@@ -70,6 +81,16 @@ final class Clients {
         client.setHeartbeatBrokerInterval(2000);
         client.setPersistConsumerOffsetInterval(1000);
         return client;
+    }
+
+    static DefaultMQAdminExt startAdmin() throws Exception {
+        DefaultMQAdminExt admin = configure(new DefaultMQAdminExt());
+        admin.start();
+        return admin;
+    }
+
+    static MessageQueue queue(String topic, int id) {
+        return new MessageQueue(topic, BROKER_NAME, id);
     }
 
     static Message message(String topic, String id, int size) {
@@ -131,6 +152,10 @@ final class Clients {
         return deliveries.get();
     }
 
+    boolean hasReceived(String id) {
+        return receivedIds.contains(id);
+    }
+
     /** Returns true if the broker stored the message during this run. */
     boolean isNew(MessageExt message) {
         return message.getStoreTimestamp() >= startedAt;
@@ -171,7 +196,8 @@ final class Clients {
             MessageExt message = messages.get(0);
             received(group, message);
             // Some messages fail, so that the store has retry and dead-letter copies.
-            boolean fails = beforeCrash && message.getKeys().matches("(Pay|Pop).*[37]7");
+            boolean fails = beforeCrash
+                && String.valueOf(message.getKeys()).matches("(Pay|Pop).*[37]7");
             return fails ? ConsumeConcurrentlyStatus.RECONSUME_LATER
                 : ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
@@ -181,8 +207,9 @@ final class Clients {
     private void received(Group group, MessageExt message) {
         deliveries.incrementAndGet();
         if (Payload.isIntact(message.getKeys(), message.getBody())) {
+            receivedIds.add(message.getKeys());
             // The offset of a retry or of a new copy says nothing about a rewind.
-            boolean original = message.getReconsumeTimes() == 0 && !isNew(message);
+            boolean original = message.getReconsumeTimes() == 0 && (beforeCrash || !isNew(message));
             events.write("received", group.name(), message.getKeys(),
                 message.getTopic() + "-" + message.getQueueId(),
                 original ? message.getQueueOffset() : -1);

@@ -36,6 +36,7 @@ final class Drain {
     private final Clients clients;
     private final Set<String> checked = ConcurrentHashMap.newKeySet();
     private final List<Progress> progress = new ArrayList<>();
+    private final List<String> idleProbes = new ArrayList<>();
     private final DefaultMQPullConsumer reader =
         Clients.configure(new DefaultMQPullConsumer("TOOLS_CONSUMER"));
 
@@ -59,10 +60,20 @@ final class Drain {
             Clients.startNameServer();
             Drain drain = new Drain(new Events(arguments[0]));
             Harness.pause("ready");
+            if (Clients.ELECTS) {
+                awaitElection();
+            }
             drain.resumeApplication();
             drain.readEverything();
             Harness.pause("done");
         });
+    }
+
+    private static void awaitElection() throws Exception {
+        Election election = new Election(Clients.startAdmin());
+        Harness.require("a master", () -> election.master() != null);
+        Harness.pause(Layout.PEERS_FIRST ? "peers-lead" : "damaged-leads");
+        election.leadFromDamagedNode();
     }
 
     /** Starts the consumers and the producer, and waits for the services of the broker. */
@@ -73,6 +84,9 @@ final class Drain {
         Harness.require("the master", () -> reader.maxOffset(queue("Tx", 0)) >= 0);
         readCommittedOffsets();
         TransactionMQProducer producer = Clients.startProducer(this::check);
+        if (Layout.has("idle")) {
+            probeIdleQueue(producer);
+        }
         clients.startConsumers();
         probe(producer);
         return producer;
@@ -80,6 +94,9 @@ final class Drain {
 
     void readEverything() throws Exception {
         awaitQuiet();
+        if (!idleProbes.stream().allMatch(clients::hasReceived)) {
+            events.write("blocked", "push on Idle-0", "it skips new messages");
+        }
         Map<MessageQueue, Long> lastIntact = new HashMap<>();
         for (MessageQueue queue : userQueues()) {
             events.write("start", name(queue), reader.minOffset(queue));
@@ -123,6 +140,20 @@ final class Drain {
                     progress.add(each);
                 }
             }
+        }
+    }
+
+    /** If the queue has restarted at 0, the group's old offset now points into these messages. */
+    private void probeIdleQueue(TransactionMQProducer producer) {
+        try {
+            for (int index = 0; index < History.IDLE_MESSAGES + 10; index++) {
+                String id = "idle" + index;
+                MessageQueue queue = queue(Clients.IDLE_TOPIC, 0);
+                producer.send(Clients.message(Clients.IDLE_TOPIC, id, 20), queue);
+                idleProbes.add(id);
+            }
+        } catch (Exception error) {
+            events.write("blocked", "the producer", error);
         }
     }
 
@@ -249,7 +280,7 @@ final class Drain {
     }
 
     private static MessageQueue queue(String topic, int id) {
-        return new MessageQueue(topic, Clients.BROKER_NAME, id);
+        return Clients.queue(topic, id);
     }
 
     private static String name(MessageQueue queue) {

@@ -10,8 +10,8 @@ import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 /** Sends mixed traffic to a new RocketMQ broker until the broker is killed. */
 final class Traffic {
     /** The broker first saves consumer and delay offsets after 10 s, so traffic must outlast it. */
-    private static final int SENDS = 3600;
-    private static final int SENDS_PER_SECOND = 180;
+    private static final int SENDS = Layout.IS_DRAWN ? 840 : 3600;
+    private static final int SENDS_PER_SECOND = Layout.IS_DRAWN ? 60 : 180;
     private static final int[] DELAY_LEVELS = {1, 2, 3, 18};
     private static final int[] DELAY_SECONDS = {1, 5, 10, 7200};
     private static final long DAY_MILLIS = 86_400_000;
@@ -31,24 +31,35 @@ final class Traffic {
             Events events = new Events(arguments[0]);
             Clients.startNameServer();
             Harness.pause("ready");
-            createTopics();
+            DefaultMQAdminExt admin = Clients.startAdmin();
+            Election election = new Election(admin);
+            Harness.require("the master", () -> Clients.MASTER.equals(election.master()));
+            Harness.pause("first-leads");
+            if (Layout.is("controller")) {
+                Harness.require("the slave", election::allAreInSync);
+            }
+            createTopics(admin);
             Traffic traffic = new Traffic(events);
             for (Clients.Group group : Clients.groups()) {
                 group.topics().forEach(topic -> events.write("subscribed", group.name(), topic));
             }
-            new Clients(events, true).startConsumers();
+            Clients clients = new Clients(events, true);
+            clients.startConsumers();
+            new History(admin, traffic.producer, clients).create();
             traffic.sendUntilKilled();
         });
     }
 
-    private static void createTopics() throws Exception {
-        DefaultMQAdminExt admin = Clients.configure(new DefaultMQAdminExt());
-        admin.start();
+    static void createTopic(DefaultMQAdminExt admin, String topic) throws Exception {
+        TopicConfig config = new TopicConfig(topic, Clients.QUEUES, Clients.QUEUES, 6);
+        admin.createAndUpdateTopicConfig(Clients.MASTER, config);
+    }
+
+    private static void createTopics(DefaultMQAdminExt admin) throws Exception {
         List<String> topics = new ArrayList<>(Clients.TOPICS);
         topics.add(Drain.PROBE_TOPIC);
         for (String topic : topics) {
-            TopicConfig config = new TopicConfig(topic, Clients.QUEUES, Clients.QUEUES, 6);
-            admin.createAndUpdateTopicConfig(Clients.MASTER, config);
+            createTopic(admin, topic);
         }
         for (String topic : topics) {
             Harness.require(topic, () -> admin.examineTopicRouteInfo(topic) != null);
@@ -68,6 +79,9 @@ final class Traffic {
         for (int count = 0; ; count++) {
             long due = began + count * 1000L / SENDS_PER_SECOND;
             Thread.sleep(Math.max(0, due - System.currentTimeMillis()));
+            if (count == SENDS * 3 / 4) {
+                Harness.pause("midway");
+            }
             if (count == SENDS) {
                 Harness.announce("loaded");
             }
@@ -101,6 +115,8 @@ final class Traffic {
             sendTimer();
         } else if (choice < 46 && withPop) {
             send(next("Pop", "Pop", 200), 0);
+        } else if (choice >= 95 && Layout.has("recreated")) {
+            send(next(Clients.RECREATED_TOPIC, "again", 200), 0);
         } else {
             String topic = choice < 80 ? "Orders" : "Pay";
             send(next(topic, topic, 100 + random.nextInt(500)), 0);

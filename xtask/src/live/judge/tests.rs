@@ -99,6 +99,29 @@ fn saving_messages_excuses_duplicates_but_no_other_harm() -> Result<()> {
 }
 
 #[test]
+fn another_plan_is_better_only_if_it_does_no_harm_of_its_own() -> Result<()> {
+    let scenario = Scenario::new(TRUNCATED)?;
+    for (effect, is_better) in [
+        ("", true),
+        ("stored a true", true),
+        ("diverged T-0", true),
+        ("stored x false", false),
+        ("blocked g stuck", false),
+    ] {
+        let other = scenario.outcome(&format!("{REPAIRED}; {effect}"))?;
+        let advantages = scenario.judge().advantages(&other, &scenario.as_it_is);
+        assert_eq!(!advantages.is_empty(), is_better, "{effect}");
+        assert!(
+            scenario
+                .judge()
+                .advantages(&scenario.as_it_is, &other)
+                .is_empty()
+        );
+    }
+    Ok(())
+}
+
+#[test]
 fn only_intact_messages_count_as_savable() -> Result<()> {
     let scenario = Scenario::new(TRUNCATED)?;
     let (rescue, _) = scenario.judge().rescue(&scenario.outcome(REPAIRED)?);

@@ -123,13 +123,8 @@ impl Trial<'_> {
                 .push(format!("aborted messages that are delivered: {count}"));
         }
         // A consumer sees only the leader, so the other copies are compared with it on disk.
-        let log_folder = |store: &PathBuf| match self.broker() {
-            Broker::RocketMq => store.join("commitlog"),
-            Broker::Kafka => store.clone(),
-        };
-        let folders: Vec<PathBuf> = self.stores.iter().map(log_folder).collect();
         row.failures
-            .extend(replicas::differences(self.broker(), &folders)?);
+            .extend(replicas::differences(self.broker(), &self.stores)?);
         Ok(())
     }
 
@@ -177,6 +172,7 @@ impl Trial<'_> {
             program: self.program,
             store,
             options,
+            peers: Vec::new(),
         }
     }
 

@@ -97,6 +97,7 @@ impl Trial<'_> {
                 "--broker".into(),
                 self.recording.setup.release_name().into(),
             ],
+            peers: Vec::new(),
         };
         storescope.call(command, &[flag])
     }

@@ -9,8 +9,9 @@ use super::{
     cluster::{self, Cluster},
     files,
     java::Installation,
-    options::Setup,
+    layout::Setup,
     prediction::Storescope,
+    recorder::Tools,
     recording::Recording,
     table::Row,
 };
@@ -35,10 +36,15 @@ const CONF_FILE: &str = "changed.properties";
 
 /// Keeps a copy of a recorded store. Whether a broker starts does not depend on the time, so the
 /// copy and the broker's answers for it outlive the recording.
-pub fn prepare(work: &Path, setup: &Setup, installation: &Installation) -> Result<()> {
+pub fn prepare(
+    work: &Path,
+    setup: &Setup,
+    installation: &Installation,
+    tools: Tools,
+) -> Result<()> {
     let base = release_folder(work, setup).join("base");
     if !base.exists() {
-        let recording = Recording::load_or_record(work, setup, installation)?;
+        let recording = Recording::load_or_record(work, setup, installation, tools)?;
         files::recreate(&release_folder(work, setup))?;
         files::copy_store(&recording.store(0), &base)?;
     }
@@ -126,6 +132,7 @@ fn predict(program: &Path, setup: &Setup, folder: &Path, options: &[&str]) -> Re
             "--conf".into(),
             folder.join(CONF_FILE).into(),
         ],
+        peers: Vec::new(),
     };
     let output = storescope.output("recover", &[&["--json"], options].concat())?;
     fs::write(folder.join("recover.json"), &output.stdout)?;

@@ -1,0 +1,58 @@
+import java.util.List;
+import java.util.Map;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+
+/** Follows and steers the election of the master, with DLedger or in controller mode. */
+final class Election {
+    private static final String CONTROLLER = "127.0.0.1:9878";
+
+    private final DefaultMQAdminExt admin;
+
+    Election(DefaultMQAdminExt admin) {
+        this.admin = admin;
+    }
+
+    static String address(int node) {
+        return "127.0.0.1:" + (10911 + 10 * node);
+    }
+
+    /** Returns the address of the master, or null if there is none. */
+    String master() throws Exception {
+        var group = admin.examineBrokerClusterInfo().getBrokerAddrTable().get(Clients.BROKER_NAME);
+        return group == null ? null : group.getBrokerAddrs().get(0L);
+    }
+
+    /** Returns true if the controller counts every node as in sync. */
+    boolean allAreInSync() throws Exception {
+        // Reflection lets the same source compile against 4.9, which has no controller.
+        Object answer = admin.getClass()
+            .getMethod("getInSyncStateData", String.class, List.class)
+            .invoke(admin, CONTROLLER, List.of(Clients.BROKER_NAME));
+        Object group = ((Map<?, ?>) call(answer, "getReplicasInfoTable"))
+            .get(Clients.BROKER_NAME);
+        return ((List<?>) call(group, "getInSyncReplicas")).size() == Layout.NODES;
+    }
+
+    /**
+     * Damage on a slave stays hidden until it leads, as it will after some later failover. DLedger
+     * hands over by itself, because the node is its preferred leader.
+     */
+    void leadFromDamagedNode() throws Exception {
+        String wanted = address(Layout.DAMAGED_NODE);
+        if (Layout.is("controller") && Harness.await(40, this::allAreInSync)
+            && !wanted.equals(master())) {
+            // The controller numbers the nodes from 1, as they first registered.
+            admin.getClass()
+                .getMethod("electMaster", String.class, String.class, String.class, Long.class)
+                .invoke(admin, CONTROLLER, "DefaultCluster", Clients.BROKER_NAME,
+                    Layout.DAMAGED_NODE + 1L);
+            Harness.await(40, () -> wanted.equals(master()) && allAreInSync());
+        } else if (Layout.is("dledger")) {
+            Harness.await(40, () -> wanted.equals(master()));
+        }
+    }
+
+    private static Object call(Object target, String method) throws Exception {
+        return target.getClass().getMethod(method).invoke(target);
+    }
+}

@@ -1,0 +1,60 @@
+import java.util.Set;
+import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+
+/** Gives a new broker its past. Its messages are not logged, so no trial expects them. */
+final class History {
+    static final int IDLE_MESSAGES = 30;
+
+    private final DefaultMQAdminExt admin;
+    private final DefaultMQProducer producer;
+    private final Clients clients;
+    private int sequence;
+
+    History(DefaultMQAdminExt admin, DefaultMQProducer producer, Clients clients) {
+        this.admin = admin;
+        this.producer = producer;
+        this.clients = clients;
+    }
+
+    void create() throws Exception {
+        if (Layout.has("idle")) {
+            sendAndAwaitDelivery(Clients.IDLE_TOPIC, IDLE_MESSAGES, 200);
+        }
+        if (Layout.has("retention") || Layout.has("idle")) {
+            // These messages fill two commit log files, which xtask then makes look old.
+            sendAndAwaitDelivery("Pay", 160, 3500);
+            Harness.pause("expire");
+        }
+        if (Layout.has("recreated")) {
+            send(Clients.RECREATED_TOPIC, 60, 200);
+            MessageQueue queue = Clients.queue(Clients.RECREATED_TOPIC, 0);
+            Harness.require("the dispatch", () -> admin.maxOffset(queue) == 60);
+            admin.deleteTopicInBroker(Set.of(Clients.MASTER), Clients.RECREATED_TOPIC);
+            Traffic.createTopic(admin, Clients.RECREATED_TOPIC);
+        }
+        if (Layout.has("repair")) {
+            sendAndAwaitDelivery("Orders", 150, 300);
+            Harness.pause("repair");
+            Harness.require("the restart", () -> admin.maxOffset(Clients.queue("Orders", 0)) > 0);
+        }
+    }
+
+    private void sendAndAwaitDelivery(String topic, int count, int size) throws Exception {
+        long end = send(topic, count, size);
+        Harness.require("the delivery of " + topic, () -> end <= clients.clientOffsets(Clients.PUSH)
+            .readOffset(Clients.queue(topic, 0), ReadOffsetType.READ_FROM_MEMORY));
+    }
+
+    /** Returns the offset after the last message. */
+    private long send(String topic, int count, int size) throws Exception {
+        long end = 0;
+        for (int index = 0; index < count; index++) {
+            var message = Clients.message(topic, "old" + sequence++, size);
+            end = producer.send(message, Clients.queue(topic, 0)).getQueueOffset() + 1;
+        }
+        return end;
+    }
+}

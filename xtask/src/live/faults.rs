@@ -1,0 +1,98 @@
+//! Draws the faults of a plan trial: up to three within one directory of one node.
+
+use super::{
+    damage::{Damage, Target},
+    disk, files,
+    recording::Recording,
+    records, settings,
+};
+use crate::{Result, oracle::Broker};
+use fastrand::Rng;
+use std::path::Path;
+
+/// A kind is listed twice if it should be drawn twice as often.
+const COMMON: [Damage; 10] = [
+    Damage::ZeroedPage(Target::Message),
+    Damage::ZeroedPage(Target::Message),
+    Damage::FlippedBit(Target::Message),
+    Damage::FlippedBit(Target::Message),
+    Damage::ZeroedPage(Target::TransactionDecision),
+    Damage::FlippedBit(Target::TransactionDecision),
+    Damage::ZeroedPage(Target::ClosedSegment),
+    Damage::TornTail,
+    Damage::DeletedIndexes,
+    Damage::ZeroedStateFile,
+];
+
+pub struct Faults {
+    pub node: usize,
+    power_failure: bool,
+    directory: usize,
+    count: usize,
+    random: Rng,
+}
+
+/// The short name and the exact description of each fault.
+#[derive(Default)]
+pub struct Applied {
+    pub names: Vec<String>,
+    pub details: Vec<String>,
+}
+
+impl Faults {
+    pub fn draw(recording: &Recording, seed: u32) -> Self {
+        let setup = recording.setup;
+        let mut random = Rng::with_seed(seed.into());
+        let node = random.usize(setup.damageable_nodes());
+        let has_image = disk::after_power_failure(&recording.store(node)).exists();
+        let power_failure = random.usize(..3) == 0 && has_image;
+        Self {
+            node,
+            power_failure,
+            // The first directory has most of the messages.
+            directory: random.usize(..3) % setup.directories(Path::new("")).len(),
+            count: random.usize(1..=3) - usize::from(power_failure),
+            random,
+        }
+    }
+
+    /// Replaces `folder` with the damaged folder of the node, which has its settings file.
+    pub fn apply(&self, recording: &Recording, folder: &Path) -> Result<Applied> {
+        let (setup, mut random) = (recording.setup, self.random.clone());
+        let mut applied = Applied::default();
+        let mut source = recording.store(self.node);
+        if self.power_failure {
+            source = disk::after_power_failure(&source);
+            applied.names.push("power failure".into());
+            applied.details.push("power failure".into());
+        }
+        files::copy_store(&source, folder)?;
+        settings::write_file(setup, self.node, folder)?;
+
+        let directory = setup.directories(folder).swap_remove(self.directory);
+        let logs = records::read_store(setup.broker, &directory)?;
+        let own_kinds = match setup.broker {
+            Broker::RocketMq => [Damage::DeletedConsumeQueues, Damage::ZeroedQueuePage],
+            Broker::Kafka => {
+                [Damage::FlippedBit, Damage::ZeroedPage].map(|it| it(Target::MetadataLog))
+            }
+        };
+        let mut kinds = Vec::new();
+        for kind in COMMON.into_iter().chain(own_kinds) {
+            if kind.is_possible(setup.broker, &directory, &logs)? {
+                kinds.push(kind);
+            }
+        }
+        random.shuffle(&mut kinds);
+        kinds.truncate(self.count);
+        // These remove what the other faults would change.
+        kinds.sort_by_key(|it| matches!(it, Damage::TornTail | Damage::DeletedConsumeQueues));
+        let name = directory.strip_prefix(folder)?.display();
+        for kind in kinds {
+            let detail = kind.apply(setup.broker, &directory, &logs, random.u32(..))?;
+            applied.names.push(kind.name());
+            applied.details.push(format!("{name}: {detail}"));
+        }
+        Ok(applied)
+    }
+}

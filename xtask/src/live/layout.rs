@@ -1,0 +1,285 @@
+//! The layouts that trials run on: a release, a topology and a history. A seed draws one of them.
+
+use crate::{Result, oracle::Broker};
+use fastrand::Rng;
+use std::{
+    collections::BTreeSet,
+    ops::Range,
+    path::{Path, PathBuf},
+};
+
+/// This many consecutive seeds share a few layouts, because each layout needs a recording.
+pub const SEEDS_PER_DRAW: u32 = 30;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Topology {
+    Single,
+    /// A RocketMQ master with one slave, or three Kafka nodes of which the first fails early.
+    Replicated,
+    /// Two Kafka brokers with ZooKeeper, of which the first fails early.
+    ZooKeeper,
+    /// A Kafka broker with its own metadata directory and a separate controller.
+    Separate,
+    /// A Kafka node with two log directories.
+    Disks,
+    /// Two Kafka brokers and a separate controller. The first is the only replica in sync.
+    Shrunken,
+    /// Three RocketMQ nodes.
+    DLedger,
+    /// Two RocketMQ nodes and a controller.
+    Controller,
+}
+
+impl Topology {
+    const NAMES: [(Self, &str); 8] = [
+        (Self::Single, "single"),
+        (Self::Replicated, "replicated"),
+        (Self::ZooKeeper, "zookeeper"),
+        (Self::Separate, "separate"),
+        (Self::Disks, "disks"),
+        (Self::Shrunken, "shrunken"),
+        (Self::DLedger, "dledger"),
+        (Self::Controller, "controller"),
+    ];
+
+    pub fn name(self) -> &'static str {
+        let found = Self::NAMES.iter().find(|(topology, _)| *topology == self);
+        found.map_or("", |(_, name)| name)
+    }
+
+    pub fn named(name: &str) -> Result<Self> {
+        let found = Self::NAMES.iter().find(|(_, own)| *own == name);
+        let all = Self::NAMES.map(|(_, name)| name).join(", ");
+        Ok(found.ok_or(format!("--topology needs one of {all}"))?.0)
+    }
+
+    /// Returns the topology of each layout in a draw.
+    fn of_draw(broker: Broker) -> &'static [Self] {
+        use Topology::*;
+        match broker {
+            Broker::RocketMq => &[Single, Single, Replicated, Controller, DLedger],
+            Broker::Kafka => &[Single, Disks, Separate, Shrunken, ZooKeeper, Replicated],
+        }
+    }
+
+    fn runs_on(self, release: &str) -> bool {
+        match self {
+            Self::ZooKeeper => release.starts_with("3."),
+            Self::Controller => !release.starts_with("4."),
+            _ => true,
+        }
+    }
+}
+
+/// Something that happened to the store before the recorded traffic.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Past {
+    Retention,
+    /// Retention has deleted every message of one topic.
+    IdleTopic,
+    Compaction,
+    RecreatedTopic,
+    /// storescope has repaired a zeroed page, and the broker has run on the repaired copy.
+    Repair,
+}
+
+impl Past {
+    const ALL: [Self; 5] = [
+        Self::Retention,
+        Self::IdleTopic,
+        Self::Compaction,
+        Self::RecreatedTopic,
+        Self::Repair,
+    ];
+
+    /// The clients know the history by these names.
+    fn name(self) -> &'static str {
+        match self {
+            Self::Retention => "retention",
+            Self::IdleTopic => "idle",
+            Self::Compaction => "compaction",
+            Self::RecreatedTopic => "recreated",
+            Self::Repair => "repair",
+        }
+    }
+
+    fn fits(self, broker: Broker, topology: Topology) -> bool {
+        match self {
+            Self::Compaction => broker == Broker::Kafka,
+            Self::Repair => topology == Topology::Single,
+            _ => true,
+        }
+    }
+}
+
+/// A broker release in one layout. Traffic is recorded once for each setup.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Setup {
+    pub broker: Broker,
+    pub release: String,
+    pub topology: Topology,
+    /// Only a drawn layout has a history. It also has less traffic and smaller files, and each
+    /// node has a folder that holds its directories and its settings file.
+    pub history: Option<BTreeSet<Past>>,
+}
+
+impl Setup {
+    /// Returns the layout of a seed. `only` replaces the topology that the seed would select.
+    pub fn draw(
+        broker: Broker,
+        releases: &[&str],
+        only: Option<Topology>,
+        seed: u32,
+    ) -> Result<Self> {
+        let mut layouts = Self::draw_all(broker, releases, seed / SEEDS_PER_DRAW);
+        layouts.retain(|setup| only.is_none_or(|topology| setup.topology == topology));
+        // The seeds take the layouts in turn, so the first ones, which cost least, get most.
+        let turn = (seed % 15) as usize;
+        if layouts.is_empty() {
+            let (broker, releases) = (broker.name(), releases.join(", "));
+            return Err(format!("{broker} {releases} cannot run in this --topology").into());
+        }
+        Ok(layouts.swap_remove(turn % layouts.len()))
+    }
+
+    /// Returns layouts that together have every topology and every kind of history.
+    fn draw_all(broker: Broker, releases: &[&str], draw: u32) -> Vec<Self> {
+        let mut random = Rng::with_seed(draw.into());
+        let first_release = random.usize(..60);
+        let mut layouts = Vec::new();
+        for (turn, &topology) in (first_release..).zip(Topology::of_draw(broker)) {
+            let mut history = BTreeSet::from(Past::ALL);
+            history.retain(|past| random.bool() && past.fits(broker, topology));
+            let mut in_turn = (0..releases.len()).map(|it| releases[(turn + it) % releases.len()]);
+            let release = in_turn.find(|release| topology.runs_on(release));
+            layouts.extend(release.map(|release| Self {
+                broker,
+                release: release.into(),
+                topology,
+                history: Some(history),
+            }));
+        }
+        for past in Past::ALL {
+            if !layouts.iter().any(|setup| setup.has(past)) {
+                let fitting = layouts.iter_mut();
+                let fitting = fitting.filter(|setup| past.fits(broker, setup.topology));
+                if let Some(setup) = random.choice(fitting.collect::<Vec<_>>()) {
+                    setup.history.get_or_insert_default().insert(past);
+                }
+            }
+        }
+        layouts
+    }
+
+    pub fn is_drawn(&self) -> bool {
+        self.history.is_some()
+    }
+
+    pub fn has(&self, past: Past) -> bool {
+        self.history.iter().any(|all| all.contains(&past))
+    }
+
+    /// Returns the release as storescope's `--broker` option takes it.
+    pub fn release_name(&self) -> String {
+        format!("{}-{}", self.broker.name(), self.release)
+    }
+
+    pub fn history_name(&self) -> Option<String> {
+        let names: Vec<_> = self.history.as_ref()?.iter().map(|it| it.name()).collect();
+        Some(if names.is_empty() {
+            "new".into()
+        } else {
+            names.join("+")
+        })
+    }
+
+    pub fn name(&self) -> String {
+        let mut parts = vec![self.release_name(), self.topology.name().into()];
+        parts.extend(self.history_name());
+        parts.join("-")
+    }
+
+    /// Returns the number of nodes that store messages, which is also the number of copies.
+    pub fn nodes(&self) -> usize {
+        use Topology::*;
+        match (self.topology, self.broker) {
+            (Single | Separate | Disks, _) => 1,
+            (DLedger, _) | (Replicated, Broker::Kafka) => 3,
+            (Replicated | ZooKeeper | Shrunken | Controller, _) => 2,
+        }
+    }
+
+    /// Returns the nodes that a plan trial may damage.
+    pub fn damageable_nodes(&self) -> Range<usize> {
+        match self.broker {
+            Broker::RocketMq => 0..self.nodes().min(2),
+            Broker::Kafka => 0..1,
+        }
+    }
+
+    /// Returns true if the other nodes elect a leader while the damaged one is down.
+    pub fn fails_over(&self) -> bool {
+        match self.topology {
+            Topology::Replicated => self.broker == Broker::Kafka,
+            Topology::ZooKeeper | Topology::DLedger | Topology::Controller => true,
+            _ => false,
+        }
+    }
+
+    pub fn has_separate_controller(&self) -> bool {
+        matches!(self.topology, Topology::Separate | Topology::Shrunken)
+    }
+
+    /// Returns the directories in the folder of a node. The first one holds messages.
+    pub fn directories(&self, folder: &Path) -> Vec<PathBuf> {
+        let names: &[&str] = match (self.broker, self.topology) {
+            _ if !self.is_drawn() => return vec![folder.to_owned()],
+            (Broker::RocketMq, _) => &["store"],
+            (_, Topology::Disks) => &["disk1", "disk2"],
+            (_, Topology::Separate) => &["data", "meta"],
+            (Broker::Kafka, _) => &["data"],
+        };
+        names.iter().map(|name| folder.join(name)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_seeds_of_a_draw_share_few_layouts_that_cover_everything() -> Result<()> {
+        let releases: [&[&str]; 2] = [&["4.9.7", "5.3.3"], &["3.9.2", "4.4.0"]];
+        for (broker, releases) in [Broker::RocketMq, Broker::Kafka].into_iter().zip(releases) {
+            for draw in 0..50 {
+                let seeds = draw * SEEDS_PER_DRAW..(draw + 1) * SEEDS_PER_DRAW;
+                let drawn = seeds.map(|seed| Setup::draw(broker, releases, None, seed));
+                let setups = drawn.collect::<Result<Vec<_>>>()?;
+                assert!(
+                    setups
+                        .iter()
+                        .map(Setup::name)
+                        .collect::<BTreeSet<_>>()
+                        .len()
+                        <= 6
+                );
+                assert!(setups.iter().all(|it| it.topology.runs_on(&it.release)));
+                for topology in Topology::of_draw(broker) {
+                    assert!(setups.iter().any(|setup| setup.topology == *topology));
+                }
+                for past in Past::ALL {
+                    let is_drawn = setups.iter().any(|setup| setup.has(past));
+                    assert_eq!(is_drawn, past.fits(broker, Topology::Single));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    #[test]
+    fn a_topology_that_the_release_lacks_is_an_error() {
+        for topology in [Topology::ZooKeeper, Topology::DLedger] {
+            assert!(Setup::draw(Broker::Kafka, &["4.4.0"], Some(topology), 1).is_err());
+        }
+    }
+}

@@ -1,0 +1,254 @@
+//! Runs new brokers through their history and their traffic, and kills them.
+
+use super::{
+    cluster::{self, Cluster},
+    damage::{Damage, Target},
+    disk::Disks,
+    files,
+    java::Installation,
+    layout::{Past, Setup, Topology},
+    operator::Operator,
+    records,
+    sandbox::Process,
+    settings::{self, Settings},
+};
+use crate::{Result, oracle::Broker};
+use std::{
+    collections::BTreeMap,
+    fs::{self, File},
+    path::{Path, PathBuf},
+    thread,
+    time::{Duration, Instant, SystemTime},
+};
+
+/// RocketMQ keeps files for 72 hours.
+const EXPIRED_AGE: Duration = Duration::from_secs(4 * 24 * 3600);
+/// RocketMQ first looks for expired files a minute after its startup.
+const RETENTION_TIMEOUT: Duration = Duration::from_secs(150);
+
+/// What a recording needs besides its setup.
+#[derive(Clone, Copy)]
+pub struct Tools<'a> {
+    /// This program makes the earlier repair of a history.
+    pub storescope: &'a Path,
+    pub power_failures: bool,
+}
+
+struct Recorder<'a> {
+    setup: &'a Setup,
+    folder: &'a Path,
+    cluster: Cluster<'a>,
+    nodes: BTreeMap<usize, Process>,
+    disks: Option<Disks>,
+}
+
+/// Leaves the store of each node, and the events of the clients, in `folder`.
+pub fn record(
+    setup: &Setup,
+    installation: &Installation,
+    tools: Tools,
+    folder: &Path,
+) -> Result<()> {
+    let mut recorder = Recorder {
+        setup,
+        folder,
+        cluster: Cluster::new(setup, installation, folder)?,
+        nodes: BTreeMap::new(),
+        disks: None,
+    };
+    if tools.power_failures {
+        let disks = Disks::create(&recorder.damageable_stores())?;
+        recorder.cluster.use_mounts(disks.namespace());
+        recorder.disks = Some(disks);
+    }
+    let mut client = recorder.start()?;
+    recorder.make_history(&mut client, tools.storescope)?;
+    recorder.run_until_killed(client)?;
+    if let Some(disks) = &recorder.disks {
+        let stores = recorder.damageable_stores();
+        stores.iter().try_for_each(|store| disks.unpack(store))?;
+    }
+    if setup.is_drawn() {
+        for node in 0..setup.nodes() {
+            settings::write_file(setup, node, &cluster::store_of(folder, node))?;
+        }
+    }
+    Ok(())
+}
+
+impl Recorder<'_> {
+    fn damageable_stores(&self) -> Vec<PathBuf> {
+        let nodes = self.setup.damageable_nodes();
+        nodes.map(|it| cluster::store_of(self.folder, it)).collect()
+    }
+
+    /// Returns the first directory of a node, by a name that works outside the mount namespace.
+    fn directory(&self, node: usize) -> PathBuf {
+        let store = cluster::store_of(self.folder, node);
+        let directory = self.setup.directories(&store).remove(0);
+        match &self.disks {
+            Some(disks) => disks.reach(&directory),
+            None => directory,
+        }
+    }
+
+    fn settings(&self, node: usize) -> Settings {
+        let mut all = settings::of_node(self.setup, node, &cluster::store_of(self.folder, node));
+        all.extend(settings::for_recording(self.setup));
+        all
+    }
+
+    fn start(&mut self) -> Result<Process> {
+        let setup = self.setup;
+        if setup.broker == Broker::Kafka && setup.topology != Topology::ZooKeeper {
+            self.cluster.format_controller()?;
+            for node in 0..setup.nodes() {
+                self.cluster.format(node, &self.settings(node))?;
+            }
+        }
+        let mut client = self.cluster.start_client("Traffic", &[])?;
+        client.reach("ready")?;
+        // A slave that starts before its master looks for it again only after 30 s, and a
+        // controller elects the node that registers first. Other nodes need a quorum.
+        let together = match (setup.broker, setup.topology) {
+            (Broker::Kafka, _) | (_, Topology::DLedger) => setup.nodes(),
+            (Broker::RocketMq, _) => 1,
+        };
+        self.start_nodes(0..together)?;
+        client.resume()?;
+        if setup.broker == Broker::RocketMq {
+            client.reach("first-leads")?;
+            self.start_nodes(together..setup.nodes())?;
+            client.resume()?;
+        }
+        Ok(client)
+    }
+
+    fn start_nodes(&mut self, nodes: impl Iterator<Item = usize>) -> Result<()> {
+        for node in nodes {
+            let process = self.cluster.start_node(node, &self.settings(node))?;
+            self.nodes.insert(node, process);
+        }
+        let mut running = self.nodes.values_mut();
+        running.try_for_each(|node| self.cluster.require_started(node))
+    }
+
+    /// The client `History` makes the rest.
+    fn make_history(&mut self, client: &mut Process, storescope: &Path) -> Result<()> {
+        let setup = self.setup;
+        let expires = setup.has(Past::Retention) || setup.has(Past::IdleTopic);
+        if setup.broker == Broker::RocketMq && expires {
+            client.reach("expire")?;
+            self.expire_commit_logs()?;
+            client.resume()?;
+        }
+        if setup.has(Past::Repair) {
+            client.reach("repair")?;
+            self.nodes.clear();
+            self.damage_and_repair(storescope)?;
+            self.start_nodes(0..1)?;
+            client.resume()?;
+        }
+        Ok(())
+    }
+
+    /// Makes the first two files of each commit log look old, and waits until they are deleted.
+    fn expire_commit_logs(&self) -> Result<()> {
+        let deadline = Instant::now() + RETENTION_TIMEOUT;
+        let wait = || {
+            thread::sleep(Duration::from_millis(250));
+            let in_time = Instant::now() < deadline;
+            in_time.then_some(()).ok_or("retention did not run in time")
+        };
+        let mut expired = Vec::new();
+        for node in 0..self.setup.nodes() {
+            let list = || records::commit_log_files(&self.directory(node));
+            // A slave may still be copying. The broker creates its next file in advance.
+            let has_data =
+                |file: &PathBuf| fs::read(file).is_ok_and(|it| it.iter().any(|&byte| byte > 0));
+            while !list()?.get(2).is_some_and(has_data) {
+                wait()?;
+            }
+            for file in list()?.into_iter().take(2) {
+                let old = SystemTime::now() - EXPIRED_AGE;
+                File::options().write(true).open(&file)?.set_modified(old)?;
+                expired.push(file);
+            }
+        }
+        while expired.iter().any(|file| file.exists()) {
+            wait()?;
+        }
+        Ok(())
+    }
+
+    /// Puts the repaired copy in the place of the store of a single node.
+    fn damage_and_repair(&self, program: &Path) -> Result<()> {
+        let setup = self.setup;
+        let folder = self.folder.join("earlier-repair");
+        let damaged = folder.join("damaged");
+        let directory = setup.directories(&damaged).remove(0);
+        files::recreate(&damaged)?;
+        files::copy_store(&self.directory(0), &directory)?;
+        settings::write_file(setup, 0, &damaged)?;
+        let mut logs = records::read_store(setup.broker, &damaged)?;
+        for log in &mut logs {
+            // The intact messages after these make a repair worthwhile.
+            log.records
+                .retain(|it| it.queue.eq_ignore_ascii_case("orders-0"));
+            log.records.truncate(log.records.len().div_ceil(4));
+        }
+        logs.retain(|log| !log.records.is_empty());
+        logs.truncate(1);
+        Damage::ZeroedPage(Target::Message).apply(setup.broker, &damaged, &logs, 1)?;
+
+        let operator = Operator {
+            program,
+            setup,
+            node: 0,
+            recording: self.folder,
+        };
+        let (storescope, prediction) = operator.consult(&damaged, &folder)?;
+        let mut plans = prediction.plans.iter();
+        let index = plans.position(|plan| plan.is_local() && !plan.is_as_it_is());
+        let number = index.ok_or("storescope has no plan for the earlier repair")? + 1;
+        let printed = storescope.run_script(Some(number), &folder, &folder.join("copy"))?;
+        let repaired = printed.get(settings::directory_key(setup.broker));
+        let repaired = repaired.ok_or("the script of the earlier repair names no directory")?;
+        files::copy_store(Path::new(repaired), &self.directory(0))
+    }
+
+    fn run_until_killed(&mut self, mut client: Process) -> Result<()> {
+        let setup = self.setup;
+        client.reach("midway")?;
+        if setup.topology == Topology::Shrunken {
+            self.nodes.remove(&1);
+        }
+        let stores = self.damageable_stores();
+        if let Some(disks) = &self.disks {
+            stores.iter().try_for_each(|it| disks.write_back(it))?;
+        }
+        client.resume()?;
+        client.reach("loaded")?;
+        self.nodes.remove(&0);
+        // Otherwise the other nodes would elect a master and take the traffic.
+        if setup.broker == Broker::RocketMq && setup.is_drawn() {
+            self.nodes.clear();
+        }
+        if self.disks.is_some() {
+            stores.iter().try_for_each(|it| Disks::cut_power(it))?;
+        }
+        if setup.broker == Broker::RocketMq {
+            client.finish()?;
+        } else if setup.fails_over() {
+            client.reach("failed-over")?;
+            self.nodes.clear();
+            client.resume()?;
+            client.finish()?;
+        } else {
+            // The client still has to record the responses that it has received.
+            thread::sleep(Duration::from_secs(1));
+        }
+        self.nodes.clear();
+        Ok(())
+    }
+}
