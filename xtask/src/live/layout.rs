@@ -65,6 +65,8 @@ impl Topology {
     fn runs_on(self, release: &str) -> bool {
         match self {
             Self::ZooKeeper => release.starts_with("3."),
+            // A slave of 5.5.0 cannot parse its master's consumer offsets, so it cannot take over.
+            Self::Controller | Self::DLedger if release == "5.5.0" => false,
             Self::Controller => !release.starts_with("4."),
             _ => true,
         }

@@ -48,9 +48,8 @@ impl<'a> Operator<'a> {
             peers: Vec::new(),
         };
         let mut prediction = storescope.predict(answers)?;
-        let asks_for_peers = |prediction: &Prediction| {
-            self.setup.nodes() > 1 && prediction.advice.sentence.contains("storescope replicas")
-        };
+        let asks_for_peers =
+            |prediction: &Prediction| self.setup.nodes() > 1 && prediction.asks_for_other_stores();
         let advice = &prediction.advice;
         if advice.depends_on_role()
             && (advice.sentence.contains("--replicas") || !asks_for_peers(&prediction))
@@ -99,7 +98,7 @@ impl<'a> Operator<'a> {
             let has_quorum = self.setup.has_separate_controller() || self.setup.nodes() > 2;
             if path.starts_with(METADATA_LOG)
                 && has_quorum
-                && sentence.contains(&format!("move `{METADATA_LOG}` out"))
+                && sentence.contains(&format!("move {METADATA_LOG} out"))
             {
                 files::remove(&directory.join(METADATA_LOG))?;
                 done.push(format!("removed {METADATA_LOG}"));

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::Result;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Map, Value};
 use std::{
     collections::BTreeSet,
     ffi::OsString,
@@ -49,6 +49,9 @@ pub struct Plan {
     pub title: String,
     pub steps: Vec<Value>,
     pub expect: Value,
+    /// These are the other members, which explain the plan in words.
+    #[serde(flatten)]
+    pub notes: Map<String, Value>,
 }
 
 impl Plan {
@@ -79,6 +82,15 @@ impl Advice {
     pub fn depends_on_role(&self) -> bool {
         self.depends_on.iter().any(|subject| subject == "role")
     }
+
+    /// Returns the words that look like a path or the name of a log.
+    fn paths(&self) -> impl Iterator<Item = &str> {
+        let words = self.sentence.split_whitespace();
+        let words = words.map(|word| word.trim_matches(['(', ')', ',', '.', ':', ';']));
+        words.filter(|word| {
+            word.contains(['/', '-']) || ["commitlog", "consumequeue"].contains(word)
+        })
+    }
 }
 
 pub struct Prediction {
@@ -90,6 +102,16 @@ pub struct Prediction {
 }
 
 impl Prediction {
+    /// Returns true if the advice, or the advised plan to restore, asks for the other nodes' stores.
+    pub fn asks_for_other_stores(&self) -> bool {
+        let mut text = self.advice.sentence.clone();
+        if self.advice.action == "restore" {
+            let plans = self.plans.iter().filter(|plan| !plan.is_local());
+            text.extend(plans.flat_map(|plan| plan.notes.values().map(Value::to_string)));
+        }
+        text.contains("storescope replicas") || text.contains("storescope plan STORE OTHER_STORE")
+    }
+
     /// Returns the plan that an operator follows who has nothing, or nothing more, to restore.
     pub fn local_choice(&self) -> Result<usize> {
         let mut plans = self.plans.iter();
@@ -101,14 +123,14 @@ impl Prediction {
         })
     }
 
-    /// Returns the paths of the `restore` steps, and whatever the advice to restore quotes.
+    /// Returns the paths of the `restore` steps, and those that the advice to restore names.
     pub fn paths_to_restore(&self) -> Vec<String> {
         let steps = self.plans.iter().flat_map(|plan| &plan.steps);
         let restores = steps.filter(|step| step["do"] == "restore");
         let mut paths: BTreeSet<&str> = restores.filter_map(|it| it["path"].as_str()).collect();
         let has_own_plan = self.plans.first().is_some_and(|plan| !plan.is_local());
         if self.advice.action == "restore" && !has_own_plan {
-            paths.extend(self.advice.sentence.split('`').skip(1).step_by(2));
+            paths.extend(self.advice.paths());
         }
         paths.into_iter().map(String::from).collect()
     }

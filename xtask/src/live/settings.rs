@@ -57,7 +57,8 @@ fn of_rocketmq_node(setup: &Setup, node: usize, store: &str) -> Settings {
              dLegerGroup=broker-a
              dLegerPeers=n0-127.0.0.1:40911;n1-127.0.0.1:40912;n2-127.0.0.1:40913
              dLegerSelfId=n{node}
-             timerWheelEnable=false"
+             timerWheelEnable=false
+             reviveQueueNum=1"
         ),
         Topology::Controller => format!(
             "enableControllerMode=true
@@ -66,7 +67,8 @@ fn of_rocketmq_node(setup: &Setup, node: usize, store: &str) -> Settings {
              brokerRole=SLAVE
              allAckInSyncStateSet=true
              haListenPort={}
-             timerWheelEnable=false",
+             timerWheelEnable=false
+             reviveQueueNum=1",
             10912 + 10 * node
         ),
         _ if node == 0 => "brokerId=0\nbrokerRole=ASYNC_MASTER".into(),
@@ -168,6 +170,8 @@ pub fn for_recording(setup: &Setup) -> Settings {
         Broker::RocketMq => format!(
             "deleteWhen={}
              cleanResourceInterval=1000
+             brokerFastFailureEnable=false
+             osPageCacheBusyTimeOutMills=20000
              transactionMetricFlushInterval=500
              preferredLeaderId=n0",
             Vec::from_iter((0..24).map(|hour| format!("{hour:02}"))).join(";")
@@ -185,14 +189,16 @@ pub fn for_recording(setup: &Setup) -> Settings {
 pub fn for_restart(broker: Broker) -> Settings {
     parse(match broker {
         // The limit on checks grows with their frequency, so that no transaction is discarded.
-        // The last two settings only save CPU time: 5.x busy-waits for one metrics interval, and
-        // each timer flush scans the whole wheel.
+        // The next two settings only save CPU time: 5.x busy-waits for one metrics interval, and
+        // each timer flush scans the whole wheel. The last two keep a busy host from failing sends.
         Broker::RocketMq => {
             "transactionCheckInterval=3000
              transactionTimeOut=1000
              transactionCheckMax=300
              transactionMetricFlushInterval=500
-             timerFlushIntervalMs=60000"
+             timerFlushIntervalMs=60000
+             brokerFastFailureEnable=false
+             osPageCacheBusyTimeOutMills=20000"
         }
         // The transaction timeout check keeps its interval. If it ran before the node has
         // registered again, the coordinator would drop the markers of the aborted transactions.

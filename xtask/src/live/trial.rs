@@ -53,6 +53,9 @@ pub fn run(program: &Path, recording: &Recording, seed: u32) -> Verdict {
     };
     let result = Trial::new(recording, operator, faults, &folder, &mut verdict).and_then(|trial| {
         trial.run(&mut verdict)?;
+        for entry in fs::read_dir(&folder)? {
+            files::remove(&entry?.path().join("copy"))?;
+        }
         if !verdict.needs_attention() {
             files::remove(&trial.original)?;
         }
@@ -99,7 +102,8 @@ impl<'a> Trial<'a> {
         let (storescope, prediction) = self.operator.consult(&self.original, self.folder)?;
         verdict.command = storescope.command_line("plan");
         verdict.advice = Some(prediction.advice.clone());
-        verdict.original_changed = Some(self.restore_if_changed(&fingerprint, "storescope")?);
+        verdict.original_changed =
+            Some(self.restore_if_changed(&fingerprint, "storescope", &[])?);
         if !prediction.consistent {
             return Err("`recover` and `plan` give different advice".into());
         }
@@ -186,7 +190,10 @@ impl<'a> Trial<'a> {
         let folder = self.folder.join(format!("plan-{number}"));
         let fingerprint = Fingerprint::of(&self.original)?;
         let result = self.run_script(storescope, plan, number, &folder, "");
-        let changes = self.restore_if_changed(&fingerprint, &label)?;
+        // The copy links to the directories that the plan leaves in use.
+        let mut in_use = self.recording.setup.directories(Path::new(""));
+        in_use.retain(|name| folder.join("copy").join(name).is_symlink());
+        let changes = self.restore_if_changed(&fingerprint, &label, &in_use)?;
         if !changes.is_empty() {
             // A cached run would hide the change next time.
             files::remove(&folder.join("run/complete"))?;
@@ -231,12 +238,20 @@ impl<'a> Trial<'a> {
     }
 
     /// Reports a change of the original and undoes it, so that the next plan gets a fair test.
-    fn restore_if_changed(&self, before: &Fingerprint, actor: &str) -> Result<Vec<String>> {
-        let changes = before.changes(&self.original)?;
+    fn restore_if_changed(
+        &self,
+        before: &Fingerprint,
+        actor: &str,
+        in_use: &[PathBuf],
+    ) -> Result<Vec<String>> {
+        let mut changes = before.changes(&self.original)?;
+        if !changes.is_empty() {
+            self.faults.apply(self.recording, &self.original)?;
+        }
+        changes.retain(|file| !in_use.iter().any(|it| Path::new(file).starts_with(it)));
         if changes.is_empty() {
             return Ok(Vec::new());
         }
-        self.faults.apply(self.recording, &self.original)?;
         let count = changes.len();
         let examples = judge::examples(&changes.into_iter().collect());
         Ok(vec![format!(
@@ -296,7 +311,6 @@ impl<'a> Trial<'a> {
             restart.observe()?;
             fs::write(stamp, key)?;
         }
-        files::remove(&folder.join("copy"))?;
         let seen = Observation::parse(&fs::read_to_string(run.join(EVENTS_FILE))?)?;
         let (broker, traffic) = (self.recording.setup.broker, &self.recording.traffic);
         Ok(Outcome::of(broker, traffic, seen, self.now))

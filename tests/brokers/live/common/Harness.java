@@ -64,6 +64,13 @@ final class Harness {
         return false;
     }
 
+    static void retry(String what, Task task) throws InterruptedException {
+        require(what, () -> {
+            task.run();
+            return true;
+        });
+    }
+
     static void require(String what, Callable<Boolean> condition) throws InterruptedException {
         if (!await(90, condition)) {
             throw new IllegalStateException("Timed out waiting for " + what);

@@ -48,7 +48,7 @@ final class History {
         producer.close();
         if (Layout.has("recreated")) {
             admin.deleteTopics(List.of(RECREATED_TOPIC)).all().get();
-            Harness.require("the deletion", () -> createTopic(RECREATED_TOPIC, Map.of()));
+            Harness.retry("the deletion", () -> createTopic(RECREATED_TOPIC, Map.of()));
         }
         if (Layout.has("repair")) {
             try (var second = Clients.producer(Map.of("batch.size", 2000))) {
@@ -82,10 +82,9 @@ final class History {
         awaitRemoval(COMPACTED_TOPIC, OffsetSpec.forTimestamp(0));
     }
 
-    private boolean createTopic(String name, Map<String, String> settings) throws Exception {
+    private void createTopic(String name, Map<String, String> settings) throws Exception {
         NewTopic topic = new NewTopic(name, 1, (short) Layout.NODES).configs(settings);
         admin.createTopics(List.of(topic)).all().get();
-        return true;
     }
 
     private void sendUnlogged(String topic, int count, Duration age) throws Exception {

@@ -77,6 +77,7 @@ final class Clients {
     static <T extends ClientConfig> T configure(T client) {
         client.setNamesrvAddr(NAME_SERVER);
         client.setInstanceName("live");
+        client.setMqClientApiTimeout(20_000);
         client.setPollNameServerInterval(3000);
         client.setHeartbeatBrokerInterval(2000);
         client.setPersistConsumerOffsetInterval(1000);

@@ -1,4 +1,5 @@
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.MessageQueue;
@@ -31,7 +32,7 @@ final class History {
         if (Layout.has("recreated")) {
             send(Clients.RECREATED_TOPIC, 60, 200);
             MessageQueue queue = Clients.queue(Clients.RECREATED_TOPIC, 0);
-            Harness.require("the dispatch", () -> admin.maxOffset(queue) == 60);
+            Harness.require("the dispatch", () -> admin.maxOffset(queue) >= 60);
             admin.deleteTopicInBroker(Set.of(Clients.MASTER), Clients.RECREATED_TOPIC);
             Traffic.createTopic(admin, Clients.RECREATED_TOPIC);
         }
@@ -50,11 +51,12 @@ final class History {
 
     /** Returns the offset after the last message. */
     private long send(String topic, int count, int size) throws Exception {
-        long end = 0;
+        AtomicLong end = new AtomicLong();
         for (int index = 0; index < count; index++) {
             var message = Clients.message(topic, "old" + sequence++, size);
-            end = producer.send(message, Clients.queue(topic, 0)).getQueueOffset() + 1;
+            Harness.retry("a send", () ->
+                end.set(producer.send(message, Clients.queue(topic, 0)).getQueueOffset() + 1));
         }
-        return end;
+        return end.get();
     }
 }

@@ -2,6 +2,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
@@ -14,12 +15,14 @@ final class Traffic {
     private static final int SENDS_PER_SECOND = Layout.IS_DRAWN ? 60 : 180;
     private static final int[] DELAY_LEVELS = {1, 2, 3, 18};
     private static final int[] DELAY_SECONDS = {1, 5, 10, 7200};
+    private static final int MOST_FAILURES = 20;
     private static final long DAY_MILLIS = 86_400_000;
 
     private final Events events;
     private final TransactionMQProducer producer;
     private final Random random = new Random(7);
     private int sequence;
+    private int failures;
 
     private Traffic(Events events) throws Exception {
         this.events = events;
@@ -59,7 +62,7 @@ final class Traffic {
         List<String> topics = new ArrayList<>(Clients.TOPICS);
         topics.add(Drain.PROBE_TOPIC);
         for (String topic : topics) {
-            createTopic(admin, topic);
+            Harness.retry("the creation of " + topic, () -> createTopic(admin, topic));
         }
         for (String topic : topics) {
             Harness.require(topic, () -> admin.examineTopicRouteInfo(topic) != null);
@@ -91,7 +94,11 @@ final class Traffic {
                 sendOne(Clients.HAS_TIMERS_AND_POP && count < SENDS - SENDS_PER_SECOND);
             } catch (Exception error) {
                 if (count < SENDS) {
-                    throw error;
+                    // On a busy host a few sends time out. They count as unacknowledged.
+                    if (++failures > MOST_FAILURES) {
+                        throw error;
+                    }
+                    continue;
                 }
                 // The consumers still have to record the messages that they have fetched.
                 Thread.sleep(1000);
@@ -169,6 +176,9 @@ final class Traffic {
     }
 
     private void acknowledged(Message message, SendResult result, int index) {
+        if (result.getSendStatus() != SendStatus.SEND_OK) {
+            return;
+        }
         events.write("ack", message.getKeys(),
             message.getTopic() + "-" + result.getMessageQueue().getQueueId(),
             result.getQueueOffset() + index);

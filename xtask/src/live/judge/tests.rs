@@ -73,6 +73,7 @@ fn repair(expect: Value) -> Plan {
         title: String::new(),
         steps: vec![json!({"do": "write"})],
         expect,
+        notes: Default::default(),
     }
 }
 
