@@ -18,7 +18,7 @@ use std::{
 pub const EVENTS_FILE: &str = "events.tsv";
 pub const NEW_TRAFFIC_FILE: &str = "new-traffic.tsv";
 const COORDINATOR_CONF: &str = "coordinator.conf";
-const STARTUP_TIMEOUT: Duration = Duration::from_secs(150);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(240);
 const KAFKA_CLUSTER_ID: &str = "q1Sh-9_ISia_zwGINzRvyQ";
 
 /// Returns where a node keeps its store in the folder of a run.
@@ -187,6 +187,8 @@ impl<'a> Cluster<'a> {
             arguments.extend([
                 format!("-Drocketmq.home.dir={home}"),
                 format!("-Drmq.logback.configurationFile={home}/conf/logback_broker.xml"),
+                // Each server would otherwise spend seconds on a self-signed certificate.
+                "-Dtls.server.mode=disabled".into(),
                 "-Drocketmq.client.logLevel=WARN".into(),
                 "-Drocketmq.client.rebalance.waitInterval=2000".into(),
             ]);

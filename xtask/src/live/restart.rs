@@ -141,11 +141,8 @@ impl Restart<'_> {
     fn settings_of(&self, node: usize) -> Settings {
         let setup = self.recording.setup;
         let mut all = settings::for_restart(setup.broker);
-        if setup.topology == Topology::DLedger {
-            all.insert(
-                "preferredLeaderId".into(),
-                format!("n{}", self.damaged_node),
-            );
+        if matches!(setup.topology, Topology::DLedger | Topology::Controller) {
+            all.extend(settings::for_election(self.damaged_node));
         }
         all.extend(if node == self.damaged_node {
             self.settings.clone()

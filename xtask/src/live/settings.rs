@@ -166,10 +166,12 @@ pub fn of_coordinator(setup: &Setup, directory: &Path) -> Settings {
 /// Returns the settings that make a store look after seconds as it would after minutes.
 pub fn for_recording(setup: &Setup) -> Settings {
     parse(&match setup.broker {
-        // Retention may run at any hour. Only DLedger has a preferred leader.
+        // Retention may run at any hour, and only DLedger has a preferred leader. The other settings
+        // have the reasons given in `for_restart`.
         Broker::RocketMq => format!(
             "deleteWhen={}
              cleanResourceInterval=1000
+             timerFlushIntervalMs=4000
              brokerFastFailureEnable=false
              osPageCacheBusyTimeOutMills=20000
              transactionMetricFlushInterval=500
@@ -207,6 +209,17 @@ pub fn for_restart(broker: Broker) -> Settings {
              log.retention.check.interval.ms=1000"
         }
     })
+}
+
+/// Returns further settings for a restart of RocketMQ nodes that elect their master.
+pub fn for_election(damaged_node: usize) -> Settings {
+    // A slave learns its master's address when it registers. Until the producer connects, every
+    // transaction check stores each undecided message again.
+    parse(&format!(
+        "preferredLeaderId=n{damaged_node}
+         registerNameServerPeriod=10000
+         transactionCheckInterval=8000"
+    ))
 }
 
 /// Collects the lines of the form `key=value`, which may be indented, and ignores all others.

@@ -27,7 +27,7 @@ final class Drain {
     private static final long QUIET_MILLIS = 2000;
     /** A push consumer waits 10 s before it corrects an offset that is out of range. */
     private static final long STALLED_MILLIS = 16_000;
-    private static final int PROBE_SECONDS = 25;
+    private static final int PROBE_SECONDS = Clients.ELECTS ? 50 : 25;
     /** A message in an earlier queue is due within seconds, so it is never pending. */
     private static final int FIRST_LONG_DELAY_QUEUE = 3;
     private static final int DELAY_QUEUES = 18;

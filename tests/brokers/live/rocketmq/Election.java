@@ -39,17 +39,27 @@ final class Election {
      */
     void leadFromDamagedNode() throws Exception {
         String wanted = address(Layout.DAMAGED_NODE);
-        if (Layout.is("controller") && Harness.await(40, this::allAreInSync)
+        if (Layout.is("controller") && Harness.await(60, this::hasCaughtUp)
             && !wanted.equals(master())) {
             // The controller numbers the nodes from 1, as they first registered.
             admin.getClass()
                 .getMethod("electMaster", String.class, String.class, String.class, Long.class)
                 .invoke(admin, CONTROLLER, "DefaultCluster", Clients.BROKER_NAME,
                     Layout.DAMAGED_NODE + 1L);
-            Harness.await(40, () -> wanted.equals(master()) && allAreInSync());
+            Harness.await(60, () -> wanted.equals(master()) && allAreInSync());
         } else if (Layout.is("dledger")) {
-            Harness.await(40, () -> wanted.equals(master()));
+            Harness.await(60, () -> wanted.equals(master()));
         }
+    }
+
+    /** The controller may still count a node as in sync that has just lost its tail. */
+    private boolean hasCaughtUp() throws Exception {
+        return allAreInSync() && logEnd(master()) <= logEnd(address(Layout.DAMAGED_NODE));
+    }
+
+    private long logEnd(String address) throws Exception {
+        var statistics = admin.fetchBrokerRuntimeStats(address).getTable();
+        return Long.parseLong(statistics.get("commitLogMaxOffset"));
     }
 
     private static Object call(Object target, String method) throws Exception {

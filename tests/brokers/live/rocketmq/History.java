@@ -1,3 +1,4 @@
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
@@ -8,6 +9,7 @@ import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 /** Gives a new broker its past. Its messages are not logged, so no trial expects them. */
 final class History {
     static final int IDLE_MESSAGES = 30;
+    private static final long SLAVE_LAG_MILLIS = 3000;
 
     private final DefaultMQAdminExt admin;
     private final DefaultMQProducer producer;
@@ -33,7 +35,13 @@ final class History {
             send(Clients.RECREATED_TOPIC, 60, 200);
             MessageQueue queue = Clients.queue(Clients.RECREATED_TOPIC, 0);
             Harness.require("the dispatch", () -> admin.maxOffset(queue) >= 60);
-            admin.deleteTopicInBroker(Set.of(Clients.MASTER), Clients.RECREATED_TOPIC);
+            Set<String> nodes = new HashSet<>();
+            for (int node = 0; node < Layout.NODES; node++) {
+                nodes.add(Election.address(node));
+            }
+            // No client can ask a slave how far it has dispatched.
+            Thread.sleep(Layout.NODES > 1 ? SLAVE_LAG_MILLIS : 0);
+            admin.deleteTopicInBroker(nodes, Clients.RECREATED_TOPIC);
             Traffic.createTopic(admin, Clients.RECREATED_TOPIC);
         }
         if (Layout.has("repair")) {
