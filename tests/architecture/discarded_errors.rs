@@ -33,8 +33,9 @@ const RESULT_METHODS: [&str; 5] = [
 /// The methods that discard an error, but also exist on `Option`.
 const SHARED_METHODS: [&str; 4] = ["unwrap_or(", "unwrap_or_default(", "map_or(", "into_iter("];
 /// Names that the standard library uses too, so that a call shows nothing.
-const COMMON_NAMES: [&str; 11] = [
-    "add", "find", "get", "new", "next", "parse", "peek", "replace", "start", "take", "write",
+const COMMON_NAMES: [&str; 12] = [
+    "add", "count", "find", "get", "new", "next", "parse", "peek", "replace", "start", "take",
+    "write",
 ];
 
 /// The reviewed exceptions: a reason, and each file with the functions whose error it discards.
