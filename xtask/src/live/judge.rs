@@ -178,6 +178,7 @@ impl Judge<'_> {
         match (plan.expect["starts"] == true, seen.running) {
             (true, true) => {}
             (false, false) => return Vec::new(),
+            (true, false) if plan.expect["goesOn"] == false => return Vec::new(),
             (true, false) => {
                 return vec!["the node does not run, but the plan says it does".into()];
             }

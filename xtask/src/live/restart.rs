@@ -13,6 +13,7 @@ use crate::Result;
 use std::{
     fs,
     path::{Path, PathBuf},
+    time::Duration,
 };
 
 /// One run, in which the damaged node has the given settings and all others are as recorded.
@@ -80,18 +81,28 @@ impl Restart<'_> {
             }
             nodes.push(process);
         }
-        self.drain(&mut client, &mut nodes[self.damaged_node])
+        self.drain(&mut client, &mut nodes[self.damaged_node], None)
     }
 
     /// Starts the damaged node when the others lead.
     fn run_peers_first(&self, cluster: &Cluster, mut client: Process) -> Result<String> {
-        let _peers = self.start_peers(cluster)?;
+        let mut peers = self.start_peers(cluster)?;
         client.resume()?;
         client.reach("peers-lead")?;
         let node = self.damaged_node;
         let mut damaged = cluster.start_node(node, &self.settings_of(node))?;
         let started = cluster.has_started(&mut damaged)?;
-        let events = self.drain(&mut client, &mut damaged)?;
+        let mut diverged = None;
+        if self.recording.setup.topology == Topology::Controller {
+            // A master that is asked to hand over takes a minute to become a slave.
+            client.resume()?;
+            client.reach("may-fail-over")?;
+            diverged = Some(self.diverged()?);
+            if client.prints("STAGE in-sync", Duration::ZERO)? {
+                peers.clear();
+            }
+        }
+        let events = self.drain(&mut client, &mut damaged, diverged)?;
         Ok(if started { events } else { String::new() })
     }
 
@@ -105,7 +116,7 @@ impl Restart<'_> {
         client.resume()?;
         client.reach("damaged-leads")?;
         let _peers = self.start_peers(cluster)?;
-        self.drain(&mut client, &mut damaged)
+        self.drain(&mut client, &mut damaged, None)
     }
 
     fn start_peers(&self, cluster: &Cluster) -> Result<Vec<Process>> {
@@ -118,7 +129,13 @@ impl Restart<'_> {
     }
 
     /// Returns the events that the client cannot see: whether the node is up and has diverged.
-    fn drain(&self, client: &mut Process, damaged: &mut Process) -> Result<String> {
+    /// `diverged` has the latter if the logs were compared earlier.
+    fn drain(
+        &self,
+        client: &mut Process,
+        damaged: &mut Process,
+        diverged: Option<String>,
+    ) -> Result<String> {
         client.resume()?;
         // The application waits in vain for a node that has exited, unless another one leads.
         let is_needed = !self.recording.setup.fails_over();
@@ -127,11 +144,16 @@ impl Restart<'_> {
             return Ok(String::new());
         }
         drained?;
+        let diverged = diverged.map_or_else(|| self.diverged(), Ok)?;
+        Ok(format!("running\n{diverged}"))
+    }
+
+    fn diverged(&self) -> Result<String> {
         let setup = self.recording.setup;
         let stores: Vec<PathBuf> = (0..setup.nodes())
             .map(|node| self.directory(node))
             .collect();
-        let mut events = String::from("running\n");
+        let mut events = String::new();
         for difference in replicas::differences(setup.broker, &stores)? {
             events += &format!("diverged\t{difference}\n");
         }

@@ -190,9 +190,7 @@ impl<'a> Trial<'a> {
         let folder = self.folder.join(format!("plan-{number}"));
         let fingerprint = Fingerprint::of(&self.original)?;
         let result = self.run_script(storescope, plan, number, &folder, "");
-        // The copy links to the directories that the plan leaves in use.
-        let mut in_use = self.recording.setup.directories(Path::new(""));
-        in_use.retain(|name| folder.join("copy").join(name).is_symlink());
+        let in_use = self.left_in_use(&folder);
         let changes = self.restore_if_changed(&fingerprint, &label, &in_use)?;
         if !changes.is_empty() {
             // A cached run would hide the change next time.
@@ -201,6 +199,24 @@ impl<'a> Trial<'a> {
         let all_changes = verdict.original_changed.get_or_insert_default();
         all_changes.extend(changes);
         Ok(result.map_err(|error| format!("{label}: {error}"))?)
+    }
+
+    /// Returns the directories of the original that the broker runs on, because the script in
+    /// `folder` has copied only others.
+    fn left_in_use(&self, folder: &Path) -> Vec<PathBuf> {
+        let printed = fs::read_to_string(folder.join("plan.log")).unwrap_or_default();
+        let mut settings = self.settings_for(&self.original);
+        settings.extend(settings::parse(&printed));
+        let mut names = self.recording.setup.directories(Path::new(""));
+        let count = names.len();
+        names.retain(|name| {
+            let mut paths = settings.values().flat_map(|value| value.split(','));
+            paths.any(|path| self.original.join(name) == Path::new(path))
+        });
+        if names.len() == count {
+            names.clear();
+        }
+        names
     }
 
     /// Restores the files that the advice or a plan names, asks again as the manual says, and

@@ -35,21 +35,25 @@ final class Election {
 
     /**
      * Damage on a slave stays hidden until it leads, as it will after some later failover. DLedger
-     * hands over by itself, because the node is its preferred leader.
+     * hands over by itself, because the node is its preferred leader. A controller elects it when
+     * xtask kills the master.
      */
     void leadFromDamagedNode() throws Exception {
         String wanted = address(Layout.DAMAGED_NODE);
-        if (Layout.is("controller") && Harness.await(60, this::hasCaughtUp)
-            && !wanted.equals(master())) {
-            // The controller numbers the nodes from 1, as they first registered.
-            admin.getClass()
-                .getMethod("electMaster", String.class, String.class, String.class, Long.class)
-                .invoke(admin, CONTROLLER, "DefaultCluster", Clients.BROKER_NAME,
-                    Layout.DAMAGED_NODE + 1L);
-            Harness.await(60, () -> wanted.equals(master()) && allAreInSync());
-        } else if (Layout.is("dledger")) {
-            Harness.await(60, () -> wanted.equals(master()));
+        if (Layout.is("controller")) {
+            boolean isInSync = Harness.await(60, this::hasCaughtUp);
+            if (!Layout.PEERS_FIRST) {
+                return;
+            }
+            if (isInSync) {
+                Harness.announce("in-sync");
+            }
+            Harness.pause("may-fail-over");
+            if (!isInSync) {
+                return;
+            }
         }
+        Harness.await(60, () -> wanted.equals(master()));
     }
 
     /** The controller may still count a node as in sync that has just lost its tail. */
