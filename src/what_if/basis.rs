@@ -7,7 +7,7 @@ use crate::facts;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::basis::{Basis, Premise, PremiseState};
 use crate::recovery::result::losses::LossCount;
-use crate::recovery::result::outcome::{AlternativeReleases, ComparedVerdictField};
+use crate::recovery::result::outcome::{AlternativeReleases, ComparedVerdictField, EndKind};
 use crate::recovery::result::plan::{ONLY_WITHOUT_REPLICAS, Plan};
 use crate::recovery::result::premises;
 use crate::recovery::{Fact, Outcome};
@@ -50,18 +50,28 @@ impl Assessed<'_> {
         }
     }
 
+    /// Returns the version. If the result differs under another version, the fact `other` names one, preferably one that needs another
+    /// action.
     fn version(&self) -> Premise {
-        let mut premise = premises::version(&self.started.outcome.broker);
-        let differing = self
-            .other_versions
-            .iter()
-            .filter(|other| acts_differently(other));
-        let worse_for_plan = self.plans.iter().take(1).flat_map(|best| &best.elsewhere);
-        let mut names = differing
-            .flat_map(|other| other.releases.iter().map(String::as_str))
-            .chain(worse_for_plan.filter_map(|(name, _)| name.rsplit(' ').next()));
-        if let Some(other) = names.next() {
-            premise.is_decisive = true;
+        let outcome = &self.started.outcome;
+        let first_where = |differs: &dyn Fn(&AlternativeReleases) -> bool| {
+            let mut others = self.other_versions.iter();
+            Some(
+                others
+                    .find(|other| differs(other))?
+                    .releases
+                    .first()?
+                    .as_str(),
+            )
+        };
+        let elsewhere = self.plans.iter().take(1).flat_map(|best| &best.elsewhere);
+        let losing_more = elsewhere
+            .filter(|(_, lost)| lost.is_some())
+            .find_map(|(name, _)| name.rsplit(' ').next());
+        let decisive = first_where(&|other| needs_another_action(outcome, other)).or(losing_more);
+        let mut premise = premises::version(&outcome.broker);
+        premise.is_decisive = decisive.is_some();
+        if let Some(other) = decisive.or_else(|| first_where(&has_another_result)) {
             premise
                 .facts
                 .insert("other".into(), Fact::word(other.to_owned()));
@@ -103,8 +113,27 @@ impl Assessed<'_> {
     }
 }
 
+/// Returns true if only one side gets through its startup, or if the other versions avoid a loss of `outcome`.
+fn needs_another_action(outcome: &Outcome, other: &AlternativeReleases) -> bool {
+    // A version that rejects the settings or the metadata did not run on them, and one that is not simulated shows nothing.
+    if other.end.beside || other.end.kind == EndKind::Unreadable {
+        return false;
+    }
+    other.differs.iter().any(|differs| match differs {
+        ComparedVerdictField::End { left, right, .. } => left != right,
+        ComparedVerdictField::Ledger { part, right, .. } => {
+            part == "cutReadable" && right.bytes == 0
+        }
+        ComparedVerdictField::Hazard { hazard, .. } => {
+            UNREACHABLE_FINDINGS.contains(&hazard.as_str())
+                && outcome.hazards().any(|own| own.id == *hazard)
+        }
+        ComparedVerdictField::Mark { .. } | ComparedVerdictField::Count { .. } => false,
+    })
+}
+
 /// Returns true if the other versions end their startup differently, or lose other messages.
-fn acts_differently(other: &AlternativeReleases) -> bool {
+fn has_another_result(other: &AlternativeReleases) -> bool {
     other.differs.iter().any(|differs| match differs {
         ComparedVerdictField::End { left, right, .. } => left != right,
         ComparedVerdictField::Ledger { part, .. } => part == "cutReadable",

@@ -66,7 +66,8 @@ fn absent_metadata_log(store: &Store) -> Option<Finding> {
     is_absent.then(|| Finding::new("k-metadata-elsewhere", Severity::Warning, None, facts! {}))
 }
 
-/// From Kafka 3.7 the metadata has the id of the directory that holds each replica.
+/// From Kafka 3.7 the metadata has the id of the directory that holds each replica. Before that, any absent replica may be in another
+/// directory.
 fn directory_in_metadata(store: &Store, image: &ClusterImage) -> Option<Finding> {
     let node = read_node_id(store)?;
     let directories = store
@@ -84,11 +85,11 @@ fn directory_in_metadata(store: &Store, image: &ClusterImage) -> Option<Finding>
                 .replicas
                 .iter()
                 .position(|replica| *replica == node)?;
-            let id = partition.directories.get(index)?;
             let folder = StorePath::new(&format!("{topic}-{number}"));
-            let is_elsewhere = !id.starts_with(RESERVED_ID_PREFIX)
-                && !provided.contains(id)
-                && !store.is_dir(&folder);
+            let is_other =
+                |id: &String| !id.starts_with(RESERVED_ID_PREFIX) && !provided.contains(id);
+            let is_elsewhere =
+                partition.directories.get(index).is_none_or(is_other) && !store.is_dir(&folder);
             is_elsewhere.then_some(folder)
         });
     let first = elsewhere.next()?;

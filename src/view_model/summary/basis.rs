@@ -48,6 +48,13 @@ pub(super) fn branches(context: &SummaryContext<'_>) -> Option<Sentence> {
     join_sentences(of_role.into_iter().chain(of_version))
 }
 
+/// Names another version whose result differs, although its action is the same.
+pub(super) fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
+    let version = &context.basis.version;
+    let differs = !version.is_decisive && version.facts.contains_key("other");
+    differs.then(|| context.sentence("branches.version", &version.facts))
+}
+
 /// Says that the files cannot show messages that a crash kept from reaching the disk.
 pub(super) fn unflushed_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
     let time = context.basis.unflushed_after?;

@@ -114,6 +114,7 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
         }
     }
     conditions.extend(untested_version_caveat(context));
+    conditions.extend(basis::version_caveat(context));
     conditions.extend(basis::unflushed_caveat(context));
     conditions.retain(|condition| !condition.is_empty());
     conditions
