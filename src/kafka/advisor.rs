@@ -17,7 +17,7 @@ use crate::recovery::edit::Edit;
 use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
-use crate::recovery::result::losses::Loss;
+use crate::recovery::result::losses::{Loss, LossFate, Slot};
 use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS};
 use crate::recovery::retention::{DeletionReason, RetentionForecast};
 use crate::recovery::{Finding, Progress, Severity};
@@ -159,6 +159,13 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             .filter(|_| !loaded.has_other_controllers)
             .and_then(|finding| finding.facts.get("offsets")?.as_number());
         let filled = partitions_with_filler(trial);
+        let filled_leaders = filled
+            .iter()
+            .filter(|dir| replication(dir) == ReplicationRole::Source);
+        // A follower never fetches the damaged records before its log end again.
+        let damaged_followers = lost
+            .iter()
+            .filter(|dir| replication(dir) == ReplicationRole::Follower);
         let effects = StartupSideEffects {
             redelivered: positions.delivered_twice(),
             aborted_delivered: scanned.defects.aborted_delivered,
@@ -172,12 +179,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             ),
             transactions_changed: scanned.defects.transactions_changed,
             deleted_by_retention: forecast.log_files_deleted(),
-            replicas_diverge: u64_of(
-                filled
-                    .iter()
-                    .filter(|dir| replication(dir) == ReplicationRole::Source)
-                    .count(),
-            ),
+            replicas_diverge: u64_of(filled_leaders.chain(damaged_followers).count()),
             metadata_lost: pos_of(metadata_lost.unwrap_or(0)).saturating_add(
                 metadata::newly_replaced_records(trial.found, loaded.replaced_metadata)?,
             ),
@@ -304,6 +306,18 @@ pub(super) fn scan_losses(
         visit(loss);
     };
     let defects = losses::scan_losses_as_consumer(original, started, &committed, visit, progress)?;
+    // Destroyed bytes of a compacted log have no row, but block a consumer like any other damage.
+    damaged.extend(defects.uncounted.iter().map(|place| Loss {
+        fate: LossFate::Gone,
+        place: Some(place.clone()),
+        ..Loss::bare(
+            String::new(),
+            Slot::Partition {
+                partition: 0,
+                offset: 0,
+            },
+        )
+    }));
     // Keep only damage in partitions where a consumer gets stuck. Other damage, such as after the log end offset, blocks no consumer.
     damaged.retain(|loss| {
         loss.place

@@ -244,3 +244,34 @@ fn a_store_that_root_owns_names_the_user_that_the_broker_needs() {
     store.store = crate::scratch::cases().join("incidents/kafka-copied-by-root.tar.zst");
     assert_eq!(action(&store.with("--user 1001")), "configure");
 }
+
+/// The topic Again was deleted and created again, and a page of its old messages is zeroed. As it is, the broker lost nothing. With
+/// rebuilt queues, the old messages displaced all 18 new ones.
+#[test]
+fn the_messages_of_a_deleted_topic_are_no_loss() {
+    let store = incident("rocketmq-recreated-topic").with("--broker rocketmq-4.9.7 --replicas 1");
+    let first = &local_plans(&store)[0];
+    assert_eq!(first["expect"]["userLost"], 0);
+    assert!(
+        steps(first).all(|step| step["path"] != "consumequeue"),
+        "{first}"
+    );
+}
+
+/// RocketMQ's own DLedger configuration has `storePathCommitLog`, although that directory never exists.
+#[test]
+fn a_dledger_node_is_complete_without_a_commitlog_folder() {
+    let store = incident("rocketmq-dledger-after-retention").with("--broker rocketmq-4.9.7");
+    assert_eq!(state(&advice(&store), "files"), "read");
+}
+
+/// One bit is flipped in a cleaned segment of profiles-0. Started as it is, the broker left a consumer stuck at offset 340.
+#[test]
+fn damage_in_a_compacted_log_blocks_consumers_and_is_repaired() {
+    let store = incident("kafka-compacted-bit-flipped").with("--broker kafka-4.4.0");
+    let plans = local_plans(&store);
+    let blocking = |plan: &Value| plan["expect"]["blocking"].as_u64();
+    assert_eq!(plans.last().and_then(blocking), Some(1));
+    assert_eq!(blocking(&plans[0]), Some(0));
+    assert!(steps(&plans[0]).any(|step| step["path"] == "profiles-0/00000000000000000000.log"));
+}

@@ -50,12 +50,11 @@ pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
         .then(|| finding(Severity::Info, &queues))
 }
 
-/// Returns true if the broker cannot have any file in `storePathCommitLog`, so that the directory need not be provided. That holds if it
-/// has never stored a message, or has used DLedger from offset 0.
+/// Returns true if startup depends on no file in `storePathCommitLog`, so that the directory need not be provided. That holds if the broker
+/// has never stored a message, or uses DLedger. Only a store that was converted to DLedger has older files there, and recovery does not
+/// scan them.
 pub(crate) fn needs_no_log_folder(store: &Store) -> bool {
-    let first_file = layout::log_dir(store).join(&layout::file_name(0));
-    let is_all_dledger = layout::dledger_dir(store).is_some() && store.get(&first_file).is_some();
-    is_all_dledger || is_unused(store)
+    layout::dledger_dir(store).is_some() || is_unused(store)
 }
 
 /// Returns true for a complete store that has no queue or index file, and whose checkpoint has no store time.

@@ -11,11 +11,13 @@
 //! | `corrupt_ranges` | tracks the corrupt or missing ranges of the log |
 //! | `entry_index` | finds a queue's entries by the log offsets that they point to |
 //! | `queues` | identifies the queue and queue offset of a record whose header may be damaged |
+//! | `deleted_topics` | recognises the messages of deleted topics |
 //! | `recovered_log` | reads the recovered log |
 //! | `identity` | recognises the stored forms of one message |
 //! | `kinds` | decides whether a lost record is a user message |
 
 mod corrupt_ranges;
+mod deleted_topics;
 mod entry_index;
 pub(crate) mod file_names;
 pub(crate) mod identity;
@@ -40,6 +42,7 @@ use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
 use crate::rocketmq::startup::rocksdb_store::rocksdb_queues;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use corrupt_ranges::CorruptRanges;
+use deleted_topics::DeletedTopics;
 use kinds::LossClassifier;
 use queues::{ConsecutiveMessages, QueueBeforeAndAfterRecovery, RecordQueueResolver};
 use records::{Record, RecordDetail, ScanItem};
@@ -152,6 +155,7 @@ pub(crate) fn scan_losses(
         special_queues: RocksDbAndBatchQueues::detect(&Layout::of(original), options),
         max_overshoot: i64::from(options.mapped_file_size_commit_log),
         undelivered: memory.map(|memory| &memory.undelivered),
+        deleted_topics: DeletedTopics::new(original, options.release)?,
         unidentified_tail: Vec::new(),
         defects: QueueDefects::default(),
         kinds: LossClassifier::new(
@@ -324,6 +328,7 @@ struct LossFinder<'a, 's> {
     max_overshoot: i64,
     /// The log offsets of the messages that the timer wheel never delivers.
     undelivered: Option<&'a BTreeSet<i64>>,
+    deleted_topics: DeletedTopics<'s>,
     /// The torn records after the last identified one. An earlier one is not listed here, because a gap in its queue can show it.
     unidentified_tail: Vec<Loss>,
     defects: QueueDefects,
@@ -352,6 +357,13 @@ impl<'s> LossFinder<'_, 's> {
             return Ok(());
         };
         self.unidentified_tail.clear();
+        let is_before_end = record.end() <= self.log_end;
+        if self
+            .deleted_topics
+            .contains(queue, record, !is_before_end)?
+        {
+            return Ok(());
+        }
         // The message that a filler replaces was lost before this startup, which therefore cannot lose it.
         let is_filler = record.stored.sys_flag == message::FILLER_FLAG;
         if !queue.add_message(offset, record) || is_filler {
@@ -359,7 +371,6 @@ impl<'s> LossFinder<'_, 's> {
         }
         let number = queue.ready.number_of(record.offset)?;
         let is_reached = self.special_queues.is_unsimulated(&queue.key.topic) || number.is_some();
-        let is_before_end = record.end() <= self.log_end;
         let undelivered = self.undelivered;
         let is_delivered = undelivered.is_none_or(|lost| !lost.contains(&record.offset));
         let has_identity =
