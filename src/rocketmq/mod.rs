@@ -111,6 +111,7 @@ impl broker::Broker for RocketMq {
             finding.id != "log-root-missing" || !open::parts::needs_no_log_folder(&store)
         });
         open::client_offsets::import_client_offsets(input, &mut store);
+        findings.extend(open::loose_files::place_files_beside_folders(&mut store));
         findings.extend(open::parts::missing_symlink_finding(&store));
         (store, findings)
     }

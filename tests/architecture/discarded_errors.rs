@@ -75,7 +75,6 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("rocketmq/format/layout", "bytes_at"),
             ("rocketmq/mod", "add_duplicate_delivery_findings add_wrong_delay_offset_findings count_early_deliveries keep_idle_queues required_repair simulate_recovery"),
             ("rocketmq/open/auxiliary", "scan_records"),
-            ("rocketmq/open/loose_files", "bytes_at read_exact_at"),
             ("rocketmq/open/parts", "read_exact_at"),
             ("rocketmq/startup/common/store_log/records", "read_exact_at"),
             ("rocketmq/startup/queues/consume_queues", "read_exact_at"),

@@ -1,87 +1,110 @@
-//! Sorts files that were provided without their folders into the store's directory layout, by their name, contents and size.
+//! Sorts files that were provided without their folders into the store's directory layout.
 //!
-//! A commit log file begins with a message or the end-of-file filler. The first entry of a queue file points to a message, which names the
-//! topic and the queue. An index file is named after a time. A queue file that cannot be placed is reported.
+//! [`super::file_kind`] recognises each file. The commit log is placed first, because only the messages that a queue file points to say
+//! which queue it belongs to. A queue file that cannot be placed is reported.
 
+use super::file_kind::{FileKind, identify_file, offset_in_name};
+use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of};
-use crate::decode::{Cursor, java};
 use crate::facts;
-use crate::recovery::{Finding, Location, Severity};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::format::message;
-use crate::rocketmq::format::{consume_queue, index_file};
-use crate::store::{ReadAt, ReadWindow, Store, StorePath};
+use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::rocketmq::format::layout::{self, FileRole, Layout};
+use crate::rocketmq::format::{consume_queue, message};
+use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
-/// The kind of a file that was provided without its folder.
-enum LooseFileKind {
-    CommitLog,
-    /// A commit log file that was renamed. `start` is its start offset, taken from the `physicalOffset` of its first message.
-    Renamed {
-        start: i64,
-    },
-    Queue {
-        first: i64,
-    },
-    Index,
-    Named(&'static str),
-    Unknown,
-}
+/// The maximum number of messages that are read to find the queue of one file.
+const MAX_MESSAGE_READS: usize = 1000;
 
 /// Returns a store with each file in its proper folder, and findings about what was and was not placed.
 pub fn sort_files_into_store_layout(store: &Store) -> (Store, Vec<Finding>) {
-    let mut placed = store.emptied();
+    let mut sorted = store.clone();
+    let mut findings = place_files(&mut sorted, |_| true);
+    let layout = Layout::of(&sorted);
+    let roles = layout.files().map(|(_, role)| role);
+    findings.extend(placed_finding(
+        roles.filter(|role| **role != FileRole::Other),
+    ));
+    (sorted, findings)
+}
+
+/// Places the files that were provided beside some of a store's folders, such as a queue file beside `commitlog/`.
+///
+/// A store with a `lock` file is the broker's own directory. The broker ignores the other files in it, so they stay where they are.
+pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
+    if store.get(&layout::lock_file()).is_some() {
+        return Vec::new();
+    }
+    let before = Layout::of(store);
+    // Folders such as `consumequeue.bak` hold files that were moved away on purpose.
+    let is_loose = |path: &StorePath| {
+        let folder = path.parent();
+        let parts = ["commitlog", "consumequeue", "index", "config"];
+        !parts.iter().any(|part| folder.as_str().contains(part))
+    };
+    let mut findings = place_files(store, is_loose);
+    let known: BTreeSet<&StorePath> = before.files().map(|(path, _)| path).collect();
+    let after = Layout::of(store);
+    let moved = after.files().filter(|(path, _)| !known.contains(path));
+    findings.extend(placed_finding(moved.map(|(_, role)| role)));
+    findings
+}
+
+/// Moves each selected file that has no role in the store to where it belongs. Returns findings about the files that cannot be placed.
+fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> Vec<Finding> {
+    let layout = Layout::of(store);
     let mut findings = Vec::new();
-    let mut queues: Vec<(StorePath, Rc<dyn ReadAt>, i64)> = Vec::new();
-    let mut count = 0usize;
+    let mut files = Vec::new();
     for (path, file) in store.files() {
-        match classify_file(path.name(), &**file) {
-            LooseFileKind::CommitLog => {
-                placed.insert(layout::commit_log_dir().join(path.name()), file.clone());
-                count = count.saturating_add(1);
+        if layout.role(path) != FileRole::Other || !is_selected(path) {
+            continue;
+        }
+        match identify_file(path.name(), &**file, &layout) {
+            Ok(Some(kind)) => files.push((kind, path.clone(), file.clone())),
+            Ok(None) => {}
+            Err(error) => findings.push(unread_finding(path, &error)),
+        }
+    }
+    // If two files claim one place, the one that has the right name gets it. The other is a copy.
+    files.sort_by_key(|(kind, path, _)| match kind {
+        FileKind::At(place) => (0, place.name() != path.name()),
+        FileKind::Unwritten { .. } => (1, false),
+        FileKind::Queue => (2, false),
+    });
+    let mut log = None;
+    for (kind, path, file) in files {
+        let place = match kind {
+            FileKind::At(place) => Some(place),
+            FileKind::Unwritten { start } => {
+                let fits = |(_, other): &LogFile| other.size() == file.size();
+                let is_log = log_files(store).iter().any(fits);
+                is_log.then(|| layout::commit_log_dir().join(&layout::file_name(start)))
             }
-            LooseFileKind::Renamed { start } => {
-                let name = layout::file_name(start);
-                let to = layout::commit_log_dir().join(&name);
-                // If the log already has a file with this start offset, the renamed one is a copy and stays outside `commitlog/`.
-                if store.files().any(|(other, _)| other.name() == name) || placed.get(&to).is_some()
-                {
-                    placed.insert(StorePath::new(path.name()), file.clone());
-                } else {
-                    placed.insert(to, file.clone());
-                    count = count.saturating_add(1);
+            FileKind::Queue => {
+                let log = log.get_or_insert_with(|| log_files(store));
+                let place = queue_file_path(log, path.name(), &*file);
+                match &place {
+                    Ok(Some(_)) => {}
+                    Ok(None) => findings.push(unplaced_finding(&path, file.size())),
+                    Err(error) => findings.push(unread_finding(&path, error)),
                 }
+                place.unwrap_or_default()
             }
-            LooseFileKind::Index => {
-                placed.insert(layout::index_dir().join(path.name()), file.clone());
-                count = count.saturating_add(1);
-            }
-            LooseFileKind::Named(to) => placed.insert(StorePath::new(to), file.clone()),
-            LooseFileKind::Queue { first } => queues.push((path.clone(), file.clone(), first)),
-            LooseFileKind::Unknown => placed.insert(StorePath::new(path.name()), file.clone()),
+        };
+        if let Some(place) = place.filter(|place| store.get(place).is_none()) {
+            store.remove(&path);
+            store.insert(place, file);
         }
     }
-    for (path, file, first) in queues {
-        match queue_of_message_at(&placed, first) {
-            Some(queue) => {
-                placed.insert(queue.folder().join(path.name()), file.clone());
-                count = count.saturating_add(1);
-            }
-            None => {
-                findings.push(unplaced_finding(&path, file.size()));
-                placed.insert(StorePath::new(path.name()), file.clone());
-            }
-        }
-    }
-    if count > 0 {
-        findings.push(Finding::new(
-            "loose-placed",
-            Severity::Info,
-            None,
-            facts! { files = count },
-        ));
-    }
-    (placed, findings)
+    findings
+}
+
+fn placed_finding<'r>(roles: impl Iterator<Item = &'r FileRole>) -> Option<Finding> {
+    let roles: Vec<&str> = roles.map(FileRole::id).collect();
+    let kinds = Vec::from_iter(BTreeSet::from_iter(roles.iter().copied()));
+    let facts = facts! { files = roles.len(), kinds = Fact::word(kinds.join(" ")) };
+    (!roles.is_empty()).then(|| Finding::new("loose-placed", Severity::Info, None, facts))
 }
 
 fn unplaced_finding(path: &StorePath, size: u64) -> Finding {
@@ -93,79 +116,89 @@ fn unplaced_finding(path: &StorePath, size: u64) -> Finding {
     )
 }
 
-fn classify_file(name: &str, file: &dyn ReadAt) -> LooseFileKind {
-    match name {
-        "checkpoint" => return LooseFileKind::Named("checkpoint"),
-        "abort" => return LooseFileKind::Named("abort"),
-        "lock" => return LooseFileKind::Named("lock"),
-        "delayOffset.json" => return LooseFileKind::Named("config/delayOffset.json"),
-        _ => {}
+fn unread_finding(path: &StorePath, error: &ReadError) -> Finding {
+    let facts = facts! { path = path, why = error.why.clone() };
+    Finding::new("loose-unread", Severity::Warning, None, facts)
+}
+
+/// A commit log file with its start offset.
+type LogFile = (i64, Rc<dyn ReadAt>);
+
+fn log_files(store: &Store) -> Vec<LogFile> {
+    let layout = Layout::of(store);
+    let files = layout.files().filter_map(|(path, role)| match role {
+        FileRole::CommitLog { start } => Some(((*start)?, store.get(path)?.clone())),
+        _ => None,
+    });
+    files.collect()
+}
+
+/// Returns the path of a queue file, from the first of its entries that points to a message in `log`. That message names the topic and the
+/// queue, and its queue offset gives the name of the file.
+fn queue_file_path(
+    log: &[LogFile],
+    name: &str,
+    file: &dyn ReadAt,
+) -> Result<Option<StorePath>, ReadError> {
+    let mut window = ReadWindow::growing(file);
+    let mut reads = 0usize;
+    for at in (0..file.size()).step_by(20) {
+        let bytes = window.bytes_at(at, 20)?;
+        let entry = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ());
+        let Some(entry) = entry.ok().filter(|entry| entry.is_valid()) else {
+            continue;
+        };
+        let holds = |(start, file): &&LogFile| {
+            entry.offset >= *start && entry.end() <= start.saturating_add(long_of(file.size()))
+        };
+        let Some((log_start, log_file)) = log.iter().find(holds) else {
+            continue;
+        };
+        let position = pos_of(entry.offset.saturating_sub(*log_start));
+        if let Some((queue, queue_offset)) = queue_of_message(&**log_file, position, entry.size)? {
+            let start = queue_offset.saturating_mul(20).saturating_sub(long_of(at));
+            let is_aligned = start >= 0 && pos_of(start).is_multiple_of(file.size());
+            if is_aligned || offset_in_name(name) == Some(start) {
+                return Ok(Some(queue.folder().join(&layout::file_name(start))));
+            }
+        }
+        reads = reads.saturating_add(1);
+        if reads == MAX_MESSAGE_READS {
+            break;
+        }
     }
-    if !name.bytes().all(|byte| byte.is_ascii_digit()) {
-        return first_physical_offset(file).map_or(LooseFileKind::Unknown, |start| {
-            LooseFileKind::Renamed { start }
-        });
-    }
-    let mut window = ReadWindow::with_block(file, 64);
-    let Ok(bytes) = window.bytes_at(0, 20) else {
-        return LooseFileKind::Unknown;
+    Ok(None)
+}
+
+/// Returns the queue and the queue offset of the message at position `at`, if it is `size` bytes long and has a topic.
+fn queue_of_message(
+    file: &dyn ReadAt,
+    at: u64,
+    size: i32,
+) -> Result<Option<(layout::QueueKey, i64)>, ReadError> {
+    let mut window = ReadWindow::for_point_reads(file);
+    let head = window.bytes_at(at, 8)?;
+    let frame = message::parse_size_and_magic(&mut Cursor::whole(head), &mut ());
+    let frame = frame.ok().filter(|frame| frame.total_size == size);
+    let Some(version) = frame.and_then(|frame| message::MessageVersion::from_magic(frame.magic))
+    else {
+        return Ok(None);
     };
-    let magic =
-        message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()).map(|frame| frame.magic);
-    if magic.is_ok_and(|magic| {
-        magic == message::BLANK_MAGIC || message::MessageVersion::is_message(magic)
-    }) {
-        return LooseFileKind::CommitLog;
-    }
-    // An index file's name is a 17-digit time, and a queue file's name is a 20-digit offset.
-    if name.len() == 17 && file.size() >= index_file::HEADER {
-        return LooseFileKind::Index;
-    }
-    match consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()) {
-        Ok(unit)
-            if name.len() == 20
-                && unit.offset >= 0
-                && unit.size > 0
-                && file.size().is_multiple_of(consume_queue::UNIT_U64) =>
-        {
-            LooseFileKind::Queue { first: unit.offset }
-        }
-        _ => LooseFileKind::Unknown,
-    }
-}
-
-/// Returns the `physicalOffset` field of a file's first message, which is the start offset of a commit log file.
-fn first_physical_offset(file: &dyn ReadAt) -> Option<i64> {
-    let mut head = [0; 36];
-    file.read_exact_at(0, &mut head).ok()?;
-    let frame = message::parse_size_and_magic(&mut Cursor::whole(&head), &mut ()).ok()?;
-    let offset = i64::from_be_bytes(*head.last_chunk()?);
-    (message::MessageVersion::is_message(frame.magic) && offset >= 0).then_some(offset)
-}
-
-/// Returns the topic and the queue id of the message at a log offset.
-fn queue_of_message_at(store: &Store, offset: i64) -> Option<layout::QueueKey> {
-    let dir = layout::commit_log_dir();
-    store.list(&dir)?.iter().find_map(|entry| {
-        let start = java::parse_long(&entry.name)?;
-        let file = store.get(&dir.join(&entry.name))?;
-        let inside = offset >= start && offset < start.saturating_add(long_of(file.size()));
-        if !inside {
-            return None;
-        }
-        let at = pos_of(offset.saturating_sub(start));
-        let mut window = ReadWindow::for_point_reads(&**file);
-        let bytes = window.bytes_at(at, 1 << 20).ok()?;
-        let mut cursor = Cursor::new(bytes, file.size().saturating_sub(at));
-        let frame = message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
-        let version = message::MessageVersion::from_magic(frame.magic)?;
+    let bytes = window.bytes_at(at, usize::try_from(size).unwrap_or(0))?;
+    let decode = || {
+        let mut cursor = Cursor::whole(bytes);
+        message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
         let head = message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok()?;
         let tail = message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).ok()?;
-        Some(layout::QueueKey {
+        let is_name =
+            !tail.topic.is_empty() && !tail.topic.iter().any(|byte| b"\0/".contains(byte));
+        let queue = layout::QueueKey {
             topic: message::decode_text(tail.topic).into_owned(),
             id: head.queue_id,
-        })
-    })
+        };
+        is_name.then_some((queue, head.queue_offset))
+    };
+    Ok(decode())
 }
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.

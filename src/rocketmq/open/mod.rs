@@ -2,6 +2,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
+//! | `file_kind` | recognises a single file by its contents or its name |
 //! | [`loose_files`] | places files that were provided without their folders |
 //! | [`log_roots`] | merges a commit log that is spread over several folders |
 //! | `preflight` | checks the lock file, the ports and other settings that can prevent startup |
@@ -18,6 +19,7 @@ pub mod auxiliary;
 pub mod broker_conf;
 pub mod client_offsets;
 pub mod detect_version;
+mod file_kind;
 pub(crate) mod file_use;
 pub(crate) mod identity;
 pub mod log_roots;
