@@ -185,6 +185,7 @@ impl Filter {
             && matches_pattern(&self.topic, Some(&record.topic))
             && is_in_range(&self.queue, record.partition.map_or(-1, i64::from))
             && is_in_range(&self.queue_offset, record.offset)
+            && (self.stands_at.as_ref()).is_none_or(|range| matches_log_position(row, range))
             && is_in_range(&self.store_ms, record.time_ms.unwrap_or(-1))
             && matches_pattern(&self.codec, record.batch.codec.as_deref())
             && is_in_range(&self.producer, record.batch.producer_id)
@@ -218,6 +219,20 @@ impl Filter {
             })
     }
 
+    /// Returns the positions in a log file at which matching rows can be, or `None` if the file has none. `start` is the file's log offset.
+    pub(crate) fn positions_in_file(
+        &self,
+        start: Option<i64>,
+        size: u64,
+    ) -> Option<RangeInclusive<u64>> {
+        let Some(range) = &self.stands_at else {
+            return Some(0..=u64::MAX);
+        };
+        let last = u64::try_from(range.end().saturating_sub(start?)).ok()?;
+        let first = crate::decode::num::pos_of(range.start().saturating_sub(start?).max(0));
+        (first < size).then_some(first..=last)
+    }
+
     fn matches_category(&self, row: &MessageRow, record: Option<&BatchRecord>) -> bool {
         match self.only {
             None => true,
@@ -234,8 +249,13 @@ impl Filter {
 
     /// Returns true if a row without a message, such as the end of a file, matches. Any condition on a message field excludes such rows.
     fn matches_end_marker(&self, row: &MessageRow) -> bool {
+        let is_in_range = self.stands_at.as_ref().is_none_or(|range| {
+            // Of these rows, only damage has an extent that an offset can refer to.
+            !row.wrong.is_empty() && matches_log_position(row, range)
+        });
         let of_messages = Self {
             only: None,
+            stands_at: None,
             ..self.clone()
         };
         let only = match self.only {
@@ -243,7 +263,7 @@ impl Filter {
             Some(RowCategory::Wrong) => !row.wrong.is_empty(),
             Some(_) => false,
         };
-        only && of_messages == Self::default()
+        only && is_in_range && of_messages == Self::default()
     }
 }
 
@@ -260,7 +280,11 @@ fn matches_log_position(row: &MessageRow, range: &RangeInclusive<i64>) -> bool {
     let Some(start) = row.log_offset else {
         return false;
     };
-    let end = start.saturating_add(crate::decode::num::long_of(row.place.length));
+    let length = match &row.what {
+        RowContent::Record(record) => record.batch.size,
+        RowContent::Message(_) | RowContent::End(_) => row.place.length,
+    };
+    let end = start.saturating_add(crate::decode::num::long_of(length));
     range.contains(&start) || (range.start() == range.end() && (start..end).contains(range.start()))
 }
 

@@ -23,10 +23,12 @@ pub struct RecoveredLogState {
     bounds: BTreeMap<String, [Option<(i64, i64)>; 2]>,
     /// Whether to verify the checksum of each body, which takes time.
     pub sums: bool,
+    /// Whether a search of the commit log continues after damage. Otherwise it lists what the broker's own decoder reads.
+    pub reads_past_damage: bool,
 }
 
 impl RecoveredLogState {
-    /// Extracts the state from an outcome, with checksum verification on.
+    /// Extracts the state from an outcome, for searches that verify checksums and continue after damage.
     pub fn of(outcome: &Outcome) -> Self {
         Self {
             cut: outcome.map.dirty.clone(),
@@ -35,6 +37,7 @@ impl RecoveredLogState {
             after_reput: file_write_positions_after(outcome, Phase::Ready),
             bounds: outcome.partitions.iter().map(partition_bounds).collect(),
             sums: true,
+            reads_past_damage: true,
         }
     }
 

@@ -3,6 +3,7 @@
 //!
 //! [`super::dump`] exports the same records as JSON lines, and [`crate::contents::filter`] selects rows.
 
+use super::anchor::indexed_batch_start;
 use super::inspect;
 use super::record_fields::InternalRecordKind;
 use super::walk::{
@@ -47,7 +48,19 @@ pub fn search(
     let mut before = sizes.take(from.file).fold(0u64, u64::saturating_add);
     let mut left = budget;
     for (number, segment) in segments.iter().enumerate().skip(from.file) {
-        let start = if number == from.file { from.pos } else { 0 };
+        let (base, size) = (
+            axis.segment_start_position(segment.path),
+            segment.file.size(),
+        );
+        let Some(wanted) = filter.positions_in_file(base, size) else {
+            before = before.saturating_add(size);
+            continue;
+        };
+        let start = match (number == from.file && from.pos > 0, *wanted.start()) {
+            (true, _) => from.pos,
+            (false, 0) => 0,
+            (false, first) => indexed_batch_start(store, segment.path, first)?,
+        };
         let (mut batches, mut search) = (segment.batches(start), segment.intact_batch_finder());
         loop {
             let at = batches.position();
@@ -56,12 +69,15 @@ pub fn search(
                 bytes: before.saturating_add(pos),
                 of,
             };
+            if at > *wanted.end() {
+                break;
+            }
             if left == 0 {
                 return Ok(read(at));
             }
             let rows = RecordRowBuilder {
                 path: segment.path,
-                start: axis.segment_start_position(segment.path),
+                start: base,
                 known: recovered,
                 filter,
             };
@@ -71,6 +87,7 @@ pub fn search(
             };
             let mut pass = |row: &MessageRow| hit(here, before.saturating_add(at), row);
             let (wants_more, length) = match segment.next_item(&mut batches, &mut search)? {
+                SegmentItem::Batch(batch) if batch.end() <= *wanted.start() => (true, batch.size),
                 SegmentItem::Batch(batch) => {
                     let wants_more = rows.emit_batch_rows(&mut batches, &batch, &mut pass)?;
                     (wants_more, batch.size)
@@ -132,12 +149,11 @@ impl RecordRowBuilder<'_> {
     ) -> Result<MessageRow, ReadError> {
         let end = end_of_data(file, place.offset);
         let end = end.map_err(|error| error.in_file(self.path.as_str()))?;
-        let word = if end == place.offset {
-            "zeros"
-        } else {
-            "no-batch"
+        let (word, wrong) = match end == place.offset {
+            true => ("zeros", Vec::new()),
+            false => ("no-batch", vec![Explanation::new("gap", facts! {})]),
         };
-        Ok(self.build_row(place, RowContent::End(word.to_owned()), Vec::new()))
+        Ok(self.build_row(place, RowContent::End(word.to_owned()), wrong))
     }
 
     /// Passes each record of a batch that matches the filter to `pass` as a table row. Returns false as soon as `pass` returns false.

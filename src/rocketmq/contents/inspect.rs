@@ -282,7 +282,11 @@ fn find_message_start(file: &dyn ReadAt, base: i64, at: u64) -> Result<u64, Read
 
 /// Searches backwards from `at` for the nearest message with a correct `physicalOffset` field. A scan can safely begin at that message,
 /// instead of reading up to a gigabyte from the front of the file.
-fn nearest_message_start(file: &dyn ReadAt, base: i64, at: u64) -> Result<Option<u64>, ReadError> {
+pub(super) fn nearest_message_start(
+    file: &dyn ReadAt,
+    base: i64,
+    at: u64,
+) -> Result<Option<u64>, ReadError> {
     const BLOCK: u64 = 64 << 10;
     const MAX_SEARCH_BYTES: u64 = 16 << 20;
     /// The number of bytes from the start of a message to the end of its `physicalOffset` field.

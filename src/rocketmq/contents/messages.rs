@@ -1,7 +1,7 @@
-//! Reads the messages of a store for the dump, the message table and the message panel. Like the broker's own decoder, the scan stops
-//! reading a file at the first record that does not decode.
+//! Reads the messages of a store for the dump, the message table and the message panel. Like the broker's own decoder, the dump stops
+//! reading a file at the first record that does not decode. The table continues at the next message, and has a row for the damaged range.
 //!
-//! Intact records after that point are therefore not listed. Whether recovery keeps a message comes from the recovery outcome.
+//! Whether recovery keeps a message comes from the recovery outcome.
 
 use super::inspect;
 use crate::broker::{BrowseContext, RecoveryOptions};
@@ -28,6 +28,7 @@ use crate::rocketmq::startup::record::check_message::{
 };
 use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
 use crate::rocketmq::startup::record::reject::RejectReason;
+use crate::store::find::{self, end_of_data};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use serde_json::{Map, Value as Json, json};
 use std::borrow::Cow;
@@ -47,6 +48,8 @@ struct DecodedMessage<'w> {
     frame: Frame,
     head: RecordHeaderAndBody<'w>,
     tail: TopicAndProperties<'w>,
+    /// The number of bytes that the fields take. It is less than the size in the frame if one of the two is damaged.
+    fields_size: u64,
 }
 
 /// Returns true if the requested release supports IPv6 hosts, as all do since 4.6. Returns true if no release was requested.
@@ -160,6 +163,7 @@ fn decode(bytes: &[u8], frame: Frame, v6_hosts: bool) -> Option<DecodedMessage<'
         frame,
         head,
         tail,
+        fields_size: u64_of(cursor.pos()),
     })
 }
 
@@ -289,31 +293,43 @@ pub fn search(
     let mut left = budget;
     let search_block = (budget == u64::MAX).then_some(256 << 10);
     for (number, (path, file)) in files.iter().enumerate().skip(from.file) {
-        let start = if number == from.file { from.pos } else { 0 };
-        let base = java::parse_long(path.name());
-        let mut enough = false;
-        let block = search_block.unwrap_or_else(|| file.block());
-        let next = scan_file(&**file, start, block, v6_hosts, |at, item| {
-            let row = message_row(path, base, at, &item, recovered);
-            let property = |name: &str| match &item {
-                DumpItem::Message(decoded) => decoded.property(name),
-                DumpItem::End(..) => None,
-            };
+        let log_file = LogFile {
+            path,
+            file: &**file,
+            base: java::parse_long(path.name()),
+            block: search_block.unwrap_or_else(|| file.block()),
+            v6_hosts,
+        };
+        let Some(wanted) = filter.positions_in_file(log_file.base, file.size()) else {
+            before = before.saturating_add(file.size());
+            continue;
+        };
+        let (mut enough, mut is_past) = (false, false);
+        let visit = |row: &MessageRow, decoded: Option<&DecodedMessage<'_>>| {
+            let at = row.place.offset;
             let here = ScanPosition {
                 file: number,
                 pos: at,
             };
-            if filter.matches_row(&row, property) {
-                enough = !hit(here, before.saturating_add(at), &row);
+            if filter.matches_row(row, |name| decoded?.property(name)) {
+                enough = !hit(here, before.saturating_add(at), row);
             }
             left = left.saturating_sub(row.place.length);
-            if enough || left == 0 {
+            is_past = at.saturating_add(row.place.length) > *wanted.end();
+            if enough || is_past || left == 0 {
                 ControlFlow::Break(())
             } else {
                 ControlFlow::Continue(())
             }
-        })
-        .map_err(|error| error.in_file(path.as_str()))?;
+        };
+        let start = match number == from.file && from.pos > 0 {
+            true => Ok(from.pos),
+            false => log_file.scan_start(*wanted.start(), recovered),
+        };
+        let next = start
+            .and_then(|start| log_file.visit_rows(start, recovered, visit))
+            .map_err(|error| error.in_file(path.as_str()))?
+            .filter(|_| !is_past);
         if let Some(pos) = next {
             return Ok(LogScanProgress {
                 next: Some(ScanPosition { file: number, pos }),
@@ -331,6 +347,117 @@ pub fn search(
         bytes: before,
         of,
     })
+}
+
+/// A commit log file, as the message table reads it.
+struct LogFile<'f> {
+    path: &'f StorePath,
+    file: &'f dyn ReadAt,
+    /// The log offset in the file's name.
+    base: Option<i64>,
+    block: usize,
+    v6_hosts: bool,
+}
+
+impl LogFile<'_> {
+    /// Returns a position from which a scan reaches the row that contains the position `first`.
+    fn scan_start(&self, first: u64, recovered: &RecoveredLogState) -> Result<u64, ReadError> {
+        let Some(base) = self
+            .base
+            .filter(|_| first > 0 && recovered.reads_past_damage)
+        else {
+            return Ok(0);
+        };
+        let first = first.min(end_of_data(self.file, 0)?);
+        Ok(inspect::nearest_message_start(self.file, base, first)?.unwrap_or(0))
+    }
+
+    /// Returns the position of the first message in `from..end` that stores its real offset, which is how the export finds it too.
+    fn next_message(&self, from: u64, end: u64) -> Result<Option<u64>, ReadError> {
+        let Some(base) = self.base else {
+            return Ok(None);
+        };
+        let next = message::find_next_record(&mut ReadWindow::growing(self.file), from, end, base)?;
+        Ok((next < end).then_some(next))
+    }
+
+    /// Visits the rows from position `from` on. Returns the position at which to resume if `visit` stops the scan, and `None` at the end.
+    fn visit_rows(
+        &self,
+        mut from: u64,
+        recovered: &RecoveredLogState,
+        mut visit: impl FnMut(&MessageRow, Option<&DecodedMessage<'_>>) -> ControlFlow<()>,
+    ) -> Result<Option<u64>, ReadError> {
+        let continues = recovered.reads_past_damage;
+        loop {
+            let (mut end, mut inner, mut flow) = (None, Ok(None), ControlFlow::Continue(()));
+            let next = scan_file(self.file, from, self.block, self.v6_hosts, |at, item| {
+                let mut row = message_row(self.path, self.base, at, &item, recovered);
+                let DumpItem::Message(decoded) = &item else {
+                    end = Some(row);
+                    return ControlFlow::Break(());
+                };
+                // A size field that is too large would hide the messages that follow.
+                if continues && decoded.fields_size < row.place.length {
+                    inner = self
+                        .next_message(at.saturating_add(1), at.saturating_add(row.place.length));
+                }
+                if let Ok(Some(inner)) = inner {
+                    row.place.length = inner.saturating_sub(at);
+                }
+                flow = visit(&row, Some(decoded));
+                match inner {
+                    Ok(None) => flow,
+                    _ => ControlFlow::Break(()),
+                }
+            })?;
+            from = match (inner?, end) {
+                (Some(inner), _) => inner,
+                (None, None) => return Ok(next),
+                (None, Some(mut row)) => {
+                    let next = match continues {
+                        true => self.extend_to_next_message(&mut row)?,
+                        false => None,
+                    };
+                    flow = visit(&row, None);
+                    let Some(next) = next else {
+                        return Ok(None);
+                    };
+                    next
+                }
+            };
+            if flow.is_break() {
+                return Ok(Some(from));
+            }
+        }
+    }
+
+    /// If a message follows the row at which the decoder stopped, turns that row into the damaged range before the message, and returns the
+    /// message's position.
+    fn extend_to_next_message(&self, row: &mut MessageRow) -> Result<Option<u64>, ReadError> {
+        if matches!(&row.what, RowContent::End(why) if why == "blank") {
+            return Ok(None);
+        }
+        let at = row.place.offset;
+        let data_end = end_of_data(self.file, at)?;
+        let Some(next) = self.next_message(at.saturating_add(1), data_end)? else {
+            return Ok(None);
+        };
+        // The zeros usually end inside a message, whose remainder is then part of the range.
+        let mut window = ReadWindow::growing(self.file);
+        let nonzero = find::search(&mut window, at, next, 1, |bytes| {
+            bytes.iter().position(|byte| *byte != 0)
+        })?;
+        let why = match nonzero.map(|nonzero| nonzero.saturating_sub(at)) {
+            None => "zeroed",
+            Some(8..) => "zeroed-front",
+            Some(_) => "damaged",
+        };
+        row.place.length = next.saturating_sub(at);
+        row.what = RowContent::End(why.to_owned());
+        row.wrong = vec![Explanation::new("gap", facts! {})];
+        Ok(Some(next))
+    }
 }
 
 fn message_row(

@@ -28,6 +28,7 @@ pub const RECORD_FIELDS: FilterFields = &[
     "topic",
     "partition",
     "offset",
+    "at",
     "key",
     "value",
     "header",
