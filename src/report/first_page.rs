@@ -10,6 +10,7 @@ use crate::recovery::result::outcome::EndKind;
 use crate::recovery::{Fact, Facts};
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::results::{consumer_offsets, plans};
+use crate::view_model::summary::happened::recovery_work;
 use crate::view_model::summary::{Summary, edited_notice, summary};
 
 /// The ids of the recovery steps' rules that show whether the broker crashed or shut down cleanly. Each is paired with the translation key
@@ -98,11 +99,12 @@ fn write_what_happened(report: &ReportContext<'_>, is_edited: bool, document: &m
         "report.method"
     };
     document.heading("report.happened");
-    document.paragraph(shutdown.into_iter().chain([broker_specific_sentence(
-        report,
-        method,
-        &facts! {},
-    )]));
+    let work = recovery_work(outcome, report.language);
+    document.paragraph(
+        shutdown
+            .into_iter()
+            .chain([work, broker_specific_sentence(report, method, &facts! {})]),
+    );
 }
 
 fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {

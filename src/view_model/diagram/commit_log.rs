@@ -7,13 +7,15 @@ use super::log_row::{
 };
 use super::paint::Paint;
 use super::rows::{BAR_HEIGHT, DiagramRow, ROW_PITCH, names_width};
-use super::svg::{Element, VerticalExtent, group, text, text_ending_at};
+use super::svg::{
+    Element, VerticalExtent, group, shorten_to_width, text, text_ending_at, text_width,
+};
 use super::{Diagram, DiagramInput, DiagramTable, ExpandedRowGroups};
 use crate::contents::loss_map::LossClass;
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::numbers;
-use crate::recovery::replay::map::LaneState;
+use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
 use crate::view_model::layout::timeline::{
     self, ClockTick, MapSelection, Timeline, TimelineOptions,
 };
@@ -111,11 +113,13 @@ pub(super) fn draw_commit_log_result(
         elements.push(element);
         y += ROW_PITCH;
     }
-    if let Some(index) = index_row(&timeline, &log.with_vertical_position(y + 4.0, BAR_HEIGHT)) {
+    let index_track = log.with_vertical_position(y + 4.0, BAR_HEIGHT);
+    if let Some(index) = index_row(&timeline, &index_track) {
         elements.push(index);
         y += ROW_PITCH + 4.0;
     }
     elements.extend(frame::process_offset_line(input, &timeline, &log, y));
+    elements.extend(entry_counts(input, last, &timeline, heading, &index_track));
     if let Some(checkpoint) = frame::checkpoint_lines(&timeline, &log, y, language) {
         elements.push(checkpoint);
         y += 16.0;
@@ -158,6 +162,41 @@ pub(super) fn index_row(timeline: &Timeline, track: &RowGeometry) -> Option<Elem
             .with_tooltip(&bar.title)
     });
     Some(group("index", [name]).with_children(bars))
+}
+
+/// Writes how many entries recovery has rebuilt and truncated in the state `now`: beside the heading of the queues, and on the index row.
+pub(super) fn entry_counts(
+    input: &DiagramInput<'_>,
+    now: &StoreStateAtStep,
+    timeline: &Timeline,
+    heading: VerticalExtent,
+    index: &RowGeometry,
+) -> Vec<Element> {
+    let label = |row: &str, counts: &[(&str, i64)], x: f64, band: VerticalExtent| {
+        let counts = counts.iter().filter(|(_, n)| *n > 0);
+        let parts = counts.map(|(key, n)| input.language.plain(key, &facts! { n = *n }));
+        let label = parts.collect::<Vec<_>>().join(" · ");
+        let x = x.min(index.right() - text_width(&label)).max(index.left);
+        let label = shorten_to_width(&label, index.right() - x + 1.0);
+        (!label.is_empty()).then(|| {
+            text("entry-count", x, band.baseline(), label).with_attribute("data-entries", row)
+        })
+    };
+    if !input.outcome.broker.rebuilds_entries || input.ground.queues.is_empty() {
+        return Vec::new();
+    }
+    let of_queues = [
+        ("diagram.rebuilt", now.of_queues.rebuilt),
+        ("diagram.truncated", now.of_queues.cut),
+    ];
+    let of_index = [("diagram.rebuilt", now.of_index.rebuilt)];
+    let bars_end = timeline.index.iter().map(|bar| bar.x + bar.width);
+    let after_bars = index.left + bars_end.fold(0.0, f64::max) + 8.0;
+    let labels = [
+        label("queues", &of_queues, index.left, heading),
+        label("index", &of_index, after_bars, index.band),
+    ];
+    labels.into_iter().flatten().collect()
 }
 
 /// Chooses a lost range to magnify because it is too narrow to read. The first candidate is the first sequence of adjacent losses, and the

@@ -128,15 +128,21 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64)
         false => queue_rows(view, &timeline, &first_row, language),
     };
     elements.push(group("queues", rows));
-    if let Some(index) =
-        commit_log::index_row(&timeline, &log.with_vertical_position(y + 4.0, BAR_HEIGHT))
-    {
+    let index_track = log.with_vertical_position(y + 4.0, BAR_HEIGHT);
+    if let Some(index) = commit_log::index_row(&timeline, &index_track) {
         elements.push(index);
         y += ROW_PITCH + 4.0;
     }
     elements.extend(frame::checkpoint_lines(&timeline, &log, y, language));
     elements.extend(draw_step_highlights(&timeline));
     elements.extend(frame::process_offset_line(input, &timeline, &log, y));
+    elements.extend(commit_log::entry_counts(
+        input,
+        view.now,
+        &timeline,
+        heading,
+        &index_track,
+    ));
     let steps = outcome.trace.steps.last().map_or(0, |step| step.number);
     if is_grouped {
         timeline.more = view.queues.len();

@@ -3,6 +3,7 @@
 mod basis;
 mod cause;
 mod fix;
+pub mod happened;
 mod headline;
 mod history;
 mod options;
@@ -37,6 +38,8 @@ pub struct Summary {
     /// What is wrong, in which file and at which offset.
     pub cause: Option<Sentence>,
     pub fix: Option<Sentence>,
+    /// True if the fix is to export the messages that an earlier startup truncated.
+    pub is_fix_export: bool,
     /// The conditions under which the advice holds, and what the advice does not cover.
     pub conditions: Vec<Sentence>,
     /// One row for each plan, best first. It is empty if the only plan is to start the store as it is.
@@ -95,10 +98,10 @@ pub fn summary(
     );
     // If an earlier truncation left intact messages, exporting them is more urgent than any plan.
     // No plan is advised then, so the plans' conditions do not apply.
-    if earlier
+    let is_fix_export = earlier
         .as_ref()
-        .is_some_and(|earlier| earlier.tone == Tone::Lost)
-    {
+        .is_some_and(|earlier| earlier.tone == Tone::Lost);
+    if is_fix_export {
         conditions.clear();
         options
             .iter_mut()
@@ -131,6 +134,7 @@ pub fn summary(
         branches,
         basis: basis::basis_line(&context),
         fix,
+        is_fix_export,
         conditions,
         options,
         numbers: options::impact_counts(&context),

@@ -9,6 +9,7 @@ use storescope::recovery::Outcome;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::outcome::EndKind;
 use storescope::recovery::result::plan::Plan;
+use storescope::view_model::summary::happened::what_happened;
 use storescope::view_model::summary::{Summary, edited_notice, summary};
 use textwrap::core::display_width;
 
@@ -43,7 +44,7 @@ pub fn summary_lines(
     }
     let before = [
         top,
-        screen.cause_and_fix_lines(),
+        screen.cause_and_fix_lines(outcome),
         screen.plan_comparison_table(),
         screen.summary_count_table(),
     ];
@@ -84,12 +85,14 @@ impl SummaryScreen {
         wrap::wrap_after_label(&wrap::pad_to_width(label, LABEL_COLUMNS), text, self.width)
     }
 
-    fn cause_and_fix_lines(&self) -> Vec<String> {
+    fn cause_and_fix_lines(&self, outcome: &Outcome) -> Vec<String> {
         let summary = &self.summary;
         let cause = summary.cause.iter().map(|cause| ("screen.cause", cause));
         let fix = summary.fix.iter().map(|fix| ("screen.fix", fix));
         let conditions = summary.conditions.iter().map(|one| ("screen.note", one));
-        let parts = cause.chain(fix).chain(conditions);
+        let happened = what_happened(outcome, self.language);
+        let happened = happened.iter().map(|line| ("screen.happened", line));
+        let parts = cause.chain(fix).chain(conditions).chain(happened);
         parts
             .flat_map(|(label, text)| self.wrap_with_label(Some(label), &text.to_string()))
             .collect()

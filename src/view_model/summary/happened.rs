@@ -1,0 +1,96 @@
+//! Says in one line what happened: how the broker stopped, how much recovery scans, where the log ends, and what is rebuilt and truncated.
+
+use crate::facts;
+use crate::language::{Language, Sentence};
+use crate::recovery::replay::trace::Mark;
+use crate::recovery::result::outcome::EndKind;
+use crate::recovery::{Fact, Facts, Outcome};
+
+/// The rules that show how the broker stopped, each with the key of its text.
+const SHUTDOWN_RULES: [(&str, &str); 4] = [
+    ("load.abort-present", "happened.crash"),
+    ("load.abort-absent", "happened.clean"),
+    ("k.flag-absent", "happened.crash"),
+    ("k.flag-present", "happened.clean"),
+];
+/// The findings that say that the file which shows the kind of shutdown may have been left out of the input.
+const MARKER_OMITTED: [&str; 5] = [
+    "stop-open",
+    "stop-ends",
+    "stop-same",
+    "stop-differs",
+    "k-hidden-files-missing",
+];
+
+/// Returns how the broker stopped and what its recovery will do, or `None` if recovery could not be simulated.
+pub fn what_happened(outcome: &Outcome, language: Language) -> Option<Sentence> {
+    if outcome.end.kind == EndKind::Unreadable {
+        return None;
+    }
+    let shutdown = shutdown(outcome, language).unwrap_or_default();
+    Some(shutdown.then(recovery_work(outcome, language)))
+}
+
+fn shutdown(outcome: &Outcome, language: Language) -> Option<Sentence> {
+    let (_, key) = (outcome.trace.steps.iter())
+        .find_map(|step| SHUTDOWN_RULES.iter().find(|(rule, _)| step.rule == *rule))?;
+    let mut findings = outcome.findings.iter();
+    let is_assumed = findings.any(|finding| MARKER_OMITTED.contains(&finding.id.as_str()));
+    let key = format!("{key}{}", if is_assumed { ".assumed" } else { "" });
+    Some(language.sentence(&key, &Facts::new()))
+}
+
+/// Returns what recovery will scan, truncate and rebuild.
+pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
+    let none = Facts::new();
+    if !outcome.end.is_loaded() {
+        return language.sentence("happened.unfinished", &none);
+    }
+    let counts = outcome.counts;
+    let changes = [
+        ("happened.queue-truncated", counts.queue_entries_cut),
+        ("happened.queue-rebuilt", counts.queue_entries_rebuilt),
+        ("happened.index-rebuilt", counts.index_entries_rebuilt),
+        ("happened.index-lost", counts.index_entries_lost),
+    ];
+    let changes = changes.into_iter().filter(|(_, n)| *n > 0);
+    let mut changes: Vec<String> = changes
+        .map(|(key, n)| language.plain(key, &facts! { n = n }))
+        .collect();
+    if changes.is_empty() {
+        changes.push(language.text("happened.no-entries").to_owned());
+    }
+    let mut parts = scan_and_log_end(outcome, language);
+    parts.extend(changes);
+    let last = parts.pop().unwrap_or_default();
+    let first = parts.join(language.text("happened.comma"));
+    let facts = facts! { first = Fact::word(first), last = Fact::word(last) };
+    language.sentence("happened.work", &facts)
+}
+
+fn scan_and_log_end(outcome: &Outcome, language: Language) -> Vec<String> {
+    let bytes = outcome.ledger.read_bytes();
+    let process_offset = outcome.marks.get(&Mark::new("processOffset"));
+    if let Some(offset) = process_offset.and_then(|mark| mark.after) {
+        let facts = facts! { bytes = bytes, offset = offset };
+        return vec![language.plain("happened.scan-to", &facts)];
+    }
+    let scan = match bytes {
+        0 => language.text("happened.no-scan").to_owned(),
+        _ => language.plain("happened.scan", &facts! { bytes = bytes }),
+    };
+    let partitions = outcome.partitions.iter();
+    let truncated: Vec<_> = partitions.filter(|one| one.cut_bytes() > 0).collect();
+    let (key, partition) = match (truncated.as_slice(), outcome.partitions.as_slice()) {
+        ([only], _) => ("happened.truncated", Some(*only)),
+        ([worst, ..], _) => ("happened.truncated-several", Some(*worst)),
+        ([], [only]) => ("happened.ends", Some(only)),
+        ([], []) => return vec![scan],
+        ([], _) => return vec![scan, language.text("happened.not-truncated").to_owned()],
+    };
+    let log_end = partition.and_then(|partition| {
+        let facts = facts! { name = &partition.name, offset = partition.log_end.after?, n = truncated.len() };
+        Some(language.plain(key, &facts))
+    });
+    std::iter::once(scan).chain(log_end).collect()
+}
