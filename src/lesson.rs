@@ -25,7 +25,8 @@ pub struct Lesson {
     pub happened: LocalizedText,
     pub ask: LocalizedText,
     /// A JSON pointer to the answer in the output of `storescope recover --json`, such as `/losses/cut`. A pointer that starts with
-    /// [`CONSUMER_OFFSETS_PREFIX`] refers to the output of `storescope offsets --json`.
+    /// [`CONSUMER_OFFSETS_PREFIX`] refers to the output of `storescope offsets --json`. Pointers that are joined by ` + ` give
+    /// the sum of their numbers.
     pub answer: String,
     pub choices: Vec<AnswerChoice>,
     /// The explanation of the answer.
@@ -85,15 +86,31 @@ impl Lesson {
 
     /// Returns true if the answer depends on the consumer offsets.
     pub fn needs_consumer_offsets(&self) -> bool {
-        self.answer.starts_with(CONSUMER_OFFSETS_PREFIX)
+        (self.answer.split(" + ")).any(|part| part.starts_with(CONSUMER_OFFSETS_PREFIX))
     }
 
-    /// Looks up the correct answer in the JSON of the outcome or of the consumer offsets.
+    /// Looks up an answer that is a single pointer, in the JSON of the outcome or of the consumer offsets.
     pub fn answer<'v>(&self, outcome: &'v Value, positions: &'v Value) -> Option<&'v Value> {
-        match self.answer.strip_prefix(CONSUMER_OFFSETS_PREFIX) {
-            Some(below) => positions.pointer(below),
-            None => outcome.pointer(&self.answer),
-        }
+        look_up(&self.answer, outcome, positions)
+    }
+
+    /// Returns the correct answer, which may be a sum.
+    pub fn correct_answer(&self, outcome: &Value, positions: &Value) -> Option<Value> {
+        let sum = || {
+            let mut parts = self.answer.split(" + ");
+            parts.try_fold(0i64, |sum, part| {
+                sum.checked_add(look_up(part, outcome, positions)?.as_i64()?)
+            })
+        };
+        let single = self.answer(outcome, positions).cloned();
+        single.or_else(|| sum().map(Value::from))
+    }
+}
+
+fn look_up<'v>(pointer: &str, outcome: &'v Value, positions: &'v Value) -> Option<&'v Value> {
+    match pointer.strip_prefix(CONSUMER_OFFSETS_PREFIX) {
+        Some(below) => positions.pointer(below),
+        None => outcome.pointer(pointer),
     }
 }
 

@@ -114,7 +114,7 @@ lessons! {
     lesson_kafka_clean_flag "11-kafka-clean-flag" "clean-corrupt-tail" kafka_log_end;
     lesson_kafka_recovery_point "12-kafka-recovery-point" "crc-flip-below-rp" kafka_log_end;
     lesson_kafka_later_segments "13-kafka-later-segments" "crc-flip-first-batch" kafka_log_end;
-    lesson_flush_window "14-flush-window" "lesson-page-lost" |case| BrokerResult::of(case).missing();
+    lesson_flush_window "14-flush-window" "lesson-page-lost" |case| BrokerResult::of(case).missing() + TORN;
     lesson_dispatch_behind "15-dispatch-behind" "rmq-09-checkpoint-behind" |case| BrokerResult::of(case).missing();
     lesson_cleaned_before_consumed "16-cleaned" "lesson-cleaned" |case| {
         let real = BrokerResult::of(case);
@@ -127,6 +127,8 @@ lessons! {
 /// The group's committed offset in `lesson-cleaned`, and the client's in `lesson-broadcast`.
 const READ: i64 = 10;
 const WATCHED: i64 = 120;
+/// The number of messages in `lesson-page-lost` that the broker keeps without the end of their properties.
+const TORN: i64 = 1;
 
 /// Opens a lesson as the page does: without a version, and with the lesson file next to the store.
 fn opened(id: &str) -> (OpenedStore, Lesson) {
@@ -158,8 +160,17 @@ fn assert_lesson_answer(id: &str, case: &str, real: i64) {
     let positions = brokers::consumer_offsets(&opened.store, &recovered, &asked).unwrap();
     let positions = serde_json::to_value(positions).unwrap();
 
-    let answer = lesson.answer(&outcome, &positions).and_then(Value::as_i64);
-    assert_eq!(answer, Some(real), "{id}: the real broker's");
+    let answer = lesson.correct_answer(&outcome, &positions);
+    assert_eq!(answer, Some(real.into()), "{id}: the real broker's");
+    if lesson.answer.starts_with("/losses/") {
+        let shown = recovered.outcome.losses.unwrap().lost_user_messages();
+        let names_both =
+            (lesson.why.in_language(Language::English)).contains(&format!("{shown} lost"));
+        assert!(
+            answer == Some(shown.into()) || names_both,
+            "{id}: the Result tab shows {shown}"
+        );
+    }
     let right = lesson.choices.iter().filter(|choice| choice.is == real);
     assert_eq!(right.count(), 1, "{id}: one choice is right");
     let rule = lesson.rule.as_deref().unwrap();
