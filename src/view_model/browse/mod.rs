@@ -7,6 +7,7 @@
 //! | [`byte_rows`] | The rows of a hex dump. |
 //! | [`field_gaps`] | The fields of a record, and the bytes between them. |
 //! | [`file_rows`] | The rows of the file browser. |
+//! | [`inventory`] | The kinds of file that an input has and lacks. |
 //! | [`list_names`] | The queues and index files that can be browsed. |
 //! | [`time_range`] | Parses dates and times into ranges. |
 //! | [`message_filter`] | Parses the filter for messages. |
@@ -18,6 +19,7 @@
 pub mod byte_rows;
 pub mod field_gaps;
 pub mod file_rows;
+pub mod inventory;
 pub mod list_names;
 pub mod list_route;
 pub mod loss_filter;

@@ -3,7 +3,7 @@
 use super::DiagramInput;
 use super::log_row::RowGeometry;
 use super::paint::Paint;
-use super::svg::{Element, VerticalExtent, centred_text, group, path, rect, text};
+use super::svg::{Element, VerticalExtent, centred_text, group, path, rect, text, text_width};
 use crate::facts;
 use crate::language::{Language, numbers};
 use crate::view_model::Tone;
@@ -141,9 +141,17 @@ pub(super) fn process_offset_line(
     ];
     let class = classes.into_iter().flatten().collect::<Vec<_>>().join(" ");
     let x = track.left + line.x;
+    // The label is bold, and so wider than the estimate that centres it.
+    let margin = text_width(&label) * 0.08;
     let parts = [
         path("", format_args!("M{x:.1} {}V{bottom:.1}", LOG_BAND.y - 6.0)),
-        centred_text("", x, LOG_BAND.y - 10.0, (0.0, track.right()), label),
+        centred_text(
+            "",
+            x,
+            LOG_BAND.y - 10.0,
+            (margin, track.right() - margin),
+            label,
+        ),
     ];
     Some(group(&class, parts).with_attribute("data-value", line.value))
 }

@@ -8,6 +8,7 @@
 //! | `log_row` | the commit log as painted ranges |
 //! | `rows` | the rows of queues, topics and partitions |
 //! | [`steps`] | the log and its queues at any step of recovery |
+//! | [`overview`] | the entire log as one strip |
 //! | `commit_log` | the result for RocketMQ |
 //! | [`partitions`] | the result for Kafka |
 //! | [`paint`] | colours and patterns |
@@ -18,6 +19,7 @@ mod commit_log;
 pub mod data;
 mod frame;
 mod log_row;
+pub mod overview;
 pub mod paint;
 pub mod partitions;
 mod rows;

@@ -15,6 +15,7 @@
 //! | [`lanes`] | The rows of queues and index files. |
 //! | [`timeline`] | The entire map at one step. |
 //! | [`lane_filter`] | The filter, sort order and pins for the queue rows. |
+//! | [`readout`] | The texts of the crosshair and of a selected range. |
 //! | [`map_table`] | The map as a table of exact numbers. |
 
 pub mod close_up;
@@ -24,6 +25,7 @@ pub mod log_bars;
 pub mod magnifier;
 pub mod map_table;
 pub mod phase_strip;
+pub mod readout;
 pub mod replay;
 pub mod selection;
 pub mod step_changes;

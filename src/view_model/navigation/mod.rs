@@ -6,11 +6,13 @@
 //! | module | purpose |
 //! |---|---|
 //! | [`route`] | The navigation state, as it is written in a URL. |
+//! | [`drops`] | What a drop does to the open store. |
 //! | [`lab`] | The simulated faults of the crash lab. |
 //! | [`palette`] | The search of the command palette. |
 //! | [`sections`] | The five sections and their views. |
 //! | [`stories`] | The stories of the sample stores. |
 
+pub mod drops;
 pub mod lab;
 pub mod palette;
 pub mod route;

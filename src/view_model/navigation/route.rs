@@ -154,6 +154,8 @@ pub struct Route {
     pub inside: Option<i64>,
     /// The range of log offsets that the store diagram shows. `None` shows the entire log.
     pub zoom: Option<(i64, i64)>,
+    /// The range of log offsets that is selected on the timeline.
+    pub range: Option<(i64, i64)>,
     /// The selected message, queue entry or file, whose bytes are shown.
     pub place: Option<Location>,
     /// The filter of each view, as the user typed it.
@@ -316,11 +318,8 @@ impl Route {
             VIEW => self.view = View::from_id(value).unwrap_or_default(),
             STEP => self.step = value.parse().ok(),
             INSIDE => self.inside = value.parse().ok(),
-            ZOOM => {
-                let ends = value.split_once(',');
-                let ends = ends.and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
-                self.zoom = ends.filter(|(from, to)| from < to);
-            }
+            ZOOM => self.zoom = parse_range(value),
+            RANGE => self.range = parse_range(value),
             PLACE => self.place = parse_location(value),
             _ => {}
         }
@@ -387,6 +386,9 @@ impl Route {
         if let Some((from, to)) = self.zoom {
             add(ZOOM, format!("{from},{to}"));
         }
+        if let Some((from, to)) = self.range {
+            add(RANGE, format!("{from},{to}"));
+        }
         if let Some(place) = &self.place {
             add(PLACE, format_location(place));
         }
@@ -426,6 +428,7 @@ const VIEW: &str = "view";
 const STEP: &str = "step";
 const INSIDE: &str = "inside";
 const ZOOM: &str = "zoom";
+const RANGE: &str = "range";
 const PLACE: &str = "place";
 const FILTER: &str = "filter.";
 
@@ -469,6 +472,11 @@ fn format_location(place: &Location) -> String {
         place.offset,
         place.length
     )
+}
+
+fn parse_range(text: &str) -> Option<(i64, i64)> {
+    let (from, to) = text.split_once(',')?;
+    Some((from.parse().ok()?, to.parse().ok()?)).filter(|(from, to)| from < to)
 }
 
 fn parse_location(text: &str) -> Option<Location> {
@@ -587,6 +595,7 @@ mod tests {
                         step: chosen.as_ref().map(|_| 31),
                         inside: chosen.as_ref().map(|_| 1 << 60),
                         zoom: chosen.as_ref().map(|_| (-1, i64::MAX)),
+                        range: chosen.as_ref().map(|_| (7, 1 << 60)),
                         place: chosen.clone(),
                         filters: View::ALL
                             .iter()

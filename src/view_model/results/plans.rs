@@ -2,8 +2,9 @@
 
 use super::losses;
 use crate::broker::RecoveryOptions;
+use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, numbers};
 use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
 use crate::view_model::Tone;
@@ -212,7 +213,10 @@ pub fn describe_faster_startup(
     let (read, otherwise) = (plan.expect.bytes_read, best.expect.bytes_read);
     let is_as_good = plan != best && plan.is_served() && plan.expect.lost() == best.expect.lost();
     let facts = facts! { bytes = read, otherwise = otherwise };
-    (is_as_good && read < otherwise).then(|| language.sentence("plan.why.quicker", &facts))
+    // A difference that rounding hides would read as "1.92 MiB instead of 1.92 MiB".
+    let [shown, other] = [read, otherwise].map(|bytes| numbers::bytes(long_of(bytes)));
+    (is_as_good && read < otherwise && shown != other)
+        .then(|| language.sentence("plan.why.quicker", &facts))
 }
 
 /// Returns the best plan that needs no backup, or `None` if that plan is to start the store unchanged. `plans` are ordered best first.

@@ -1,0 +1,120 @@
+//! The inventory of an input: which kinds of file were provided, which are missing, and which files were not recognised.
+
+use crate::recovery::{Finding, Outcome};
+use crate::store::StorePath;
+
+/// The roles of the files that a recovery depends on, as in [`crate::recovery::result::outcome::FileFate::role`].
+const COMMIT_LOG_KINDS: [&str; 6] = [
+    "commitLog",
+    "consumeQueue",
+    "index",
+    "checkpoint",
+    "abort",
+    "config",
+];
+const PARTITION_KINDS: [&str; 5] = ["segment", "index", "snapshot", "checkpoint", "config"];
+
+/// What an input contains.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Inventory {
+    pub kinds: Vec<FileKind>,
+    /// The files that have no role in the store.
+    pub unrecognised: Vec<StorePath>,
+    /// True if the input is a selection of files, so that a missing kind may exist on the broker.
+    pub is_partial: bool,
+}
+
+/// One kind of file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FileKind {
+    /// The role of the files. The texts `inventory.<id>` and `inventory.<id>.adds` name the kind and say what it adds to the result.
+    pub id: &'static str,
+    pub state: KindState,
+}
+
+/// Whether an input has a kind of file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum KindState {
+    Provided,
+    /// A queue file was provided, but not the messages that show which queue it belongs to.
+    Unplaced,
+    Missing,
+}
+
+impl KindState {
+    /// Returns the ID for style sheets, tests and the text `inventory.state.<id>`.
+    pub fn id(self) -> &'static str {
+        match self {
+            Self::Provided => "provided",
+            Self::Unplaced => "unplaced",
+            Self::Missing => "missing",
+        }
+    }
+}
+
+impl Inventory {
+    /// Returns the inventory of a recovered store.
+    pub fn of(outcome: &Outcome) -> Self {
+        let provided = || outcome.files.iter().filter(|file| file.before.is_some());
+        let kinds: &[_] = match outcome.broker.has_records() {
+            true => &PARTITION_KINDS,
+            false => &COMMIT_LOG_KINDS,
+        };
+        // `abort.bak` has the role of `abort`, but says nothing about the shutdown.
+        let has = |kind: &str| {
+            provided().any(|file| file.role == kind && file.path.as_str() != "abort.bak")
+        };
+        let unrecognised = provided().filter(|file| file.role == "other");
+        Self {
+            kinds: states(kinds, has, &outcome.findings),
+            unrecognised: unrecognised.map(|file| file.path.clone()).collect(),
+            is_partial: Self::is_partial(outcome),
+        }
+    }
+
+    /// Returns true if a store was assembled from single files, or lacks parts that the broker always has.
+    pub fn is_partial(outcome: &Outcome) -> bool {
+        let signs = [
+            "parts-missing",
+            "loose-placed",
+            "loose-unplaced",
+            "k-loose-placed",
+        ];
+        let mut findings = outcome.findings.iter();
+        findings.any(|finding| signs.contains(&finding.id.as_str()))
+    }
+
+    /// Returns the inventory of an input that is not a store yet, from the findings of opening it. Returns `None` if no file was recognised.
+    pub fn without_log(findings: &[Finding]) -> Option<Self> {
+        let placed = findings.iter().find(|finding| finding.id == "loose-placed");
+        let roles = placed.and_then(|finding| finding.facts.get("kinds")?.as_text());
+        let has = |kind: &str| roles.is_some_and(|roles| roles.split(' ').any(|role| role == kind));
+        let kinds = states(&COMMIT_LOG_KINDS, has, findings);
+        let has_any = kinds.iter().any(|kind| kind.state != KindState::Missing);
+        has_any.then(|| Self {
+            kinds,
+            unrecognised: Vec::new(),
+            is_partial: true,
+        })
+    }
+}
+
+fn states(
+    kinds: &[&'static str],
+    is_provided: impl Fn(&str) -> bool,
+    findings: &[Finding],
+) -> Vec<FileKind> {
+    let has_unplaced = findings
+        .iter()
+        .any(|finding| finding.id == "loose-unplaced");
+    let state = |id: &str| match id {
+        _ if is_provided(id) => KindState::Provided,
+        "consumeQueue" if has_unplaced => KindState::Unplaced,
+        _ => KindState::Missing,
+    };
+    let kinds = kinds.iter().map(|id| FileKind {
+        id,
+        state: state(id),
+    });
+    kinds.collect()
+}

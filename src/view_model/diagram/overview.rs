@@ -1,0 +1,44 @@
+//! The overview strip: the entire log after recovery in one thin row, on which the page marks the zoomed range.
+
+use super::log_row::{PaintedRange, RowGeometry, painted_log_ranges};
+use super::steps::{NAMES_WIDTH, step_diagram_scale};
+use super::svg::{VerticalExtent, group, text};
+use super::{Diagram, DiagramInput};
+use crate::view_model::common::broker_terms::broker_text;
+
+/// The height of the strip in pixels.
+pub const HEIGHT: f64 = 16.0;
+const BAND: VerticalExtent = VerticalExtent {
+    y: 3.0,
+    height: 10.0,
+};
+
+/// Draws the strip on the scale that the step diagram has when it is not zoomed.
+pub fn draw(input: &DiagramInput<'_>, width: f64) -> Diagram {
+    let row = RowGeometry {
+        left: NAMES_WIDTH,
+        scale: step_diagram_scale(input, None, width),
+        band: BAND,
+    };
+    let mut spans = painted_log_ranges(input, &row.scale);
+    // A store can have thousands of files, so a range that is too narrow to see is drawn as part of the previous one.
+    spans.dedup_by(|next: &mut PaintedRange, last: &mut PaintedRange| {
+        let is_narrow = row.x(next.to) - row.x(last.to) < 1.0 && !next.paint.is_loss();
+        let is_merged = !last.paint.is_loss() && (is_narrow || next.paint == last.paint);
+        if is_merged {
+            last.to = next.to;
+        }
+        is_merged
+    });
+    spans.sort_by_key(|span| span.paint.is_loss());
+    let label = broker_text(input.outcome, "overview.name", input.language);
+    Diagram {
+        width,
+        height: HEIGHT,
+        label: label.to_owned(),
+        elements: vec![
+            text("count", 0.0, BAND.baseline(), label),
+            group("", spans.iter().map(|span| row.draw_bar(span))),
+        ],
+    }
+}

@@ -1,0 +1,93 @@
+//! Describes the offset under the timeline's crosshair, and the range that the user has selected.
+
+use super::timeline::location_at;
+use crate::contents::filter::{Filter, RowCategory};
+use crate::contents::rows::{MessageRow, RowContent, RowFate};
+use crate::decode::num::long_of;
+use crate::facts;
+use crate::language::{Language, numbers};
+use crate::recovery::Outcome;
+
+/// The categories of rows that are counted in a selected range.
+pub const COUNTED: [RowCategory; 3] = [RowCategory::Kept, RowCategory::Cut, RowCategory::Wrong];
+
+/// Returns the filter for the row that contains the byte at `offset`.
+pub fn filter_at(offset: i64) -> Filter {
+    Filter {
+        stands_at: Some(offset..=offset),
+        ..Filter::default()
+    }
+}
+
+/// Returns the filter for the rows of one category that begin in a range.
+pub fn filter_in((from, to): (i64, i64), only: RowCategory) -> Filter {
+    Filter {
+        stands_at: Some(from..=to),
+        only: Some(only),
+        ..Filter::default()
+    }
+}
+
+/// Returns the filter text that lists the rows of a range.
+pub fn filter_text((from, to): (i64, i64)) -> String {
+    format!("at:{from}..{to}")
+}
+
+/// Names an offset of the diagram's axis. Kafka's axis runs through all segments, so its offsets are given as a position in a file.
+pub fn describe_offset(outcome: &Outcome, offset: i64, language: Language) -> String {
+    let place = outcome.broker.has_records();
+    match place.then(|| location_at(outcome, offset)).flatten() {
+        Some(place) => {
+            let facts = facts! { path = &place.file, at = place.offset };
+            language.plain("readout.byte", &facts)
+        }
+        None => language.plain("readout.offset", &facts! { offset = offset }),
+    }
+}
+
+/// Returns the lines that describe a row: what it is, when it was stored, and what recovery does to it. `None` is space without a row.
+pub fn describe_row(row: Option<&MessageRow>, language: Language) -> Vec<String> {
+    let Some(row) = row else {
+        return vec![language.text("readout.nothing").to_owned()];
+    };
+    let (name, key, time) = match &row.what {
+        RowContent::Message(message) => (
+            format!(
+                "{}/{} #{}",
+                message.topic, message.queue, message.queue_offset
+            ),
+            message.keys.as_deref(),
+            Some(message.store_ms),
+        ),
+        RowContent::Record(record) => (
+            format!("{} #{}", row.place.file.parent(), record.offset),
+            (record.key.as_ref())
+                .filter(|_| record.means.is_none())
+                .map(|key| key.text.as_str()),
+            record.time_ms,
+        ),
+        RowContent::End(why) => return vec![describe_gap(why, row, language)],
+    };
+    let name = match key {
+        Some(key) => language.plain(
+            "readout.keyed",
+            &facts! { name = name, key = key.to_owned() },
+        ),
+        None => name,
+    };
+    let fate = match (row.fate, row.wrong.is_empty()) {
+        (RowFate::Kept, true) => "readout.kept",
+        (RowFate::Kept, false) => "readout.kept-damaged",
+        (RowFate::Cut, true) => "readout.truncated",
+        (RowFate::Cut, false) => "readout.truncated-damaged",
+        (RowFate::Unknown, _) => "readout.undecided",
+    };
+    let lines = [name].into_iter().chain(time.map(numbers::time));
+    lines.chain([language.text(fate).to_owned()]).collect()
+}
+
+/// Describes a row that is not a message. `why` is the ID in [`RowContent::End`].
+pub fn describe_gap(why: &str, row: &MessageRow, language: Language) -> String {
+    let facts = facts! { bytes = long_of(row.place.length) };
+    language.plain(&format!("messages.end.{why}"), &facts)
+}

@@ -1,0 +1,190 @@
+//! Decides what a drop does to the open store, and under which paths the files of both are combined.
+//!
+//! Only names are known at this point, so the decision is a default. The page always offers the other action too.
+
+use std::collections::HashSet;
+
+/// The folders of a store that users drop one at a time.
+const PART_FOLDERS: [&str; 4] = ["commitlog", "consumequeue", "index", "config"];
+const ARCHIVE_ENDINGS: [&str; 6] = [".zip", ".tar", ".gz", ".tgz", ".xz", ".zst"];
+const SETTINGS_ENDINGS: [&str; 2] = [".conf", ".properties"];
+
+/// What a drop does to the open store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DropAction {
+    Add,
+    Replace,
+}
+
+/// The names of the files of one drop.
+#[derive(Clone, Copy, Debug)]
+pub struct Listing<'l> {
+    /// The name of the folder, if the drop was a single folder. `files` are then relative to it.
+    pub folder: Option<&'l str>,
+    pub files: &'l [String],
+}
+
+impl Listing<'_> {
+    /// Returns the prefix that restores the paths as they were dropped.
+    fn prefix(&self) -> String {
+        self.folder
+            .map_or_else(String::new, |folder| format!("{folder}/"))
+    }
+
+    fn has_archive(&self) -> bool {
+        let mut files = self.files.iter();
+        self.folder.is_none() && files.any(|path| has_ending(path, &ARCHIVE_ENDINGS))
+    }
+
+    /// Returns true if the drop is an archive, or a folder with named subfolders as a store has them.
+    pub fn is_store(&self) -> bool {
+        let prefix = self.prefix();
+        let is_in_store_folder = |path: &String| {
+            let path = format!("{prefix}{path}");
+            match path.split('/').collect::<Vec<_>>().as_slice() {
+                // The folders of queues are numbered.
+                [top, .., parent, _] => !PART_FOLDERS.contains(top) && !is_number(parent),
+                _ => false,
+            }
+        };
+        self.has_archive() || self.files.iter().any(is_in_store_folder)
+    }
+}
+
+fn has_ending(path: &str, endings: &[&str]) -> bool {
+    endings.iter().any(|ending| path.ends_with(ending))
+}
+
+fn is_number(name: &str) -> bool {
+    !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Returns what a drop most likely means. Parts of a store are added, and another store replaces the open one. Nothing can be put into an
+/// archive, so only settings are added to one.
+pub fn default_action(open: Listing<'_>, dropped: Listing<'_>) -> DropAction {
+    let is_settings = || {
+        let mut files = dropped.files.iter();
+        files.all(|path| has_ending(path, &SETTINGS_ENDINGS))
+    };
+    match dropped.is_store() || open.has_archive() && !is_settings() {
+        true => DropAction::Replace,
+        false => DropAction::Add,
+    }
+}
+
+/// The paths of the files of two drops in their combination.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Combination {
+    /// True if the files were added inside the open folder, so that the combination keeps its name.
+    pub keeps_folder: bool,
+    /// What to put before the paths of the open input, and before those of the drop.
+    pub prefixes: (String, String),
+    /// The new path of each file of the open input, or `None` if a dropped file replaces it.
+    pub open: Vec<Option<String>>,
+    pub dropped: Vec<String>,
+}
+
+/// Combines a drop with the open input. `store` is the path of the open store within that input.
+pub fn combine(open: Listing<'_>, store: &str, dropped: Listing<'_>) -> Combination {
+    let keeps_folder = open.folder.is_some() && open.is_store() && !dropped.is_store();
+    let prefixes = match (keeps_folder, store) {
+        (true, "" | ".") => (String::new(), dropped.prefix()),
+        (true, store) => (String::new(), format!("{store}/{}", dropped.prefix())),
+        // The stores of two nodes usually have the same name.
+        (false, _) if dropped.is_store() && open.folder == dropped.folder => {
+            (open.prefix(), dropped.prefix().replace('/', " (2)/"))
+        }
+        (false, _) => (open.prefix(), dropped.prefix()),
+    };
+    let with_prefix = |prefix: &str, files: &[String]| -> Vec<String> {
+        files.iter().map(|path| format!("{prefix}{path}")).collect()
+    };
+    let earlier = with_prefix(&prefixes.0, open.files);
+    let mut taken: HashSet<String> = earlier.iter().cloned().collect();
+    let mut added = with_prefix(&prefixes.1, dropped.files);
+    for path in added.iter_mut().filter(|path| is_ambiguous(path)) {
+        let copies = (1..=u32::MAX).map(|number| format!("{path} ({number})"));
+        let mut names = std::iter::once(path.clone()).chain(copies);
+        *path = names.find(|name| !taken.contains(name)).unwrap_or_default();
+        taken.insert(path.clone());
+    }
+    let replacing: HashSet<&String> = added.iter().collect();
+    let kept = |path: String| (!replacing.contains(&path)).then_some(path);
+    Combination {
+        keeps_folder,
+        prefixes,
+        open: earlier.into_iter().map(kept).collect(),
+        dropped: added,
+    }
+}
+
+/// Returns true if different files of one store can have this path. The first files of the commit log and of every queue have the same name.
+fn is_ambiguous(path: &str) -> bool {
+    let mut parts = path.rsplit('/');
+    let name = parts.next().unwrap_or(path);
+    let is_numbered = name.split([' ', '(']).next().is_some_and(is_number);
+    is_numbered && !parts.any(|folder| PART_FOLDERS.contains(&folder))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn paths(text: &str) -> Vec<String> {
+        text.split(',').map(str::to_owned).collect()
+    }
+
+    fn listing<'l>(folder: &'l str, files: &'l [String]) -> Listing<'l> {
+        Listing {
+            folder: Some(folder).filter(|folder| !folder.is_empty()),
+            files,
+        }
+    }
+
+    #[test]
+    fn parts_are_added_and_stores_replace() {
+        let open = paths("000");
+        for (folder, files, expected) in [
+            ("", "checkpoint", DropAction::Add),
+            ("consumequeue", "Orders/0/000", DropAction::Add),
+            ("Orders", "0/000", DropAction::Add),
+            ("config", "topics/CURRENT", DropAction::Add),
+            ("orders-0", "000.log", DropAction::Add),
+            ("store", "abort,commitlog/000", DropAction::Replace),
+            ("logs", "orders-0/000.log", DropAction::Replace),
+            ("", "store.tar.gz", DropAction::Replace),
+        ] {
+            let action = default_action(listing("", &open), listing(folder, &paths(files)));
+            assert_eq!(action, expected, "{folder} {files}");
+        }
+    }
+
+    #[test]
+    fn a_queue_file_does_not_replace_the_commit_log_of_the_same_name() {
+        let (open, dropped) = (paths("000,checkpoint"), paths("000,checkpoint"));
+        let both = combine(listing("", &open), "", listing("", &dropped));
+        assert_eq!(both.open, [Some("000".to_owned()), None]);
+        assert_eq!(both.dropped, paths("000 (1),checkpoint"));
+    }
+
+    #[test]
+    fn folders_of_parts_keep_their_names() {
+        let (open, dropped) = (paths("000"), paths("Orders/0/000"));
+        let both = combine(
+            listing("commitlog", &open),
+            "",
+            listing("consumequeue", &dropped),
+        );
+        assert_eq!(both.open, [Some("commitlog/000".to_owned())]);
+        assert_eq!(both.dropped, paths("consumequeue/Orders/0/000"));
+    }
+
+    #[test]
+    fn a_part_goes_into_the_open_store_and_another_store_beside_it() {
+        let (open, part) = (paths("a/commitlog/000"), paths("topics.json"));
+        let both = combine(listing("data", &open), "a", listing("config", &part));
+        assert_eq!(both.dropped, paths("a/config/topics.json"));
+        let both = combine(listing("data", &open), "a", listing("data", &open));
+        assert_eq!(both.dropped, paths("data (2)/a/commitlog/000"));
+    }
+}
