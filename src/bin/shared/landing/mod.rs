@@ -22,6 +22,9 @@ use storescope::language::Language;
 use web_sys::Element;
 use yew::prelude::*;
 
+/// The number of samples that are shown before the user asks for the others.
+const UNFOLDED_SAMPLES: usize = 4;
+
 /// The properties of the root component, both in the landing program and in the full application.
 #[derive(Clone, PartialEq, Properties)]
 pub struct RootProps {
@@ -67,6 +70,10 @@ pub fn render_landing_page(
     on_sample: &Callback<String>,
 ) -> Html {
     let text = |key| language.text(key);
+    let stores = samples.iter().filter(|sample| sample.lesson.is_none());
+    let stores: Vec<&Sample> = stores.collect();
+    let (first, more) = stores.split_at(stores.len().min(UNFOLDED_SAMPLES));
+    let card = |sample: &&Sample| render_sample_card(sample, language, on_sample);
     let empty = || html! { <section class="card picture" aria-hidden="true"></section> };
     html! {
         <>
@@ -87,17 +94,48 @@ pub fn render_landing_page(
                 { example.unwrap_or_else(empty) }
             </div>
             if !samples.is_empty() {
+                { render_course(samples, language, on_sample) }
                 <h2 id="samples-head">{ text("first.samples") }</h2>
-                <ul class="samples" aria-labelledby="samples-head">
-                    { for samples.iter().filter(|sample| sample.lesson.is_none()).map(|sample| render_sample_card(sample, language, on_sample)) }
-                </ul>
-                <h2 id="lessons-head">{ text("first.lessons") }</h2>
-                <ol class="lessons" aria-labelledby="lessons-head">{ for samples.iter().filter_map(|sample| render_lesson_link(sample, language, on_sample)) }</ol>
+                <ul class="samples" aria-labelledby="samples-head">{ for first.iter().map(card) }</ul>
+                if !more.is_empty() {
+                    <details id="more-samples">
+                        <summary>{ language.plain("first.more-samples", &facts! { n = more.len() }) }</summary>
+                        <ul class="samples">{ for more.iter().map(card) }</ul>
+                    </details>
+                }
                 <p><a id="to-designs" href="#designs">{ text("first.designs") }</a></p>
             }
         </main>
         <footer class="foot"><span>{ text("first.foot") }</span></footer>
         </>
+    }
+}
+
+/// Renders the numbered lessons, the user's progress, and a button for the first lesson that is still open.
+fn render_course(samples: &[Sample], language: Language, on_sample: &Callback<String>) -> Html {
+    let lessons = || samples.iter().filter(|sample| sample.lesson.is_some());
+    let is_done = |sample: &&Sample| preferences::is_lesson_answered(&sample.id);
+    let progress = facts! { done = lessons().filter(is_done).count(), of = lessons().count() };
+    let next = (1usize..)
+        .zip(lessons())
+        .find(|(_, lesson)| !is_done(lesson));
+    let next = next.map(|(number, lesson)| {
+        let id = lesson.id.clone();
+        html! {
+            <button id="course-next" class="small" onclick={on_sample.reform(move |_| id.clone())}>
+                { language.plain("first.lesson.open", &facts! { number = number }) }
+            </button>
+        }
+    });
+    html! {
+        <section aria-labelledby="lessons-head">
+            <div class="course-head">
+                <h2 id="lessons-head">{ language.text("first.lessons") }</h2>
+                <span id="course-progress">{ language.plain("first.lessons.progress", &progress) }</span>
+                { next }
+            </div>
+            <ol class="lessons">{ for lessons().filter_map(|sample| render_lesson_link(sample, language, on_sample)) }</ol>
+        </section>
     }
 }
 

@@ -15,6 +15,7 @@ use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
 use storescope::protocol::{Request, Response};
 use storescope::recovery::result::preview::StartupPreview;
+use storescope::view_model::navigation::drops::DropAction;
 use storescope::view_model::navigation::route::{Navigation, Route, StoreSource};
 use yew::prelude::*;
 
@@ -37,6 +38,7 @@ impl App {
             .filter(is_plain)
             .or(self.unmodified.take());
         self.query_error = None;
+        (self.before_drop, self.latest_drop) = (None, None);
         (self.verifying, self.is_revised) = (None, false);
         (self.dialog, self.is_cancelled) = (None, false);
         self.last_token = self.last_token.wrapping_add(1);
@@ -58,17 +60,21 @@ impl App {
         token
     }
 
-    /// Loads the files and folders that the user dropped or picked.
+    /// Loads the files and folders that the user dropped or picked. Without an `action`, their names decide whether they are added to the
+    /// open store.
     pub(super) fn load_dropped_files(
         &mut self,
         ctx: &Context<Self>,
         entries: DroppedOrPickedFiles,
+        action: Option<DropAction>,
     ) {
+        let earlier = self.earlier_input(action);
         let token = self.begin_load(
             ctx,
             StoreSource::Own(String::new()),
             RecoveryOptions::default(),
         );
+        self.before_drop = earlier;
         let link = ctx.link().clone();
         self.await_input_files(ctx, token, async move {
             let counted = link.callback(move |walked| AppMsg::WalkProgress(token, walked));
@@ -86,7 +92,9 @@ impl App {
         token: u32,
         listed: &Rc<InputFiles>,
     ) {
-        if self.work.as_ref().is_none_or(|work| work.token != token) {
+        // A preview of files that are added to the open store would describe only a part of it.
+        let is_part = self.before_drop.is_some() && !listed.listing().is_store();
+        if is_part || self.work.as_ref().is_none_or(|work| work.token != token) {
             return;
         }
         let link = ctx.link().clone();

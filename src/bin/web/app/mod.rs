@@ -3,6 +3,7 @@
 //! Workers read the files. Nothing here may run for long, so that the page stays responsive.
 
 mod crash_reason;
+mod drops;
 mod history;
 mod input;
 mod loading;
@@ -35,7 +36,9 @@ use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
 use storescope::protocol::{Answer, StoreSummary};
 use storescope::recovery::result::preview::StartupPreview;
+use storescope::view_model::navigation::drops::DropAction;
 use storescope::view_model::navigation::route::{Navigation, Route, StoreSource, View};
+use views::shell::inventory::FileActions;
 use views::shell::workbench::Dialog;
 use wasm_bindgen::prelude::*;
 use worker_link::{WorkerConnection, WorkerEvent};
@@ -53,6 +56,10 @@ pub enum AppMsg {
     // User actions.
     Dragged(DropEvent),
     FilesPicked(DroppedOrPickedFiles),
+    /// Adds files to the open store, whatever they look like.
+    AddFiles(DroppedOrPickedFiles),
+    /// Replaces the store with the files that the latest drop added to it, or the reverse.
+    ReverseDrop,
     Open(StoreSource, RecoveryOptions),
     /// Opens the sample with this id.
     OpenSample(String),
@@ -101,6 +108,9 @@ struct App {
     work: Option<LoadJob>,
     /// The input files that the workers have.
     files: Rc<InputFiles>,
+    /// The input that was open before the drop that is being read.
+    before_drop: Option<drops::EarlierInput>,
+    latest_drop: Option<drops::LatestDrop>,
     opened: Option<StoreSummary>,
     /// `None` until the list of samples has been fetched.
     samples: Option<Vec<Sample>>,
@@ -177,6 +187,8 @@ impl Component for App {
             screen: Screen::Landing,
             work: None,
             files: Rc::default(),
+            before_drop: None,
+            latest_drop: None,
             opened: None,
             samples: None,
             example: None,
@@ -226,8 +238,12 @@ impl Component for App {
             AppMsg::Dragged(DropEvent::Left) => self.dragging = false,
             AppMsg::Dragged(DropEvent::Dropped(entries)) | AppMsg::FilesPicked(entries) => {
                 self.dragging = false;
-                self.load_dropped_files(ctx, entries);
+                self.load_dropped_files(ctx, entries, None);
             }
+            AppMsg::AddFiles(entries) => {
+                self.load_dropped_files(ctx, entries, Some(DropAction::Add))
+            }
+            AppMsg::ReverseDrop => self.reverse_latest_drop(ctx),
             AppMsg::Open(source, request) => self.open_store_source(ctx, source, request),
             AppMsg::OpenSample(id) => {
                 let sample = self.samples.iter().flatten().find(|sample| sample.id == id);
@@ -298,7 +314,10 @@ impl Component for App {
             }
             AppMsg::Listed(token, files) => self.start_listing_preview(ctx, token, &files),
             AppMsg::PreviewReady(token, preview) => self.on_listing_preview(token, preview),
-            AppMsg::FilesReady(token, files) => self.on_files_ready(token, files),
+            AppMsg::FilesReady(token, files) => {
+                let files = files.map(|files| self.apply_drop(token, files));
+                self.on_files_ready(token, files);
+            }
             AppMsg::StillWorking(token) => match &mut self.work {
                 Some(work) if work.token == token && !work.hidden => work.visible = true,
                 _ => return false,
@@ -401,9 +420,12 @@ impl App {
                     samples, picture, awaited, language, &on_files, &on_sample,
                 )
             }
-            Screen::NoStore(found) => {
-                views::shell::no_store::render_no_store_screen(found, language, link)
-            }
+            Screen::NoStore(found) => views::shell::no_store::render_no_store_screen(
+                found,
+                &self.file_actions(ctx),
+                language,
+                link,
+            ),
             Screen::Failed(failure) => {
                 views::widgets::failure::render_failure_screen(failure, language, link)
             }
@@ -416,12 +438,36 @@ impl App {
                     ask: QuerySender(link.callback(AppMsg::Ask)),
                     compare: ComparisonWorkerHandle(link.callback(AppMsg::Compare)),
                     go: link.callback(AppMsg::Go),
+                    course: self.course_place(&loaded.source),
                 });
                 html! {
                     <views::shell::workbench::OpenStoreScreen key={format!("{}.{}", loaded.token, self.view_generation)}
-                        {view} verifying={self.verifying} is_cancelled={self.is_cancelled} dialog={self.dialog} set_dialog={link.callback(AppMsg::SetDialog)} />
+                        {view} files={self.file_actions(ctx)} verifying={self.verifying} is_cancelled={self.is_cancelled} dialog={self.dialog} set_dialog={link.callback(AppMsg::SetDialog)} />
                 }
             }
+        }
+    }
+
+    fn course_place(&self, source: &StoreSource) -> Option<views::CoursePlace> {
+        let StoreSource::Sample(id) = source else {
+            return None;
+        };
+        let samples = self.samples.iter().flatten();
+        let lessons: Vec<&Sample> = samples.filter(|sample| sample.lesson.is_some()).collect();
+        let number = lessons.iter().position(|lesson| lesson.id == *id)? + 1;
+        Some(views::CoursePlace {
+            number,
+            of: lessons.len(),
+            next: lessons.get(number).map(|next| next.url_fragment()),
+        })
+    }
+
+    fn file_actions(&self, ctx: &Context<Self>) -> FileActions {
+        let can_add = self.earlier_input(None).is_some();
+        FileActions {
+            add: can_add.then(|| ctx.link().callback(AppMsg::AddFiles)),
+            latest: self.latest_drop.as_ref().map(|latest| latest.action),
+            reverse: ctx.link().callback(|()| AppMsg::ReverseDrop),
         }
     }
 

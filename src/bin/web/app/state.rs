@@ -211,6 +211,11 @@ impl LoadedStore {
         matches!(self.source, StoreSource::Own(_)) && self.opened.capsule.is_none()
     }
 
+    /// Returns false for an exported analysis that omits the files. Nothing can then be repaired or exported.
+    pub fn has_file_contents(&self) -> bool {
+        (self.opened.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole)
+    }
+
     /// Returns the view that opens first. A sample with a lesson opens at its quiz question, so that the result is not given away.
     pub fn initial_view(&self) -> View {
         match self.opened.lesson {

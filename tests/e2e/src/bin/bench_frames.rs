@@ -18,7 +18,7 @@ const FRAMES: &str = r##"
     const point = (css, type, part) => {
         const area = document.querySelector(css);
         const { left, top, width, height } = area.getBoundingClientRect();
-        const at = { clientX: left + part * width, clientY: top + height / 2, buttons: 1, pointerId: 1, bubbles: true };
+        const at = { clientX: left + part * width, clientY: top + height / 2, buttons: 1, shiftKey: true, pointerId: 1, bubbles: true };
         area.dispatchEvent(new PointerEvent(type, at));
     };
     // A deterministic sequence that jumps back and forth and never repeats.

@@ -1,6 +1,6 @@
 //! Tests everyday interaction: playback, browser history, keyboard-only use, copying, and cancelling long work.
 
-use crate::texts::english;
+use crate::texts::{english, has_text};
 use e2e::{Browser, Page, Result, section_of};
 use flate2::{Compression, write::GzEncoder};
 use serde_json::json;
@@ -362,6 +362,33 @@ fn a_lesson_can_be_taken_by_keyboard_in_each_language() -> Result<()> {
     assert!(browser.text("#verdict")?.contains(is_han));
     assert_eq!(browser.console_errors()?, [""; 0]);
     Ok(())
+}
+
+#[test]
+fn the_lessons_lead_on_to_each_other_and_the_start_page_shows_the_progress() -> Result<()> {
+    let browser = Browser::start()?;
+    browser.goto(Page::shared()?.url())?;
+    browser.wait_for("the application", |browser| {
+        Ok(browser.exists("#app #course-next")? && !browser.exists("#first")?)
+    })?;
+    browser.click("#course-next")?;
+    browser.click("[data-choice='0']")?;
+    browser.click("#lesson-next")?;
+    browser.wait_for("the second lesson", |browser| {
+        Ok(has_text(
+            &browser.text("#lesson-number")?,
+            "lesson.number",
+            &[("number", "2")],
+        ))
+    })?;
+    browser.click(".logo")?;
+    browser.wait_for("the progress", |browser| {
+        Ok(has_text(
+            &browser.text("#course-progress")?,
+            "first.lessons.progress",
+            &[("done", "1")],
+        ))
+    })
 }
 
 #[test]

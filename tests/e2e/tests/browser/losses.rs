@@ -11,11 +11,7 @@ fn lost_messages_are_counted_listed_filtered_and_saved_with_their_names() -> Res
     browser.wait_for("the count", |browser| browser.exists("[data-tile='lost']"))?;
     let lost = browser.data("[data-tile='lost']", "value")?;
     assert!(lost.parse::<u64>()? > 0, "{lost}");
-    assert_text(
-        &browser.text("#startup")?,
-        "losses.lost",
-        &[("lost", &lost)],
-    );
+    assert_text(&browser.advice()?, "summary.wait.discards", &[("n", &lost)]);
     assert_eq!(browser.outcome()?["losses"]["cut"].to_string(), lost);
 
     browser.show("losses")?;

@@ -183,8 +183,12 @@ fn a_crashed_store_shows_what_the_real_broker_truncated_lost_and_rebuilt() -> Re
         .map(|(_, bytes)| bytes.len() as i64)
         .sum();
     assert!(data_number(&browser, "[data-tile='dropped']")? < log_bytes - real.process_offset);
-    let verdict = browser.text("#startup")?;
-    assert_text(&verdict, "verdict.starts", &[]);
+    let offset = real.process_offset.to_string();
+    assert_text(
+        &browser.text("#happened")?,
+        "happened.scan-to",
+        &[("offset", &offset)],
+    );
     Ok(())
 }
 
@@ -220,7 +224,7 @@ fn a_failed_startup_is_shown_as_a_verdict() -> Result<()> {
     let store = on_disk("refused", &case_named("crash-last-file-empty").store())?;
     let outcome = drop_store(&browser, "#drop", &store)?;
     assert_eq!(outcome["end"]["kind"], "refused");
-    let verdict = browser.text("#startup")?;
+    let verdict = browser.text("#grounds")?;
     assert_text(&verdict, "end.load.log-length", &[("found", "0")]);
     assert!(verdict.contains("0000000000000081920"), "{verdict}");
     Ok(())

@@ -94,8 +94,7 @@ fn the_selector_recovers_the_store_with_another_release() -> Result<()> {
     wait_release(&browser, "5.3.3")?;
     assert_eq!(browser.outcome()?["end"]["kind"], "started");
     browser.show("recovery")?;
-    let verdict = browser.text("#startup")?;
-    assert_text(&verdict, "verdict.starts", &[]);
+    assert_text(&browser.text("#happened")?, "happened.scan-to", &[]);
     assert!(browser.hash()?.contains("release=rocketmq-5.3.3"));
 
     browser.js("history.back()", &json!([]))?;

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Command;
 
-const MAX_WORDS: u64 = 220;
+const MAX_WORDS: u64 = 245;
 const MAX_CONTROLS: u64 = 25;
 
 /// Measures what is on the screen. Numbers count as words, and so do the labels of the diagram.

@@ -88,3 +88,15 @@ fn a_link_is_copied_without_the_clipboard_api() -> Result<()> {
     assert_eq!(browser.console_errors()?, Vec::<String>::new());
     Ok(())
 }
+
+#[test]
+fn the_main_button_leads_to_the_export_if_that_is_the_fix() -> Result<()> {
+    let store = stores::incident("kafka-restarted-after-truncation")?;
+    let browser = start_page()?;
+    browser.drop_store(&store.0)?;
+    browser.click("#to-export")?;
+    assert!(!browser.exists("#to-plans")?);
+    browser.wait_for("the export", |browser| {
+        browser.exists("#messages-lost:focus")
+    })
+}

@@ -249,8 +249,8 @@ fn a_hazard_leads_to_its_step_and_its_bytes() -> Result<()> {
     assert_eq!(hazard["hazard"]["messages"], 1);
     browser.show("recovery")?;
     assert_text(
-        &browser.text("#startup")?,
-        "headline.hazard-delivery-time",
+        &browser.text("#grounds")?,
+        "chip.hazard-delivery-time",
         &[("messages", "1")],
     );
 

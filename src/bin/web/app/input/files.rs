@@ -2,6 +2,7 @@
 
 use crate::js;
 use js_sys::{Array, Reflect};
+use storescope::view_model::navigation::drops::{self, Listing};
 use wasm_bindgen::prelude::*;
 use web_sys::File;
 
@@ -10,6 +11,8 @@ use web_sys::File;
 pub struct InputPaths {
     /// The name of the folder or archive, as the page shows it.
     pub name: String,
+    /// True if the input is a single folder.
+    pub is_folder: bool,
     pub files: Vec<String>,
     pub dirs: Vec<String>,
 }
@@ -20,6 +23,8 @@ pub struct InputFiles {
     pub names: InputPaths,
     pub handles: Vec<JsValue>,
     pub sizes: Vec<u64>,
+    /// True for a store that `storescope open` serves. Its files stay on the host, so none can be added.
+    pub is_served: bool,
 }
 
 impl InputFiles {
@@ -34,6 +39,40 @@ impl InputFiles {
         let size = js::get_property(handle, "size").and_then(|size| size.as_f64());
         self.sizes.push(size.unwrap_or_default() as u64);
         self.handles.push(handle.clone());
+    }
+
+    /// Returns the names of the files.
+    pub fn listing(&self) -> Listing<'_> {
+        Listing {
+            folder: self.names.is_folder.then_some(self.names.name.as_str()),
+            files: &self.names.files,
+        }
+    }
+
+    /// Returns these files together with those of a later drop. `store` is the path of the open store within this input.
+    pub fn combined_with(&self, store: &str, dropped: &Self) -> Self {
+        let paths = drops::combine(self.listing(), store, dropped.listing());
+        let mut both = Self::default();
+        if paths.keeps_folder {
+            (both.names.name, both.names.is_folder) = (self.names.name.clone(), true);
+        }
+        let added = paths.dropped.into_iter().map(Some).collect();
+        for (input, prefix, files) in [
+            (self, paths.prefixes.0, paths.open),
+            (dropped, paths.prefixes.1, added),
+        ] {
+            let dirs = input.names.dirs.iter().map(|dir| format!("{prefix}{dir}"));
+            let folder = prefix.strip_suffix('/').map(str::to_owned);
+            both.names.dirs.extend(folder.into_iter().chain(dirs));
+            for ((path, handle), size) in files.into_iter().zip(&input.handles).zip(&input.sizes) {
+                if let Some(path) = path {
+                    both.names.files.push(path);
+                    both.handles.push(handle.clone());
+                    both.sizes.push(*size);
+                }
+            }
+        }
+        both
     }
 
     /// If everything is inside one folder, names the input after that folder and makes the paths relative to it.
@@ -68,7 +107,7 @@ impl InputFiles {
         for path in self.names.files.iter_mut().chain(&mut self.names.dirs) {
             path.drain(..inside.len());
         }
-        self.names.name = top;
+        (self.names.name, self.names.is_folder) = (top, true);
         self
     }
 }
@@ -95,5 +134,8 @@ pub fn stores_served_by_cli() -> impl Iterator<Item = InputFiles> {
     let nodes = window.and_then(|window| Reflect::get(&window, &"storescope-nodes".into()).ok());
     let nodes = nodes.and_then(|nodes| nodes.dyn_into::<Array>().ok());
     let files = nodes.unwrap_or_default().into_iter();
-    files.map(|file| files_from_picker(&[file.unchecked_into()]))
+    files.map(|file| InputFiles {
+        is_served: true,
+        ..files_from_picker(&[file.unchecked_into()])
+    })
 }

@@ -96,7 +96,7 @@ async fn files_for_preview(names: &InputPaths, entries: &[FileSystemEntry]) -> O
     Some(InputFiles {
         names: names.clone(),
         handles,
-        sizes: Vec::new(),
+        ..InputFiles::default()
     })
 }
 

@@ -56,6 +56,19 @@ pub struct ViewProps {
     /// Copies a text to the clipboard and shows a confirmation.
     #[prop_or_default]
     pub copy: Callback<String>,
+    /// The place of the open sample in the course, if it is one of the built-in lessons.
+    #[prop_or_default]
+    pub course: Option<CoursePlace>,
+}
+
+/// The place of a lesson in the course.
+#[derive(Clone, PartialEq)]
+pub struct CoursePlace {
+    /// The lesson's number, from 1.
+    pub number: usize,
+    pub of: usize,
+    /// The URL fragment of the next lesson.
+    pub next: Option<String>,
 }
 
 impl ViewProps {

@@ -16,7 +16,7 @@ use storescope::language::{Sentence, sentence as template};
 use storescope::lesson::{Lesson as LessonContent, LocalizedText, SuggestedStoreEdits};
 use storescope::recovery::Facts;
 use storescope::recovery::replay::map::StoreStateAtStep;
-use storescope::view_model::navigation::route::{Navigation, View};
+use storescope::view_model::navigation::route::{Navigation, Route, View};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -144,6 +144,9 @@ impl LessonView {
         html! {
             <div class="lesson" id="lesson">
                 <section class="card">
+                    if let Some(place) = &ctx.props().course {
+                        <p id="lesson-number" class="quiet">{ language.plain("lesson.number", &facts! { number = place.number, of = place.of }) }</p>
+                    }
                     <h2>{ lesson.title.in_language(language).to_owned() }</h2>
                     <p>{ render_with_glossary_tooltips(&lesson_sentence(&lesson.happened, &Facts::new(), ctx), &terms) }</p>
                     <div ref={self.node.clone()}>{ self.render_log_diagram(ctx) }</div>
@@ -202,7 +205,7 @@ impl LessonView {
         let Some(outcome) = &self.outcome else {
             return html! {};
         };
-        let Some(answer) = lesson.answer(outcome, &self.consumer_offsets) else {
+        let Some(answer) = lesson.correct_answer(outcome, &self.consumer_offsets) else {
             let path = facts! { path = lesson.answer.clone() };
             return html! { <p class="problem-inline">{ sentence::render_sentence(&language.sentence("lesson.no-answer", &path)) }</p> };
         };
@@ -210,9 +213,9 @@ impl LessonView {
             lesson
                 .choices
                 .get(at)
-                .is_some_and(|choice| choice.is == *answer)
+                .is_some_and(|choice| choice.is == answer)
         };
-        let right = lesson.choices.iter().find(|choice| choice.is == *answer);
+        let right = lesson.choices.iter().find(|choice| choice.is == answer);
         let correct_answer = right.map_or_else(
             || answer.to_string(),
             |choice| choice.says.in_language(language).to_owned(),
@@ -240,6 +243,15 @@ impl LessonView {
                 <button class="small primary" id="lesson-see" onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>{ language.text("lesson.see") }</button>
             }
         });
+        let next = ctx
+            .props()
+            .course
+            .as_ref()
+            .and_then(|place| place.next.as_deref());
+        let next = next.map(|fragment| {
+            let onclick = ctx.props().navigate_on_click(Route::parse(fragment));
+            html! { <button class="small" id="lesson-next" {onclick}>{ language.text("lesson.next") }</button> }
+        });
         let again = ctx.link().callback(|_| Msg::Answer(None));
         html! {
             <>
@@ -249,7 +261,7 @@ impl LessonView {
             { lesson.claim.as_ref().map(|claim| html! {
                 <p class="claim"><b>{ language.text("lesson.claim") }</b>{ " " }{ render_with_glossary_tooltips(&lesson_sentence(claim, &Facts::new(), ctx), &terms) }</p>
             }) }
-            <p class="row">{ see }<button class="small" id="lesson-again" onclick={again}>{ language.text("lesson.again") }</button></p>
+            <p class="row">{ see }<button class="small" id="lesson-again" onclick={again}>{ language.text("lesson.again") }</button>{ next }</p>
             if !lesson.tries.is_empty() {
                 <h3>{ language.text("lesson.try") }</h3>
                 <div class="row">{ for lesson.tries.iter().map(|then| render_experiment_button(then, ctx)) }</div>

@@ -2,7 +2,9 @@
 
 use super::plans::SCRIPT_FILTER;
 use crate::app::views::compare::background_runs::recovery_reached_verdict;
+use crate::app::views::widgets::focus::{element_by_id, focus_by_id};
 use crate::app::views::{ViewProps, sentence};
+use gloo::timers::callback::Timeout;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::Sentence;
@@ -54,7 +56,10 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
         </>
     };
     // Omit the button for the best repair plan if the analysis is incomplete, because no plan is recommended then.
-    let button = (summary.action != AdvisedAction::Unknown).then(|| render_plan_button(view));
+    let button = match summary.is_fix_export {
+        true => (view.loaded.has_file_contents()).then(|| render_export_button(view)),
+        false => (summary.action != AdvisedAction::Unknown).then(|| render_plan_button(view)),
+    };
     render_banner_frame(summary, details, button.unwrap_or_default())
 }
 
@@ -101,6 +106,18 @@ fn render_banner_without_advice(view: &ViewProps) -> Html {
     }
 }
 
+/// Renders a button that opens the Export dialog at the export of the lost messages.
+fn render_export_button(view: &ViewProps) -> Html {
+    let onclick = |_: MouseEvent| {
+        if let Some(export) = element_by_id("export") {
+            export.click();
+        }
+        // The dialog takes the focus when it opens, so move the focus after that.
+        Timeout::new(0, || focus_by_id("messages-lost")).forget();
+    };
+    html! { <button id="to-export" class="primary" aria-haspopup="dialog" {onclick}>{ view.language.text("banner.export") }</button> }
+}
+
 /// Renders a button that opens the best repair plan, and its script if it has one.
 fn render_plan_button(view: &ViewProps) -> Html {
     let Some(best) = view
@@ -110,7 +127,7 @@ fn render_plan_button(view: &ViewProps) -> Html {
     else {
         return html! {};
     };
-    let (route, label) = match best.needs_a_backup() {
+    let (route, label) = match best.needs_a_backup() || !view.loaded.has_file_contents() {
         true => (view.route.in_view(View::Plans), "plans.see"),
         false => (
             view.route

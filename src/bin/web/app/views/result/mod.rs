@@ -9,12 +9,13 @@ pub mod plans;
 mod replicas;
 mod server_log;
 
-use super::ViewProps;
 use super::widgets::legend;
 use super::widgets::svg::{self, DiagramInteraction};
 use super::widgets::width_observer::WidthObserver;
+use super::{ViewProps, sentence};
 use storescope::facts;
 use storescope::view_model::diagram::{self, DiagramClickAction, DiagramInput, ExpandedRowGroups};
+use storescope::view_model::summary::happened::what_happened;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -62,11 +63,13 @@ fn ResultDiagram(view: &ViewProps) -> Html {
         on_command: Some(&on_command),
         terms: Some(&terms),
     };
+    let happened = what_happened(&view.loaded.outcome, language);
     let is_table = *shows_table;
     html! {
         <section class="card result-diagram" aria-labelledby="diagram-head">
             <header>
-                <h2 id="diagram-head">{ language.text("result.diagram") }</h2>
+                <h2 id="diagram-head" class={happened.is_some().then_some("visually-hidden")}>{ language.text("result.diagram") }</h2>
+                if let Some(happened) = &happened { <p id="happened">{ sentence::render_sentence(happened) }</p> }
                 <button id="result-table-toggle" class="small" aria-pressed={is_table.to_string()} onclick={move |_| shows_table.set(!is_table)}>
                     { language.text("table.show") }
                 </button>

@@ -13,6 +13,7 @@ use storescope::report::script::{FILE, Script};
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::results::plans as plan_text;
 use storescope::view_model::results::startup_time;
+use storescope::view_model::summary::summary;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -31,6 +32,7 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
     let open_script = use_state(|| None::<usize>);
     let best = props.view.repair_plans().and_then(<[_]>::first);
     let has_script = best.is_some_and(|best| !best.is_unrepaired() && !best.needs_a_backup());
+    let has_script = has_script && props.view.loaded.has_file_contents();
     let opens_script = has_script && props.view.route.filter(View::Plans) == SCRIPT_FILTER;
     let (run, setter, is_made) = (
         props.run.clone(),
@@ -51,11 +53,15 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
         Some(Ok(plans)) => {
             let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
             let unrepaired = unrepaired.map(|plan| &plan.expect);
+            let outcome = &props.view.loaded.outcome;
+            let options = summary(outcome, Some(plans.as_slice()), &[], *language).options;
             let card = |(number, plan)| {
                 unrepaired.map(|unrepaired| {
                     let card = PlanCard {
                         number,
                         plan,
+                        title: (options.iter().find(|option| option.plan == number))
+                            .map(|option| &option.label),
                         unrepaired,
                         plans,
                         speed: *speed,
@@ -79,7 +85,7 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
             <p class="say">{ language.text("plans.lead") }</p>
             { shown }
             { render_startup_time(&speed, &props.view) }
-            <ManualEditsForm ..props.clone() />
+            if props.view.loaded.has_file_contents() { <ManualEditsForm ..props.clone() /> }
         </div>
     }
 }
@@ -88,6 +94,8 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
 struct PlanCard<'p> {
     number: usize,
     plan: &'p Plan,
+    /// The plan's name in the summary. It is `None` for the only plan, which is to start the store as it is.
+    title: Option<&'p Sentence>,
     unrepaired: &'p ExpectedPlanResult,
     plans: &'p PtrEqRc<Vec<Plan>>,
     speed: u64,
@@ -152,7 +160,7 @@ impl PlanCard<'_> {
             <li class={classes!("card", "plan", is_best.then_some("best"))} data-plan={self.number.to_string()} data-lost={lost}
                 data-remedies={ids.join(" ")}>
                 <div class="plan-head">
-                    <h2>{ for plan_text::instructions(plan, language).iter().map(|line| html! { <span>{ render_with_glossary_tooltips(line, &terms) }</span> }) }</h2>
+                    <h2>{ sentence::render_sentence(self.title.unwrap_or(&Sentence::plain(language.text("option.as-it-is")))) }</h2>
                     <b class={format!("tone-{}", tone.id())}>{ sentence::render_sentence(&result) }</b>
                 </div>
                 if let Some(percent) = plan_text::percent_lost(plan, self.plans) {
@@ -160,6 +168,9 @@ impl PlanCard<'_> {
                         <rect class="fill-verified" width="100%" height="8" />
                         <rect class="fill-lost" x={format!("{}%", 100u64.saturating_sub(percent))} width={format!("{percent}%")} height="8" />
                     </svg>
+                }
+                if !plan.is_unrepaired() {
+                    <ul class="to-do">{ for plan_text::instructions(plan, language).iter().map(|line| html! { <li>{ render_with_glossary_tooltips(line, &terms) }</li> }) }</ul>
                 }
                 <p>{ render_with_glossary_tooltips(&join_sentences(&reasons), &terms) }</p>
                 if !costs.is_empty() { <p class="quiet">{ render_with_glossary_tooltips(&join_sentences(&costs), &terms) }</p> }
@@ -169,7 +180,7 @@ impl PlanCard<'_> {
                         <ul class="log">{ for plan.log.iter().map(|line| html! { <li><code>{ &line.text }</code></li> }) }</ul>
                     </details>
                 }
-                if !plan.needs_a_backup() && !plan.is_unrepaired() {
+                if !plan.needs_a_backup() && !plan.is_unrepaired() && props.view.loaded.has_file_contents() {
                     <div class="row">{ self.render_timeline_button(&props.view) }{ self.render_script_button(open_script, props) }{ self.render_archive_button(props) }</div>
                     if **open_script == Some(self.number) { { self.render_script(props) } }
                 }

@@ -34,7 +34,7 @@ pub fn render_header(
     );
     html! {
         <header class="bar">
-            <button class="logo" onclick={home.clone()} title={text("action.start-over")}>{ icons::logo() }{ "storescope" }</button>
+            <button class="logo" onclick={home.clone()} title={text("action.start-over")}>{ icons::logo() }<span>{ "storescope" }</span></button>
             if let Some(loaded) = loaded {
                 { render_store_name(loaded, language) }
                 { render_store_selector(loaded, language, link) }
@@ -105,12 +105,13 @@ fn render_version_picker(
 
 fn render_menu(switches: Html, language: Language, link: &Scope<App>) -> Html {
     let item = |id: &'static str, label: &'static str, key: &'static str, dialog: Dialog| {
-        html! { <button {id} onclick={link.callback(move |_| AppMsg::SetDialog(Some(dialog)))}>{ language.text(label) }<kbd>{ key }</kbd></button> }
+        html! { <button {id} onclick={link.callback(move |_| AppMsg::SetDialog(Some(dialog)))}>{ language.text(label) }if !key.is_empty() { <kbd>{ key }</kbd> }</button> }
     };
     html! {
         <details class="menu" onkeydown={|event: KeyboardEvent| if event.key() == "Escape" { close_menu() }}>
             <summary id="menu" class="button" aria-label={language.text("header.menu")} title={language.text("header.menu")}>{ "⋯" }</summary>
             <div class="card" onclick={|_| close_menu()}>
+                { item("inventory-open", "inventory.open", "", Dialog::Files) }
                 { item("settings-open", "settings.open", "s", Dialog::Settings) }
                 { item("palette-open", "header.palette", "Ctrl K", Dialog::Palette) }
                 { item("keys", "action.keys", "?", Dialog::Help) }

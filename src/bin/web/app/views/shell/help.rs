@@ -3,7 +3,7 @@
 use storescope::language::Language;
 use yew::prelude::*;
 
-const SHORTCUTS: [(&str, &str); 17] = [
+const SHORTCUTS: [(&str, &str); 18] = [
     ("↓ ↑ → ← j k", "help.arrows"),
     ("n N", "help.decision"),
     ("d", "help.decide"),
@@ -14,6 +14,7 @@ const SHORTCUTS: [(&str, &str); 17] = [
     (", .", "help.message"),
     ("+ - 0 z", "help.zoom"),
     ("Shift→ Shift←", "help.pan"),
+    ("→ ← Shift→ Shift←", "help.crosshair"),
     ("t", "help.table"),
     ("b w", "help.why"),
     ("1 … 5", "help.views"),

@@ -5,6 +5,7 @@ mod export;
 mod export_messages;
 pub mod header;
 mod help;
+pub mod inventory;
 pub mod landing_example;
 pub mod no_store;
 mod notices;

@@ -2,6 +2,7 @@
 
 use super::export::{self, ExportDialog};
 use super::help::{self, render_shortcuts_dialog};
+use super::inventory::{self, FileActions};
 use super::notices::render_notices;
 use super::palette::{self, CommandPalette};
 use super::settings::SettingsDialog;
@@ -48,6 +49,7 @@ use yew::prelude::*;
 #[derive(PartialEq, Properties)]
 pub struct OpenStoreScreenProps {
     pub view: ViewProps,
+    pub files: FileActions,
     /// The checked and total bytes, while a worker checks that the files' unused space holds only zeros. The result
     /// is provisional until then.
     pub verifying: Option<(u64, u64)>,
@@ -78,6 +80,7 @@ pub enum Msg {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Dialog {
     Export,
+    Files,
     Help,
     Palette,
     Settings,
@@ -88,6 +91,7 @@ impl Dialog {
     fn initial_focus_id(self) -> &'static str {
         match self {
             Self::Export => export::INITIAL_FOCUS_ID,
+            Self::Files => inventory::CLOSE_BUTTON_ID,
             Self::Help => help::CLOSE_BUTTON_ID,
             Self::Palette => palette::QUERY_FIELD_ID,
             Self::Settings => "release",
@@ -266,6 +270,7 @@ impl Component for OpenStoreScreen {
             <>
             <main class="workbench" data-shown={shown.id()}>
                 { render_notices(&props, ctx.props().verifying) }
+                { inventory::render_inventory_notice(&props, &ctx.props().files, &ctx.props().set_dialog) }
                 { render_view_tabs(&props, shown) }
                 { self.render_current_view(ctx, props.clone(), shown) }
             </main>
@@ -343,6 +348,9 @@ impl OpenStoreScreen {
 fn render_dialog(ctx: &Context<OpenStoreScreen>, props: &ViewProps) -> Html {
     let link = ctx.link();
     match ctx.props().dialog {
+        Some(Dialog::Files) => {
+            inventory::render_files_dialog(props, &ctx.props().files, link.callback(|_| Msg::Close))
+        }
         Some(Dialog::Help) => {
             render_shortcuts_dialog(props.language, link.callback(|_| Msg::Close))
         }

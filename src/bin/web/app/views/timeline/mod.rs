@@ -21,6 +21,7 @@ mod zoom;
 
 use super::result::banner;
 use super::widgets::keyboard::listen_to_keys;
+use super::widgets::legend::render_step_legend;
 use super::widgets::svg::{self, DiagramInteraction};
 use super::widgets::view_links::render_show_in_view_buttons;
 use super::widgets::width_observer::WidthObserver;
@@ -33,7 +34,9 @@ use gloo::timers::callback::Timeout;
 use map::close_up::render_zoomed_records_and_bytes;
 use map::diagram::{InteractiveDiagramSettings, LogDiagramOptions, render_log_diagram};
 use map::magnifier::render_nearby_records_strip;
+use map::overview::Overview;
 use map::phase_strip::{self, render_startup_phase_slider};
+use map::probe::Probe;
 use map::table::render_log_diagram_as_table;
 use map::toolbar::render_log_diagram_toolbar;
 use message_slider::render_message_slider;
@@ -101,6 +104,7 @@ pub struct TimelineView {
     /// The element to scroll to after the next render.
     reveal: Option<ScrollTarget>,
     drawings: NodeRef,
+    map_area: NodeRef,
     width: f64,
     _width_observer: Option<WidthObserver>,
     _keys: Option<EventListener>,
@@ -156,6 +160,7 @@ impl Component for TimelineView {
             },
             reveal: None,
             drawings: NodeRef::default(),
+            map_area: NodeRef::default(),
             width: 0.0,
             _width_observer: None,
             _keys: listen_to_keys(ctx.link().callback(TimelineMsg::Key)),
@@ -453,6 +458,11 @@ impl Component for TimelineView {
             ..LogDiagramOptions::compact("map")
         };
         let partition = self.partition.as_ref().map(|(name, _)| name.as_str());
+        let scale = diagram::steps::step_diagram_scale(
+            &shown.loaded.diagram_input(language),
+            window,
+            self.width,
+        );
         let dragging = self.drag.is_some().then_some("dragging");
         let links = || {
             place.map_or_else(Html::default, |place| {
@@ -461,29 +471,40 @@ impl Component for TimelineView {
         };
         html! {
             <div class="recovery">
+                { banner::render_compact_banner(ctx.props()) }
+                <div id="timeline-tools" class="timeline-tools" role="toolbar" aria-label={language.text("timeline.label")}>
+                    { render_player_controls(&shown, &self.playback, link) }
+                    { render_log_diagram_toolbar(&shown, (zoom, partition), &self.choice, self.table, self.shows_consumers, link) }
+                </div>
                 <div class="center">
-                    { banner::render_compact_banner(ctx.props()) }
-                    { self.skipped_check.render(ctx.props(), &link.callback(TimelineMsg::SkippedCheck)) }
-                    <section class="card timeline" aria-label={language.text("timeline.label")}>
-                        { render_player_controls(&shown, &self.playback, link) }
+                    <section class="timeline" aria-label={language.text("timeline.label")}>
                         <div ref={self.drawings.clone()}>
-                            if self.is_laid_out() { { render_startup_phase_slider(&shown, link) } }
-                            { render_message_slider(&shown, &self.playback, link) }
-                            { render_recovery_io_counters(&shown) }
                             if self.is_laid_out() && !self.table { { self.render_partition_diagram(&shown, link) } }
-                            { render_log_diagram_toolbar(&shown, (zoom, partition), &self.choice, self.table, self.shows_consumers, link) }
                             <div hidden={self.table}>
-                                <div class={classes!("map-area", dragging)} onpointerdown={link.callback(TimelineMsg::Drag)}
-                                    onpointermove={link.batch_callback(|event: PointerEvent| (event.buttons() == 1).then_some(TimelineMsg::Drag(event)))}
-                                    onpointerup={link.callback(|_| TimelineMsg::Drop)} onpointercancel={link.callback(|_| TimelineMsg::Drop)}>
-                                    if self.is_laid_out() { { render_log_diagram(&shown, place, &map_options) } }
+                                if self.is_laid_out() {
+                                    <Overview loaded={ctx.props().loaded.clone()} {window} width={self.width} {language} go={ctx.props().go.clone()} />
+                                }
+                                <div class="tracks">
+                                    <div ref={self.map_area.clone()} class={classes!("map-area", dragging)} onpointerdown={link.callback(TimelineMsg::Drag)}
+                                        onpointermove={link.batch_callback(|event: PointerEvent| (event.buttons() == 1).then_some(TimelineMsg::Drag(event)))}
+                                        onpointerup={link.callback(|_| TimelineMsg::Drop)} onpointercancel={link.callback(|_| TimelineMsg::Drop)}>
+                                        if self.is_laid_out() { { render_log_diagram(&shown, place, &map_options) } }
+                                    </div>
+                                    if self.is_laid_out() { <Probe view={ctx.props().clone()} area={self.map_area.clone()} {scale} /> }
                                 </div>
                                 { for self.unmodified.as_ref().map(|plain| plain.render(&shown, window)) }
                                 { render_nearby_records_strip(&shown, self.records.as_ref(), picked, &link.callback(TimelineMsg::Record)) }
+                                { render_step_legend(language) }
                             </div>
                         </div>
                         { render_log_diagram_as_table(&shown, self.table) }
+                        <div class="transport">
+                            if self.is_laid_out() { { render_startup_phase_slider(&shown, link) } }
+                            { render_recovery_io_counters(&shown) }
+                            { render_message_slider(&shown, &self.playback, link) }
+                        </div>
                     </section>
+                    { self.skipped_check.render(ctx.props(), &link.callback(TimelineMsg::SkippedCheck)) }
                     { render_verdict_details(&shown, &self.verdict, ctx.props(), link) }
                     { render_partition_summary(ctx.props()) }
                 </div>

@@ -2,14 +2,13 @@
 
 use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::{Playback, SPEEDS};
-use crate::app::views::widgets::legend::render_step_legend;
 use crate::app::views::{StepRenderContext, icons};
 use storescope::facts;
 use storescope::view_model::layout::selection::StepMove;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-/// Renders the buttons, the speed selector, the position and the legend.
+/// Renders the buttons, the speed selector and the position.
 pub fn render_player_controls(
     shown: &StepRenderContext<'_>,
     playback: &Playback,
@@ -61,8 +60,6 @@ pub fn render_player_controls(
                 }) }
             </select>
             <span id="position" class="position" data-step={shown.selected.to_string()} data-of={shown.step_count().to_string()}>{ position }</span>
-            <div class="grow"></div>
-            { render_step_legend(language) }
         </div>
     }
 }

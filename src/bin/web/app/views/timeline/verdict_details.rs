@@ -8,14 +8,16 @@ use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::{StepRenderContext, ViewProps, sentence};
 use storescope::facts;
 use storescope::language::{Language, Sentence};
+use storescope::recovery::result::outcome::EndKind;
 use storescope::recovery::{Finding, Severity};
 use storescope::view_model::compare::release_chips;
 use storescope::view_model::layout::timeline;
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use storescope::view_model::results::verdict::{ReasonChip, StatTile, Verdict};
+use storescope::view_model::summary::happened::what_happened;
 use yew::prelude::*;
 
-/// Renders the card with the verdict's headline, key numbers, reasons and findings.
+/// Renders the card with what happened, and the key numbers, reasons and findings.
 pub fn render_verdict_details(
     shown: &StepRenderContext<'_>,
     verdict: &Verdict,
@@ -23,14 +25,16 @@ pub fn render_verdict_details(
     link: &TimelineSender,
 ) -> Html {
     let language = shown.language;
-    let because = verdict
-        .because
-        .iter()
-        .cloned()
+    let outcome = &shown.loaded.outcome;
+    // The banner has the verdict. This card adds only why a startup fails.
+    let failure = (outcome.end.kind != EndKind::Started).then_some(&verdict.headline);
+    let because = (failure.into_iter().chain(&verdict.because).cloned())
         .fold(Sentence::default(), Sentence::then);
+    let happened = what_happened(outcome, language)
+        .unwrap_or_else(|| Sentence::plain(language.text("result.diagram")));
     html! {
-        <section class="card verdict" id="grounds" aria-labelledby="startup">
-            <h2 id="startup">{ render_with_glossary_tooltips(&verdict.headline, &view.broker_glossary()) }</h2>
+        <section class="card verdict" id="grounds" aria-labelledby="happened">
+            <h2 id="happened">{ render_with_glossary_tooltips(&happened, &view.broker_glossary()) }</h2>
             <div class="tiles">{ for verdict.tiles.iter().map(render_statistic_tile) }</div>
             <p><b>{ language.text("verdict.why") }</b>{ " " }{ render_with_glossary_tooltips(&because, &view.broker_glossary()) }</p>
             <div class="chips">

@@ -110,7 +110,7 @@ impl TimelineView {
         (sidewards != 0.0).then(|| ZoomCommand::Pan(sidewards / self.log_diagram_width()))
     }
 
-    /// Starts or continues panning the log diagram with the pointer. Returns true if the view must be rendered again.
+    /// Starts or continues panning the log diagram by a drag with Shift. Returns true if the view must be rendered again.
     pub(super) fn on_drag(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
         let (full_range, window) = self.full_and_visible_range(ctx);
         if ctx.props().route.zoom.is_none() || event.button() > 0 {
@@ -119,13 +119,15 @@ impl TimelineView {
         let x = f64::from(event.client_x());
         if event.type_() == "pointerdown" {
             let target = event.target().and_then(|to| to.dyn_into::<Element>().ok());
-            if target.is_none_or(|target| {
-                target
-                    .closest("[role=button], .record")
-                    .ok()
-                    .flatten()
-                    .is_some()
-            }) {
+            if !event.shift_key()
+                || target.is_none_or(|target| {
+                    target
+                        .closest("[role=button], .record")
+                        .ok()
+                        .flatten()
+                        .is_some()
+                })
+            {
                 return false;
             }
             if let Some(area) = closest_target_ancestor(event, ".map-area") {

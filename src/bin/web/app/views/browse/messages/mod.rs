@@ -199,7 +199,7 @@ impl Component for MessagesView {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         html! {
-            <div class="view two-panes messages-view" id="messages-view">
+            <div class={classes!("view", "two-panes", "messages-view", ctx.props().route.place.is_none().then_some("no-detail"))} id="messages-view">
                 <section class="pane">
                     { self.render_toolbar(ctx) }
                     { self.render_table(ctx) }

@@ -9,6 +9,7 @@ use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::view_model::browse::byte_rows;
+use storescope::view_model::layout::readout;
 use yew::prelude::*;
 
 /// Defines one column. To show a new field, add a column and the text of its heading.
@@ -51,7 +52,7 @@ const MESSAGE_COLUMNS: &[Column<Message>] = &[
     Column {
         class: "c-topic",
         head: "messages.topic",
-        width: 120,
+        width: 112,
         cell: |message, _, _| message.topic.clone().into(),
     },
     Column {
@@ -78,7 +79,7 @@ const MESSAGE_COLUMNS: &[Column<Message>] = &[
     Column {
         class: "c-tag",
         head: "messages.tag",
-        width: 84,
+        width: 68,
         cell: |message, _, _| message.tag.clone().unwrap_or_default().into(),
     },
     Column {
@@ -238,7 +239,7 @@ impl MessagesView {
             RowContent::Message(message) => render_cells(MESSAGE_COLUMNS, message, row, language),
             RowContent::Record(record) => render_cells(RECORD_COLUMNS, record, row, language),
             RowContent::End(why) => {
-                let says = language.find(&format!("messages.end.{why}")).unwrap_or(why);
+                let says = readout::describe_gap(why, row, language);
                 html! { <td colspan={(columns - 1).to_string()}>{ says }</td> }
             }
         };

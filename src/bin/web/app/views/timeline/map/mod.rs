@@ -3,6 +3,9 @@
 pub mod close_up;
 pub mod diagram;
 pub mod magnifier;
+pub mod overview;
 pub mod phase_strip;
+pub mod probe;
+mod range_bar;
 pub mod table;
 pub mod toolbar;

@@ -1,4 +1,4 @@
-//! The strip above the log diagram shows the phases of startup and the selected step. Clicking or dragging on it selects a step.
+//! The strip below the log diagram shows the phases of startup and the selected step. Clicking or dragging on it selects a step.
 
 use crate::app::views::StepRenderContext;
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender};
@@ -43,11 +43,13 @@ fn layout_phases(shown: &StepRenderContext<'_>) -> Vec<phase_strip::PhaseSection
     )
 }
 
-/// Renders the bar of startup phases above the log diagram. The bar is also a slider that selects a recovery step.
+/// Renders the bar of startup phases below the log diagram. The bar is also a slider that selects a recovery step.
 pub fn render_startup_phase_slider(shown: &StepRenderContext<'_>, link: &TimelineSender) -> Html {
     let language = shown.language;
     let sections = layout_phases(shown);
     let x = NAME_COLUMN_WIDTH + phase_strip::step_x(&sections, shown.selected);
+    let step = steps::step(&shown.loaded.outcome.trace, shown.selected);
+    let phase = step.map(|step| language.text(steps::phase_key("phase", step.phase)));
     let value = language.plain(
         "player.position",
         &facts! { step = shown.selected, of = shown.step_count() },
@@ -80,7 +82,9 @@ pub fn render_startup_phase_slider(shown: &StepRenderContext<'_>, link: &Timelin
             aria-valuemax={shown.step_count().to_string()} aria-valuenow={shown.selected.to_string()} aria-valuetext={value}
             data-own-keys="true" {onpointerdown} {onpointermove} {onkeydown}>
             <svg width={shown.width.to_string()} height="34" aria-hidden="true">
-                <text class="name" x="0" y="20">{ language.text("strip.steps") }</text>
+                <text class="name" x="0" y="14">{ language.text("strip.steps") }</text>
+                // Kafka repeats its phases for each partition, so most bars are too narrow for a label.
+                <text id="phase" x="0" y="28">{ phase }</text>
                 <PhaseBars {sections} {language} terms={shown.broker_glossary()} />
                 <path class="position-line" d={format!("M{x:.1} 3V30")} />
                 <circle class="position-knob" cx={format!("{x:.1}")} cy="5" r="4" />

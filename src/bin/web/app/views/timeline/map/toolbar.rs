@@ -1,4 +1,4 @@
-//! The toolbar above the log diagram, which controls the zoom and selects the queues.
+//! The part of the toolbar that controls the zoom and selects the queues.
 
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender, ZoomCommand};
 use crate::app::views::{StepRenderContext, icons};
@@ -63,7 +63,7 @@ pub fn render_log_diagram_toolbar(
     let queues =
         numbers::grouped(i64::try_from(shown.loaded.layout.queues.len()).unwrap_or(i64::MAX));
     html! {
-        <div class="map-tools" role="toolbar" aria-label={text("zoom.label")}>
+        <div class="map-tools" role="group" aria-label={text("zoom.label")}>
             if !table {
             { button("zoom-in", "zoom.in", icons::zoom_in_icon(), ZoomCommand::In, false) }
             { button("zoom-out", "zoom.out", icons::zoom_out_icon(), ZoomCommand::Out, window.is_none()) }

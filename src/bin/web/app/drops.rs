@@ -1,0 +1,111 @@
+//! Adds dropped files to the open store, or lets them replace it.
+
+use super::input::InputFiles;
+use super::state::{LoadStage, Screen};
+use super::{App, history};
+use std::rc::Rc;
+use storescope::broker::RecoveryOptions;
+use storescope::view_model::navigation::drops::{self, DropAction};
+use storescope::view_model::navigation::route::{Route, StoreSource};
+use yew::Context;
+
+/// The input that was open when files were dropped.
+pub(super) struct EarlierInput {
+    files: Rc<InputFiles>,
+    /// The path of the open store within the input.
+    store: String,
+    /// The action that the user asked for. `None` chooses it from the names of the files.
+    action: Option<DropAction>,
+}
+
+/// The action that the latest drop took, with the input that the other action gives.
+pub(super) struct LatestDrop {
+    pub action: DropAction,
+    alternative: Rc<InputFiles>,
+}
+
+impl App {
+    /// Returns the user's own files that the page shows or is loading, if files can be added to them.
+    pub(super) fn earlier_input(&self, action: Option<DropAction>) -> Option<EarlierInput> {
+        let store = match (self.work.as_ref().filter(|work| !work.hidden), &self.screen) {
+            (Some(work), _) => {
+                let has_files = !matches!(work.stage, LoadStage::Walking(_));
+                (has_files && matches!(work.source, StoreSource::Own(_))).then(String::new)
+            }
+            (None, Screen::NoStore(_)) => Some(String::new()),
+            (None, Screen::Recovery(loaded)) if loaded.is_users_live_store() => {
+                let chosen = loaded.request.store.as_ref();
+                let store = chosen.or(loaded.opened.stores.first());
+                Some(store.cloned().unwrap_or_default())
+            }
+            (None, _) => None,
+        };
+        (!self.files.is_served).then_some(EarlierInput {
+            files: self.files.clone(),
+            store: store?,
+            action,
+        })
+    }
+
+    /// Returns the input to open after a drop: the dropped files alone, or together with the earlier ones.
+    pub(super) fn apply_drop(&mut self, token: u32, dropped: Rc<InputFiles>) -> Rc<InputFiles> {
+        let is_current = self.work.as_ref().is_some_and(|work| work.token == token);
+        let earlier = self.before_drop.take_if(|_| is_current);
+        let Some(earlier) = earlier.filter(|_| !dropped.is_empty()) else {
+            return dropped;
+        };
+        let default = drops::default_action(earlier.files.listing(), dropped.listing());
+        let action = earlier.action.unwrap_or(default);
+        let both = Rc::new(earlier.files.combined_with(&earlier.store, &dropped));
+        let (files, alternative) = match action {
+            DropAction::Add => (both, dropped),
+            DropAction::Replace => (dropped, both),
+        };
+        if action == DropAction::Add {
+            self.keep_view_for(&files);
+        }
+        self.latest_drop = Some(LatestDrop {
+            action,
+            alternative,
+        });
+        files
+    }
+
+    /// Takes the other action for the latest drop.
+    pub(super) fn reverse_latest_drop(&mut self, ctx: &Context<Self>) {
+        let Some(latest) = self.latest_drop.take() else {
+            return;
+        };
+        let source = StoreSource::Own(String::new());
+        let token = self.begin_load(ctx, source, RecoveryOptions::default());
+        self.latest_drop = Some(LatestDrop {
+            action: match latest.action {
+                DropAction::Add => DropAction::Replace,
+                DropAction::Replace => DropAction::Add,
+            },
+            alternative: self.files.clone(),
+        });
+        self.on_files_ready(token, Ok(latest.alternative));
+    }
+
+    /// Keeps the view, the version and the settings when files are added. Steps and edits refer to the earlier files, so they are reset.
+    fn keep_view_for(&mut self, files: &InputFiles) {
+        if !matches!(self.screen, Screen::Recovery(_)) {
+            return;
+        }
+        let source = StoreSource::Own(files.names.name.clone());
+        let is_same_folder = files.names.is_folder;
+        let asked = self.route.asked.clone();
+        self.route = Route {
+            view: self.route.view,
+            asked: RecoveryOptions {
+                store: asked.store.filter(|_| is_same_folder),
+                edits: Vec::new(),
+                actions: Vec::new(),
+                ..asked
+            },
+            ..Route::new(source)
+        };
+        history::replace_history_entry(&self.route);
+    }
+}

@@ -1,0 +1,144 @@
+//! Shows which kinds of file the input has: as a notice above every section, and as a table with the buttons that add files.
+
+use super::workbench::Dialog;
+use crate::app::views::ViewProps;
+use crate::landing::drag_drop::DroppedOrPickedFiles;
+use crate::landing::picker::render_file_pickers;
+use storescope::facts;
+use storescope::language::Language;
+use storescope::view_model::browse::inventory::{FileKind, Inventory, KindState};
+use storescope::view_model::navigation::drops::DropAction;
+use yew::prelude::*;
+
+/// The id of the close button, which gets the focus when the dialog opens.
+pub const CLOSE_BUTTON_ID: &str = "inventory-close";
+const MAX_LISTED_FILES: usize = 20;
+
+/// What the user can do with the files of the open store.
+#[derive(Clone, PartialEq)]
+pub struct FileActions {
+    /// Adds picked files. It is `None` for a store that is not made of dropped files.
+    pub add: Option<Callback<DroppedOrPickedFiles>>,
+    /// What the latest drop did to the store that was open before it.
+    pub latest: Option<DropAction>,
+    /// Takes the other action for the latest drop.
+    pub reverse: Callback<()>,
+}
+
+/// Renders the kinds of file of an incomplete input, and what the latest drop did.
+pub fn render_inventory_notice(
+    view: &ViewProps,
+    actions: &FileActions,
+    set_dialog: &Callback<Option<Dialog>>,
+) -> Html {
+    let (outcome, language) = (&view.loaded.outcome, view.language);
+    let is_partial = actions.add.is_some() && Inventory::is_partial(outcome);
+    if !is_partial && actions.latest.is_none() {
+        return html! {};
+    }
+    let shows_kinds = is_partial || actions.latest == Some(DropAction::Add);
+    let inventory = shows_kinds.then(|| Inventory::of(outcome));
+    let kind = |kind: &FileKind| {
+        html! {
+            <li data-kind={kind.id} data-state={kind.state.id()} title={view.broker_specific_text(&format!("inventory.{}.adds", kind.id))}>
+                { view.broker_specific_text(&format!("inventory.{}", kind.id)) }{ " " }{ render_state(kind.state, language) }
+            </li>
+        }
+    };
+    html! {
+        <div class="notice" id="inventory" role="note">
+            if let Some(inventory) = &inventory {
+                <ul class="kinds">
+                    { for inventory.kinds.iter().map(kind) }
+                    if !inventory.unrecognised.is_empty() { <li data-state="unplaced">{ unrecognised_label(inventory, language) }</li> }
+                </ul>
+            }
+            { render_latest_drop(actions, language) }
+            if inventory.is_some() {
+                <button id="inventory-add" class="small" aria-haspopup="dialog" onclick={set_dialog.reform(|_| Some(Dialog::Files))}>{ language.text("inventory.add") }</button>
+            }
+        </div>
+    }
+}
+
+/// Renders the button that takes the other action for the latest drop.
+pub fn render_latest_drop(actions: &FileActions, language: Language) -> Html {
+    let (done, other) = match actions.latest {
+        Some(DropAction::Add) => ("inventory.added", "inventory.replace-instead"),
+        Some(DropAction::Replace) => ("inventory.replaced", "inventory.add-instead"),
+        None => return html! {},
+    };
+    let is_evident = actions.latest == Some(DropAction::Add);
+    html! {
+        <>
+            <p role="status" class={is_evident.then_some("visually-hidden")}>{ language.text(done) }</p>
+            <button id="drop-instead" class="small" onclick={actions.reverse.reform(|_| ())}>{ language.text(other) }</button>
+        </>
+    }
+}
+
+fn render_state(state: KindState, language: Language) -> Html {
+    let label = language.find(&format!("inventory.state.{}", state.id()));
+    match state {
+        KindState::Provided => html! { <b role="img" aria-label={label}>{ "✓" }</b> },
+        _ => html! { <b>{ label }</b> },
+    }
+}
+
+fn unrecognised_label(inventory: &Inventory, language: Language) -> String {
+    let facts = facts! { n = inventory.unrecognised.len() };
+    language.plain("inventory.unrecognised", &facts)
+}
+
+/// Renders the kinds with what each adds. `text` returns the text for a key in the broker's terms.
+pub fn render_inventory_table(
+    inventory: &Inventory,
+    language: Language,
+    text: impl Fn(&str) -> &'static str,
+) -> Html {
+    let headings = [
+        "inventory.column.kind",
+        "inventory.column.state",
+        "inventory.column.adds",
+    ];
+    html! {
+        <table id="inventory-table" class="list">
+            <thead><tr>{ for headings.map(|key| html! { <th scope="col">{ language.text(key) }</th> }) }</tr></thead>
+            <tbody>{ for inventory.kinds.iter().map(|kind| html! {
+                <tr data-kind={kind.id} data-state={kind.state.id()}>
+                    <th scope="row">{ text(&format!("inventory.{}", kind.id)) }</th>
+                    <td><b>{ text(&format!("inventory.state.{}", kind.state.id())) }</b></td>
+                    <td>{ text(&format!("inventory.{}.adds", kind.id)) }</td>
+                </tr>
+            }) }</tbody>
+        </table>
+    }
+}
+
+/// Renders the dialog with the inventory of the open store.
+pub fn render_files_dialog(
+    view: &ViewProps,
+    actions: &FileActions,
+    close: Callback<MouseEvent>,
+) -> Html {
+    let language = view.language;
+    let inventory = Inventory::of(&view.loaded.outcome);
+    let unrecognised = inventory.unrecognised.iter().take(MAX_LISTED_FILES);
+    html! {
+        <div class="veil">
+            <section id="inventory-dialog" class="card dialog inventory" role="dialog" aria-modal="true" aria-labelledby="inventory-head">
+                <h2 id="inventory-head">{ language.text("inventory.head") }</h2>
+                { render_inventory_table(&inventory, language, |key| view.broker_specific_text(key)) }
+                if !inventory.unrecognised.is_empty() {
+                    <p>{ unrecognised_label(&inventory, language) }</p>
+                    <ul class="listing">{ for unrecognised.map(|path| html! { <li><code>{ path.as_str() }</code></li> }) }</ul>
+                }
+                if let Some(add) = &actions.add {
+                    <p class="quiet">{ language.text("inventory.hint") }</p>
+                    { render_file_pickers(language, add) }
+                }
+                <button id={CLOSE_BUTTON_ID} onclick={close}>{ language.text("action.close") }</button>
+            </section>
+        </div>
+    }
+}

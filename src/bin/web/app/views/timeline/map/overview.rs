@@ -1,0 +1,75 @@
+//! The overview strip above the tracks. It shows the entire log and the zoomed range, which a click or a drag moves.
+
+use super::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor};
+use crate::app::state::{LoadedStore, PtrEqRc};
+use crate::app::views::widgets::svg;
+use storescope::language::Language;
+use storescope::view_model::common::scale;
+use storescope::view_model::diagram::{overview, steps};
+use storescope::view_model::navigation::route::Navigation;
+use yew::prelude::*;
+
+/// The properties of the overview strip.
+#[derive(PartialEq, Properties)]
+pub struct OverviewProps {
+    pub loaded: PtrEqRc<LoadedStore>,
+    /// The range of log offsets that the tracks show, or `None` for the entire log.
+    pub window: Option<(i64, i64)>,
+    pub width: f64,
+    pub language: Language,
+    pub go: Callback<Navigation>,
+}
+
+/// The share of the strip that a click zooms to if the tracks show the entire log.
+const FIRST_ZOOM_SHARE: f64 = 0.2;
+/// The minimum width of the zoomed range in pixels, so that it stays visible.
+const MIN_WINDOW_WIDTH: f64 = 4.0;
+
+/// The overview strip.
+#[component]
+pub fn Overview(props: &OverviewProps) -> Html {
+    let (loaded, window, language) = (&props.loaded, props.window, props.language);
+    let bars = use_memo(
+        (loaded.clone(), props.width, language),
+        |(loaded, width, language)| {
+            let drawn = overview::draw(&loaded.diagram_input(*language), *width);
+            let elements = drawn.elements.iter();
+            elements.map(svg::render_static_element).collect::<Html>()
+        },
+    );
+    let scale = steps::step_diagram_scale(&loaded.diagram_input(language), None, props.width);
+    let go = props.go.clone();
+    let move_window = move |event: PointerEvent| {
+        let strip = closest_target_ancestor(&event, "#overview");
+        let Some(strip) = strip.filter(|_| event.buttons() == 1) else {
+            return;
+        };
+        // If capturing fails, the drag merely ends when the pointer leaves the strip.
+        let _ = strip.set_pointer_capture(event.pointer_id());
+        let left = strip.get_bounding_client_rect().left() + NAME_COLUMN_WIDTH;
+        let x = f64::from(event.client_x()) - left;
+        let reach = scale.width * FIRST_ZOOM_SHARE / 2.0;
+        let next = match window {
+            Some(window) => {
+                let by = scale.offset(x) - window.0.midpoint(window.1);
+                scale::pan_window((scale.from, scale.to), window, by)
+            }
+            None => (scale.offset(x - reach), scale.offset(x + reach)),
+        };
+        if next.0 < next.1 {
+            go.emit(Navigation::Zoom(Some(next)));
+        }
+    };
+    let frame = window.map(|(from, to)| scale.pixel_extent(from, to, MIN_WINDOW_WIDTH));
+    html! {
+        <div id="overview" class="map overview" title={language.text("overview.title")} onpointerdown={move_window.clone()} onpointermove={move_window}>
+            <svg width={props.width.to_string()} height={overview::HEIGHT.to_string()} aria-hidden="true">
+                { (*bars).clone() }
+                if let Some((x, width)) = frame {
+                    <rect id="overview-window" x={format!("{:.1}", NAME_COLUMN_WIDTH + x)} y="1" width={format!("{width:.1}")}
+                        height={(overview::HEIGHT - 2.0).to_string()} rx="2" />
+                }
+            </svg>
+        </div>
+    }
+}

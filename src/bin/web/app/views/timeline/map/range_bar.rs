@@ -1,0 +1,84 @@
+//! The bar below the tracks that describes the selected range and leads to its messages.
+
+use crate::app::views::{ViewProps, sentence};
+use storescope::capsule::describe_read_error;
+use storescope::contents::filter::RowCategory;
+use storescope::facts;
+use storescope::language::Sentence;
+use storescope::protocol::SearchProgress;
+use storescope::store::ReadError;
+use storescope::view_model::common::broker_terms::broker_specific_text_key;
+use storescope::view_model::layout::readout;
+use storescope::view_model::navigation::route::{Route, View};
+use yew::prelude::*;
+
+/// The numbers of rows in a range, as far as they have been counted.
+pub struct RangeCounts {
+    pub range: (i64, i64),
+    /// One number for each of the first categories in [`readout::COUNTED`].
+    rows: Result<Vec<u64>, ReadError>,
+}
+
+impl RangeCounts {
+    /// Starts counting a range.
+    pub fn new(range: (i64, i64)) -> Self {
+        Self {
+            range,
+            rows: Ok(Vec::new()),
+        }
+    }
+
+    /// Returns the category to count next, or `None` if counting has ended.
+    pub fn next(&self) -> Option<RowCategory> {
+        readout::COUNTED
+            .get(self.rows.as_ref().ok()?.len())
+            .copied()
+    }
+
+    /// Records the progress of the search for the current category.
+    pub fn add(&mut self, progress: Result<SearchProgress, ReadError>) {
+        match (progress, &mut self.rows) {
+            (Ok(progress), Ok(rows)) if progress.read.next.is_none() => rows.push(progress.rows),
+            (Err(error), rows) => *rows = Err(error),
+            _ => {}
+        }
+    }
+}
+
+/// Renders the range, its counts and its buttons.
+pub fn render_range_bar(view: &ViewProps, range: (i64, i64), counts: Option<&RangeCounts>) -> Html {
+    let (outcome, language, route) = (&view.loaded.outcome, view.language, &view.route);
+    let [from, to] = [range.0, range.1].map(|end| readout::describe_offset(outcome, end, language));
+    let head = facts! { from = from, to = to, bytes = range.1.saturating_sub(range.0) };
+    let rows = counts.map(|counts| counts.rows.as_deref());
+    let says = match rows {
+        Some(Ok(&[kept, truncated, damaged])) => {
+            let key = match outcome.end.is_loaded() {
+                true => broker_specific_text_key(outcome, "range.counts", language),
+                false => "range.undecided".to_owned(),
+            };
+            let damage =
+                (damaged > 0).then(|| language.sentence("range.damaged", &facts! { n = damaged }));
+            let counts = language.sentence(&key, &facts! { kept = kept, truncated = truncated });
+            counts.then(damage.unwrap_or_default())
+        }
+        Some(Err(error)) => Sentence::plain(&describe_read_error(error, language)),
+        _ => Sentence::plain(language.text("range.counting")),
+    };
+    let count = |at: usize| Some(rows?.ok()?.get(at)?.to_string());
+    let button = |id: &'static str, key: &str, to: Route| {
+        html! { <button {id} class="small" onclick={view.navigate_on_click(to)}>{ view.broker_specific_text(key) }</button> }
+    };
+    html! {
+        <div id="range" class="range-bar" data-from={range.0.to_string()} data-to={range.1.to_string()}
+            data-kept={count(0)} data-truncated={count(1)} data-damaged={count(2)}>
+            <div aria-live="polite">
+                <p>{ sentence::render_sentence(&language.sentence("range.head", &head)) }</p>
+                <p>{ sentence::render_sentence(&says) }</p>
+            </div>
+            { button("range-messages", "range.messages", route.in_filtered(View::Messages, readout::filter_text(range))) }
+            { button("range-zoom", "range.zoom", Route { zoom: Some(range), ..route.clone() }) }
+            { button("range-clear", "range.clear", Route { range: None, ..route.clone() }) }
+        </div>
+    }
+}
