@@ -1,6 +1,6 @@
 //! Sorts files that were provided without their folders into the store's directory layout.
 //!
-//! [`super::file_kind`] recognises each file. The commit log is placed first, because only the messages that a queue file points to say
+//! The module `file_kind` recognises each file. The commit log is placed first, because only the messages that a queue file points to say
 //! which queue it belongs to. A queue file that cannot be placed is reported.
 
 use super::file_kind::{FileKind, identify_file, offset_in_name};
