@@ -163,12 +163,10 @@ fn settings(outcome: &Outcome, options: &RecoveryOptions) -> Premise {
     }
 }
 
+/// The premise has no figure, so that the output is repeatable. A finding gives the figure where it matters.
 fn space(store: &Store) -> Premise {
     match store.disk() {
-        Some(disk) => {
-            let facts = facts! { full = disk.percent(), free = disk.free };
-            Premise::with_facts(PremiseState::Read, "space.read", facts)
-        }
+        Some(_) => Premise::new(PremiseState::Read, "space.read"),
         None => Premise::new(PremiseState::Unknown, "space.unknown"),
     }
 }

@@ -165,7 +165,7 @@ fn some_directories_of_a_broker_get_no_verdict() {
 #[test]
 fn an_absent_config_folder_is_stated_and_changes_nothing() {
     let store = incident("rocketmq-4.4.0-clean-shutdown").with("--broker rocketmq-4.4.0");
-    fs::remove_dir_all(store.store.join("config")).unwrap();
+    assert!(!store.store.join("config").exists());
     let output = store.run("recover");
     assert_eq!(output.status.code(), Some(0));
     assert!(stdout(&output).contains("config/"), "{output:?}");
@@ -274,4 +274,12 @@ fn damage_in_a_compacted_log_blocks_consumers_and_is_repaired() {
     assert_eq!(plans.last().and_then(blocking), Some(1));
     assert_eq!(blocking(&plans[0]), Some(0));
     assert!(steps(&plans[0]).any(|step| step["path"] == "profiles-0/00000000000000000000.log"));
+}
+
+/// A bit is flipped in a closed log file. Started as it is, the node lost that message. With the file of another node, it lost none.
+#[test]
+fn a_dledger_node_restores_damage_that_it_would_not_fetch_again() {
+    let store = incident("rocketmq-dledger-bit-flipped").with("--broker rocketmq-4.9.7");
+    assert_eq!(advice(&store)["action"], "restore");
+    assert_eq!(advice(&store.with("--replicas 1"))["action"], "start");
 }

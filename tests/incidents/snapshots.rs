@@ -36,6 +36,20 @@ fn mask_paths_and_version(text: &str, store: &Scratch) -> String {
         .replace("`[version]`", "[version]")
 }
 
+/// Replaces the last premise of the basis, which names the user who unpacked the store.
+fn mask_owner(text: &str) -> String {
+    let start = ["Basis", "This advice assumes", "依据"]
+        .iter()
+        .find_map(|label| text.find(label))
+        .unwrap();
+    let ends = [".\n", "。\n"]
+        .iter()
+        .filter_map(|stop| text[start..].find(stop));
+    let end = start + ends.min().unwrap();
+    let owner = text[..end].rfind([';', '；']).unwrap();
+    format!("{}; [owner]{}", &text[..owner], &text[end..])
+}
+
 /// Replaces the time at which a report was created. That is the only time in it that is on or after `started`, and not in the future.
 fn mask_clock(report: &str, started: jiff::Timestamp) -> String {
     const LENGTH: usize = "2026-12-25 23:30:00.000".len();
@@ -67,7 +81,7 @@ fn assert_snapshots(name: &str, language: &str) {
     settings.set_omit_expression(true);
     let _settings = settings.bind_to_scope();
     for (command, text) in [("recover", recover), ("plan", plan), ("report", report)] {
-        let text = mask_paths_and_version(&text, &store);
+        let text = mask_owner(&mask_paths_and_version(&text, &store));
         insta::assert_snapshot!(format!("{name}-{language}-{command}"), text);
     }
 }

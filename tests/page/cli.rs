@@ -228,7 +228,16 @@ fn an_archive_is_taken_where_a_folder_is() {
     let archive = archive.to_str().unwrap();
     let from_archive = recover(archive);
     assert_eq!(exit_status(&from_archive), 1);
-    assert!(from_archive.stdout == plain.stdout);
+    // Only a directory shows the free space and the real owners.
+    let without_host = |output| {
+        let mut answer = json(output);
+        answer["advice"]["basis"]
+            .as_array_mut()
+            .unwrap()
+            .truncate(4);
+        answer
+    };
+    assert!(without_host(&from_archive) == without_host(&plain));
     assert_eq!(
         storescope(&["dump", archive]).stdout,
         storescope(&["dump", store.path()]).stdout

@@ -223,7 +223,9 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
                 .map(|hours| ("fileReservedTime".to_owned(), hours.to_string()))
                 .into_iter()
                 .collect(),
-            prefers_restore: replication == ReplicationRole::Source,
+            // A DLedger node fetches only what follows its log end, and has no repair for earlier damage.
+            prefers_restore: replication == ReplicationRole::Source
+                || replication == ReplicationRole::Follower && !is_slave,
         })
     }
 
