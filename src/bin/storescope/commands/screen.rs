@@ -42,7 +42,7 @@ pub fn summary_lines(
     for sentence in notice.iter().chain(headline) {
         top.extend(wrap::wrap_line(&sentence.to_string(), screen.width));
     }
-    let before = [
+    let mut before = [
         top,
         screen.cause_and_fix_lines(outcome),
         screen.plan_comparison_table(),
@@ -62,6 +62,12 @@ pub fn summary_lines(
         true => Vec::new(),
         false => screen.warning_lines(MAX_LINES.saturating_sub(used)),
     };
+    // The table of counts gives way if the screen is still too long. Its last rows matter least.
+    let all = before.iter().chain(&after).chain([&warnings]);
+    let excess = all.map(Vec::len).sum::<usize>().saturating_sub(MAX_LINES);
+    if let ([.., counts], false) = (&mut before, args.verbose) {
+        counts.truncate(counts.len().saturating_sub(excess));
+    }
     let sections = before.into_iter().chain([warnings]).chain(after);
     let sections: Vec<_> = sections.filter(|lines| !lines.is_empty()).collect();
     let spaced = sections.join(&String::new());
