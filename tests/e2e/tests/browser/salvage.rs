@@ -91,7 +91,7 @@ fn a_link_is_copied_without_the_clipboard_api() -> Result<()> {
 
 #[test]
 fn the_main_button_leads_to_the_export_if_that_is_the_fix() -> Result<()> {
-    let store = stores::incident("kafka-restarted-after-truncation")?;
+    let store = stores::incident("rocketmq-restarted-after-zeroed-page")?;
     let browser = start_page()?;
     browser.drop_store(&store.0)?;
     browser.click("#to-export")?;
