@@ -508,6 +508,8 @@ fn every_kind_of_finding_has_a_test() {
                 "names-of-another",
                 "names-unreadable",
                 "not-a-store",
+                "not-formatted",
+                "recovery-interrupted",
                 "offsets-reused",
                 "owners-mixed",
                 "owners-unknown",
