@@ -108,6 +108,8 @@ impl Past {
     fn fits(self, broker: Broker, topology: Topology) -> bool {
         match self {
             Self::Compaction => broker == Broker::Kafka,
+            // Without timers, RocketMQ 5.3.3 fails to delete a topic.
+            Self::RecreatedTopic => !matches!(topology, Topology::DLedger | Topology::Controller),
             Self::Repair => topology == Topology::Single,
             _ => true,
         }
