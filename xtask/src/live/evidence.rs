@@ -4,10 +4,13 @@ use super::{
     events::{Observation, Place, Traffic},
     files,
     prediction::LossRow,
-    records::{self, FIRST_FILE, LogFile, Record, Role},
+    records::{self, COMPACTED_PARTITION, FIRST_FILE, LogFile, Record, Role},
 };
 use crate::{Result, oracle::Broker};
-use std::{collections::HashMap, path::Path};
+use std::{
+    collections::{HashMap, HashSet},
+    path::Path,
+};
 
 const QUEUE_ENTRY_BYTES: usize = 20;
 
@@ -79,7 +82,22 @@ impl Evidence {
                 }
             }
         }
-        Ok(Self::new(copies))
+        let own_traces: Vec<bool> = copies.iter().map(|copy| copy.traced).collect();
+        let mut evidence = Self::new(copies);
+        let has_expired_files =
+            broker == Broker::RocketMq && logs.iter().all(|log| !log.path.ends_with(FIRST_FILE));
+        let mut started = HashSet::new();
+        for (copy, own_trace) in evidence.copies.iter_mut().zip(own_traces) {
+            let queue = &copy.place.0;
+            if own_trace {
+                started.insert(queue.clone());
+            }
+            // A later record proves nothing where compaction or retention explains the gap.
+            if queue == COMPACTED_PARTITION || has_expired_files && !started.contains(queue) {
+                copy.traced = own_trace;
+            }
+        }
+        Ok(evidence)
     }
 
     /// The copies of each queue must be in the order of their offsets.

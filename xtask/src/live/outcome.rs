@@ -105,11 +105,9 @@ impl Outcome {
             self.withheld.insert(id.into());
         } else {
             self.missing.insert(id.into());
-            // RocketMQ acknowledges a held message with its offset in an internal queue.
-            let offset_is_final =
-                broker == Broker::Kafka || message.state == State::Plain && message.due == 0;
+            // RocketMQ's retention does not run in a trial. A queue that it rebuilds can start late too.
             if let Some((queue, offset)) = &message.acknowledged_at
-                && offset_is_final
+                && broker == Broker::Kafka
                 && self
                     .seen
                     .queue_starts
@@ -142,7 +140,7 @@ mod tests {
     fn outcome(before: &str, after: &str) -> Result<Outcome> {
         let traffic = Traffic::parse(&from_shorthand(before))?;
         let seen = Observation::parse(&from_shorthand(after))?;
-        Ok(Outcome::of(Broker::RocketMq, &traffic, seen, 100))
+        Ok(Outcome::of(Broker::Kafka, &traffic, seen, 100))
     }
 
     fn ids(items: &Items) -> Vec<&str> {

@@ -83,6 +83,14 @@ impl Advice {
         self.depends_on.iter().any(|subject| subject == "role")
     }
 
+    /// Returns true if an operator who has a replica should restore files from it.
+    pub fn prefers_a_replica(&self) -> bool {
+        self.action == "restore"
+            || self
+                .sentence
+                .contains("or a replica, restore the damaged files")
+    }
+
     /// Returns the words that look like a path or the name of a log.
     fn paths(&self) -> impl Iterator<Item = &str> {
         let words = self.sentence.split_whitespace();
@@ -105,7 +113,7 @@ impl Prediction {
     /// Returns true if the advice, or the advised plan to restore, asks for the other nodes' stores.
     pub fn asks_for_other_stores(&self) -> bool {
         let mut text = self.advice.sentence.clone();
-        if self.advice.action == "restore" {
+        if self.advice.prefers_a_replica() {
             let plans = self.plans.iter().filter(|plan| !plan.is_local());
             text.extend(plans.flat_map(|plan| plan.notes.values().map(Value::to_string)));
         }

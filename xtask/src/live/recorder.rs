@@ -229,6 +229,12 @@ impl Recorder<'_> {
         }
         client.resume()?;
         client.reach("loaded")?;
+        // The controller fails with the nodes. It must not remember a failover between two kills.
+        let controller = cluster::coordinator_of(self.folder);
+        let at_kill = self.folder.join("controller-at-kill");
+        if setup.topology == Topology::Controller {
+            files::copy_store(&controller, &at_kill)?;
+        }
         self.nodes.remove(&0);
         // Otherwise the other nodes would elect a master and take the traffic.
         if setup.broker == Broker::RocketMq && setup.is_drawn() {
@@ -249,6 +255,9 @@ impl Recorder<'_> {
             thread::sleep(Duration::from_secs(1));
         }
         self.nodes.clear();
+        if setup.topology == Topology::Controller {
+            files::copy_store(&at_kill, &controller)?;
+        }
         Ok(())
     }
 }

@@ -20,6 +20,8 @@ use std::{
 
 /// The recorded traffic fits in the first file of every consume queue.
 pub const FIRST_FILE: &str = "00000000000000000000";
+/// The client `History` compacts this Kafka partition.
+pub const COMPACTED_PARTITION: &str = "profiles-0";
 const MESSAGE_MAGIC: [u8; 4] = [0xda, 0xa3, 0x20, 0xa7];
 const MESSAGE_HEADER_BYTES: usize = 88;
 /// DLedger puts each message into an entry, whose size is at offset 4.

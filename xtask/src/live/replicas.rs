@@ -52,7 +52,9 @@ fn read(broker: Broker, folder: &Path) -> Result<Logs> {
         Broker::Kafka => {
             for (partition, file) in records::segments(folder)? {
                 // Each replica compacts at its own time.
-                if !records::is_user_partition(&partition) || partition == "profiles-0" {
+                if !records::is_user_partition(&partition)
+                    || partition == records::COMPACTED_PARTITION
+                {
                     continue;
                 }
                 let bytes = files::read_written(&file)?;

@@ -134,7 +134,7 @@ impl<'a> Trial<'a> {
     ) -> Result<()> {
         let mut outcomes = Outcomes::new();
         let restored = self.restore(prediction, verdict)?;
-        let follows_restore = restored.is_some() && prediction.advice.action == "restore";
+        let follows_restore = restored.is_some() && prediction.advice.prefers_a_replica();
         outcomes.extend(restored.map(|outcome| ("restore".into(), outcome)));
         let mut advised = follows_restore.then_some(0);
         let local_choice = prediction.local_choice()?;
