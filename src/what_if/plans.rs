@@ -407,6 +407,8 @@ fn add_restore_from_backup_plan(
     if files.is_empty() {
         return;
     }
+    // A plan that has copied a replica's data was simulated, and gets everything that restoring the replica's files would.
+    let prefers_restore = prefers_restore && !best.copies_from_replica();
     let is_advised = prefers_restore && missing.is_none() || !best.is_served();
     let edits = files.into_iter().map(|path| Edit::Restore { path });
     let restore = Plan {

@@ -283,3 +283,13 @@ fn a_dledger_node_restores_damage_that_it_would_not_fetch_again() {
     assert_eq!(advice(&store)["action"], "restore");
     assert_eq!(advice(&store.with("--replicas 1"))["action"], "start");
 }
+
+/// The master has lost two pages and its queues. Copying the pages from the slave lost 16 messages, and restoring one file lost 527.
+#[test]
+fn a_simulated_copy_from_the_slave_comes_before_restoring_its_files() {
+    let options = "--broker rocketmq-5.3.3 --replicas 2";
+    let store = folder_of("rocketmq-master-two-pages", "master", options);
+    let planned = json(&with_nodes(store, &["../slave"]), "plan");
+    assert_eq!(planned["advice"]["action"], "repair");
+    assert_eq!(planned["plans"][0]["expect"]["fillers"], 0);
+}
