@@ -293,3 +293,20 @@ fn a_simulated_copy_from_the_slave_comes_before_restoring_its_files() {
     assert_eq!(planned["advice"]["action"], "repair");
     assert_eq!(planned["plans"][0]["expect"]["fillers"], 0);
 }
+
+/// The zeroed page begins in the properties of a message whose body is intact. Copied without them, the log differed from the leader's.
+#[test]
+fn a_copy_from_a_replica_begins_where_the_zeros_do() {
+    let store = folder_of(
+        "rocketmq-dledger-properties-zeroed",
+        "damaged",
+        "--broker rocketmq-4.9.7",
+    );
+    let plans = local_plans(&with_nodes(store, &["../intact"]));
+    let write = steps(&plans[0]).find(|step| step["do"] == "write").unwrap();
+    assert!(
+        write["offset"].as_u64().unwrap() <= 98_304,
+        "{}",
+        write["offset"]
+    );
+}

@@ -8,7 +8,7 @@ use crate::broker::salvage::{
 };
 use crate::contents::epochs::Epochs;
 use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of, usize_of};
+use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::rocketmq::analysis::losses::records::{self, Record};
@@ -68,6 +68,24 @@ impl ReplicaCommitLog {
             files,
         })
     }
+
+    /// Returns where damage begins that follows `entry`. Zeros can begin inside its properties, which no checksum covers.
+    fn end_of_unharmed_bytes(&self, entry: &LogEntry) -> Result<i64, ReadError> {
+        /// A message without properties ends in their length, which is 0.
+        const EMPTY_PROPERTIES_BYTES: usize = 2;
+        let place = &entry.place;
+        let Some(file) = self.store.get(&place.file) else {
+            return Ok(entry.end);
+        };
+        let range = place.offset..place.offset.saturating_add(place.length);
+        let bytes =
+            read_range(&**file, range).map_err(|error| error.in_file(place.file.as_str()))?;
+        let zeros = bytes.iter().rev().take_while(|byte| **byte == 0).count();
+        if zeros <= EMPTY_PROPERTIES_BYTES {
+            return Ok(entry.end);
+        }
+        Ok(entry.end.saturating_sub(long_of(u64_of(zeros))))
+    }
 }
 
 impl LogCopy for ReplicaCommitLog {
@@ -112,10 +130,10 @@ impl LogCopy for ReplicaCommitLog {
         let Some((first, last)) = gap.entries.first().zip(gap.entries.last()) else {
             return Ok(None);
         };
-        let from = gap
-            .previous
-            .as_ref()
-            .map_or(self.info.start.min(first.offset), |previous| previous.end);
+        let from = match &gap.previous {
+            Some(previous) => self.end_of_unharmed_bytes(previous)?,
+            None => self.info.start.min(first.offset),
+        };
         let to = gap.next.as_ref().map_or(last.end, |next| next.offset);
         let mut edits = Vec::new();
         for (start, source_path) in records::commit_log_files(source) {
