@@ -201,15 +201,23 @@ impl Analysis {
     /// Returns the startup with its counts of losses, its advice and the results under other versions. If a file could not be read for the
     /// plans, the advice is "unknown" and a finding says why.
     pub fn outcome(&self, progress: &mut dyn FnMut(Progress)) -> Result<Outcome, BadRequest> {
-        let started = self.startup(progress)?;
-        let mut outcome = started.outcome.clone();
-        self.record_assessment(&mut outcome, progress)?;
+        let mut outcome = self.outcome_without_retention(progress)?;
         if let Some(at) = self.options.at
             && let Some(forecast) = self.retention(at)
         {
             outcome.add_retention(at, forecast);
         }
         text::fill_sentences(&mut outcome);
+        Ok(outcome)
+    }
+
+    /// Like [`Self::outcome`], without the forecast of retention and without the sentences.
+    pub(crate) fn outcome_without_retention(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Outcome, BadRequest> {
+        let mut outcome = self.startup(progress)?.outcome.clone();
+        self.record_assessment(&mut outcome, progress)?;
         Ok(outcome)
     }
 

@@ -142,7 +142,7 @@ impl StoreSession {
             .map_err(|error| error.to_string())
     }
 
-    /// Returns the outcome as `recover --json` prints it. The losses are those that the page shows, which include an edit's.
+    /// Returns the outcome with its advice as JSON. The losses are those that the page shows, which include an edit's.
     fn outcome_json(
         &mut self,
         now: i64,
@@ -152,7 +152,7 @@ impl StoreSession {
         self.analysis.set_scope(AssessmentScope::at(now));
         let outcome = self
             .analysis
-            .outcome(progress)
+            .outcome_without_retention(progress)
             .map_err(|bad| bad.to_string())?;
         let mut outcome = Outcome { losses, ..outcome };
         text::fill_sentences(&mut outcome);

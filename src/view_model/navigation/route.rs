@@ -121,8 +121,8 @@ pub enum StoreSource {
     Capsule(String),
 }
 
-/// The maximum size of a capsule (a .zip file with a store's analysis) that a link can embed, in base64 characters. That is 9 KiB of data.
-pub const MAX_INLINE_CAPSULE: usize = 12 << 10;
+/// The maximum size of a capsule (a .zip file with a store's analysis) that a link can embed, in base64 characters. That is 12 KiB of data.
+pub const MAX_INLINE_CAPSULE: usize = 16 << 10;
 /// The prefix of a capsule (a .zip file with a store's analysis) that is embedded in the link as base64.
 pub const INLINE_PREFIX: &str = "data:";
 

@@ -63,7 +63,13 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     if args.sh {
         return print_repair_script(args, opened, outcome, plans, &as_it_is, &advice);
     }
-    let layout = words::best_repair(plans).map(|plan| script_layout(args, opened, plan));
+    // A script needs the store's bytes, which most capsules leave out.
+    let has_bytes = opened
+        .capsule
+        .as_ref()
+        .is_none_or(|about| about.includes_all_store_bytes());
+    let repair = words::best_repair(plans).filter(|_| has_bytes);
+    let layout = repair.map(|plan| script_layout(args, opened, plan));
     let copied = match layout {
         Some(Ok(layout)) => match sparse_copy_size(&layout) {
             Ok(bytes) => Some(bytes),

@@ -30,16 +30,20 @@ fn drop_on_page(path: &Path) -> Result<(Browser, String)> {
     let mut outcome = browser.outcome()?;
     // It mentions retention, which depends on modification times. Archives and capsules of test stores have none.
     outcome["advice"]["sentence"].take();
+    // The last premise is the owners, which only an archive shows.
+    outcome["advice"]["basis"][5].take();
     Ok((browser, outcome.to_string()))
 }
 
-/// Returns a report's lines without the creation time and the link to the picture, which a copied report does not have.
+/// Returns a report's lines without the creation time, the link to the picture, which a copied report does not have, and the basis, in which
+/// only the command line has the free space and the owners.
 fn lines(report: &str) -> Vec<&str> {
     let created = english("report.made");
     let others = [
         format!("{created}{}", english("verdict.colon")),
         format!("<dt>{created}</dt>"),
         "](".to_owned(),
+        english("report.basis").to_string(),
     ];
     let same = |line: &&str| !line.is_empty() && !others.iter().any(|other| line.contains(other));
     report.lines().filter(same).collect()
