@@ -44,7 +44,12 @@ pub fn recover(
     }
     missing::report_missing_parts(broker, store, request, outcome)?;
     let is_unformatted = outcome.hazards().any(|hazard| hazard.id == NOT_FORMATTED);
-    if outcome.end.kind == EndKind::Started && !ALL.is_store(store, &root) && !is_unformatted {
+    // Kafka refuses any foreign folder, which says nothing about a store if there is no log at all.
+    let has_no_log = outcome.end.kind == EndKind::Refused && outcome.ledger.total.bytes == 0;
+    if (outcome.end.kind == EndKind::Started || has_no_log)
+        && !ALL.is_store(store, &root)
+        && !is_unformatted
+    {
         outcome.end = StartupEnd::without_verdict("no-store");
     }
     let in_the_way = outcome.hazards().find(|hazard| hazard.blocks_startup());

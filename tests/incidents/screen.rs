@@ -4,6 +4,7 @@ use crate::scratch::{STARTUP_TIME, Scratch, cases, stdout};
 use rayon::prelude::*;
 use std::fs;
 use std::process::Command;
+use storescope::store::disk;
 use textwrap::core::display_width;
 
 #[test]
@@ -43,13 +44,18 @@ fn the_result_of_every_store_fits_one_screen_and_says_what_to_type_next() {
                     .split_once("\nCause")
                     .unwrap_or_else(|| panic!("{name}:\n{text}"));
                 let (cause, _) = cause.split_once("\nFix").unwrap();
-                // Some archives have the store in a folder beside the broker's settings.
-                let roots = ["", "store", "data"].map(|folder| store.store.join(folder));
+                // A store can be in any folder of its archive. An empty directory has no file to name.
+                let files = disk::open(&store.store, &mut drop).unwrap();
                 let is_file = |word: &str| {
-                    let path = word.trim_end_matches([',', '.']);
-                    roots.iter().any(|root| root.join(path).exists())
+                    let name = format!("/{}", word.trim_end_matches([',', '.']));
+                    let mut paths = files.files().map(|(path, _)| path).chain(files.dirs());
+                    paths.any(|path| format!("/{path}").ends_with(&name))
                 };
-                assert!(cause.split_whitespace().any(is_file), "{name}:\n{text}");
+                let is_empty = name == "kafka-directory-not-formatted";
+                assert!(
+                    is_empty || cause.split_whitespace().any(is_file),
+                    "{name}:\n{text}"
+                );
             }
         }
     });

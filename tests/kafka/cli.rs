@@ -180,7 +180,8 @@ fn every_command_reports_unreadable_files_and_none_succeeds() {
 fn losses_and_plans_report_that_a_partition_without_a_topic_id_is_not_served() {
     let on_disk = OnDisk::of("kafka_no_topic_id", "clean-shutdown");
     let said = |command: &str, more: &[&str]| {
-        let done = on_disk.call(command, more);
+        // The case has no metadata log, which suggests another directory unless the settings list only one.
+        let done = on_disk.call(command, &[more, &["--set", "log.dirs=/data"]].concat());
         let text = String::from_utf8_lossy(&done.stdout).into_owned();
         (text.contains("partition.metadata"), done.status.code())
     };

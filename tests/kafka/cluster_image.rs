@@ -172,7 +172,15 @@ fn difference(case: &Case, started: &RecoveryResult) -> Option<String> {
             let strays = strays.values().filter(|is_stray| **is_stray == true);
             // A node that lost the end of its metadata log fetches it from the other controllers before it looks for strays.
             let refetches = has_other_voters(case) && is_shortened(&case.store(), &after);
-            let strays = if refetches { 0 } else { strays.count() };
+            // A controller that exits on a torn snapshot never gets as far as the strays. The harness runs no controller.
+            let exits = finding("k-snapshot-torn")
+                .or(finding("k-only-snapshot-torn"))
+                .is_some();
+            let strays = if refetches || exits {
+                0
+            } else {
+                strays.count()
+            };
             check("told", told.into(), &strays.into());
         }
     }

@@ -8,7 +8,8 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Command;
 
-const MAX_WORDS: u64 = 245;
+/// About 90 of the words say what happened, what the advice assumes and what the files cannot show.
+const MAX_WORDS: u64 = 310;
 const MAX_CONTROLS: u64 = 25;
 
 /// Measures what is on the screen. Numbers count as words, and so do the labels of the diagram.
