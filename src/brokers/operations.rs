@@ -44,8 +44,10 @@ pub fn recover(
     }
     missing::report_missing_parts(broker, store, request, outcome)?;
     let is_unformatted = outcome.hazards().any(|hazard| hazard.id == NOT_FORMATTED);
-    // Kafka refuses any foreign folder, which says nothing about a store if there is no log at all.
-    let has_no_log = outcome.end.kind == EndKind::Refused && outcome.ledger.total.bytes == 0;
+    // Kafka refuses any foreign folder, which says nothing about a store if no file is named after an offset.
+    let has_offset_name = |path: &StorePath| path.name().starts_with("00000");
+    let has_no_log = outcome.end.kind == EndKind::Refused
+        && !store.files().any(|(path, _)| has_offset_name(path));
     if (outcome.end.kind == EndKind::Started || has_no_log)
         && !ALL.is_store(store, &root)
         && !is_unformatted
