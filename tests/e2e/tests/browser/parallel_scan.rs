@@ -193,9 +193,13 @@ fn real_stores_give_the_same_outcome_with_any_worker_pool() -> Result<()> {
             .args(["recover", "--json"])
             .arg(&store.0)
             .output()?;
-        let mut expected: Value = serde_json::from_slice(&output.stdout)?;
-        // The page computes the results of other versions only after its verdict.
-        expected.as_object_mut().unwrap().remove("candidates");
+        let expected: Value = serde_json::from_slice(&output.stdout)?;
+        let [outcome, expected] = [outcome, expected].map(|mut outcome| {
+            // A dropped folder shows neither the free space nor the owners.
+            let basis = outcome["advice"]["basis"].as_array_mut().unwrap();
+            basis.retain(|it| it["subject"] != "space" && it["subject"] != "owners");
+            outcome
+        });
         assert!(outcome == expected, "store {number}, {pool}");
     }
     Ok(())

@@ -230,7 +230,7 @@ fn a_failed_startup_is_shown_as_a_verdict() -> Result<()> {
     Ok(())
 }
 
-/// The page and the command line use the same library, so their JSON must be identical.
+/// The page and the command line use the same library, so their JSON must be identical, except for what only the host shows.
 #[test]
 fn twenty_stores_give_the_outcome_of_the_command_line_byte_for_byte() -> Result<()> {
     let storescope = e2e::command_line()?;
@@ -252,18 +252,17 @@ fn twenty_stores_give_the_outcome_of_the_command_line_byte_for_byte() -> Result<
             .arg("--json")
             .output()?;
         let theirs = String::from_utf8(line.stdout)?;
-        assert_eq!(ours, without_candidates(theirs.trim_end()), "{}", case.name);
+        let [ours, theirs] = [&ours, theirs.trim_end()].map(without_host_premises);
+        assert_eq!(ours, theirs, "{}", case.name);
     }
     Ok(())
 }
 
-/// Removes the results of other matching versions. The command line includes them, but the page computes them after its verdict.
-fn without_candidates(outcome: &str) -> String {
-    let from = outcome.find(",\"candidates\":[");
-    match from.zip(outcome.rfind(",\"advice\":")) {
-        Some((from, to)) => [&outcome[..from], &outcome[to..]].concat(),
-        None => outcome.to_owned(),
-    }
+/// Removes the last two premises of the advice: the free space and the owners. A dropped folder shows neither.
+fn without_host_premises(outcome: &str) -> String {
+    let from = outcome.rfind(",{\"subject\":\"space\"").unwrap();
+    let to = outcome.rfind("],\"dependsOn\":").unwrap();
+    [&outcome[..from], &outcome[to..]].concat()
 }
 
 /// The state of the store at one step, computed only from the outcome's JSON.
