@@ -17,6 +17,7 @@ use crate::app::query_sender::{ComparisonWorkerHandle, QuerySender};
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::landing::sentence;
 use compare::background_runs::BackgroundSimulationQueue;
+use shell::workbench::Dialog;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
@@ -53,6 +54,8 @@ pub struct ViewProps {
     pub consumer_offsets: Option<Result<PtrEqRc<ConsumerOffsets>, String>>,
     #[prop_or_default]
     pub request_offsets: Callback<()>,
+    #[prop_or_default]
+    pub open_dialog: Callback<Dialog>,
     /// Copies a text to the clipboard and shows a confirmation.
     #[prop_or_default]
     pub copy: Callback<String>,

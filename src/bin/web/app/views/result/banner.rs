@@ -2,9 +2,8 @@
 
 use super::plans::SCRIPT_FILTER;
 use crate::app::views::compare::background_runs::recovery_reached_verdict;
-use crate::app::views::widgets::focus::{element_by_id, focus_by_id};
+use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::{ViewProps, sentence};
-use gloo::timers::callback::Timeout;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::Sentence;
@@ -108,13 +107,9 @@ fn render_banner_without_advice(view: &ViewProps) -> Html {
 
 /// Renders a button that opens the Export dialog at the export of the lost messages.
 fn render_export_button(view: &ViewProps) -> Html {
-    let onclick = |_: MouseEvent| {
-        if let Some(export) = element_by_id("export") {
-            export.click();
-        }
-        // The dialog takes the focus when it opens, so move the focus after that.
-        Timeout::new(0, || focus_by_id("messages-lost")).forget();
-    };
+    let onclick = view
+        .open_dialog
+        .reform(|_: MouseEvent| Dialog::ExportLostMessages);
     html! { <button id="to-export" class="primary" aria-haspopup="dialog" {onclick}>{ view.language.text("banner.export") }</button> }
 }
 

@@ -10,6 +10,7 @@ use storescope::view_model::results::export;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+pub const SAVE_LOST_BUTTON_ID: &str = "messages-lost";
 const FILE_NAME: &str = "storescope-messages.jsonl";
 
 #[derive(PartialEq)]
@@ -69,7 +70,7 @@ pub fn MessageExportForm(view: &ViewProps) -> Html {
             <h3>{ language.text("export.messages") }</h3>
             <p>{ language.text("export.messages.holds") }</p>
             <div class="row">
-                <button id="messages-lost" disabled={is_busy} onclick={save(true)}>{ language.text("export.messages.lost") }</button>
+                <button id={SAVE_LOST_BUTTON_ID} disabled={is_busy} onclick={save(true)}>{ language.text("export.messages.lost") }</button>
                 <button id="messages-all" disabled={is_busy} onclick={save(false)}>{ language.text("export.messages.all") }</button>
                 <input id="messages-filter" ref={filter_input.clone()} type="text" placeholder="topic:orders" aria-label={language.text("export.messages.filter")} />
             </div>

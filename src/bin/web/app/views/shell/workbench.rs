@@ -1,6 +1,7 @@
 //! The frame around an open store. It shows the current view and the dialogs, and handles the keys that work in every view.
 
 use super::export::{self, ExportDialog};
+use super::export_messages;
 use super::help::{self, render_shortcuts_dialog};
 use super::inventory::{self, FileActions};
 use super::notices::render_notices;
@@ -80,6 +81,8 @@ pub enum Msg {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Dialog {
     Export,
+    /// The Export dialog, with the focus on saving the lost messages.
+    ExportLostMessages,
     Files,
     Help,
     Palette,
@@ -91,6 +94,7 @@ impl Dialog {
     fn initial_focus_id(self) -> &'static str {
         match self {
             Self::Export => export::INITIAL_FOCUS_ID,
+            Self::ExportLostMessages => export_messages::SAVE_LOST_BUTTON_ID,
             Self::Files => inventory::CLOSE_BUTTON_ID,
             Self::Help => help::CLOSE_BUTTON_ID,
             Self::Palette => palette::QUERY_FIELD_ID,
@@ -104,6 +108,8 @@ pub struct OpenStoreScreen {
     /// True if a dialog has just opened and must take the focus.
     dialog_needs_focus: bool,
     focus_before_dialog: Option<HtmlElement>,
+    /// A shortcut chosen in the palette. It waits until the palette has closed, because shortcuts are disabled while a dialog is open.
+    action_after_dialog: Option<PaletteAction>,
     /// The toast at the bottom of the page, and the timer that hides it.
     toast: Option<(String, Timeout)>,
     background: BackgroundSimulationQueue,
@@ -126,6 +132,7 @@ impl Component for OpenStoreScreen {
         Self {
             dialog_needs_focus: false,
             focus_before_dialog: None,
+            action_after_dialog: None,
             toast: None,
             background: BackgroundSimulationQueue::idle(ctx.props().is_cancelled),
             progress: None,
@@ -179,6 +186,11 @@ impl Component for OpenStoreScreen {
         {
             focus_by_id(dialog.initial_focus_id());
         }
+        if ctx.props().dialog.is_none()
+            && let Some(act) = self.action_after_dialog.take()
+        {
+            run_palette_action(&self.view_props(ctx), act);
+        }
     }
 
     fn destroy(&mut self, ctx: &Context<Self>) {
@@ -201,6 +213,10 @@ impl Component for OpenStoreScreen {
             Msg::Close => {
                 ctx.props().set_dialog.emit(None);
                 false
+            }
+            Msg::Act(act @ PaletteAction::Key(_)) => {
+                self.action_after_dialog = Some(act);
+                true
             }
             Msg::Act(act) => {
                 run_palette_action(&self.view_props(ctx), act);
@@ -275,7 +291,7 @@ impl Component for OpenStoreScreen {
                 { self.render_current_view(ctx, props.clone(), shown) }
             </main>
             { render_dialog(ctx, &props) }
-            <ExportDialog view={props} is_open={ctx.props().dialog == Some(Dialog::Export)} close={ctx.link().callback(|()| Msg::Close)} />
+            <ExportDialog view={props} is_open={matches!(ctx.props().dialog, Some(Dialog::Export | Dialog::ExportLostMessages))} close={ctx.link().callback(|()| Msg::Close)} />
             <TermTooltip language={ctx.props().view.language} />
             <div id="said" class={classes!("said", self.toast.is_some().then_some("on"))} role="status">
                 { self.toast.as_ref().map_or("", |(text, _)| text.as_str()).to_owned() }
@@ -298,6 +314,7 @@ impl OpenStoreScreen {
             copy: self.copy.clone(),
             background: self.background.clone(),
             consumer_offsets: self.consumer_offsets.clone(),
+            open_dialog: ctx.props().set_dialog.reform(Some),
             request_offsets: ctx.link().callback(|()| Msg::RequestOffsets),
             ..ctx.props().view.clone()
         }
@@ -361,7 +378,7 @@ fn render_dialog(ctx: &Context<OpenStoreScreen>, props: &ViewProps) -> Html {
             <CommandPalette view={props.clone()} views={all_views(props)} act={link.callback(Msg::Act)} close={link.callback(|()| Msg::Close)} />
         },
         // The Export dialog stays mounted, so that it keeps what the user has typed.
-        Some(Dialog::Export) | None => html! {},
+        Some(Dialog::Export | Dialog::ExportLostMessages) | None => html! {},
     }
 }
 
@@ -411,10 +428,7 @@ fn run_palette_action(props: &ViewProps, act: PaletteAction) {
     let to = |route: Route| go.emit(Navigation::To(Box::new(route)));
     match act {
         PaletteAction::View(view) => to(route.in_view(view)),
-        PaletteAction::Key(key) => {
-            // Shortcuts are disabled while the palette is open, so send the key press after the palette has closed.
-            Timeout::new(0, move || dispatch_synthetic_key_press(key)).forget();
-        }
+        PaletteAction::Key(key) => dispatch_synthetic_key_press(key),
         PaletteAction::Button("copy-json") => export::copy_outcome_json(props),
         PaletteAction::Button("copy-link") => export::copy_current_page_link(props),
         PaletteAction::Button(id) => {
