@@ -5,10 +5,12 @@
 //! | `assessment` | Keeps the plans, and the losses in a bounded size. |
 //! | `check` | Adds the grounds of the advice to the search for damage. |
 //! | `evidence` | Collects all answers for a report or a capsule. |
+//! | `repaired` | Analyses the store that a plan produces. |
 
 mod assessment;
 mod check;
 mod evidence;
+mod repaired;
 
 pub use evidence::{collect_evidence, collect_evidence_in_scope};
 

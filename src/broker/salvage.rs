@@ -6,7 +6,7 @@ use crate::contents::filter::Filter;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Finding, Location, Progress};
-use crate::store::{ReadError, Store};
+use crate::store::{ReadError, Store, StorePath};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -43,6 +43,11 @@ pub trait Salvager {
 
     /// Returns the offset at which each log ends after a successful startup.
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64>;
+
+    /// Returns the file that a running broker keeps locked in each of its directories.
+    fn lock_file(&self) -> Option<StorePath> {
+        None
+    }
 
     /// Divides a plan among the store's directories. See [`crate::salvage::copy_layout`].
     fn copy_layout<'s>(

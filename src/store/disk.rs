@@ -307,6 +307,21 @@ fn to_store_path(root: &Path, path: &Path) -> StorePath {
     })
 }
 
+/// Converts a path in a store back to a host path below `root`. An escaped name is looked up in its folder. The path need not exist.
+pub fn to_host_path(root: &Path, path: &StorePath) -> io::Result<PathBuf> {
+    let mut host = root.to_owned();
+    for name in path.as_str().split_terminator('/') {
+        let mut found = None;
+        if name.contains("\\x") && host.is_dir() {
+            let entries = fs::read_dir(&host)?.collect::<io::Result<Vec<_>>>()?;
+            let mut names = entries.iter().map(fs::DirEntry::file_name);
+            found = names.find(|entry| escape_name(entry) == name);
+        }
+        host.push(found.unwrap_or_else(|| name.into()));
+    }
+    Ok(host)
+}
+
 /// Converts a file name to text. Invalid UTF-8 bytes are escaped, so that different names stay different.
 fn escape_name(name: &OsStr) -> String {
     let mut text = String::new();
@@ -447,6 +462,10 @@ impl ReadAt for DiskFile {
 
     fn modified(&self) -> Option<i64> {
         self.modified
+    }
+
+    fn host_path(&self) -> Option<&OsStr> {
+        Some(self.path.as_os_str())
     }
 
     /// Asks the operating system whether another process holds a lock on the file, without taking the lock.

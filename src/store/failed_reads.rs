@@ -105,6 +105,10 @@ impl ReadAt for MonitoredFile {
         self.inner.is_locked()
     }
 
+    fn host_path(&self) -> Option<&std::ffi::OsStr> {
+        self.inner.host_path()
+    }
+
     fn expect_repeated_scans(&self) {
         self.inner.expect_repeated_scans();
     }

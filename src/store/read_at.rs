@@ -3,6 +3,7 @@
 use super::stripes::{ScanTask, StripeResults};
 use crate::decode::num::{u64_of, usize_of};
 use serde::{Deserialize, Serialize};
+use std::ffi::OsStr;
 use std::fmt;
 use std::io::{Read, Seek, Write};
 use std::rc::Rc;
@@ -41,6 +42,11 @@ pub trait ReadAt {
     /// Returns true if another process currently holds a lock on the file. Only a file on a local disk can report that.
     fn is_locked(&self) -> bool {
         false
+    }
+
+    /// Returns the file's path on this host, or `None` if it is not a file on a local disk.
+    fn host_path(&self) -> Option<&OsStr> {
+        None
     }
 
     /// Hints that the file will be scanned many more times, so that a cache may spend more memory on the scan results.
@@ -159,6 +165,10 @@ impl ReadAt for Rc<dyn ReadAt> {
 
     fn is_locked(&self) -> bool {
         (**self).is_locked()
+    }
+
+    fn host_path(&self) -> Option<&OsStr> {
+        (**self).host_path()
     }
 
     fn expect_repeated_scans(&self) {

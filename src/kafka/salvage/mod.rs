@@ -8,7 +8,7 @@ mod truncation;
 
 use super::analysis::consumer::LoadedBroker;
 use super::analysis::history_patterns;
-use super::format::layout::META_PROPERTIES;
+use super::format::layout::{LOCK, META_PROPERTIES};
 use super::startup::batches::read_small_file;
 use crate::broker::repaired_copy::CopyLayout;
 use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogCopies, Salvager};
@@ -86,6 +86,10 @@ impl Salvager for KafkaSalvager {
         Ok(GroupIdentity::from_iter(
             name.map(|name| (SETTING, name.trim().to_owned())),
         ))
+    }
+
+    fn lock_file(&self) -> Option<StorePath> {
+        Some(StorePath::new(LOCK))
     }
 
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64> {

@@ -79,6 +79,10 @@ impl Salvager for RocketMqSalvager {
         group_identity(store)
     }
 
+    fn lock_file(&self) -> Option<StorePath> {
+        Some(layout::lock_file())
+    }
+
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64> {
         let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
         memory

@@ -136,6 +136,10 @@ impl ReadAt for CachedFile {
         self.inner.is_locked()
     }
 
+    fn host_path(&self) -> Option<&std::ffi::OsStr> {
+        self.inner.host_path()
+    }
+
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         let end = offset.saturating_add(u64_of(buf.len()));
         if end > self.size() {

@@ -1,0 +1,64 @@
+//! The analysis of a store after a plan has been applied to it in memory.
+
+use super::{Analysis, Answers};
+use crate::broker::{BadRequest, RecoveryOptions};
+use crate::brokers::OpenedStore;
+use crate::recovery::Progress;
+use crate::recovery::edit::{self, Edit};
+use crate::recovery::result::outcome::{Fate, FileFate};
+use crate::recovery::result::plan::Plan;
+use crate::store::StorePath;
+use crate::store::find::end_of_data;
+use crate::what_if::{SimulationError, options_with_setting_edits};
+use std::ops::Range;
+use std::rc::Rc;
+
+impl Analysis {
+    /// Returns the options for a startup under `plan`. They name the version, because a repair can delete the files that showed it.
+    pub fn options_with_plan(&self, plan: &Plan) -> Result<RecoveryOptions, BadRequest> {
+        let broker = &self.startup(&mut drop)?.outcome.broker;
+        let steps: Vec<Edit> = plan.steps().cloned().collect();
+        Ok(RecoveryOptions {
+            release: Some(broker.release_option(&broker.release)),
+            ..options_with_setting_edits(&self.options, &steps)
+        })
+    }
+
+    /// Returns the analysis of the store that `plan` produces. It shares the scans of all unchanged bytes.
+    pub fn with_plan(&self, plan: &Plan) -> Result<Self, SimulationError> {
+        let steps: Vec<Edit> = plan.steps().cloned().collect();
+        let repaired = edit::apply(self.store(), &steps)?;
+        Ok(Self {
+            opened: Rc::new(OpenedStore::new(repaired, Vec::new())),
+            unedited: None,
+            options: self.options_with_plan(plan)?,
+            answers: Answers::default(),
+            ..*self
+        })
+    }
+
+    /// Returns the ranges of log files that the startup truncates or deletes, without their trailing zeros.
+    pub fn discarded_log_ranges(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Vec<(StorePath, Range<u64>)>, SimulationError> {
+        let is_log = |file: &&FileFate| ["commitLog", "segment"].contains(&file.role.as_str());
+        let mut ranges = Vec::new();
+        for fate in self.startup(progress)?.outcome.files.iter().filter(is_log) {
+            let start = match fate.fate {
+                Fate::Deleted => Some(0),
+                Fate::Cut => fate.written.or(fate.after),
+                _ => None,
+            };
+            let Some((start, file)) = start.zip(self.store().get(&fate.path)) else {
+                continue;
+            };
+            let end =
+                end_of_data(&**file, start).map_err(|error| error.in_file(fate.path.as_str()))?;
+            if start < end {
+                ranges.push((fate.path.clone(), start..end));
+            }
+        }
+        Ok(ranges)
+    }
+}
