@@ -13,6 +13,9 @@ use crate::what_if::{SimulationError, options_with_setting_edits};
 use std::ops::Range;
 use std::rc::Rc;
 
+/// The endings of segments that retention or compaction had already taken out of the log.
+const OBSOLETE_SUFFIXES: [&str; 2] = [".deleted", ".cleaned"];
+
 impl Analysis {
     /// Returns the options for a startup under `plan`. They name the version, because a repair can delete the files that showed it.
     pub fn options_with_plan(&self, plan: &Plan) -> Result<RecoveryOptions, BadRequest> {
@@ -42,7 +45,12 @@ impl Analysis {
         &self,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Vec<(StorePath, Range<u64>)>, SimulationError> {
-        let is_log = |file: &&FileFate| ["commitLog", "segment"].contains(&file.role.as_str());
+        let is_log = |file: &&FileFate| {
+            ["commitLog", "segment"].contains(&file.role.as_str())
+                && !OBSOLETE_SUFFIXES
+                    .iter()
+                    .any(|end| file.path.name().ends_with(end))
+        };
         let mut ranges = Vec::new();
         for fate in self.startup(progress)?.outcome.files.iter().filter(is_log) {
             let start = match fate.fate {

@@ -144,10 +144,7 @@ impl WhatIf {
 }
 
 /// Returns the options with every `Edit::Set` in `edits` applied. These edits change broker settings, which are not in the store's files.
-pub(crate) fn options_with_setting_edits(
-    request: &RecoveryOptions,
-    edits: &[Edit],
-) -> RecoveryOptions {
+pub fn options_with_setting_edits(request: &RecoveryOptions, edits: &[Edit]) -> RecoveryOptions {
     let mut request = request.clone();
     for edit in edits {
         if let Edit::Set { setting, value } = edit {

@@ -114,7 +114,10 @@ fn the_log_directories_of_one_broker_are_one_store() {
         &store.store,
         "$S report data disk2/kafka -o disk2/kafka/report.md",
     );
-    assert!(stderr(&inside).contains("never modified"), "{inside:?}");
+    assert!(
+        stderr(&inside).contains("belongs to the store"),
+        "{inside:?}"
+    );
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Parses and validates the command-line arguments into [`Args`].
 
 use super::clock::now_ms;
+use super::commands::repair::Mode;
 use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS, build_cli};
 use super::output_file::OutputFile;
 use super::paths::group_into_stores;
@@ -46,8 +47,10 @@ pub struct Args {
     pub filter: String,
     /// With `plan`: print a repair script.
     pub sh: bool,
-    /// With `plan --sh`: the number of the plan to print, counted from 1.
+    /// With `plan --sh` or `repair`: the number of the plan, counted from 1.
     pub plan: Option<usize>,
+    /// What `repair` writes.
+    pub repair: Mode,
     /// With `--full`: search the entire log for lost messages, even if the log is very large.
     pub full: bool,
     /// With `plan`: the speed of the broker's disk in MB/s.
@@ -80,7 +83,9 @@ impl Args {
         AssessmentScope {
             whole_log: self.full,
             all_losses: self.command == Command::Check,
-            faster_plans: self.command == Command::Plan,
+            // `--plan` counts the plans as `plan` lists them.
+            faster_plans: self.command == Command::Plan
+                || self.command == Command::Repair && self.plan.is_some(),
             now_ms: now_ms(),
         }
     }
@@ -285,6 +290,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         filter: last("filter").unwrap_or_default().to_owned(),
         sh: has("sh"),
         plan: plan.transpose()?,
+        repair: Mode::parse(|name| last(name).filter(|_| spec.uses_option(name)))?,
         full: has("full"),
         speed: speed
             .transpose()?
@@ -324,7 +330,7 @@ fn note_ignored_options(spec: &CommandSpec, has: &dyn Fn(&'static str) -> bool) 
         }
     }
     for (name, needs) in [("state", "json"), ("plan", "sh")] {
-        if has(name) && spec.uses_option(name) && !has(needs) {
+        if has(name) && spec.uses_option(name) && spec.uses_option(needs) && !has(needs) {
             queue_note(&format!("--{name} has no effect without --{needs}"));
         }
     }

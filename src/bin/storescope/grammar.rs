@@ -14,6 +14,7 @@ pub enum Command {
     Check,
     Losses,
     Plan,
+    Repair,
     Offsets,
     Report,
     Capsule,
@@ -49,7 +50,7 @@ pub const STORE_OPTIONS: [&str; 8] = [
     "store", "broker", "conf", "set", "settings", "replicas", "user", "at",
 ];
 
-pub const COMMANDS: [CommandSpec; 12] = [
+pub const COMMANDS: [CommandSpec; 13] = [
     CommandSpec {
         command: Command::Recover,
         name: "recover",
@@ -80,6 +81,24 @@ With the store of another node, a plan copies the damaged ranges from it.
 
 Exit status: 0 starting as it is loses nothing; 1 it loses messages or needs attention; 2 the broker
 does not start; 3 the store could not be read, or the arguments are wrong.",
+    },
+    CommandSpec {
+        command: Command::Repair,
+        name: "repair",
+        about: "Show a plan's changes, or apply them to a copy or to the store itself",
+        paths: "PATH... [REPLICA]...",
+        options: &["copy", "in-place", "undo", "revert", "plan", "json", "full", "language"],
+        details: "\
+Examples:
+  storescope repair /data/store
+  storescope repair /data/store --in-place --undo /other-disk/undo.zip
+  storescope repair /data/store --revert /other-disk/undo.zip
+  storescope repair /data/store --copy /other-disk/store
+
+Only --in-place and --revert change the store. After an interruption, run the same command again.
+
+Exit status: 0 nothing to repair, or the result was verified; 1 the changes were only printed, or the
+result is incomplete or not as promised; 3 nothing was written, because of a refusal or an error.",
     },
     CommandSpec {
         command: Command::Losses,
@@ -215,7 +234,7 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 29] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 33] = [
     (
         "verbose",
         None,
@@ -253,7 +272,27 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 29] = [
         None,
         "Print a script that applies the best plan to a copy of the store",
     ),
-    ("plan", Some("N"), "With --sh: use plan N"),
+    (
+        "copy",
+        Some("DIR"),
+        "Write a repaired copy into this new or empty folder",
+    ),
+    ("in-place", None, "Repair the store itself; needs --undo"),
+    (
+        "undo",
+        Some("FILE"),
+        "With --in-place: first save what changes in this new file, outside the store",
+    ),
+    (
+        "revert",
+        Some("FILE"),
+        "Restore the store from this undo file",
+    ),
+    (
+        "plan",
+        Some("N"),
+        "Apply plan N, as `storescope plan` numbers them [default: the best]",
+    ),
     (
         "speed",
         Some("MB/S"),
@@ -355,7 +394,8 @@ Start here:
   storescope recover PATH    what the next startup will do, and what to do about it
   storescope open PATH       the same in a browser
 
-PATH is a RocketMQ store, a Kafka log directory, an archive of one, or a capsule. It is only read.
+PATH is a RocketMQ store, a Kafka log directory, an archive of one, or a capsule.
+Only `repair --in-place` and `repair --revert` change it.
 `storescope COMMAND --help` shows a command's options and examples.";
 
 /// Builds the clap definition of the command line.

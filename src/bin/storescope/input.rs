@@ -49,12 +49,24 @@ pub fn read(path: &Path) -> Result<Store, String> {
 
 /// Opens the store that the arguments name, for the analysis that their command needs.
 pub fn open_analysis(args: &mut Args) -> Result<Analysis, String> {
-    let mut opened = open_paths(&args.paths, &mut args.request)?;
-    if args.command == Command::Plan {
-        add_replicas(args, &mut opened)?;
-    }
+    let mut request = args.request.clone();
+    let opened = open_with_replicas(args, &args.paths, &mut request)?;
+    args.request = request;
     let analysis = Analysis::new(opened, &args.startup_options(), args.assessment_scope());
     Ok(analysis.with_state(args.command == Command::Recover && args.state))
+}
+
+/// Like [`open_paths`], and attaches the other nodes in the arguments if the command can repair from them.
+pub fn open_with_replicas(
+    args: &Args,
+    paths: &[PathBuf],
+    request: &mut RecoveryOptions,
+) -> Result<OpenedStore, String> {
+    let mut opened = open_paths(paths, request)?;
+    if matches!(args.command, Command::Plan | Command::Repair) {
+        add_replicas(args, &mut opened)?;
+    }
+    Ok(opened)
 }
 
 /// Opens the stores after the first one on the command line, and attaches them to `opened` as replicas.

@@ -22,10 +22,6 @@ impl OutputFile {
     /// Verifies that writing `path` cannot change `stores` or any other store. Call this before the work that produces the content.
     pub fn new_outside_stores(stores: &[PathBuf], path: &Path) -> Result<Self, String> {
         let shown = path.display();
-        let parent = path
-            .parent()
-            .filter(|parent| !parent.as_os_str().is_empty());
-        let folder = parent.unwrap_or(Path::new("."));
         let replaced = match fs::symlink_metadata(path) {
             Ok(there) if there.is_file() => Some(there),
             Ok(_) => {
@@ -36,33 +32,10 @@ impl OutputFile {
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,
             Err(error) => return Err(format!("{shown}: {error}")),
         };
-        let place = if replaced.is_some() { path } else { folder };
-        for store in stores
-            .iter()
-            .filter(|store| !super::stream::is_stream(store))
-        {
-            // The input may be only part of a store, and an unexpected file anywhere in the store can stop the broker from starting.
-            let root = find_ancestor(store, is_store).unwrap_or_else(|| store.clone());
-            if disk::contains_path(&root, place)
-                .map_err(|error| format!("{}: {error}", folder.display()))?
-            {
-                return Err(format!(
-                    "{shown} belongs to the store {}, which is never modified; choose a file outside it",
-                    root.display()
-                ));
-            }
-        }
-        if let Some(other) = find_ancestor(folder, |above| {
-            is_store(above) || is_log_or_queue_folder(above)
-        }) {
-            return Err(format!(
-                "{shown} is inside {}, which looks like a broker's store; choose a file outside it",
-                other.display()
-            ));
-        }
+        ensure_outside_stores(stores, path, "file")?;
         Ok(Self {
             path: path.to_owned(),
-            folder: folder.to_owned(),
+            folder: folder_of(path).to_owned(),
             replaced,
         })
     }
@@ -91,6 +64,43 @@ impl OutputFile {
         };
         renamed.map_err(|error| error.error)
     }
+}
+
+fn folder_of(path: &Path) -> &Path {
+    let parent = path
+        .parent()
+        .filter(|parent| !parent.as_os_str().is_empty());
+    parent.unwrap_or(Path::new("."))
+}
+
+/// Fails if creating or writing `path` would change `stores` or any other store. `kind` is "file" or "folder".
+pub fn ensure_outside_stores(stores: &[PathBuf], path: &Path, kind: &str) -> Result<(), String> {
+    let (shown, folder) = (path.display(), folder_of(path));
+    let place = if path.exists() { path } else { folder };
+    for store in stores
+        .iter()
+        .filter(|store| !super::stream::is_stream(store))
+    {
+        // The input may be only part of a store, and an unexpected file anywhere in the store can stop the broker from starting.
+        let root = find_ancestor(store, is_store).unwrap_or_else(|| store.clone());
+        if disk::contains_path(&root, place)
+            .map_err(|error| format!("{}: {error}", folder.display()))?
+        {
+            return Err(format!(
+                "{shown} belongs to the store {}; choose a {kind} outside it",
+                root.display()
+            ));
+        }
+    }
+    if let Some(other) = find_ancestor(folder, |above| {
+        is_store(above) || is_log_or_queue_folder(above)
+    }) {
+        return Err(format!(
+            "{shown} is inside {}, which looks like a broker's store; choose a {kind} outside it",
+            other.display()
+        ));
+    }
+    Ok(())
 }
 
 /// Returns the nearest ancestor folder of `place` that satisfies `is_such`. Every path that leads to `place` is considered.

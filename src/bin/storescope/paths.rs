@@ -15,7 +15,7 @@ pub fn group_into_stores(
     match (command, paths.len()) {
         (_, ..=1) | (Command::Replicas, _) => Ok(apart()),
         (Command::Compare, 2) if !has_second_startup => Ok(apart()),
-        (Command::Plan | Command::Open, _) => Ok(group_by_broker(paths)),
+        (Command::Plan | Command::Repair | Command::Open, _) => Ok(group_by_broker(paths)),
         (Command::Compare | Command::Offsets, _) => match group_by_broker(paths) {
             stores if stores.len() == 1 || paths.len() == 2 => Ok(stores),
             _ => Err(

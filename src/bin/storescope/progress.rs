@@ -10,7 +10,12 @@ const UPDATE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Runs `work` and shows how many bytes it has read.
 pub fn with_read_progress<T>(work: impl FnOnce(&mut dyn FnMut(Progress)) -> T) -> T {
-    with_progress_line(format_read_progress, work)
+    with_progress_line(|progress| format_progress(progress, "read"), work)
+}
+
+/// Runs `work` and shows how many bytes it has copied.
+pub fn with_copy_progress<T>(work: impl FnOnce(&mut dyn FnMut(Progress)) -> T) -> T {
+    with_progress_line(|progress| format_progress(progress, "copied"), work)
 }
 
 /// Runs `work` and shows how many files it has listed.
@@ -35,9 +40,9 @@ fn with_progress_line<P, T>(line: fn(P) -> String, work: impl FnOnce(&mut dyn Fn
     done
 }
 
-fn format_read_progress(Progress { bytes, of }: Progress) -> String {
+fn format_progress(Progress { bytes, of }: Progress, verb: &str) -> String {
     let shown = |bytes| numbers::bytes(i64::try_from(bytes).unwrap_or(i64::MAX));
-    format!("storescope: {} of {} read", shown(bytes), shown(of))
+    format!("storescope: {} of {} {verb}", shown(bytes), shown(of))
 }
 
 fn overwrite_line(line: &str) {

@@ -365,7 +365,7 @@ fn shell_quote(text: &str) -> String {
 }
 
 /// Escapes a value for a settings file, which the brokers read as ISO-8859-1.
-fn properties_escapes(value: &str) -> String {
+pub fn properties_escapes(value: &str) -> String {
     let escape = |code: u16| match u8::try_from(code) {
         Ok(b'\\') => "\\\\".to_owned(),
         Ok(byte @ b' '..=b'~') => char::from(byte).to_string(),

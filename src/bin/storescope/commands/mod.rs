@@ -10,6 +10,7 @@ pub mod offsets;
 pub mod plan;
 pub mod recover;
 pub mod recovery;
+pub mod repair;
 pub mod replicas;
 pub mod report;
 pub mod screen;

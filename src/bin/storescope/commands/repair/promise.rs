@@ -1,0 +1,160 @@
+//! What a plan promises, and the check of the repaired files against it.
+//!
+//! An undo file keeps the promise as `plan.json`, because a half-repaired store no longer shows which plan was chosen.
+
+use super::Result;
+use super::choice::Choice;
+use crate::args::Args;
+use crate::input::open_with_replicas;
+use crate::progress::with_read_progress;
+use crate::store_writer::UndoFile;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use storescope::language::Language;
+use storescope::recovery::edit::Edit;
+use storescope::recovery::result::advice::AdvisedAction;
+use storescope::recovery::result::plan::Plan;
+use storescope::view_model::advice;
+use storescope::view_model::results::plans as words;
+use storescope::{Analysis, facts, what_if};
+
+/// The notes of a plan that say in which order to start the nodes.
+const ORDER_NOTES: [&str; 6] = [
+    "plan-if-follower",
+    "plan-if-slave",
+    "plan-must-lead",
+    "plan-needs-controllers",
+    "plan-needs-leader",
+    "plan-needs-master",
+];
+
+#[derive(Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Promise {
+    /// The number of the plan in the output of `plan`.
+    pub number: usize,
+    pub steps: Vec<Edit>,
+    /// The settings that keep retention from deleting files soon after startup.
+    pub retention: Vec<(String, String)>,
+    /// The broker version, such as `kafka-4.1.1`.
+    release: Option<String>,
+    /// The most user messages that are lost, or `None` if the broker will not start.
+    pub user_lost: Option<u64>,
+    /// What to know before the startup, by language tag.
+    notes: BTreeMap<String, Vec<String>>,
+}
+
+/// The result of assessing the repaired files.
+pub enum Verdict {
+    Holds,
+    /// The promise does not hold, for this reason.
+    Broken(String),
+}
+
+impl Promise {
+    pub fn of(analysis: &Analysis, choice: &Choice<'_>) -> Result<Self> {
+        let plan = choice.plan;
+        let options = analysis.options_with_plan(plan);
+        let notes =
+            Language::ALL.map(|language| (language.tag().to_owned(), notes(choice, language)));
+        Ok(Self {
+            number: choice.number,
+            steps: plan.steps().cloned().collect(),
+            retention: plan.retention.clone(),
+            release: options.map_err(|error| error.to_string())?.release,
+            user_lost: plan.expect.user_lost().filter(|_| plan.is_served()),
+            notes: notes.into(),
+        })
+    }
+
+    pub fn read(undo: &UndoFile) -> Result<Self> {
+        let invalid = |error| format!("{}: plan.json is invalid: {error}", undo.path().display());
+        Ok(serde_json::from_slice(&undo.plan).map_err(invalid)?)
+    }
+
+    pub fn to_json(&self) -> Result<Vec<u8>> {
+        Ok(serde_json::to_vec(self).map_err(|error| error.to_string())?)
+    }
+
+    /// Returns the side effects and conditions of the plan. The order of the nodes comes last.
+    pub fn notes(&self, language: Language) -> &[String] {
+        self.notes.get(language.tag()).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the settings that the plan changes, other than paths.
+    pub fn settings(&self) -> impl Iterator<Item = (&String, &String)> {
+        let of_steps = self.steps.iter().filter_map(|step| match step {
+            Edit::Set { setting, value } => Some((setting, value)),
+            _ => None,
+        });
+        of_steps.chain(self.retention.iter().map(|(name, value)| (name, value)))
+    }
+
+    /// Opens the repaired store at `paths` again, and compares its assessment with the promise.
+    pub fn verify(&self, args: &Args, paths: &[PathBuf]) -> Verdict {
+        let reason = self.find_breach(args, paths).unwrap_or_else(|error| {
+            Some(
+                args.language
+                    .plain("repair.broken.unread", &facts! { why = error }),
+            )
+        });
+        reason.map_or(Verdict::Holds, Verdict::Broken)
+    }
+
+    fn find_breach(
+        &self,
+        args: &Args,
+        paths: &[PathBuf],
+    ) -> std::result::Result<Option<String>, String> {
+        let mut options = args.startup_options();
+        options.release.clone_from(&self.release);
+        let opened = open_with_replicas(args, paths, &mut options)?;
+        let options = what_if::options_with_setting_edits(&options, &self.steps);
+        let analysis = Analysis::new(opened, &options, args.assessment_scope());
+        let outcome = with_read_progress(|progress| analysis.outcome(progress));
+        let outcome = outcome.map_err(|error| error.to_string())?;
+        let plans = analysis
+            .plans(&mut drop)
+            .map_err(|error| error.to_string())?;
+        let as_it_is = plans
+            .iter()
+            .find(|plan| plan.is_unrepaired() && plan.is_served());
+        let lost = as_it_is.and_then(|plan| plan.expect.user_lost());
+        // A plan other than the best one may leave damage that the best one repairs.
+        let is_incomplete = match AdvisedAction::of(&outcome, Some(plans)) {
+            AdvisedAction::Repair | AdvisedAction::Unknown => self.number == 1,
+            AdvisedAction::Start | AdvisedAction::Configure | AdvisedAction::Restore => false,
+        };
+        let is_blocked = outcome.end.beside;
+        Ok(match lost.zip(self.user_lost) {
+            Some((lost, promised)) if lost > promised => {
+                let facts = facts! { lost = lost, promised = promised };
+                Some(args.language.plain("repair.broken.loses", &facts))
+            }
+            Some(_) if !is_incomplete && !is_blocked => None,
+            _ => Some(advice::sentence(&outcome, Some(plans), args.language).to_string()),
+        })
+    }
+}
+
+fn notes(choice: &Choice<'_>, language: Language) -> Vec<String> {
+    let notes = choice.plan.notes.iter().cloned();
+    let (order, others): (Vec<_>, Vec<_>) =
+        notes.partition(|note| ORDER_NOTES.contains(&note.id.as_str()));
+    let without_order = Plan {
+        notes: others,
+        ..choice.plan.clone()
+    };
+    let mut sentences = words::describe_caveats_and_side_effects(&without_order, language);
+    let expected_log = choice.plan.log.iter();
+    sentences.extend(
+        expected_log
+            .map(|line| language.sentence("plan.expect-log", &facts! { line = &line.text })),
+    );
+    sentences.extend(order.iter().map(|note| language.finding(note)));
+    if order.is_empty() && choice.basis.role.id != "role.only-copy" {
+        sentences.push(language.sentence("repair.next.nodes", &facts! {}));
+    }
+    sentences.iter().map(ToString::to_string).collect()
+}

@@ -1,0 +1,251 @@
+//! Prints the result of the `repair` command as text or JSON, and chooses its exit status.
+
+use super::choice::Choice;
+use super::promise::{Promise, Verdict};
+use super::settings::PathSettings;
+use super::target::Target;
+use crate::args::Args;
+use crate::store_writer::{RelativePath, Step, UndoFile};
+use crate::terminal::{queue_note, terminal_width};
+use crate::wrap::wrap_line;
+use std::path::Path;
+use std::process::ExitCode;
+use storescope::facts;
+use storescope::recovery::result::advice::AdvisedAction;
+use storescope::recovery::result::outcome::SCHEMA;
+use storescope::recovery::{Fact, Facts};
+use storescope::report::script::properties_escapes;
+use storescope::view_model::results::plans as words;
+
+/// What has been written.
+pub enum Done<'a> {
+    Copy(&'a Path, PathSettings),
+    InPlace(&'a UndoFile),
+}
+
+/// The output of one run.
+pub struct Report<'a> {
+    args: &'a Args,
+    promise: &'a Promise,
+    lines: Vec<String>,
+    settings: serde_json::Map<String, serde_json::Value>,
+}
+
+impl<'a> Report<'a> {
+    pub fn new(args: &'a Args, promise: &'a Promise) -> Self {
+        Self {
+            args,
+            promise,
+            lines: Vec::new(),
+            settings: serde_json::Map::new(),
+        }
+    }
+
+    /// Prints the result for a plan that changes no file.
+    pub fn print_unchanged(mut self, choice: &Choice<'_>) -> ExitCode {
+        self.say("repair.nothing", facts! {});
+        if choice.number == 1 {
+            self.add_sentence(&choice.advice);
+        }
+        let has_settings = !choice.plan.is_unrepaired();
+        if has_settings {
+            self.add_settings("repair.settings", &[]);
+        }
+        let is_done = choice.action == AdvisedAction::Start && choice.unsettled.is_empty();
+        self.finish(None, u8::from(has_settings || !is_done))
+    }
+
+    /// Prints what a plan would change.
+    pub fn print_changes(mut self, choice: &Choice<'_>, target: &Target<'_>) -> ExitCode {
+        let (language, plan) = (self.args.language, choice.plan);
+        self.say("repair.plan", facts! { n = choice.number });
+        for sentence in words::instructions(plan, language) {
+            self.add_sentence(&format!("  - {sentence}"));
+        }
+        for sentence in words::describe_result(plan, &choice.as_it_is, language) {
+            self.add_sentence(&sentence.to_string());
+        }
+        self.lines.push(String::new());
+        self.add_steps(&target.steps);
+        self.lines.push(String::new());
+        self.add_settings("repair.settings", &[]);
+        for sentence in words::describe_caveats_and_side_effects(plan, language) {
+            self.add_sentence(&sentence.to_string());
+        }
+        match target.location_on_disk() {
+            Ok(_) => self.say("repair.next.apply", facts! {}),
+            Err(_) => self.say("repair.next.apply-elsewhere", facts! {}),
+        }
+        if let Some(text) = choice.unsettled_text(language) {
+            self.warn(&text);
+        }
+        self.finish(None, 1)
+    }
+
+    /// Assesses the files that were written, and prints the verdict and the next steps.
+    pub fn verify_and_print(mut self, done: &Done<'_>) -> ExitCode {
+        let path = |path: &Path| Fact::path(path.display().to_string());
+        let verdict = match done {
+            Done::Copy(copy, _) => {
+                self.say("repair.copied", facts! { path = path(copy) });
+                self.promise.verify(self.args, &[copy.to_path_buf()])
+            }
+            Done::InPlace(undo) => {
+                self.say("repair.repaired", facts! { path = path(undo.path()) });
+                if undo.discarded_bytes > 0 {
+                    self.say("repair.discarded", facts! { bytes = undo.discarded_bytes });
+                }
+                self.promise.verify(self.args, &self.args.paths)
+            }
+        };
+        match (&verdict, self.promise.user_lost) {
+            (Verdict::Broken(why), _) => {
+                let text = self.args.language.plain("repair.broken", &facts! {});
+                self.warn(&format!("{text} {why}"));
+            }
+            (Verdict::Holds, None | Some(0)) => self.say("repair.verified", facts! {}),
+            (Verdict::Holds, Some(lost)) => {
+                self.say("repair.verified.losses", facts! { lost = lost })
+            }
+        }
+        match done {
+            Done::Copy(_, paths) => self.add_path_settings(paths),
+            Done::InPlace(_) => self.add_settings("repair.settings", &[]),
+        }
+        let holds = matches!(verdict, Verdict::Holds);
+        if holds {
+            for note in self.promise.notes(self.args.language) {
+                self.add_sentence(note);
+            }
+        }
+        let next = match (done, holds) {
+            (Done::Copy(..), true) => "script.keep-original",
+            (Done::InPlace(_), true) => "repair.next.start",
+            (Done::Copy(..), false) => "repair.next.inspect-copy",
+            (Done::InPlace(_), false) => "repair.next.inspect",
+        };
+        self.say(next, facts! {});
+        self.finish(Some(holds), u8::from(!holds))
+    }
+
+    /// Prints that the store has been restored.
+    pub fn print_reverted(mut self) -> ExitCode {
+        self.say("repair.reverted", facts! {});
+        let names: Vec<&str> = self
+            .promise
+            .settings()
+            .map(|(name, _)| name.as_str())
+            .collect();
+        if !names.is_empty() {
+            self.say(
+                "repair.reverted.settings",
+                facts! { names = Fact::word(names.join(", ")) },
+            );
+        }
+        self.finish(Some(true), 0)
+    }
+
+    /// Adds a line for each step. Consecutive writes to one file share a line.
+    fn add_steps(&mut self, steps: &[Step]) {
+        let is_same_line = |one: &Step, next: &Step| matches!((one, next), (Step::Write(path, ..), Step::Write(other, ..)) if path == other);
+        let shown = |path: &RelativePath| Fact::path(path.to_string());
+        for group in steps.chunk_by(is_same_line) {
+            let (path, key, facts) = match &group[0] {
+                Step::Delete(path) => (path, "repair.step.delete", facts! {}),
+                Step::Create(path, bytes) => {
+                    (path, "repair.step.create", facts! { bytes = bytes.len() })
+                }
+                Step::Truncate(path, length) => {
+                    (path, "repair.step.length", facts! { length = *length })
+                }
+                Step::Rename(path, to) => (path, "repair.step.rename", facts! { to = shown(to) }),
+                Step::Write(path, offset, _) => {
+                    let lengths = group.iter().map(|step| match step {
+                        Step::Write(.., bytes) => bytes.len(),
+                        _ => 0,
+                    });
+                    let facts = facts! {
+                        bytes = lengths.sum::<usize>(),
+                        places = group.len(),
+                        offset = Fact::word(offset.to_string()),
+                    };
+                    (path, "repair.step.write", facts)
+                }
+            };
+            let change = self.args.language.plain(key, &facts);
+            self.lines.push(format!("  {path}: {change}"));
+        }
+    }
+
+    fn add_path_settings(&mut self, paths: &PathSettings) {
+        self.add_settings("script.settings", &paths.values);
+        if paths.is_inferred {
+            self.warn(&self.args.language.plain("script.log-dirs", &facts! {}));
+        }
+        for list in paths.replacements.chunk_by(|one, next| one.0 == next.0) {
+            let facts = facts! { setting = Fact::word(list[0].0.clone()) };
+            self.warn(&self.args.language.plain("script.replace-entry", &facts));
+            for (_, old, new) in list {
+                let [old, new] = [old, new].map(|path| properties_escapes(path));
+                self.add_line_or_note(format!("  {old} -> {new}"));
+            }
+        }
+        if paths.values.iter().any(|(_, value)| !value.is_ascii()) {
+            self.say("repair.settings.escapes", facts! {});
+        }
+    }
+
+    /// Adds `paths` and the plan's other settings, each on a line that can be pasted into the broker's settings file.
+    fn add_settings(&mut self, heading: &str, paths: &[(String, String)]) {
+        let paths = paths.iter().map(|(name, value)| (name, value));
+        let settings: Vec<_> = paths.chain(self.promise.settings()).collect();
+        if !settings.is_empty() {
+            self.say(heading, facts! {});
+        }
+        for (name, value) in settings {
+            self.lines
+                .push(format!("{name}={}", properties_escapes(value)));
+            self.settings.insert(name.clone(), value.as_str().into());
+        }
+    }
+
+    fn say(&mut self, key: &str, facts: Facts) {
+        self.add_sentence(&self.args.language.plain(key, &facts));
+    }
+
+    fn add_sentence(&mut self, text: &str) {
+        match terminal_width() {
+            Some(width) => self.lines.extend(wrap_line(text, width)),
+            None => self.lines.push(text.to_owned()),
+        }
+    }
+
+    /// Adds a sentence that the JSON has no member for, and that must not get lost.
+    fn warn(&mut self, text: &str) {
+        if self.args.json {
+            queue_note(text);
+        }
+        self.add_sentence(text);
+    }
+
+    fn add_line_or_note(&mut self, line: String) {
+        if self.args.json {
+            queue_note(&line);
+        }
+        self.lines.push(line);
+    }
+
+    /// `verified` is `None` if nothing was written.
+    fn finish(self, verified: Option<bool>, status: u8) -> ExitCode {
+        if !self.args.json {
+            return self.args.print_result_lines(self.lines, status);
+        }
+        let answer = serde_json::json!({
+            "schema": SCHEMA,
+            "steps": self.promise.steps,
+            "settings": self.settings,
+            "verified": verified.unwrap_or(false),
+        });
+        self.args.print_result_lines([answer.to_string()], status)
+    }
+}

@@ -1,0 +1,137 @@
+//! The settings that point a broker at a repaired copy.
+
+use super::Result;
+use super::target::Target;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use storescope::broker::repaired_copy::{PathEntry, PathSetting};
+use storescope::recovery::result::plan::Plan;
+use storescope::store::StorePath;
+use storescope::{Analysis, salvage};
+
+/// The path settings for a copy.
+#[derive(Default)]
+pub struct PathSettings {
+    /// The complete new values.
+    pub values: Vec<(String, String)>,
+    /// True if no settings file was read, so that a list may have more entries than the files suggest.
+    pub is_inferred: bool,
+    /// Lists whose other entries are unknown: the setting, the directory, and its copy.
+    pub replacements: Vec<(String, String, String)>,
+}
+
+/// Returns the absolute path of the copy. It fails if a settings file cannot name that path.
+pub fn nameable_path(folder: &Path) -> Result<PathBuf> {
+    let shown = folder.display();
+    let resolved = match folder.file_name().filter(|_| !folder.exists()) {
+        Some(name) => {
+            let parent = folder.parent().filter(|parent| *parent != Path::new(""));
+            let parent = parent.unwrap_or(Path::new("."));
+            absolute(parent).map(|parent| parent.join(name))
+        }
+        None => absolute(folder),
+    };
+    let path = resolved
+        .map_err(|error| format!("the parent folder of {shown} cannot be used: {error}"))?;
+    let why = match path.to_str() {
+        None => "it is not in UTF-8",
+        Some(text) if text.contains(',') => "the broker reads a path with a comma as a list",
+        Some(text) if text.ends_with(' ') => "it ends in a space",
+        Some(_) => return Ok(path),
+    };
+    Err(format!(
+        "a settings file cannot name {}, because {why}; choose another folder",
+        path.display()
+    )
+    .into())
+}
+
+/// On Windows, a canonical path has a prefix that Java does not accept everywhere.
+fn absolute(path: &Path) -> std::io::Result<PathBuf> {
+    let canonical = path.canonicalize()?;
+    if cfg!(windows) {
+        return std::path::absolute(path);
+    }
+    Ok(canonical)
+}
+
+/// Returns the settings for a copy of all directories in `copy`.
+pub fn for_copy(
+    analysis: &Analysis,
+    plan: &Plan,
+    target: &Target<'_>,
+    copy: &Path,
+) -> Result<PathSettings> {
+    // The layout of a plan without steps copies every directory.
+    let all_directories = Plan {
+        paths: plan.paths.clone(),
+        ..Plan::default()
+    };
+    let host_folder = target.host_folder();
+    let location = host_folder.as_deref().and_then(Path::to_str);
+    let layout = salvage::copy_layout(
+        analysis.store(),
+        analysis.options(),
+        &all_directories,
+        location,
+    );
+    let mut settings = PathSettings::default();
+    for setting in layout.map_err(|error| error.to_string())?.settings {
+        match setting {
+            PathSetting::Value {
+                name,
+                entries,
+                is_inferred,
+            } => {
+                let mut paths = Vec::new();
+                for entry in entries {
+                    match entry {
+                        PathEntry::Kept(path) => paths.push(path),
+                        PathEntry::InCopy { directory, path } => {
+                            paths.extend(paths_in_copy(target, directory, &path, copy)?)
+                        }
+                    }
+                }
+                settings.values.push((name, paths.join(",")));
+                settings.is_inferred |= is_inferred;
+            }
+            PathSetting::ReplaceEntry { name, directory } => {
+                let folder = &target.directories[directory].path;
+                let old = match target.location_on_disk() {
+                    Ok(location) => folder.under(&location.root).display().to_string(),
+                    Err(_) => format!("{}/{folder}", analysis.store().name()),
+                };
+                settings
+                    .replacements
+                    .push((name, old, folder.under(copy).display().to_string()));
+            }
+        }
+    }
+    Ok(settings)
+}
+
+/// Returns the places of a path of the store in the copy. There are several for a commit log that is spread over several folders.
+fn paths_in_copy(
+    target: &Target<'_>,
+    directory: usize,
+    path: &StorePath,
+    copy: &Path,
+) -> Result<Vec<String>> {
+    let directory = &target.directories[directory];
+    let own = directory.path.join(path.as_str())?;
+    let mut folders = BTreeSet::new();
+    if !path.as_str().is_empty() {
+        let files = directory.files.files().map(|(file, _)| file);
+        for file in files.filter(|file| file.parent() == *path) {
+            let real = directory.displaced.get(file);
+            folders.insert(real.map_or_else(|| own.clone(), |real| real.parent()));
+        }
+    }
+    if folders.is_empty() {
+        folders.insert(own);
+    }
+    let paths = folders
+        .iter()
+        .map(|folder| folder.under(copy).display().to_string());
+    Ok(paths.collect())
+}

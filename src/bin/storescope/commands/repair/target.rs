@@ -1,0 +1,245 @@
+//! Maps the steps of a plan to the files on this host.
+//!
+//! The analysis sees one tree, which may have been joined from several log directories or commit log folders.
+
+use super::Result;
+use crate::args::Args;
+use crate::store_writer::copy::Original;
+use crate::store_writer::{Listing, RelativePath, Step, StoreLocation};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use storescope::broker::repaired_copy::{CopyLayout, PlannedDirectory};
+use storescope::recovery::edit::Edit;
+use storescope::recovery::result::plan::Plan;
+use storescope::store::{ReadAt, Store, StorePath, disk};
+use storescope::{Analysis, brokers, salvage};
+
+/// The files that a plan changes. All paths are relative to the input's root.
+pub struct Target<'a> {
+    analysis: &'a Analysis,
+    /// It is `None` for an archive or a capsule.
+    location: Option<StoreLocation>,
+    /// The directories in the order of [`CopyLayout::directories`].
+    pub directories: Vec<Directory<'a>>,
+    pub steps: Vec<Step>,
+}
+
+/// One directory of the broker.
+pub struct Directory<'a> {
+    pub path: RelativePath,
+    pub files: &'a Store,
+    /// The files that the analysis took from another folder, with their real paths.
+    pub displaced: BTreeMap<StorePath, RelativePath>,
+}
+
+impl<'a> Target<'a> {
+    pub fn locate(args: &Args, analysis: &'a Analysis, plan: &Plan) -> Result<Self> {
+        let layout = salvage::copy_layout(analysis.store(), analysis.options(), plan, None);
+        let layout: CopyLayout<'a> = layout.map_err(|error| error.to_string())?;
+        let mut files = layout.directories.iter().flat_map(|one| one.files.files());
+        let is_on_disk = args.paths.iter().all(|path| path.is_dir())
+            && analysis.opened().capsule.is_none()
+            && files.all(|(_, file)| file.host_path().is_some());
+        let root = is_on_disk.then(|| disk::common_folder(&args.paths));
+        let root = root.transpose().map_err(|error| error.to_string())?;
+        let (mut directories, mut steps) = (Vec::new(), Vec::new());
+        for planned in &layout.directories {
+            let folder = match analysis.store().has_several_directories() {
+                true => planned.folder.clone(),
+                false => folder_of_store(analysis),
+            };
+            let directory = Directory::new(root.as_deref(), &folder, planned.files)?;
+            steps.extend(directory.steps(root.as_deref(), planned)?);
+            directories.push(directory);
+        }
+        Ok(Self {
+            analysis,
+            location: root
+                .map(|root| location(analysis, root, &directories))
+                .transpose()?,
+            directories,
+            steps,
+        })
+    }
+
+    /// Returns the store's folder, or the one above its directories, if it is on this host.
+    pub fn host_folder(&self) -> Option<PathBuf> {
+        let root = &self.location.as_ref()?.root;
+        match self.directories.as_slice() {
+            [only] => Some(only.path.under(root)),
+            _ => Some(root.clone()),
+        }
+    }
+
+    /// Fails unless the store is a complete one in a folder of this host.
+    pub fn location_on_disk(&self) -> Result<&StoreLocation> {
+        self.ensure_complete()?;
+        let why = "the store is in an archive or a capsule, which cannot be changed in place; give the broker's own directory";
+        Ok(self.location.as_ref().ok_or(why.to_owned())?)
+    }
+
+    /// Returns the source for a copy.
+    pub fn original<'s>(&'s self, analysed: &'s Listing) -> Result<Original<'s>> {
+        self.ensure_complete()?;
+        let directories = self
+            .directories
+            .iter()
+            .map(|one| (one.path.clone(), one.files));
+        Ok(match &self.location {
+            Some(location) => Original::OnDisk(location, analysed),
+            None => Original::Archived(directories.collect()),
+        })
+    }
+
+    fn ensure_complete(&self) -> Result<()> {
+        let opened = self.analysis.opened();
+        let why = match &opened.capsule {
+            Some(about) if !about.includes_all_store_bytes() => {
+                "a capsule does not hold all files of the store; repair the store itself"
+            }
+            _ if opened.stores.is_empty() => {
+                "these files are only a part of a store; give the broker's complete directory"
+            }
+            _ => return Ok(()),
+        };
+        Err(why.to_owned().into())
+    }
+
+    /// Converts ranges of the repaired store's files to ranges of the files that are on disk now. Bytes that the plan adds are left out.
+    pub fn in_original_files(
+        &self,
+        plan: &Plan,
+        ranges: Vec<(StorePath, Range<u64>)>,
+    ) -> Result<Vec<(RelativePath, Range<u64>)>> {
+        let root = &self.location_on_disk()?.root;
+        let steps: Vec<&Edit> = plan.steps().collect();
+        let mut converted = Vec::new();
+        for (path, range) in ranges {
+            let old_path = steps.iter().rev().fold(&path, |path, step| match step {
+                Edit::Rename { path: from, to } if to == path => from,
+                _ => path,
+            });
+            if let Some(file) = self.analysis.store().get(old_path)
+                && let Some(host) = file.host_path()
+                && range.start < file.size()
+            {
+                let path = RelativePath::below(root, Path::new(host))?;
+                converted.push((path, range.start..range.end.min(file.size())));
+            }
+        }
+        Ok(converted)
+    }
+}
+
+/// Returns the folder in the input of a store that has one directory.
+fn folder_of_store(analysis: &Analysis) -> StorePath {
+    let chosen = analysis.options().store.as_ref();
+    StorePath::new(
+        chosen
+            .or(analysis.opened().stores.first())
+            .map_or("", String::as_str),
+    )
+}
+
+fn location(analysis: &Analysis, root: PathBuf, own: &[Directory<'_>]) -> Result<StoreLocation> {
+    let salvager = brokers::broker_for(analysis.store(), analysis.options()).salvager();
+    let mut lock_files = Vec::new();
+    if let Some(name) = salvager.and_then(|salvager| salvager.lock_file()) {
+        for directory in own {
+            lock_files.push(directory.path.join(name.as_str())?);
+        }
+    }
+    let displaced = own.iter().flat_map(|one| one.displaced.values());
+    let mut all: BTreeSet<_> = displaced.map(RelativePath::parent).collect();
+    all.extend(own.iter().map(|one| one.path.clone()));
+    let is_outermost = |path: &&RelativePath| !path.ancestors().any(|above| all.contains(&above));
+    Ok(StoreLocation {
+        root,
+        directories: all.iter().filter(is_outermost).cloned().collect(),
+        lock_files,
+    })
+}
+
+/// Returns the real name of a path below `folder`. The analysis escapes names that are not in UTF-8.
+fn resolve(root: Option<&Path>, folder: &RelativePath, path: &StorePath) -> Result<RelativePath> {
+    let literal = folder.join(path.as_str())?;
+    let Some(root) = root else {
+        return Ok(literal);
+    };
+    let host = disk::to_host_path(&folder.under(root), path);
+    RelativePath::below(root, &host.map_err(|error| format!("{literal}: {error}"))?)
+}
+
+impl<'a> Directory<'a> {
+    fn new(root: Option<&Path>, folder: &StorePath, files: &'a Store) -> Result<Self> {
+        let path = resolve(root, &RelativePath::default(), folder)?;
+        let mut displaced = BTreeMap::new();
+        for (name, file) in files.files() {
+            if let Some((root, host)) = root.zip(file.host_path()) {
+                let real = RelativePath::below(root, Path::new(host))?;
+                if real != resolve(Some(root), &path, name)? {
+                    displaced.insert(name.clone(), real);
+                }
+            }
+        }
+        Ok(Self {
+            path,
+            files,
+            displaced,
+        })
+    }
+
+    /// Returns where a file is, or where a new one belongs: in the folder that the files beside it were taken from.
+    fn place_of(&self, root: Option<&Path>, path: &StorePath) -> Result<RelativePath> {
+        if let Some(real) = self.displaced.get(path) {
+            return Ok(real.clone());
+        }
+        let is_new = self.files.get(path).is_none() && !self.files.is_dir(path);
+        let mut displaced = self.displaced.iter();
+        match displaced.find(|(other, _)| is_new && other.parent() == path.parent()) {
+            Some((_, neighbour)) => neighbour.parent().join(path.name()),
+            None => resolve(root, &self.path, path),
+        }
+    }
+
+    fn steps(&self, root: Option<&Path>, planned: &PlannedDirectory<'_>) -> Result<Vec<Step>> {
+        let mut renamed: BTreeMap<&StorePath, RelativePath> = BTreeMap::new();
+        let mut steps = Vec::new();
+        for edit in &planned.steps {
+            let Some(path) = edit.path() else { continue };
+            let place = match renamed.get(path) {
+                Some(place) => place.clone(),
+                None => self.place_of(root, path)?,
+            };
+            match edit {
+                Edit::Delete { .. } => {
+                    let inside = self
+                        .displaced
+                        .iter()
+                        .filter(|(file, _)| file.below(path).is_some());
+                    steps.extend(inside.map(|(_, real)| Step::Delete(real.clone())));
+                    steps.push(Step::Delete(place));
+                }
+                Edit::Create { bytes, .. } => steps.push(Step::Create(place, bytes.0.clone())),
+                Edit::Truncate { length, .. } => steps.push(Step::Truncate(place, *length)),
+                Edit::Write { offset, bytes, .. } => {
+                    steps.push(Step::Write(place, *offset, bytes.0.clone()))
+                }
+                Edit::Rename { to, .. } => {
+                    // A file stays on its disk.
+                    let new_place = if to.parent() == path.parent() && self.files.get(to).is_none()
+                    {
+                        place.parent().join(to.name())?
+                    } else {
+                        self.place_of(root, to)?
+                    };
+                    renamed.insert(to, new_place.clone());
+                    steps.push(Step::Rename(place, new_place));
+                }
+                Edit::Set { .. } | Edit::Restore { .. } => {}
+            }
+        }
+        Ok(steps)
+    }
+}

@@ -1,0 +1,469 @@
+//! Derives the two states of each file from the steps of a plan. It only reads the store.
+
+use super::attributes::Attributes;
+use super::changes::{
+    Changes, Extent, FileChange, FileState, FolderChange, SavedBytes, Side, States,
+};
+use super::content::{
+    Input, PAGE, chunks, complete_pages, is_zeros, merged, overlap, pages, relative_to,
+};
+use super::error::{AtPath, Result, if_present};
+use super::path::{RelativePath, encode};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, Metadata};
+use std::ops::Range;
+use std::path::Path;
+
+/// One step of a plan, with a path on this host. It has the meaning of the [`storescope::recovery::edit::Edit`] of the same name.
+#[derive(Clone, Debug)]
+pub enum Step {
+    Delete(RelativePath),
+    Create(RelativePath, Vec<u8>),
+    Truncate(RelativePath, u64),
+    Write(RelativePath, u64, Vec<u8>),
+    Rename(RelativePath, RelativePath),
+}
+
+/// The changes of a repair, with the bytes that it writes.
+pub struct Draft {
+    pub changes: Changes,
+    pub repaired_bytes: Vec<u8>,
+}
+
+impl SavedBytes for Draft {
+    fn read(&self, side: Side, range: Range<u64>) -> Result<Vec<u8>> {
+        match side {
+            Side::Repaired => Ok(self.repaired_bytes[relative_to(0, &range)].to_vec()),
+            Side::Original => Err("only an undo file has the original bytes".to_owned().into()),
+        }
+    }
+}
+
+impl Draft {
+    /// Works out what `steps` do to the files below `root`. The attributes of `also_folders` are recorded too.
+    pub fn new(root: &Path, steps: &[Step], also_folders: &[RelativePath]) -> Result<Self> {
+        let mut tree = EditedTree {
+            root,
+            files: BTreeMap::new(),
+            deleted_folders: BTreeSet::new(),
+        };
+        steps.iter().try_for_each(|step| tree.apply(step))?;
+        let mut recorder = Recorder {
+            root,
+            original_length: 0,
+            repaired_bytes: Vec::new(),
+            new_file_attributes: BTreeMap::new(),
+        };
+        let mut files = Vec::new();
+        for (original, repaired) in tree.pairs() {
+            files.push(recorder.record(original, repaired)?);
+        }
+        let folders = tree.folder_changes(&files, also_folders)?;
+        Ok(Self {
+            changes: Changes { files, folders },
+            repaired_bytes: recorder.repaired_bytes,
+        })
+    }
+}
+
+/// The content of a file after some steps.
+#[derive(Clone, Default)]
+struct EditedFile {
+    /// The file on disk whose first `kept_length` bytes are below the written pages.
+    source: Option<RelativePath>,
+    kept_length: u64,
+    length: u64,
+    /// The writes in order. None ends after `length`.
+    writes: Vec<(u64, Vec<u8>)>,
+}
+
+impl EditedFile {
+    fn set_length(&mut self, length: u64) {
+        self.length = length;
+        self.kept_length = self.kept_length.min(length);
+        for (offset, bytes) in &mut self.writes {
+            bytes.truncate(length.saturating_sub(*offset) as usize);
+        }
+    }
+
+    fn write(&mut self, offset: u64, bytes: &[u8]) {
+        self.length = self.length.max(offset + bytes.len() as u64);
+        self.writes.push((offset, bytes.to_vec()));
+    }
+
+    fn written_ranges(&self) -> impl Iterator<Item = Range<u64>> {
+        let writes = self.writes.iter().filter(|(_, bytes)| !bytes.is_empty());
+        writes.map(|(offset, bytes)| *offset..offset + bytes.len() as u64)
+    }
+
+    fn read(&self, source: Option<&Input>, range: Range<u64>) -> Result<Vec<u8>> {
+        let mut bytes = match source.zip(overlap(&range, &(0..self.kept_length))) {
+            Some((source, kept)) => source.read(kept)?,
+            None => Vec::new(),
+        };
+        bytes.resize((range.end - range.start) as usize, 0);
+        for (offset, written) in &self.writes {
+            if let Some(part) = overlap(&range, &(*offset..offset + written.len() as u64)) {
+                bytes[relative_to(range.start, &part)]
+                    .copy_from_slice(&written[relative_to(*offset, &part)]);
+            }
+        }
+        Ok(bytes)
+    }
+}
+
+/// What the steps have done to one path.
+struct EditedPath {
+    was_file: bool,
+    now: Option<EditedFile>,
+}
+
+/// The files on disk with the steps so far applied in memory.
+struct EditedTree<'r> {
+    root: &'r Path,
+    files: BTreeMap<RelativePath, EditedPath>,
+    deleted_folders: BTreeSet<RelativePath>,
+}
+
+/// The path of a file in the original state, and its path and content in the repaired state.
+type Pair<'t> = (
+    Option<&'t RelativePath>,
+    Option<(&'t RelativePath, &'t EditedFile)>,
+);
+
+impl EditedTree<'_> {
+    fn apply(&mut self, step: &Step) -> Result<()> {
+        match step {
+            Step::Delete(path) => {
+                self.delete_on_disk(path, None)?;
+                let inside = self.files.range_mut(path..);
+                for (_, edited) in inside.take_while(|(file, _)| file.is_within(path)) {
+                    edited.now = None;
+                }
+            }
+            Step::Create(path, bytes) => self
+                .file(path)?
+                .insert(EditedFile::default())
+                .write(0, bytes),
+            Step::Truncate(path, length) => {
+                if let Some(file) = self.file(path)? {
+                    file.set_length(*length);
+                }
+            }
+            Step::Write(path, offset, bytes) => {
+                if let Some(file) = self.file(path)? {
+                    file.write(*offset, bytes);
+                }
+            }
+            Step::Rename(path, to) => {
+                if let Some(file) = self.file(path)?.take() {
+                    *self.file(to)? = Some(file);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the current content at a path, which is `None` if there is no file.
+    fn file(&mut self, path: &RelativePath) -> Result<&mut Option<EditedFile>> {
+        use std::collections::btree_map::Entry;
+        let unknown = match self.files.entry(path.clone()) {
+            Entry::Occupied(known) => return Ok(&mut known.into_mut().now),
+            Entry::Vacant(unknown) => unknown,
+        };
+        let host = path.under(self.root);
+        let meta = if_present(fs::metadata(&host)).at(&host)?;
+        if let Some(meta) = &meta
+            && !meta.is_file()
+            && !meta.is_dir()
+        {
+            return Err("this is not a regular file; move it out of the store").at(&host);
+        }
+        let now = meta.filter(Metadata::is_file).map(|meta| EditedFile {
+            source: Some(path.clone()),
+            kept_length: meta.len(),
+            length: meta.len(),
+            writes: Vec::new(),
+        });
+        let was_file = now.is_some() || host.is_symlink() && !host.is_dir();
+        Ok(&mut unknown.insert(EditedPath { was_file, now }).now)
+    }
+
+    /// Deletes what is on disk at and below a path, and returns true if nothing stays there. A folder that is a mount point or a symbolic
+    /// link is only emptied, so that the broker keeps using the disk that the operator chose. `visited` are the real paths above it.
+    fn delete_on_disk(
+        &mut self,
+        path: &RelativePath,
+        visited: Option<&Visited<'_>>,
+    ) -> Result<bool> {
+        let host = path.under(self.root);
+        if !host.is_dir() {
+            *self.file(path)? = None;
+            return Ok(true);
+        }
+        let real = host.canonicalize().at(&host)?;
+        let parent = path.parent().under(self.root).canonicalize().at(&host)?;
+        if parent.starts_with(&real) || visited.is_some_and(|above| above.is_within(&real)) {
+            return Err("this link leads to a folder above it; remove the link").at(&host);
+        }
+        let here = Visited {
+            real: &real,
+            above: visited,
+        };
+        let mut is_removed = !host.is_symlink() && is_same_device(&real, &parent)?;
+        for entry in fs::read_dir(&host).at(&host)? {
+            let inner = path.join(entry.at(&host)?.file_name())?;
+            is_removed &= !inner.is_lost_and_found() && self.delete_on_disk(&inner, Some(&here))?;
+        }
+        if is_removed {
+            self.deleted_folders.insert(path.clone());
+        }
+        Ok(is_removed)
+    }
+
+    /// Pairs the states of each file. A rename stays one only if neither of its paths is used again; otherwise the content is rewritten.
+    fn pairs(&self) -> Vec<Pair<'_>> {
+        let is_vacated = |path: &&RelativePath| self.files[*path].now.is_none();
+        let mut pairs = Vec::new();
+        for (path, edited) in &self.files {
+            if let Some(file) = &edited.now {
+                let original = match edited.was_file {
+                    true => Some(path),
+                    false => file.source.as_ref().filter(is_vacated),
+                };
+                pairs.push((original, Some((path, file))));
+            }
+        }
+        let used: BTreeSet<_> = pairs.iter().filter_map(|(original, _)| *original).collect();
+        let deleted = self.files.iter();
+        let deleted = deleted.filter(|(path, edited)| edited.was_file && !used.contains(path));
+        pairs.extend(deleted.map(|(path, _)| (Some(path), None)));
+        pairs
+    }
+
+    fn folder_changes(
+        &self,
+        files: &[FileChange],
+        also: &[RelativePath],
+    ) -> Result<Vec<FolderChange>> {
+        let is_folder = |path: &RelativePath| path.under(self.root).is_dir();
+        let repaired = files
+            .iter()
+            .filter_map(|file| file.states.repaired.as_ref());
+        let needed: BTreeSet<_> = repaired.flat_map(|file| file.path.ancestors()).collect();
+        let created = needed.iter().filter(|path| !is_folder(path));
+        let mut paths: BTreeSet<_> = also.iter().cloned().collect();
+        for folder in created.chain(&self.deleted_folders) {
+            paths.extend([folder.clone(), folder.parent()]);
+        }
+        let states = files.iter().flat_map(|file| file.states.iter());
+        paths.extend(states.map(|file| file.path.parent()));
+        let change = |path: RelativePath| {
+            let existing = existing_folder_attributes(self.root, &path)?;
+            let is_deleted = self.deleted_folders.contains(&path) && !needed.contains(&path);
+            let states = States {
+                original: is_folder(&path).then_some(existing),
+                repaired: (!is_deleted).then_some(existing.without_time()),
+            };
+            Ok(FolderChange { path, states })
+        };
+        paths.into_iter().map(change).collect()
+    }
+}
+
+/// The real paths of the folders that a deletion has entered.
+struct Visited<'p> {
+    real: &'p Path,
+    above: Option<&'p Visited<'p>>,
+}
+
+impl Visited<'_> {
+    fn is_within(&self, folder: &Path) -> bool {
+        self.real.starts_with(folder) || self.above.is_some_and(|above| above.is_within(folder))
+    }
+}
+
+/// Turns edited files into their two states, and assigns each extent its place in the saved bytes.
+struct Recorder<'r> {
+    root: &'r Path,
+    original_length: u64,
+    repaired_bytes: Vec<u8>,
+    /// The attributes of new files by folder, because a folder may get thousands of them.
+    new_file_attributes: BTreeMap<RelativePath, Attributes>,
+}
+
+impl Recorder<'_> {
+    fn record(
+        &mut self,
+        original: Option<&RelativePath>,
+        repaired: Option<(&RelativePath, &EditedFile)>,
+    ) -> Result<FileChange> {
+        let mut change = FileChange {
+            states: States {
+                original: None,
+                repaired: None,
+            },
+            shared_length: 0,
+            patches: Vec::new(),
+            shared_checksum: 0,
+        };
+        if let Some((_, file)) = repaired
+            && let Some(source) = original.filter(|path| file.source.as_ref() == Some(*path))
+        {
+            let input = Input::open(&source.under(self.root))?;
+            change.shared_length = file.kept_length;
+            change.patches = changed_pages(file, &input)?;
+            change.shared_checksum = input.checksum(&change.shared_ranges())?;
+        }
+        if let Some(path) = original {
+            change.states.original =
+                Some(self.original_state(path, &change, repaired.is_none())?);
+        }
+        if let Some((path, file)) = repaired {
+            change.states.repaired = Some(self.repaired_state(path, file, &change)?);
+        }
+        Ok(change)
+    }
+
+    fn original_state(
+        &mut self,
+        path: &RelativePath,
+        change: &FileChange,
+        is_deleted: bool,
+    ) -> Result<FileState> {
+        let host = path.under(self.root);
+        let mut state = FileState {
+            path: path.clone(),
+            length: 0,
+            attributes: Attributes::default(),
+            link: None,
+            extents: Vec::new(),
+        };
+        if is_deleted && host.is_symlink() {
+            state.link = Some(encode(fs::read_link(&host).at(&host)?.as_os_str()));
+            return Ok(state);
+        }
+        let (meta, input) = (fs::metadata(&host).at(&host)?, Input::open(&host)?);
+        state.length = meta.len();
+        state.attributes = Attributes::of(&meta);
+        for range in change.changed_ranges(state.length) {
+            for chunk in input.data_ranges(range)?.into_iter().flat_map(chunks) {
+                for (page, bytes) in pages(chunk.start, &input.read(chunk)?) {
+                    let saved = (!is_zeros(bytes)).then_some(self.original_length);
+                    self.original_length += saved.map_or(0, |_| bytes.len() as u64);
+                    append_extent(&mut state.extents, page, saved);
+                }
+            }
+        }
+        Ok(state)
+    }
+
+    fn repaired_state(
+        &mut self,
+        path: &RelativePath,
+        file: &EditedFile,
+        change: &FileChange,
+    ) -> Result<FileState> {
+        let source = file.source.as_ref().map(|path| path.under(self.root));
+        let source = source.as_deref().map(Input::open).transpose()?;
+        let mut filled: Vec<_> = file.written_ranges().collect();
+        if let Some(source) = &source {
+            filled.extend(source.data_ranges(change.shared_length..file.kept_length)?);
+        }
+        let tail = change.shared_length..file.length;
+        let filled = filled.iter().filter_map(|range| overlap(range, &tail));
+        let mut extents = Vec::new();
+        let ranges = merged(filled.chain(change.patches.iter().cloned()));
+        for chunk in ranges.into_iter().flat_map(chunks) {
+            for (page, bytes) in pages(chunk.start, &file.read(source.as_ref(), chunk)?) {
+                let saved = (!is_zeros(bytes)).then_some(self.repaired_bytes.len() as u64);
+                if saved.is_some() {
+                    self.repaired_bytes.extend_from_slice(bytes);
+                }
+                append_extent(&mut extents, page, saved);
+            }
+        }
+        // A changed file keeps its time, because the brokers' retention goes by it.
+        let attributes = match &change.states.original {
+            Some(original) => original.attributes,
+            None => self.attributes_in(path.parent())?,
+        };
+        Ok(FileState {
+            path: path.clone(),
+            length: file.length,
+            attributes,
+            link: None,
+            extents,
+        })
+    }
+
+    fn attributes_in(&mut self, folder: RelativePath) -> Result<Attributes> {
+        if let Some(known) = self.new_file_attributes.get(&folder) {
+            return Ok(*known);
+        }
+        let attributes = attributes_for_new_file(self.root, &folder)?;
+        self.new_file_attributes.insert(folder, attributes);
+        Ok(attributes)
+    }
+}
+
+/// Returns the pages of the kept part of a file that the writes really change.
+fn changed_pages(file: &EditedFile, source: &Input) -> Result<Vec<Range<u64>>> {
+    let written = merged(file.written_ranges().map(|range| complete_pages(&range)));
+    let kept = 0..file.kept_length;
+    let written = written.iter().filter_map(|range| overlap(range, &kept));
+    let mut changed = Vec::new();
+    for chunk in written.flat_map(chunks) {
+        let old = source.read(chunk.clone())?;
+        let new = file.read(Some(source), chunk.clone())?;
+        let pairs = pages(chunk.start, &old).zip(new.chunks(PAGE as usize));
+        changed.extend(pairs.filter_map(|((page, old), new)| (old != new).then_some(page)));
+    }
+    Ok(merged(changed))
+}
+
+/// Adds a range after the last extent, or extends that one. Saved bytes are appended in order, so adjacent ones are contiguous.
+fn append_extent(extents: &mut Vec<Extent>, range: Range<u64>, saved: Option<u64>) {
+    match extents.last_mut() {
+        Some(last) if last.range.end == range.start && last.saved.is_some() == saved.is_some() => {
+            last.range.end = range.end;
+        }
+        _ => extents.push(Extent { range, saved }),
+    }
+}
+
+/// Returns the attributes of a folder, or of the nearest one above it that exists.
+fn existing_folder_attributes(root: &Path, folder: &RelativePath) -> Result<Attributes> {
+    let host = folder.under(root);
+    let existing = host.ancestors().find(|path| path.is_dir()).unwrap_or(root);
+    Ok(Attributes::of(&fs::metadata(existing).at(existing)?))
+}
+
+/// Returns the owner and mode that most files in a folder have, or else those that the folder suggests. The top of a volume often
+/// belongs to root, although the broker's user owns everything in it.
+pub(super) fn attributes_for_new_file(root: &Path, folder: &RelativePath) -> Result<Attributes> {
+    let host = folder.under(root);
+    let mut counts: BTreeMap<Attributes, usize> = BTreeMap::new();
+    for entry in if_present(fs::read_dir(&host))
+        .at(&host)?
+        .into_iter()
+        .flatten()
+    {
+        let meta = entry.and_then(|entry| entry.metadata()).at(&host)?;
+        if meta.is_file() {
+            *counts
+                .entry(Attributes::of(&meta).without_time())
+                .or_default() += 1;
+        }
+    }
+    if let Some((commonest, _)) = counts.into_iter().max_by_key(|(_, count)| *count) {
+        return Ok(commonest);
+    }
+    let mut attributes = existing_folder_attributes(root, folder)?.without_time();
+    attributes.mode = attributes.mode.map(|mode| mode & 0o666);
+    Ok(attributes)
+}
+
+fn is_same_device(one: &Path, other: &Path) -> Result<bool> {
+    Ok(super::preflight::device_of(one)? == super::preflight::device_of(other)?)
+}

@@ -1,0 +1,137 @@
+//! Holds the lock files of a broker, in the way that Java's `FileChannel#tryLock` does.
+//!
+//! On Unix a process loses such a lock when it closes any handle of the file. No other code may open a lock file while it is held.
+
+use super::attributes::Attributes;
+use super::disk::{Disk, Operation, open_for_writing};
+use super::draft::attributes_for_new_file;
+use super::error::{AtPath, Result, if_present};
+use super::path::RelativePath;
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+/// The locks of one broker. They are released when this value is dropped.
+#[derive(Default)]
+pub struct Locks {
+    held: Vec<File>,
+    /// The lock files that exist only for the repair. Kafka deletes its own in a clean shutdown.
+    pub temporary: Vec<RelativePath>,
+}
+
+impl Locks {
+    /// Takes the existing locks for reading. That keeps a broker out, and needs no write permission.
+    pub fn shared(root: &Path, lock_files: &[RelativePath]) -> Result<Self> {
+        let mut locks = Self::default();
+        for path in lock_files.iter().map(|path| path.under(root)) {
+            if path.is_file() {
+                locks.hold(&path, File::open(&path), false)?;
+            }
+        }
+        Ok(locks)
+    }
+
+    /// Runs `work` while all locks are held for writing.
+    pub fn exclusively<T>(
+        disk: &mut dyn Disk,
+        root: &Path,
+        lock_files: &[RelativePath],
+        work: impl FnOnce(&mut dyn Disk, &mut Self) -> Result<T>,
+    ) -> Result<T> {
+        let mut locks = Self::default();
+        let acquired = locks.acquire(disk, root, lock_files);
+        let result = acquired.and_then(|()| work(disk, &mut locks));
+        for path in locks.temporary.iter().map(|path| path.under(root)) {
+            let removed = keeping_folder_time(disk, &path, Operation::RemoveFile);
+            if let (Ok(_), Err(error)) = (&result, removed) {
+                return Err(error.after_changes("run the command again"));
+            }
+        }
+        result
+    }
+
+    fn acquire(
+        &mut self,
+        disk: &mut dyn Disk,
+        root: &Path,
+        lock_files: &[RelativePath],
+    ) -> Result<()> {
+        // The existing files come first, so that nothing is created in the store of a running broker.
+        let mut missing = Vec::new();
+        for lock in lock_files {
+            let path = lock.under(root);
+            match if_present(fs::symlink_metadata(&path)).at(&path)? {
+                // No broker can hold a folder.
+                Some(_) if path.is_dir() => {}
+                Some(_) => self.hold(&path, open_for_writing(&path), true)?,
+                None if lock.parent().under(root).is_dir() => missing.push(lock),
+                None => {}
+            }
+        }
+        for lock in missing {
+            let path = lock.under(root);
+            // If the process is killed and the file stays, the broker must still be able to open it.
+            let attributes = attributes_for_new_file(root, &lock.parent())?;
+            keeping_folder_time(disk, &path, Operation::CreateFile)?;
+            let owned = disk.run(&path, Operation::SetAttributes(attributes));
+            self.hold(&path, open_for_writing(&path), true)?;
+            self.temporary.push(lock.clone());
+            owned?;
+        }
+        Ok(())
+    }
+
+    fn hold(&mut self, path: &Path, file: io::Result<File>, is_exclusive: bool) -> Result<()> {
+        let shown = path.display();
+        let file = file.map_err(|error| {
+            format!("the broker's lock {shown} cannot be opened: {error}; run as the broker's user or as root, on a writable disk")
+        })?;
+        if !try_lock(&file, is_exclusive).at(path)? {
+            return Err(format!(
+                "a broker or another repair holds the lock {shown}; stop it, and run the command again"
+            )
+            .into());
+        }
+        self.held.push(file);
+        Ok(())
+    }
+}
+
+/// Creates or removes a temporary lock file, without a trace in the time of its folder.
+fn keeping_folder_time(disk: &mut dyn Disk, path: &Path, operation: Operation<'_>) -> Result<()> {
+    let folder = path.parent().unwrap_or(path);
+    let time = Attributes::of(&fs::metadata(folder).at(folder)?).only_time();
+    disk.run(path, operation)?;
+    disk.run(folder, Operation::SetAttributes(time))
+}
+
+/// Returns false if another process holds the lock. Java uses `fcntl`, whose locks are independent of those of `File::try_lock`.
+#[cfg(unix)]
+fn try_lock(file: &File, is_exclusive: bool) -> io::Result<bool> {
+    use rustix::fs::FlockOperation::{NonBlockingLockExclusive, NonBlockingLockShared};
+    use rustix::io::Errno;
+    let operation = if is_exclusive {
+        NonBlockingLockExclusive
+    } else {
+        NonBlockingLockShared
+    };
+    match rustix::fs::fcntl_lock(file, operation) {
+        Err(Errno::AGAIN | Errno::ACCESS) => Ok(false),
+        result => Ok(result.map(|()| true)?),
+    }
+}
+
+/// Returns false if another process holds the lock.
+#[cfg(not(unix))]
+fn try_lock(file: &File, is_exclusive: bool) -> io::Result<bool> {
+    let result = if is_exclusive {
+        file.try_lock()
+    } else {
+        file.try_lock_shared()
+    };
+    match result {
+        Ok(()) => Ok(true),
+        Err(fs::TryLockError::WouldBlock) => Ok(false),
+        Err(fs::TryLockError::Error(error)) => Err(error),
+    }
+}

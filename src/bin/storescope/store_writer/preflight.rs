@@ -1,0 +1,173 @@
+//! Checks permissions and free space before the first change, so that a repair that cannot finish does not begin.
+
+use super::changes::{Changes, FileState, Side};
+use super::content::without;
+use super::disk::open_for_writing;
+use super::error::{AtPath, Result, size};
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+
+/// The space that files will take on each file system, less the space that is released first.
+#[derive(Default)]
+pub struct SpaceBudget(BTreeMap<Device, (PathBuf, i128)>);
+
+impl SpaceBudget {
+    /// Adds bytes on the file system of `path`, which need not exist yet.
+    pub fn add(&mut self, path: &Path, bytes: i128) -> Result<()> {
+        let existing = path.ancestors().find(|above| above.is_dir());
+        let folder = existing.unwrap_or(Path::new("."));
+        let entry = self.0.entry(device_of(folder)?);
+        entry.or_insert_with(|| (folder.to_owned(), 0)).1 += bytes;
+        Ok(())
+    }
+
+    /// Adds the growth of the store from its original to its repaired state.
+    pub fn add_repair(&mut self, root: &Path, changes: &Changes) -> Result<()> {
+        for file in &changes.files {
+            let [original, repaired] = Side::BOTH.map(|side| file.states.get(side));
+            let growth = allocated_bytes(repaired) - allocated_bytes(original);
+            if let Some(state) = original.or(repaired) {
+                self.add(&state.path.under(root), growth)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails if any file system has too little free space.
+    pub fn ensure_available(&self) -> Result<()> {
+        for (folder, needed) in self.0.values() {
+            let needed = u64::try_from(*needed).unwrap_or(0);
+            let disk = fs4::statvfs(folder).at(folder)?;
+            let free = if is_root() {
+                disk.free_space()
+            } else {
+                disk.available_space()
+            };
+            // Some network and FUSE file systems report no size at all.
+            if needed > free && disk.total_space() > 0 {
+                return Err(format!(
+                    "the disk of {} has {} free, but {} are needed; free some space, or choose another disk",
+                    folder.display(),
+                    size(free),
+                    size(needed)
+                )
+                .into());
+            }
+        }
+        Ok(())
+    }
+}
+
+fn allocated_bytes(state: Option<&FileState>) -> i128 {
+    let extents = state.iter().flat_map(|state| &state.extents);
+    extents
+        .map(|one| i128::from(one.range.end - one.range.start))
+        .sum()
+}
+
+/// Fails unless this user can change every affected file and folder, and changing them affects nothing outside the store.
+pub fn ensure_writable(root: &Path, changes: &Changes) -> Result<()> {
+    let denied = |path: &Path, error: std::io::Error| {
+        format!(
+            "{} cannot be changed: {error}; run as the broker's user or as root, on a writable disk, or use --copy",
+            path.display()
+        )
+    };
+    for file in &changes.files {
+        let [Some(original), Some(repaired)] = Side::BOTH.map(|side| file.states.get(side)) else {
+            continue;
+        };
+        let all: Range<u64> = 0..original.length.max(repaired.length);
+        let is_only_renamed = without(&all, &file.shared_ranges()).is_empty();
+        let paths = [original, repaired].map(|state| state.path.under(root));
+        if let Some(path) = paths.iter().find(|path| path.is_file() && !is_only_renamed) {
+            let opened = open_for_writing(path).map_err(|error| denied(path, error))?;
+            if has_other_names(&opened.metadata().at(path)?) {
+                let why = "this file has another hard link, such as a backup, which would change too; replace the link with a copy, or use --copy";
+                return Err(why).at(path);
+            }
+        }
+    }
+    for folder in &changes.folders {
+        let path = folder.path.under(root);
+        if path.is_dir() {
+            check_folder_access(&path).map_err(|error| denied(&path, error))?;
+        }
+    }
+    Ok(())
+}
+
+#[cfg(unix)]
+use unix::{Device, check_folder_access, has_other_names, is_root};
+#[cfg(unix)]
+pub use unix::{allocated_size, device_of};
+
+#[cfg(unix)]
+mod unix {
+    use super::{AtPath, Path, Result};
+    use rustix::fs::{Access, access};
+    use std::fs::{self, Metadata};
+    use std::os::unix::fs::MetadataExt;
+
+    pub type Device = u64;
+
+    /// Identifies the file system that holds a folder.
+    pub fn device_of(folder: &Path) -> Result<Device> {
+        Ok(fs::metadata(folder).at(folder)?.dev())
+    }
+
+    /// Returns the space that a file takes without its holes.
+    pub fn allocated_size(meta: &Metadata) -> u64 {
+        meta.blocks() * 512
+    }
+
+    pub fn has_other_names(meta: &Metadata) -> bool {
+        meta.nlink() > 1
+    }
+
+    /// Root may use the blocks that a file system reserves.
+    pub fn is_root() -> bool {
+        rustix::process::geteuid().is_root()
+    }
+
+    pub fn check_folder_access(folder: &Path) -> std::io::Result<()> {
+        Ok(access(folder, Access::WRITE_OK | Access::EXEC_OK)?)
+    }
+}
+
+#[cfg(not(unix))]
+use other::{Device, check_folder_access, has_other_names, is_root};
+#[cfg(not(unix))]
+pub use other::{allocated_size, device_of};
+
+/// The standard library reports no links, holes or access control lists on these hosts.
+#[cfg(not(unix))]
+mod other {
+    use super::{AtPath, Path, PathBuf, Result};
+    use std::fs::{self, Metadata};
+
+    pub type Device = PathBuf;
+
+    /// Identifies the drive that holds a folder.
+    pub fn device_of(folder: &Path) -> Result<Device> {
+        Ok(folder.canonicalize().at(folder)?.iter().take(1).collect())
+    }
+
+    /// Returns the space that a file takes.
+    pub fn allocated_size(meta: &Metadata) -> u64 {
+        meta.len()
+    }
+
+    pub fn has_other_names(_: &Metadata) -> bool {
+        false
+    }
+
+    pub fn is_root() -> bool {
+        false
+    }
+
+    pub fn check_folder_access(folder: &Path) -> std::io::Result<()> {
+        fs::read_dir(folder).map(drop)
+    }
+}

@@ -1,0 +1,278 @@
+//! The undo file: a zip file whose entries are not compressed, each with its CRC-32. It is never changed after it was written.
+//!
+//! | entry | content |
+//! |---|---|
+//! | `undo.json` | The [`Manifest`], with the version of the format |
+//! | `plan.json` | What the command needs to report on the repair. This module does not interpret it. |
+//! | `original.bin`, `repaired.bin` | The bytes of the extents of each state |
+//! | `discarded/PATH.from-OFFSET` | Log data that the startup after the repair would discard |
+
+use super::changes::{Changes, SavedBytes, Side};
+use super::content::{Input, chunks};
+use super::disk::{Disk, Operation};
+use super::error::{AtPath, Result};
+use super::listing::Listing;
+use super::path::RelativePath;
+use rawzip::{CompressionMethod, ZipArchive, ZipArchiveWriter};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, BufWriter, Write};
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+
+const FORMAT: &str = "storescope-undo";
+/// The version changes only if an older release would misread the file.
+const VERSION: u32 = 1;
+
+const MANIFEST: &str = "undo.json";
+const PLAN: &str = "plan.json";
+
+fn entry_of(side: Side) -> &'static str {
+    match side {
+        Side::Original => "original.bin",
+        Side::Repaired => "repaired.bin",
+    }
+}
+
+/// The members that every version has.
+#[derive(Deserialize, Serialize, PartialEq)]
+pub(super) struct Header {
+    format: String,
+    version: u32,
+}
+
+impl Default for Header {
+    fn default() -> Self {
+        Self {
+            format: FORMAT.to_owned(),
+            version: VERSION,
+        }
+    }
+}
+
+/// The description of a repair. All paths are relative to the store's root.
+#[derive(Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Manifest {
+    #[serde(flatten)]
+    pub header: Header,
+    /// Where the root was. It is used only in messages, so that the store can be mounted elsewhere.
+    pub root: String,
+    pub directories: Vec<RelativePath>,
+    pub lock_files: Vec<RelativePath>,
+    /// The lock files that did not exist before the repair.
+    pub temporary_lock_files: Vec<RelativePath>,
+    pub changes: Changes,
+    /// All other files and folders.
+    pub unchanged: Listing,
+}
+
+/// Everything that goes into a new undo file.
+pub(super) struct Contents<'a> {
+    pub root: &'a Path,
+    pub manifest: &'a Manifest,
+    pub plan: &'a [u8],
+    pub repaired_bytes: &'a [u8],
+    /// Ranges of the original files.
+    pub discarded: &'a [(RelativePath, Range<u64>)],
+}
+
+impl Contents<'_> {
+    /// Returns the size of the undo file, without the manifest and the zip headers.
+    pub fn approximate_size(&self) -> u64 {
+        let originals = self.manifest.changes.files_of(Side::Original);
+        let ranges = originals.flat_map(|file| file.saved_ranges());
+        let ranges = ranges.chain(self.discarded.iter().map(|(_, range)| range.clone()));
+        let copied: u64 = ranges.map(|range| range.end - range.start).sum();
+        copied + (self.plan.len() + self.repaired_bytes.len()) as u64
+    }
+
+    /// Writes the file under a temporary name, and gives it the name `path` when it is complete and synced.
+    pub fn write(&self, disk: &mut dyn Disk, path: &Path) -> Result<()> {
+        let temporary = path.with_added_extension("storescope-unfinished");
+        if temporary.is_file() {
+            disk.run(&temporary, Operation::RemoveFile)?;
+        }
+        disk.run(&temporary, Operation::CreateFile)?;
+        let sink = DiskWriter {
+            disk: &mut *disk,
+            path: &temporary,
+            length: 0,
+        };
+        let written = self.write_entries(sink).at(path);
+        let synced = written.and_then(|()| disk.run(&temporary, Operation::Sync));
+        let result = synced.and_then(|()| {
+            disk.perform(&temporary, Operation::PublishAs(path))
+                .at(path)
+        });
+        if result.is_err() {
+            // The first error is the one to report, and the next run removes the file if this fails too.
+            let _ = disk.perform(&temporary, Operation::RemoveFile);
+        }
+        result
+    }
+
+    fn write_entries(&self, sink: DiskWriter<'_>) -> io::Result<()> {
+        let mut zip = ZipArchiveWriter::new(BufWriter::with_capacity(1 << 20, sink));
+        let manifest = serde_json::to_vec(self.manifest)?;
+        for (name, bytes) in [
+            (MANIFEST, manifest.as_slice()),
+            (PLAN, self.plan),
+            (entry_of(Side::Repaired), self.repaired_bytes),
+        ] {
+            add_entry(&mut zip, name, |out| out.write_all(bytes))?;
+        }
+        add_entry(&mut zip, entry_of(Side::Original), |out| {
+            let files = self.manifest.changes.files_of(Side::Original);
+            let mut files = files.filter(|file| file.link.is_none());
+            files.try_for_each(|file| self.copy(&file.path, file.saved_ranges(), out))
+        })?;
+        for (path, range) in self.discarded {
+            let name = String::from(path.clone());
+            let name = format!("discarded/{name}.from-{}", range.start);
+            add_entry(&mut zip, &name, |out| {
+                self.copy(path, std::iter::once(range.clone()), out)
+            })?;
+        }
+        zip.finish().map_err(io::Error::other)?.flush()
+    }
+
+    fn copy(
+        &self,
+        path: &RelativePath,
+        ranges: impl Iterator<Item = Range<u64>>,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        let unread = |error: super::Error| io::Error::other(error.to_string());
+        let input = Input::open(&path.under(self.root)).map_err(unread)?;
+        let mut chunks = ranges.flat_map(chunks);
+        chunks.try_for_each(|chunk| out.write_all(&input.read(chunk).map_err(unread)?))
+    }
+}
+
+fn add_entry<W: Write>(
+    zip: &mut ZipArchiveWriter<W>,
+    name: &str,
+    content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> io::Result<()> {
+    let file = zip
+        .new_file(name)
+        .compression_method(CompressionMethod::STORE);
+    let (mut entry, config) = file.start().map_err(io::Error::other)?;
+    let mut out = config.wrap(&mut entry);
+    content(&mut out)?;
+    let (_, descriptor) = out.finish().map_err(io::Error::other)?;
+    entry.finish(descriptor).map_err(io::Error::other)?;
+    Ok(())
+}
+
+/// Appends to a file through a [`Disk`].
+struct DiskWriter<'d> {
+    disk: &'d mut dyn Disk,
+    path: &'d Path,
+    length: u64,
+}
+
+impl Write for DiskWriter<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let write = Operation::Write(self.length, bytes);
+        self.disk.perform(self.path, write)?;
+        self.length += bytes.len() as u64;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// An undo file whose checksums have been verified.
+pub struct UndoFile {
+    path: PathBuf,
+    pub(super) manifest: Manifest,
+    /// The content of `plan.json`.
+    pub plan: Vec<u8>,
+    /// The number of bytes of log data that are saved because the next startup discards them.
+    pub discarded_bytes: u64,
+    input: Input,
+    entries: BTreeMap<String, Range<u64>>,
+}
+
+impl UndoFile {
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// Reads all of the file once, and fails if it is damaged or of a later version.
+    pub fn open(path: &Path) -> Result<Self> {
+        let input = Input::open(path)?;
+        let invalid = |why: &dyn std::fmt::Display| {
+            format!("{} is not an intact undo file ({why})", path.display())
+        };
+        let entries = verified_entries(path).map_err(|error| invalid(&error))?;
+        let entry = |name: &str| {
+            let range = entries.get(name).cloned();
+            range.ok_or_else(|| invalid(&format!("it has no {name}")))
+        };
+        let manifest = input.read(entry(MANIFEST)?)?;
+        let header: Header = serde_json::from_slice(&manifest).map_err(|error| invalid(&error))?;
+        if header != Header::default() {
+            let Header { format, version } = header;
+            let why = format!(
+                "this release cannot read the format {format} {version}; use the release that wrote the file"
+            );
+            return Err(why).at(path);
+        }
+        let manifest: Manifest =
+            serde_json::from_slice(&manifest).map_err(|error| invalid(&error))?;
+        for side in Side::BOTH {
+            let saved = entry(entry_of(side))?;
+            if !manifest
+                .changes
+                .is_consistent(side, saved.end - saved.start)
+            {
+                return Err(invalid(&"its ranges contradict each other").into());
+            }
+        }
+        let discarded = entries
+            .iter()
+            .filter(|(name, _)| name.starts_with("discarded/"));
+        Ok(Self {
+            path: path.to_owned(),
+            manifest,
+            plan: input.read(entry(PLAN)?)?,
+            discarded_bytes: discarded.map(|(_, range)| range.end - range.start).sum(),
+            input,
+            entries,
+        })
+    }
+}
+
+impl SavedBytes for UndoFile {
+    fn read(&self, side: Side, range: Range<u64>) -> Result<Vec<u8>> {
+        let start = self.entries[entry_of(side)].start;
+        self.input.read(start + range.start..start + range.end)
+    }
+}
+
+/// Returns the range of each entry in the file. A compressed entry fails the check of its length and checksum.
+fn verified_entries(
+    path: &Path,
+) -> std::result::Result<BTreeMap<String, Range<u64>>, rawzip::Error> {
+    let mut buffer = vec![0; rawzip::RECOMMENDED_BUFFER_SIZE];
+    let zip = ZipArchive::from_file(File::open(path)?, &mut buffer)?;
+    let (mut records, mut entries) = (zip.entries(&mut buffer), BTreeMap::new());
+    while let Some(record) = records.next_entry()? {
+        let name = String::from_utf8_lossy(record.file_path().as_ref()).into_owned();
+        let entry = zip.get_entry(record.wayfinder())?;
+        let content = entry.verifying_reader(entry.reader());
+        io::copy(
+            &mut io::BufReader::with_capacity(1 << 20, content),
+            &mut io::sink(),
+        )?;
+        let (start, end) = entry.compressed_data_range();
+        entries.insert(name, start..end);
+    }
+    Ok(entries)
+}
