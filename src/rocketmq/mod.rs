@@ -370,6 +370,10 @@ impl broker::Broker for RocketMq {
     ) -> Option<Repair> {
         let options = options_of(store, request);
         let needed = repairs::required_repair(store, outcome, &options).ok()?;
+        let needed = match needed {
+            None => timer::dangling_slot_repair(store, outcome, &options).ok()?,
+            needed => needed,
+        };
         let release = Release::parse(&outcome.broker.release).ok()?;
         let mut remedy = needed
             .or_else(|| delay_offsets::delay_offset_file_repair(store, outcome, release.known))?;

@@ -1,16 +1,25 @@
 //! Counts the queue offsets that a startup assigns a second time, because a queue that the log cannot rebuild restarts at 0.
 
 use super::analysis::idle_queues::find_idle_queues;
+use super::analysis::losses::{self, records};
+use super::consumer_offsets::tables::ConfigTables;
 use super::contents::running::RunningBroker;
-use super::format::layout::QueueKey;
+use super::format::layout::{self, Layout, QueueKey};
+use super::format::topics;
+use super::open::replication;
 use super::options::Options;
 use super::release::Release;
+use super::startup::metadata::config;
 use super::startup::rocksdb_store::rocksdb_queues;
 use crate::broker::advisor::SimulatedStartup;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Severity};
-use crate::store::ReadError;
+use crate::store::{ReadError, Store, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The id of the finding that a node of a group lacks queues that only the other nodes have.
+pub(super) const QUEUES_MISSING: &str = "queues-missing";
 
 /// The queues of the input that restart at offset 0.
 #[derive(Default)]
@@ -19,6 +28,8 @@ pub(super) struct OffsetResets {
     pub offsets: u64,
     /// The note for the plan, if any queue restarts.
     pub note: Option<Finding>,
+    /// The finding that the files of such queues must come from another node.
+    pub missing: Option<Finding>,
 }
 
 /// Compares the ends of the idle queues in the input with those after the startup.
@@ -37,7 +48,20 @@ pub(super) fn count_offset_resets(
         }
     }
     let is_empty = |queue: &QueueKey| running.offset_range(&queue.topic, queue.id).max_offset == 0;
-    let restarted = find_idle_queues(&input, is_empty)?;
+    let mut restarted = find_idle_queues(&input, is_empty)?;
+    let mut missing = None;
+    // A slave takes each queue offset from the master's messages, and never assigns one.
+    if !replication::is_fixed_slave(trial.edited, trial.asked, options) {
+        let mut without_files = find_queues_without_files(trial.found, release)?;
+        without_files.retain(|queue, _| is_empty(queue));
+        let longest = without_files.iter().max_by_key(|(_, end)| **end);
+        let has_peers = replication::is_elected(trial.edited, trial.asked, options);
+        missing = longest.filter(|_| has_peers).map(|(queue, _)| {
+            let facts = facts! { queues = without_files.len(), path = &queue.folder() };
+            Finding::new(QUEUES_MISSING, Severity::Warning, None, facts)
+        });
+        restarted.append(&mut without_files);
+    }
     let ends = restarted.values().map(|end| pos_of(*end));
     let offsets = ends.fold(0, u64::saturating_add);
     let note = restarted.keys().next().map(|first| {
@@ -45,5 +69,45 @@ pub(super) fn count_offset_resets(
         let facts = facts! { queues = restarted.len(), queue = queue, messages = offsets };
         Finding::new("plan-queues-restart", Severity::Warning, None, facts)
     });
-    Ok(OffsetResets { offsets, note })
+    Ok(OffsetResets {
+        offsets,
+        note,
+        missing,
+    })
+}
+
+/// Returns the queues of applications that have committed offsets but no files, each with its highest committed offset. The result is empty
+/// unless retention has run, because the log can rebuild every queue until then.
+pub(super) fn find_queues_without_files(
+    store: &Store,
+    release: &Release,
+) -> Result<BTreeMap<QueueKey, i64>, ReadError> {
+    let mut queues = BTreeMap::new();
+    let log = records::commit_log_files(store);
+    if log.first().is_none_or(|(start, _)| *start == 0)
+        || layout::queues_are_in_rocksdb(&Layout::of(store))
+    {
+        return Ok(queues);
+    }
+    let files = losses::queue_files(store).into_iter();
+    let with_files: BTreeSet<QueueKey> = files.map(|(_, queue, _)| queue).collect();
+    let tables = ConfigTables::of(&config::load(store, release.known)?, release);
+    for ((_, topic), offsets) in &tables.positions {
+        let has_batch_queues = store.is_dir(&StorePath::new("batchconsumequeue").join(topic));
+        let Some(counts) = tables.topics.get(topic) else {
+            continue;
+        };
+        if topics::is_internal(topic) || has_batch_queues {
+            continue;
+        }
+        for (&id, &offset) in offsets {
+            let topic = topic.clone();
+            let queue = QueueKey { topic, id };
+            if offset > 0 && (0..counts.read).contains(&id) && !with_files.contains(&queue) {
+                let end = queues.entry(queue).or_insert(offset);
+                *end = offset.max(*end);
+            }
+        }
+    }
+    Ok(queues)
 }

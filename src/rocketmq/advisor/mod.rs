@@ -13,7 +13,7 @@ use super::open::replication;
 use super::options::Options;
 use super::release::Release;
 use super::startup::metadata::config;
-use super::{consumer_offsets, early_delivery, offset_resets, repairs};
+use super::{consumer_offsets, early_delivery, offset_resets, repairs, timer};
 use crate::broker::advisor::{
     BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
 };
@@ -54,6 +54,8 @@ const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
 /// Pairs the id of each finding about consumers with the action that the operator must take, because a repair plan cannot fix the problem.
 /// The list does not apply to a slave: most findings concern files in `config/`, which a slave copies from its master.
 const CONSUMER_PREREQUISITES: &[(&str, AdvisedAction)] = &[
+    (timer::DANGLING_SLOTS, AdvisedAction::Restore),
+    (offset_resets::QUEUES_MISSING, AdvisedAction::Restore),
     ("positions-unread-goes", AdvisedAction::Configure),
     ("positions-none", AdvisedAction::Restore),
     ("positions-topics-gone", AdvisedAction::Restore),
@@ -176,6 +178,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             .findings
             .iter()
             .chain(&write_limit)
+            .chain(&resets.missing)
             .chain(&clean_up.findings)
             .chain(offset_findings)
             .filter(|finding| !config::is_covered_by_backup(finding));
@@ -226,6 +229,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             // A DLedger node fetches only what follows its log end, and has no repair for earlier damage.
             prefers_restore: replication == ReplicationRole::Source
                 || replication == ReplicationRole::Follower && !is_slave,
+            unlisted_damage: Vec::new(),
         })
     }
 

@@ -54,3 +54,12 @@ pub(crate) fn is_fixed_slave(store: &Store, request: &RecoveryOptions, options: 
     replication_role(store, request, options) == ReplicationRole::Follower
         && layout::dledger_dir(store).is_none()
 }
+
+/// Returns true for a node that DLedger or a controller can elect master in place of another node.
+pub(crate) fn is_elected(store: &Store, request: &RecoveryOptions, options: &Options) -> bool {
+    match replication_role(store, request, options) {
+        ReplicationRole::Elected => true,
+        ReplicationRole::Follower => layout::dledger_dir(store).is_some(),
+        ReplicationRole::OnlyCopy | ReplicationRole::Source | ReplicationRole::Unknown => false,
+    }
+}

@@ -1,16 +1,65 @@
-//! Narrows a repair that deletes `consumequeue/` to the queues that the log can rebuild, so that the others keep their offsets.
+//! Keeps the offsets of the queues that the log cannot rebuild. A repair that deletes `consumequeue/` leaves them out, and another repair
+//! recreates them if their files are already gone.
 
 use crate::decode::java;
-use crate::decode::num::pos_of;
-use crate::recovery::edit::Edit;
+use crate::decode::num::{long_of, pos_of, usize_of};
+use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::plan::Repair;
 use crate::rocketmq::analysis::idle_queues::find_idle_queues;
 use crate::rocketmq::analysis::losses::records::{self, RecordDetail, ScanItem};
-use crate::rocketmq::format::consume_queue::UNIT;
+use crate::rocketmq::format::consume_queue::{UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, QueueKey};
+use crate::rocketmq::offset_resets::find_queues_without_files;
 use crate::rocketmq::options::Options;
+use crate::rocketmq::release::Release;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The maximum total size of the recreated entries in a plan. It allows one full queue file of the default size.
+const MAX_RECREATED_BYTES: i64 = 8 << 20;
+
+/// An entry that points before the first log file, as do those of messages that retention has deleted.
+const EXPIRED_ENTRY: Unit = Unit {
+    offset: 0,
+    size: 1,
+    tags_code: 0,
+};
+
+/// Returns the repair that gives each idle queue without files a last file, which ends at the queue's highest committed offset.
+pub(super) fn recreate_idle_queues(
+    store: &Store,
+    release: &Release,
+    options: &Options,
+) -> Result<Option<Repair>, ReadError> {
+    let ends = find_queues_without_files(store, release)?;
+    let queues = without_messages(store, ends.keys().cloned())?;
+    // The broker rounds the file size up to a multiple of the entry size.
+    let size = pos_of(options.mapped_file_size_consume_queue.into());
+    let file_entries = long_of(size.div_ceil(UNIT_U64));
+    let bytes_of = |entries: i64| entries.saturating_mul(UNIT.into());
+    let (mut edits, mut left) = (Vec::new(), MAX_RECREATED_BYTES);
+    for (queue, end) in ends.iter().filter(|(queue, _)| queues.contains(queue)) {
+        let Some(last) = end.saturating_sub(1).checked_rem(file_entries) else {
+            continue;
+        };
+        let entries = last.saturating_add(1);
+        // A queue that is left out stays in the plan's note about queues that restart.
+        if bytes_of(entries) > left {
+            continue;
+        }
+        left = left.saturating_sub(bytes_of(entries));
+        let start = bytes_of(end.saturating_sub(entries));
+        let path = queue.folder().join(&layout::file_name(start));
+        let bytes = EXPIRED_ENTRY.to_bytes().repeat(usize_of(pos_of(entries)));
+        edits.push(Edit::Create {
+            path: path.clone(),
+            bytes: HexBytes(bytes),
+        });
+        let length = pos_of(bytes_of(file_entries));
+        edits.push(Edit::Truncate { path, length });
+    }
+    Ok((!edits.is_empty()).then(|| Repair::new("idle-queues-recreated", edits)))
+}
 
 /// Replaces the deletion of `consumequeue/` in `repair` with deletions that leave out the idle queues. `store` must have all log files,
 /// because a queue whose messages are in an omitted file would look idle.
@@ -54,13 +103,21 @@ fn folders_to_keep(store: &Store, options: &Options) -> Result<BTreeSet<StorePat
     };
     let can_stay =
         |queue: &QueueKey| size > UNIT && children(store, &queue.folder()).iter().all(is_loadable);
-    let mut idle: BTreeMap<Vec<u8>, BTreeMap<i32, StorePath>> = BTreeMap::new();
-    for queue in find_idle_queues(store, can_stay)?.into_keys() {
-        let folder = queue.folder();
-        let of_topic = idle.entry(queue.topic.into_bytes()).or_default();
-        of_topic.insert(queue.id, folder);
-    }
     // A queue that has lost its newest entries also looks idle, but the log has its messages.
+    let idle = without_messages(store, find_idle_queues(store, can_stay)?.into_keys())?;
+    Ok(idle.iter().map(QueueKey::folder).collect())
+}
+
+/// Returns those of `queues` that have no message in the log.
+fn without_messages(
+    store: &Store,
+    queues: impl Iterator<Item = QueueKey>,
+) -> Result<BTreeSet<QueueKey>, ReadError> {
+    let mut idle: BTreeMap<Vec<u8>, BTreeMap<i32, QueueKey>> = BTreeMap::new();
+    for queue in queues {
+        let of_topic = idle.entry(queue.topic.clone().into_bytes()).or_default();
+        of_topic.insert(queue.id, queue);
+    }
     if !idle.is_empty() {
         records::scan_log(store, RecordDetail::Fields, &mut |item| {
             if let ScanItem::Record(record) = item

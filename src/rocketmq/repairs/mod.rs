@@ -83,8 +83,14 @@ pub fn propose_repairs(
         }
         _ => {}
     }
-    let queues =
-        queues::queue_rebuild_repair(store, request, release, options, &bridge.edits, lost)?;
+    let queues = queues::queue_rebuild_repair(
+        store,
+        request,
+        release.clone(),
+        options,
+        &bridge.edits,
+        lost,
+    )?;
     if !bridge.edits.is_empty() {
         repairs.push(bridge);
     }
@@ -104,6 +110,12 @@ pub fn propose_repairs(
         ));
     }
     repairs.push(queues);
+    // A node that copies from a master needs the exact end of each queue, and a committed offset is only a lower bound.
+    if !replication::is_elected(store, request, options)
+        && !replication::is_fixed_slave(store, request, options)
+    {
+        repairs.extend(idle_queues::recreate_idle_queues(store, &release, options)?);
+    }
     Ok(repairs)
 }
 

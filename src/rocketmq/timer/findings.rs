@@ -1,5 +1,6 @@
 //! Turns the results of the timer simulation into findings.
 
+use super::dangling::{DANGLING_SLOTS, dangling_slots};
 use super::deliver::{MAX_MESSAGES_READ, ReenqueuedMessages};
 use super::fates::{AffectedMessage, CountAndEarliestDueTime, TimerDeliveryPrediction};
 use super::recover::{TimerStore, wheel_file};
@@ -8,6 +9,7 @@ use crate::facts;
 use crate::recovery::finding::Hazard;
 use crate::recovery::versions::release::ReleaseRuleSet as _;
 use crate::recovery::{Fact, Facts, Finding, Location, Severity};
+use crate::rocketmq::format::timer::SLOT;
 use crate::rocketmq::format::topics;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::startup::TIMER_TOPIC;
@@ -82,7 +84,22 @@ pub fn wrong_log_size_finding(disk: &Overlay, path: &StorePath, size: i32) -> Fi
     }
 }
 
-/// Builds all findings about the timer. `now` is the startup time, if the user gave one.
+/// Reports the slots that point past the end of the timer log. `timer` must not have enqueued any message since its recovery.
+pub fn dangling_slots_finding(timer: &TimerStore) -> Option<Finding> {
+    let slots = dangling_slots(&timer.wheel, timer.curr_read_time_ms, timer.process_offset);
+    let (first, _) = slots.first()?;
+    let facts = facts! { slots = slots.len(), time = *first, end = timer.process_offset };
+    let place = Location::before(&wheel_file(), timer.wheel.file_offset(*first), SLOT);
+    Some(timer_delivery_risk_finding(
+        DANGLING_SLOTS,
+        Severity::Warning,
+        facts,
+        vec![place],
+        0,
+    ))
+}
+
+/// Builds all other findings about the timer. `now` is the startup time, if the user gave one.
 pub fn findings(
     timer: &TimerStore,
     fates: &TimerDeliveryPrediction,

@@ -6,6 +6,7 @@
 //! Delay levels use separate queues and are not handled here. Timers in RocksDB and snapshot wheels (5.5) are not simulated;
 //! [`crate::rocketmq::open::auxiliary`] reports them.
 
+mod dangling;
 mod deliver;
 mod fates;
 mod findings;
@@ -14,6 +15,7 @@ mod messages;
 mod recover;
 mod wheel;
 
+pub(crate) use dangling::{DANGLING_SLOTS, dangling_slot_repair};
 pub(crate) use recover::read_checkpoint;
 
 use super::contents::inspect::options_of;
@@ -134,6 +136,7 @@ fn recover_and_predict_deliveries(
     let since = timer
         .curr_read_time_ms
         .min(written.saturating_sub(DELIVERY_MARGIN_MS));
+    let dangling = findings::dangling_slots_finding(&timer);
     let timer_log = fates::scan_timer_log(&timer, since)?;
     let reenqueued =
         deliver::enqueue_unread_timer_messages(&mut timer, running, &options.timer, now)?;
@@ -147,8 +150,9 @@ fn recover_and_predict_deliveries(
         both,
         (since, written, now),
     )?;
+    let findings = findings::findings(&timer, &fates, &reenqueued, dequeued.cycle_at, at);
     Ok(TimerOutcome {
-        findings: findings::findings(&timer, &fates, &reenqueued, dequeued.cycle_at, at),
+        findings: dangling.into_iter().chain(findings).collect(),
         state,
         ends,
         undelivered: fates.lost.iter().map(|message| message.offset).collect(),

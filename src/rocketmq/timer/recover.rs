@@ -40,6 +40,15 @@ pub struct TimerStore {
     pub process_offset: i64,
 }
 
+/// The timer's own files after recovery, which does not depend on the commit log.
+pub struct TimerFiles {
+    pub wheel: TimerWheel,
+    pub log: TimerLog,
+    pub checkpoint: TimerCheckpoint,
+    pub curr_read_time_ms: i64,
+    pub process_offset: i64,
+}
+
 /// Recovers the timer store. `queue` holds the bounds of the timer topic's queue after `load()`, if it exists. `at` is the startup time.
 pub fn recover_timer(
     disk: &Overlay,
@@ -48,6 +57,37 @@ pub fn recover_timer(
     options: &Options,
     at: i64,
 ) -> Result<TimerStore, ReadError> {
+    let TimerFiles {
+        wheel,
+        log,
+        checkpoint,
+        curr_read_time_ms,
+        process_offset,
+    } = recover_files(disk, options, at)?;
+    let read = revise_queue_offset(&log, running, queue, process_offset)?;
+    let read = read.map_or(checkpoint.last_timer_queue_offset, |last| {
+        last.saturating_add(1)
+    });
+    let mut curr_queue_offset = read.min(checkpoint.master_timer_queue_offset);
+    if let Some(queue) = queue
+        && options.release.policy().timer_keeps_to_queue
+    {
+        curr_queue_offset = match curr_queue_offset {
+            read if read < queue.min_offset => queue.min_offset,
+            read => read.min(queue.max_offset),
+        };
+    }
+    Ok(TimerStore {
+        wheel,
+        log,
+        curr_read_time_ms,
+        curr_queue_offset,
+        process_offset,
+    })
+}
+
+/// Truncates the timer log at its first invalid record and revises the wheel. `at` is the startup time.
+pub fn recover_files(disk: &Overlay, options: &Options, at: i64) -> Result<TimerFiles, ReadError> {
     let settings = &options.timer;
     let mut wheel = TimerWheel::new(settings.precision_ms);
     if let Some(file) = disk.find(&wheel_file()) {
@@ -64,19 +104,6 @@ pub fn recover_timer(
         .last_timer_log_flush_pos
         .saturating_sub(file_size);
     let process_offset = recover_and_revise(&mut log, &mut wheel, from.max(0), true)?;
-    let read = revise_queue_offset(&log, running, queue, process_offset)?;
-    let read = read.map_or(checkpoint.last_timer_queue_offset, |last| {
-        last.saturating_add(1)
-    });
-    let mut curr_queue_offset = read.min(checkpoint.master_timer_queue_offset);
-    if let Some(queue) = queue
-        && options.release.policy().timer_keeps_to_queue
-    {
-        curr_queue_offset = match curr_queue_offset {
-            read if read < queue.min_offset => queue.min_offset,
-            read => read.min(queue.max_offset),
-        };
-    }
 
     let earliest = wheel
         .round_to_tick(at)
@@ -86,11 +113,11 @@ pub fn recover_timer(
     if min_first < process_offset {
         recover_and_revise(&mut log, &mut wheel, min_first, false)?;
     }
-    Ok(TimerStore {
+    Ok(TimerFiles {
         wheel,
         log,
+        checkpoint,
         curr_read_time_ms,
-        curr_queue_offset,
         process_offset,
     })
 }
@@ -112,7 +139,7 @@ pub(crate) fn read_checkpoint(disk: &Overlay) -> Result<TimerCheckpoint, ReadErr
 
 /// Scans the timer log from the file that contains `begin`, updates the slots and returns the end of the log.
 /// With `check`, the log is truncated at the first invalid record; without it, invalid records are skipped.
-fn recover_and_revise(
+pub fn recover_and_revise(
     log: &mut TimerLog,
     wheel: &mut TimerWheel,
     begin: i64,

@@ -2,7 +2,7 @@
 //! memory.
 
 use crate::decode::Cursor;
-use crate::decode::num::{java_div, java_rem, long_of, u64_of, usize_of};
+use crate::decode::num::{java_div, java_rem, long_of, pos_of, u64_of, usize_of};
 use crate::rocketmq::format::timer::{self, SLOT, WHEEL_LENGTH, WheelSlot};
 use crate::store::find::is_zeros;
 use crate::store::{ReadAt, ReadError, ReadWindow};
@@ -72,6 +72,11 @@ impl TimerWheel {
     /// Returns the index of the slot for a time (`getSlotIndex`).
     fn slot_index(&self, ms: i64) -> i64 {
         java_rem(self.tick(ms), long_of(SLOTS))
+    }
+
+    /// Returns the offset in the wheel file of the slot for a time.
+    pub fn file_offset(&self, ms: i64) -> u64 {
+        pos_of(self.slot_index(ms)).saturating_mul(SLOT)
     }
 
     /// Returns the slot for a time, or `None` if it is empty or holds another time (`getSlot`).

@@ -1,0 +1,72 @@
+//! Finds and repairs the wheel slots that point past the end of the timer log.
+//!
+//! `TimerFlushService` flushes the timer log first and the wheel afterwards, while messages keep arriving. After a power failure, the wheel
+//! can therefore refer to records that the log has lost. Recovery corrects a slot only if one of its records has survived. Any other slot
+//! keeps its pointer, and new records are then written at that offset. `TimerMessageStore#dequeue` follows the pointer into the list of
+//! another slot, and delivers those messages at the wrong time. If the links form a cycle, it follows them until the heap is full.
+
+use super::recover::{self, TimerFiles};
+use super::wheel::TimerWheel;
+use crate::recovery::Outcome;
+use crate::recovery::edit::{Edit, HexBytes};
+use crate::recovery::result::plan::Repair;
+use crate::rocketmq::format::timer::WheelSlot;
+use crate::rocketmq::options::Options;
+use crate::store::overlay::Overlay;
+use crate::store::{ReadError, Store};
+
+/// The id of the finding that slots still point past the end of the timer log after recovery.
+pub(crate) const DANGLING_SLOTS: &str = "hazard-timer-dangling";
+
+/// Returns the slots that are due at or after `from_ms` and whose newest record is not before the timer log offset `end`, with their times.
+pub(super) fn dangling_slots(wheel: &TimerWheel, from_ms: i64, end: i64) -> Vec<(i64, WheelSlot)> {
+    let mut slots = wheel.slots_from(from_ms);
+    slots.retain(|(_, slot)| slot.last_pos >= end);
+    slots
+}
+
+/// Returns the repair that points each dangling slot at its newest surviving record, or empties it. The timer resumes its queue after the
+/// last record of its log, so it schedules the messages of the lost records again.
+pub(crate) fn dangling_slot_repair(
+    store: &Store,
+    outcome: &Outcome,
+    options: &Options,
+) -> Result<Option<Repair>, ReadError> {
+    let mut findings = outcome.findings.iter();
+    if !findings.any(|finding| finding.id == DANGLING_SLOTS) {
+        return Ok(None);
+    }
+    // The time 0 includes the slots for any startup time.
+    let TimerFiles {
+        mut wheel,
+        mut log,
+        curr_read_time_ms,
+        process_offset,
+        ..
+    } = recover::recover_files(&Overlay::over(store), options, 0)?;
+    // Without any record, the timer resumes at its checkpoint instead, and emptying the slots would discard their messages.
+    if log.files.files.is_empty() {
+        return Ok(None);
+    }
+    let dangling = dangling_slots(&wheel, curr_read_time_ms, process_offset);
+    let oldest = dangling.iter().map(|(_, slot)| slot.first_pos).min();
+    if let Some(oldest) = oldest.filter(|oldest| *oldest < process_offset) {
+        recover::recover_and_revise(&mut log, &mut wheel, oldest, false)?;
+    }
+    let mut writes: Vec<(u64, WheelSlot)> = Vec::new();
+    for (time, _) in dangling {
+        let revised = wheel.slot(time);
+        let revised = revised.filter(|slot| slot.last_pos < process_offset);
+        writes.push((wheel.file_offset(time), revised.unwrap_or_default()));
+    }
+    let edits = writes.into_iter().map(|(offset, slot)| {
+        let fields = [slot.delayed_time, slot.first_pos, slot.last_pos];
+        Edit::Write {
+            path: recover::wheel_file(),
+            offset,
+            bytes: HexBytes(fields.into_iter().flat_map(i64::to_be_bytes).collect()),
+        }
+    });
+    let repair = Repair::new("timer-slots-cleared", edits.collect());
+    Ok(Some(repair).filter(|repair| !repair.edits.is_empty()))
+}
