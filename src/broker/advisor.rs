@@ -106,4 +106,6 @@ pub struct StartupImpact {
     /// True if restoring files from another replica is the better advice. That replica probably has the lost messages, but will not send
     /// them to this node automatically.
     pub prefers_restore: bool,
+    /// Damage that a repair can remove, and that has no row among the losses because the files do not show which messages it held.
+    pub unlisted_damage: Vec<Loss>,
 }

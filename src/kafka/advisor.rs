@@ -18,7 +18,7 @@ use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::recovery::result::losses::{Loss, LossFate, Slot};
-use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS};
+use crate::recovery::result::plan::{ManualPrerequisite, NEEDS_CONTROLLERS, ONLY_WITHOUT_REPLICAS};
 use crate::recovery::retention::{DeletionReason, RetentionForecast};
 use crate::recovery::{Finding, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
@@ -118,7 +118,13 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
                 .map_or(ReplicationRole::Unknown, |log| log.replication)
         };
         let (mut refetched, mut lost) = (BTreeSet::new(), BTreeSet::new());
+        let mut with_damage = BTreeSet::new();
         let visit = &mut |loss: Loss| {
+            if let Some(place) = &loss.place
+                && matches!(loss.fate, LossFate::Damaged | LossFate::Gone)
+            {
+                with_damage.insert(place.file.parent());
+            }
             if loss.refetched {
                 &mut refetched
             } else {
@@ -159,12 +165,24 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             .filter(|_| !loaded.has_other_controllers)
             .and_then(|finding| finding.facts.get("offsets")?.as_number());
         let filled = partitions_with_filler(trial);
-        let filled_leaders = filled
-            .iter()
-            .filter(|dir| replication(dir) == ReplicationRole::Source);
+        // Damaged metadata can hide a partition's replicas, but those of the other partitions still show that the topics are replicated.
+        let is_replicated = logs.values().any(|log| {
+            matches!(
+                log.replication,
+                ReplicationRole::Source | ReplicationRole::Follower
+            )
+        });
+        let may_be_copied = |dir: &StorePath| match replication(dir) {
+            ReplicationRole::Unknown => is_replicated,
+            role => role == ReplicationRole::Source,
+        };
+        // The followers of a leader that truncates do the same, but they keep their own copy of what is damaged or replaced in its log.
+        let damaged_leaders = filled.union(&with_damage).filter(|dir| may_be_copied(dir));
         // A follower never fetches the damaged records before its log end again.
+        let unlisted_damage = scanned.defects.kept_by_followers.clone();
+        let unlisted = BTreeSet::from_iter(unlisted_damage.iter().map(repairs::partition_dir_of));
         let damaged_followers = lost
-            .iter()
+            .union(&unlisted)
             .filter(|dir| replication(dir) == ReplicationRole::Follower);
         let effects = StartupSideEffects {
             redelivered: positions.delivered_twice(),
@@ -179,7 +197,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             ),
             transactions_changed: scanned.defects.transactions_changed,
             deleted_by_retention: forecast.log_files_deleted(),
-            replicas_diverge: u64_of(filled_leaders.chain(damaged_followers).count()),
+            replicas_diverge: u64_of(damaged_leaders.chain(damaged_followers).count()),
             metadata_lost: pos_of(metadata_lost.unwrap_or(0)).saturating_add(
                 metadata::newly_replaced_records(trial.found, loaded.replaced_metadata)?,
             ),
@@ -197,7 +215,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             ));
         }
         if metadata_truncated.is_some() && loaded.has_other_controllers {
-            notes.push(note("plan-needs-controllers", facts! {}));
+            notes.push(note(NEEDS_CONTROLLERS, facts! {}));
         }
         let is_sole_replica = |dir: &&StorePath| replication(dir) == ReplicationRole::Source;
         if let Some(first) = lost.iter().find(is_sole_replica) {
@@ -245,6 +263,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             retention: retention::settings_to_keep_segments(&forecast, loaded),
             // A follower fetches lost records by itself, and the other replicas of any other partition are out of sync.
             prefers_restore: false,
+            unlisted_damage,
         })
     }
 

@@ -299,7 +299,7 @@ impl broker::Broker for Kafka {
         request: &RecoveryOptions,
         outcome: &Outcome,
     ) -> Option<Repair> {
-        match outcome.end.is_loaded() {
+        let repair = match outcome.end.is_loaded() {
             true => repairs::repair_for_loaded_broker(store, outcome).ok()?,
             false => repairs::repair_for_failed_startup(
                 store,
@@ -308,7 +308,8 @@ impl broker::Broker for Kafka {
                 &release_policy(store, request)?,
             )
             .ok()?,
-        }
+        };
+        Some(repairs::keep_intact_checkpoints(store, repair?))
     }
 
     fn salvager(&self) -> Option<&dyn Salvager> {

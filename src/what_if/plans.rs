@@ -241,12 +241,12 @@ impl PlanSearch<'_> {
                 self.simulate_plan(&needed, 0, &mut |loss| collect_if_damaged(damaged, &loss))?;
         }
         let mut unavoidable = 0;
-        if !has_no_avoidable_harm(&base.plan, 0) {
+        if !base.is_optimal(0) {
             // Trying repairs scans the same files many times, so let the cache keep more scan results. Memory stays bounded, because a
             // thorough search runs only on logs of at most 2 GiB.
             let files = self.simulator.original.files().filter(|_| self.is_thorough);
             files.for_each(|(_, file)| file.expect_repeated_scans());
-            unavoidable = self.try_combinations(&base.plan, damaged, tried)?;
+            unavoidable = self.try_combinations(&base, damaged, tried)?;
         }
         if !needed.is_empty() {
             tried.push(base.plan);
@@ -257,14 +257,21 @@ impl PlanSearch<'_> {
     /// Tries combinations of optional repairs on top of `base`. Returns the number of lost messages that no repair can save.
     fn try_combinations(
         &mut self,
-        base: &Plan,
+        simulated: &SimulatedPlan,
         damaged: &[Loss],
         tried: &mut Vec<Plan>,
     ) -> Result<u64, SimulationError> {
+        let base = &simulated.plan;
         let (edited, request) = self.simulator.apply_repairs(&base.remedies)?;
         let examined = without_files(&edited, &self.simulator.skipped);
-        let remedies =
-            propose_repairs(self.simulator.broker, &edited, &examined, &request, damaged)?;
+        let all_damage = [damaged, &simulated.unlisted_damage].concat();
+        let remedies = propose_repairs(
+            self.simulator.broker,
+            &edited,
+            &examined,
+            &request,
+            &all_damage,
+        )?;
         let losses = base.expect.losses.unwrap_or_default();
         let destroyed = damaged
             .iter()
@@ -273,14 +280,14 @@ impl PlanSearch<'_> {
             .sum::<u64>();
         let restored = remedies.iter().map(|remedy| remedy.restores).sum();
         let unavoidable = destroyed.min(losses.lost()).saturating_sub(restored);
-        if has_no_avoidable_harm(base, unavoidable) {
+        if simulated.is_optimal(unavoidable) {
             return Ok(unavoidable);
         }
         for some in subsets(&remedies).take(MAX_COMBINATIONS) {
             let all: Vec<Repair> = base.remedies.iter().chain(some).cloned().collect();
-            let plan = self.simulate_plan(&all, unavoidable, &mut drop)?.plan;
-            let is_done = has_no_avoidable_harm(&plan, unavoidable);
-            tried.push(plan);
+            let attempt = self.simulate_plan(&all, unavoidable, &mut drop)?;
+            let is_done = attempt.is_optimal(unavoidable);
+            tried.push(attempt.plan);
             if is_done {
                 break;
             }

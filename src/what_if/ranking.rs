@@ -1,7 +1,7 @@
 //! Orders plans by the harm that they do to applications. It drops unsafe plans, and those that another plan matches or beats in every
 //! respect.
 
-use crate::recovery::result::plan::Plan;
+use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 
 /// Returns the sort key of a plan: its amounts of harm, the most serious kind first. Less is better in every position.
 ///
@@ -59,6 +59,14 @@ fn causes_unacceptable_harm(plan: &Plan, unrepaired: &Plan) -> bool {
         || after.internal_offsets_shifted > before.internal_offsets_shifted
 }
 
+/// Returns true if `plan` makes a follower fetch damaged records again, which it would keep without a repair.
+fn refetches_damage(plan: &Plan, unrepaired: &Plan) -> bool {
+    let [after, before] = [plan, unrepaired].map(|plan| plan.expect);
+    let diverged = |expect: ExpectedPlanResult| expect.effects.map(|it| it.replicas_diverge);
+    let refetched = |expect: ExpectedPlanResult| expect.losses.map(|it| it.refetched);
+    diverged(after) < diverged(before) && refetched(after) > refetched(before)
+}
+
 /// Returns true if `plan` is at least as good as `other` in every respect.
 pub(super) fn dominates(plan: &Plan, other: &Plan) -> bool {
     ranking_key(plan)
@@ -71,7 +79,8 @@ pub(super) fn dominates(plan: &Plan, other: &Plan) -> bool {
 pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> {
     repairs.retain(|plan| {
         let helps = ranking_key(plan) < ranking_key(&unrepaired)
-            || plan.copies_from_replica() && dominates(plan, &unrepaired);
+            || (plan.copies_from_replica() || refetches_damage(plan, &unrepaired))
+                && dominates(plan, &unrepaired);
         plan.expect.starts && helps && !causes_unacceptable_harm(plan, &unrepaired)
     });
     // If two plans do equal harm, prefer the one that copies data from a replica's files. The repaired node then has the data even if no
@@ -99,7 +108,7 @@ mod tests {
     use super::*;
     use crate::recovery::result::effects::StartupSideEffects;
     use crate::recovery::result::losses::LossCount;
-    use crate::recovery::result::plan::{ExpectedPlanResult, Repair};
+    use crate::recovery::result::plan::Repair;
 
     fn plan(id: &str, cut: u64, effects: StartupSideEffects) -> Plan {
         Plan {

@@ -1,5 +1,6 @@
 //! Simulates one way to start a broker, and records its result as a [`Plan`].
 
+use super::ranking::has_no_avoidable_harm;
 use super::{SimulationError, options_with_setting_edits};
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
 use crate::broker::{Broker, RecoveryOptions, RecoveryResult};
@@ -9,7 +10,9 @@ use crate::recovery::edit::{self, Edit};
 use crate::recovery::replay::trace::{LogLevel, LogLine};
 use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::outcome::{EndKind, Outcome, StageName};
-use crate::recovery::result::plan::{ExpectedPlanResult, NEVER_READY, Plan, Repair};
+use crate::recovery::result::plan::{
+    ExpectedPlanResult, NEEDS_CONTROLLERS, NEVER_READY, Plan, Repair,
+};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -34,6 +37,15 @@ pub(super) struct SimulatedPlan {
     pub needs: Option<Repair>,
     /// True if restoring files from another replica is the better advice; see [`StartupImpact::prefers_restore`].
     pub prefers_restore: bool,
+    /// See [`StartupImpact::unlisted_damage`].
+    pub unlisted_damage: Vec<Loss>,
+}
+
+impl SimulatedPlan {
+    /// Returns true if no other plan can be better, given that `unavoidable` messages are lost under every plan.
+    pub fn is_optimal(&self, unavoidable: u64) -> bool {
+        has_no_avoidable_harm(&self.plan, unavoidable) && self.unlisted_damage.is_empty()
+    }
 }
 
 /// What a crash directly after a startup would cost.
@@ -174,6 +186,7 @@ impl PlanSimulator<'_> {
             plan,
             needs,
             prefers_restore: impact.prefers_restore,
+            unlisted_damage: impact.unlisted_damage,
         })
     }
 
@@ -221,7 +234,9 @@ impl PlanSimulator<'_> {
             .stages
             .iter()
             .rfind(|stage| stage.name != StageName::Shutdown);
-        let Some(running) = running.filter(|_| plan.is_served()) else {
+        // The simulated files lack the metadata that the node fetches before it serves, so a second startup on them would show nothing.
+        let refetches_metadata = plan.notes.iter().any(|note| note.id == NEEDS_CONTROLLERS);
+        let Some(running) = running.filter(|_| plan.is_served() && !refetches_metadata) else {
             return Ok(CrashAfterStartupCost::default());
         };
         let steps: Vec<Edit> = plan.steps().cloned().collect();

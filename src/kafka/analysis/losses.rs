@@ -66,6 +66,8 @@ pub(crate) struct ConsumerVisibleProblems {
     pub notes: Vec<Finding>,
     /// The places at which a compacted log has lost at least one user record, and the files cannot show how many.
     pub uncounted: Vec<Location>,
+    /// The destroyed ranges of compacted logs that a follower keeps, each as a loss at its first possible offset.
+    pub kept_by_followers: Vec<Loss>,
 }
 
 impl ConsumerVisibleProblems {
@@ -213,6 +215,7 @@ pub(crate) fn scan_losses_as_consumer(
             markers: delivered.markers,
             stops: delivered.stops,
             uncounted: &mut defects.uncounted,
+            kept_by_followers: &mut defects.kept_by_followers,
             decoded_bytes: BTreeMap::new(),
             visit,
         };
@@ -272,6 +275,7 @@ struct LossCollector<'a, 's> {
     markers: OffsetSet,
     stops: OffsetSet,
     uncounted: &'a mut Vec<Location>,
+    kept_by_followers: &'a mut Vec<Loss>,
     /// How much of each segment's decompression budget is used.
     decoded_bytes: BTreeMap<StorePath, u64>,
     visit: &'a mut dyn FnMut(Loss),
@@ -309,10 +313,16 @@ impl LossCollector<'_, '_> {
         let delivered = self.done.first_at_or_after(first);
         let is_restored = delivered.is_some_and(|at| at <= last && !self.markers.contains(at));
         let is_marker = place.length == MARKER_BYTES && self.history.spans().next().is_some();
-        let loss = self.new_loss(first, LossFate::Gone, None);
-        let is_missed = last >= self.served.start && loss.is_user_message() && !loss.refetched;
-        if is_missed && !is_restored && !is_marker {
+        let is_in_file = place.file != self.served.dir;
+        let loss = self.new_loss(first, LossFate::Gone, is_in_file.then_some(&place));
+        if last < self.served.start || loss.refetched || is_restored {
+            return;
+        }
+        if loss.is_user_message() && !is_marker {
             self.uncounted.push(place);
+        }
+        if self.served.replication == ReplicationRole::Follower {
+            self.kept_by_followers.push(loss);
         }
     }
 

@@ -1,7 +1,8 @@
 //! Joins the several log directories of one broker (`log.dirs`) into one store.
 //!
 //! A broker loads each directory by itself, but its metadata and its consumer groups cover all of them. The joined store gives the same
-//! result as long as no partition is in two directories, and all of them agree on whether the shutdown was clean.
+//! result as long as no partition is in two directories, and all of them agree on whether the shutdown was clean. A corrupt
+//! checkpoint takes its directory offline, so the joined store has that file in place of the merged one.
 
 use super::cluster::read_property;
 use crate::facts;
@@ -9,11 +10,12 @@ use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::{Fact, Finding, Severity};
-use crate::store::{Store, StorePath};
+use crate::store::{ReadAt, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-const CHECKPOINTS: [&str; 4] = [
+/// The files of which every log directory has its own, and which a joined store merges.
+pub(crate) const CHECKPOINTS: [&str; 4] = [
     layout::RECOVERY_POINTS,
     layout::LOG_START_OFFSETS,
     layout::REPLICATION_OFFSETS,
@@ -52,11 +54,8 @@ pub(crate) fn main_directory_if_mergeable<'f>(
         if partitions.iter().any(|name| name != layout::METADATA_DIR) {
             shutdowns.insert(is_clean(folder));
         }
-        let has_valid_checkpoints = CHECKPOINTS
-            .iter()
-            .all(|name| read_offset_checkpoint(input, &folder.join(name)).is_some());
         let is_distinct = partitions.into_iter().all(|name| names.insert(name));
-        if owner(folder).as_ref() != Some(&main_owner) || !has_valid_checkpoints || !is_distinct {
+        if owner(folder).as_ref() != Some(&main_owner) || !is_distinct {
             return None;
         }
     }
@@ -90,35 +89,46 @@ pub(crate) fn merge_log_directories(
             .unlisted()
             .for_each(|(path, error)| store.note_unlisted(path.clone(), error.clone()));
     }
-    for name in CHECKPOINTS.into_iter().filter(|name| {
-        folders
-            .iter()
-            .any(|folder| input.get(&folder.join(name)).is_some())
-    }) {
-        let mut lines = BTreeMap::new();
-        for folder in folders {
-            for (topic, partition, offset) in
-                read_offset_checkpoint(input, &folder.join(name)).unwrap_or_default()
-            {
-                // A checkpoint can still list a partition that has moved to another directory.
-                let dir = format!("{topic}-{partition}");
-                if input.is_dir(&folder.join(&dir)) || !store.is_dir(&StorePath::new(&dir)) {
-                    lines.insert(dir, format!("{topic} {partition} {offset}"));
-                }
-            }
-        }
-        store.insert(
-            StorePath::new(name),
-            Rc::new(checkpoint::write(lines.into_values())),
-        );
-    }
     store.directories = directories.into();
+    for path in CHECKPOINTS.map(StorePath::new) {
+        let own_files = store.directories.iter();
+        let own_files =
+            own_files.filter_map(|(_, directory)| Some((directory, directory.get(&path)?)));
+        let corrupt = own_files
+            .clone()
+            .find(|(directory, _)| read_offset_checkpoint(directory, &path).is_none());
+        let file: Rc<dyn ReadAt> = match corrupt {
+            Some((_, file)) => file.clone(),
+            None if own_files.count() == 0 => continue,
+            None => Rc::new(checkpoint::write(
+                merged_checkpoint_lines(&store, &path).into_iter(),
+            )),
+        };
+        store.insert(path, file);
+    }
     let names: Vec<&str> = folders.iter().map(StorePath::as_str).collect();
     let facts = facts! { count = folders.len(), folders = Fact::path(names.join(", ")) };
     (
         store,
         Finding::new("k-directories-joined", Severity::Info, None, facts),
     )
+}
+
+/// Returns the lines of the intact checkpoints named `path` in the directories of a joined store.
+pub(crate) fn merged_checkpoint_lines(store: &Store, path: &StorePath) -> Vec<String> {
+    let mut lines = BTreeMap::new();
+    for (_, directory) in store.directories.iter() {
+        for (topic, partition, offset) in
+            read_offset_checkpoint(directory, path).unwrap_or_default()
+        {
+            // A checkpoint can still list a partition that has moved to another directory.
+            let dir = StorePath::new(&format!("{topic}-{partition}"));
+            if directory.is_dir(&dir) || !store.is_dir(&dir) {
+                lines.insert(dir, format!("{topic} {partition} {offset}"));
+            }
+        }
+    }
+    lines.into_values().collect()
 }
 
 fn partition_folder_names(input: &Store, folder: &StorePath) -> Vec<String> {
@@ -132,7 +142,10 @@ fn partition_folder_names(input: &Store, folder: &StorePath) -> Vec<String> {
 }
 
 /// Reads an offset checkpoint. A missing one has no entries, and a corrupt one gives `None`.
-fn read_offset_checkpoint(input: &Store, path: &StorePath) -> Option<Vec<(String, i32, i64)>> {
+pub(crate) fn read_offset_checkpoint(
+    input: &Store,
+    path: &StorePath,
+) -> Option<Vec<(String, i32, i64)>> {
     match input.get(path) {
         Some(file) => {
             checkpoint::entries(&read_small_file(&**file).ok()?, checkpoint::offset_entry).ok()

@@ -19,6 +19,7 @@ use super::format::checkpoint::{self, offset_entry};
 use super::format::layout::{self, DirSuffix};
 use super::open::cluster::is_kraft_meta_properties;
 use super::open::cluster_image::ClusterImage;
+use super::open::directories::{CHECKPOINTS, merged_checkpoint_lines};
 use super::open::replicas::NodeReplicationState;
 use super::release::ReleaseBehavior;
 use super::startup::batches::read_small_file;
@@ -51,6 +52,22 @@ pub(super) fn repair_for_loaded_broker(
         }
     }
     Ok((!corrupt.is_empty()).then(|| Repair::new("checkpoints-away", corrupt)))
+}
+
+/// Limits the deletion of a checkpoint in a joined store to the directories in which it is corrupt. The others keep their entries.
+pub(super) fn keep_intact_checkpoints(store: &Store, mut repair: Repair) -> Repair {
+    for edit in &mut repair.edits {
+        if let Edit::Delete { path } = edit
+            && CHECKPOINTS.contains(&path.as_str())
+        {
+            let lines = merged_checkpoint_lines(store, path);
+            if !lines.is_empty() {
+                let (path, bytes) = (path.clone(), HexBytes(checkpoint::write(lines.into_iter())));
+                *edit = Edit::Create { path, bytes };
+            }
+        }
+    }
+    repair
 }
 
 /// Returns a repair that deletes a damaged metadata snapshot, if the older files hold all its metadata.

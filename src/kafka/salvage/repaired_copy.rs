@@ -9,6 +9,7 @@ use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
+use crate::kafka::open::directories::{CHECKPOINTS, read_offset_checkpoint};
 use crate::kafka::options::file::split_list;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::edit::{self, Edit, HexBytes};
@@ -18,14 +19,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const LOG_DIRS: &str = "log.dirs";
 const METADATA_LOG_DIR: &str = "metadata.log.dir";
-
-/// The files of which every log directory has its own, and which a joined store merges.
-const CHECKPOINTS: [&str; 4] = [
-    layout::RECOVERY_POINTS,
-    layout::LOG_START_OFFSETS,
-    layout::REPLICATION_OFFSETS,
-    layout::CLEANER_OFFSETS,
-];
 
 pub(super) fn copy_layout<'s>(
     store: &'s Store,
@@ -79,19 +72,12 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
         let top = top_level_name(path);
         let is_checkpoint = CHECKPOINTS.contains(&top.as_str());
         if is_checkpoint || top.as_str() == layout::CLEAN_SHUTDOWN_FILE {
-            // An offset into the merged file means nothing in a directory's own file. Kafka ignores the lines of other directories.
-            let step = match edit::apply(store, &steps)?.get(path) {
-                Some(file) => Edit::Create {
-                    path: path.clone(),
-                    bytes: HexBytes(read_small_file(&**file)?),
-                },
-                None => Edit::delete(path.clone()),
-            };
+            let repaired = edit::apply(store, &steps)?;
             for directory in &mut directories {
-                let is_created = matches!(step, Edit::Create { .. }) && is_data(directory.files);
-                if is_created || directory.files.get(path).is_some() {
-                    directory.steps.push(step.clone());
-                }
+                let step = shared_file_step(directory.files, &repaired, path)?;
+                let is_new = |step: &Edit| !directory.steps.contains(step);
+                let step = step.filter(is_new);
+                directory.steps.extend(step);
             }
             continue;
         }
@@ -110,6 +96,37 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
         directory.is_copied = changes_no_file || !directory.steps.is_empty();
     }
     Ok(directories)
+}
+
+/// Returns the step that makes a directory's own copy of a checkpoint or of the clean shutdown file agree with the `repaired` joined store.
+fn shared_file_step(
+    directory: &Store,
+    repaired: &Store,
+    path: &StorePath,
+) -> Result<Option<Edit>, ReadError> {
+    let deletion = directory.get(path).map(|_| Edit::delete(path.clone()));
+    let Some(file) = repaired.get(path) else {
+        // The joined store also lacks a checkpoint that has no entries.
+        let is_empty = read_offset_checkpoint(directory, path).is_some_and(|own| own.is_empty());
+        return Ok(deletion.filter(|_| !(is_empty && CHECKPOINTS.contains(&path.as_str()))));
+    };
+    let own_entries = |store: &Store| {
+        let entries = read_offset_checkpoint(store, path)?.into_iter();
+        let is_own = |(topic, number, _): &(String, i32, i64)| {
+            directory.is_dir(&StorePath::new(&format!("{topic}-{number}")))
+        };
+        Some(entries.filter(is_own).collect::<BTreeSet<_>>())
+    };
+    Ok(match (own_entries(directory), own_entries(repaired)) {
+        (Some(old), Some(new)) if old == new => None,
+        (None, Some(new)) if new.is_empty() => deletion,
+        _ if deletion.is_none() && !is_data(directory) => None,
+        // An offset into the merged file means nothing in a directory's own file. Kafka ignores the lines of other directories.
+        _ => Some(Edit::Create {
+            path: path.clone(),
+            bytes: HexBytes(read_small_file(&**file)?),
+        }),
+    })
 }
 
 fn top_level_name(path: &StorePath) -> StorePath {

@@ -106,6 +106,9 @@ pub(crate) const FROM_REPLICA: &str = "from-replica";
 /// The id of the note that a plan writes fillers, although the node may have a replica with the original messages.
 pub(crate) const ONLY_WITHOUT_REPLICAS: &str = "plan-only-without-replicas";
 
+/// The id of the note that startup truncates the cluster's metadata, and fetches it again from other nodes.
+pub(crate) const NEEDS_CONTROLLERS: &str = "plan-needs-controllers";
+
 impl Plan {
     /// Yields the edits of all repairs in order.
     pub fn steps(&self) -> impl Iterator<Item = &Edit> {
