@@ -1,8 +1,9 @@
-//! Draws the faults of a plan trial: up to three within one directory of one node.
+//! Draws the faults of a plan trial: up to three on one node.
 
 use super::{
     damage::{Damage, Target},
     disk, files,
+    layout::Topology,
     recording::Recording,
     records, settings,
 };
@@ -29,6 +30,8 @@ pub struct Faults {
     power_failure: bool,
     directory: usize,
     count: usize,
+    /// One of the faults hits a message in the node's other log directory.
+    hits_both: bool,
     random: Rng,
 }
 
@@ -46,12 +49,19 @@ impl Faults {
         let node = random.usize(setup.damageable_nodes());
         let has_image = disk::after_power_failure(&recording.store(node)).exists();
         let power_failure = random.usize(..3) == 0 && has_image;
+        // The first directory has most of the messages.
+        let directory = random.usize(..3) % setup.directories(Path::new("")).len();
+        let mut count = random.usize(1..=3) - usize::from(power_failure);
+        let hits_both = setup.topology == Topology::Disks && random.usize(..3) > 0;
+        if hits_both {
+            count = count.saturating_sub(1).max(1);
+        }
         Self {
             node,
             power_failure,
-            // The first directory has most of the messages.
-            directory: random.usize(..3) % setup.directories(Path::new("")).len(),
-            count: random.usize(1..=3) - usize::from(power_failure),
+            directory,
+            count,
+            hits_both,
             random,
         }
     }
@@ -69,7 +79,8 @@ impl Faults {
         files::copy_store(&source, folder)?;
         settings::write_file(setup, self.node, folder)?;
 
-        let directory = setup.directories(folder).swap_remove(self.directory);
+        let mut directories = setup.directories(folder);
+        let directory = directories.swap_remove(self.directory);
         let logs = records::read_store(setup.broker, &directory)?;
         let own_kinds = match setup.broker {
             Broker::RocketMq => [Damage::DeletedConsumeQueues, Damage::ZeroedQueuePage],
@@ -87,11 +98,19 @@ impl Faults {
         kinds.truncate(self.count);
         // These remove what the other faults would change.
         kinds.sort_by_key(|it| matches!(it, Damage::TornTail | Damage::DeletedConsumeQueues));
-        let name = directory.strip_prefix(folder)?.display();
-        for kind in kinds {
-            let detail = kind.apply(setup.broker, &directory, &logs, random.u32(..))?;
-            applied.names.push(kind.name());
-            applied.details.push(format!("{name}: {detail}"));
+        let mut targets = vec![(directory, logs, kinds)];
+        if let Some(other) = directories.pop().filter(|_| self.hits_both) {
+            let logs = records::read_store(setup.broker, &other)?;
+            let kinds = [Damage::ZeroedPage, Damage::FlippedBit].map(|it| it(Target::Message));
+            targets.push((other, logs, Vec::from_iter(random.choice(kinds))));
+        }
+        for (directory, logs, kinds) in targets {
+            let name = directory.strip_prefix(folder)?.display();
+            for kind in kinds {
+                let detail = kind.apply(setup.broker, &directory, &logs, random.u32(..))?;
+                applied.names.push(kind.name());
+                applied.details.push(format!("{name}: {detail}"));
+            }
         }
         Ok(applied)
     }

@@ -17,6 +17,8 @@ const FAST_STARTUP: [&str; 3] = [
     "-XX:-UsePerfData",
 ];
 
+pub const HEAP_MIB: u32 = 768;
+
 /// RocketMQ unmaps its files through these packages.
 const OPENED_PACKAGES: [&str; 5] = [
     "java.nio",
@@ -194,7 +196,8 @@ impl Installation {
             "-XX:+UnlockDiagnosticVMOptions".into(),
             "-XX:-BytecodeVerificationRemote".into(),
             "-Xms192m".into(),
-            "-Xmx768m".into(),
+            format!("-Xmx{HEAP_MIB}m"),
+            "-Xlog:gc".into(),
             "-Dfile.encoding=UTF-8".into(),
             "-Djava.net.preferIPv4Stack=true".into(),
             format!("-Djdk.net.hosts.file={home}/hosts"),

@@ -85,10 +85,15 @@ impl Advice {
 
     /// Returns true if an operator who has a replica should restore files from it.
     pub fn prefers_a_replica(&self) -> bool {
-        self.action == "restore"
+        self.asks_for_files()
             || self
                 .sentence
                 .contains("or a replica, restore the damaged files")
+    }
+
+    /// Returns true if the advice itself names files to get first, with or without a repair.
+    fn asks_for_files(&self) -> bool {
+        self.action == "restore" || self.sentence.contains("from another node of the group")
     }
 
     /// Returns the words that look like a path or the name of a log.
@@ -137,7 +142,7 @@ impl Prediction {
         let restores = steps.filter(|step| step["do"] == "restore");
         let mut paths: BTreeSet<&str> = restores.filter_map(|it| it["path"].as_str()).collect();
         let has_own_plan = self.plans.first().is_some_and(|plan| !plan.is_local());
-        if self.advice.action == "restore" && !has_own_plan {
+        if self.advice.asks_for_files() && !has_own_plan {
             paths.extend(self.advice.paths());
         }
         paths.into_iter().map(String::from).collect()

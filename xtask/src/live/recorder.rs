@@ -229,11 +229,8 @@ impl Recorder<'_> {
         }
         client.resume()?;
         client.reach("loaded")?;
-        // The controller fails with the nodes. It must not remember a failover between two kills.
-        let controller = cluster::coordinator_of(self.folder);
-        let at_kill = self.folder.join("controller-at-kill");
         if setup.topology == Topology::Controller {
-            files::copy_store(&controller, &at_kill)?;
+            self.kill_slave_of_frozen_master()?;
         }
         self.nodes.remove(&0);
         // Otherwise the other nodes would elect a master and take the traffic.
@@ -255,9 +252,16 @@ impl Recorder<'_> {
             thread::sleep(Duration::from_secs(1));
         }
         self.nodes.clear();
-        if setup.topology == Topology::Controller {
-            files::copy_store(&at_kill, &controller)?;
-        }
+        Ok(())
+    }
+
+    /// Lets the controller see both nodes fail at once: it can elect no slave, and the master cannot
+    /// shrink the SyncStateSet. The controller must survive to see that. Otherwise the master would
+    /// restart in its old epoch, and no slave could find a common point with it.
+    fn kill_slave_of_frozen_master(&mut self) -> Result<()> {
+        self.nodes.get(&0).ok_or("there is no master")?.freeze()?;
+        self.nodes.remove(&1);
+        thread::sleep(Duration::from_millis(500));
         Ok(())
     }
 }

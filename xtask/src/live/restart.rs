@@ -139,8 +139,10 @@ impl Restart<'_> {
         client.resume()?;
         // The application waits in vain for a node that has exited, unless another one leads.
         let is_needed = !self.recording.setup.fails_over();
-        let drained = client.reach_while("done", || Ok(!is_needed || damaged.is_running()?));
-        if !damaged.is_running()? {
+        let mut is_up =
+            || -> Result<bool> { Ok(damaged.is_running()? && !damaged.is_out_of_memory()?) };
+        let drained = client.reach_while("done", || Ok(!is_needed || is_up()?));
+        if !is_up()? {
             return Ok(String::new());
         }
         drained?;

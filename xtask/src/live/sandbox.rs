@@ -3,6 +3,7 @@
 //! RocketMQ's HA port ignores `bindAddress`, so no setting keeps a broker off the network. A
 //! namespace also lets parallel trials use the same ports.
 
+use super::{files, java::HEAP_MIB};
 use crate::Result;
 use std::{
     fs::{self, File},
@@ -153,6 +154,19 @@ impl Process {
         Ok(self.child.try_wait()?.is_none())
     }
 
+    /// Stops the process without closing its connections.
+    pub fn freeze(&self) -> Result<()> {
+        let script = format!("kill -STOP {}", self.child.id());
+        files::output_of(Command::new("sh").args(["-c", &script])).map(drop)
+    }
+
+    /// Returns true if the last full collections have freed almost none of a full Java heap. Such a
+    /// process answers no request, but can take minutes to exit.
+    pub fn is_out_of_memory(&self) -> Result<bool> {
+        let log = String::from_utf8_lossy(&fs::read(&self.log)?).into_owned();
+        Ok(shows_full_heap(&log))
+    }
+
     pub fn finish(mut self) -> Result<()> {
         if self.child.wait()?.success() {
             return Ok(());
@@ -169,5 +183,29 @@ impl Drop for Process {
     fn drop(&mut self) {
         let _ = self.child.kill();
         let _ = self.child.wait();
+    }
+}
+
+/// Reads the lines of `-Xlog:gc`, such as `GC(9) Pause Full (Allocation Failure) 742M->741M(742M) 3ms`.
+fn shows_full_heap(log: &str) -> bool {
+    let kept_mib = |line: &str| -> Option<u32> {
+        let (_, after) = line.split_once("Pause Full")?.1.split_once("M->")?;
+        after.split_once('M')?.0.parse().ok()
+    };
+    let last = log.lines().rev().filter_map(kept_mib).take(2);
+    log.contains("java.lang.OutOfMemoryError: Java heap space")
+        || last.filter(|kept| *kept > HEAP_MIB / 10 * 9).count() == 2
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_heap_is_full_only_if_collections_free_nothing() {
+        let pause =
+            |kept| format!("[gc] GC(9) Pause Full (Allocation Failure) 742M->{kept}M(742M) 3ms\n");
+        assert!(shows_full_heap(&[20, 730, 741].map(pause).concat()));
+        assert!(!shows_full_heap(&[730, 741, 20].map(pause).concat()));
     }
 }
