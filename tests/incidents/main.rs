@@ -17,6 +17,8 @@ mod kafka_production;
 #[cfg(unix)]
 mod live;
 #[cfg(unix)]
+mod live_advice;
+#[cfg(unix)]
 mod reads;
 mod released;
 #[cfg(unix)]

@@ -18,9 +18,10 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The maximum total size of the recreated entries in a plan. It allows one full queue file of the default size.
 const MAX_RECREATED_BYTES: i64 = 8 << 20;
 
-/// An entry that points before the first log file, as do those of messages that retention has deleted.
+/// An entry that points before the first log file, as do those of messages that retention has deleted. For the offset 0,
+/// `CommitLog#getMessage` would return the first bytes of the oldest file.
 const EXPIRED_ENTRY: Unit = Unit {
-    offset: 0,
+    offset: 1,
     size: 1,
     tags_code: 0,
 };

@@ -1,0 +1,155 @@
+//! Tests the advice for faults that the live trials found. Each comment says what the real broker did.
+
+use crate::advice::{incident, json, local_plans, overwrite, read, repair, steps};
+use crate::scratch::{Scratch, run};
+use serde_json::Value;
+use std::fs;
+use std::path::Path;
+
+/// Unpacks the folder of a node, which has its settings file.
+fn node(name: &str, release: &str) -> Scratch {
+    let options = format!("--broker {release} --at 2026-12-26T16:20Z");
+    Scratch::unpack(&format!("live/{name}")).with(&options)
+}
+
+fn advice(store: &Scratch) -> Value {
+    json(store, "plan")["advice"].take()
+}
+
+fn plan_for(path: &Path, store: &Scratch) -> Value {
+    serde_json::from_slice(&run("plan --json", path, &store.options).stdout).unwrap()
+}
+
+fn paths(plan: &Value) -> Vec<&str> {
+    let mut paths: Vec<_> = steps(plan).filter_map(|it| it["path"].as_str()).collect();
+    paths.dedup();
+    paths
+}
+
+fn power_failure() -> Scratch {
+    node("rocketmq-5.5.0-power-failure", "rocketmq-5.5.0")
+}
+
+/// The wheel was flushed after the timer log. 5.5.0 followed its pointers in a cycle until the heap was full.
+#[test]
+fn timer_slots_past_the_end_of_the_timer_log_are_cleared() {
+    let store = power_failure();
+    let recovered = json(&store, "recover");
+    assert_eq!(recovered["advice"]["action"], "repair");
+    let findings = recovered["findings"].to_string();
+    assert!(findings.contains("hazard-timer-dangling"));
+    let plans = local_plans(&store);
+    assert_eq!(paths(&plans[0]), ["timerwheel"]);
+    assert_eq!(steps(&plans[0]).count(), 8);
+    assert_eq!(plans[0]["expect"]["lost"], 0);
+    assert_eq!(plans[1]["expect"]["goesOn"], false);
+}
+
+/// Recovery truncates the timer log at its first invalid record, which leaves more slots without a record.
+#[test]
+fn damage_inside_the_timer_log_loses_no_timed_message() {
+    let mut store = power_failure();
+    let log = store.store.join("store/timerlog/00000000000000000000");
+    overwrite(&log, 4096, &[0; 4096]);
+    let best = local_plans(&store).remove(0);
+    assert!(steps(&best).count() > 8);
+    assert_eq!(best["expect"]["userLost"], 0);
+
+    // Without any record, the timer does not read its queue again, so the slots are all that is left.
+    fs::remove_file(log).unwrap();
+    store = store.with("--replicas 1");
+    assert_eq!(advice(&store)["action"], "restore");
+}
+
+fn without_idle_queues(release: &str) -> Scratch {
+    let options = format!("--broker rocketmq-{release} --at 2026-12-26T13:45Z");
+    let store = incident("rocketmq-idle-queue-expired").with(&options);
+    fs::remove_dir_all(store.store.join("store/consumequeue/Seq")).unwrap();
+    store
+}
+
+/// Retention has deleted every message of `Seq`. Without its files, the queues restarted at 0, and a group skipped 68 new messages.
+#[test]
+fn idle_queues_without_files_are_recreated_at_their_committed_offsets() {
+    let store = without_idle_queues("4.9.7");
+    let plans = local_plans(&store);
+    let shifted = |plan: &Value| plan["expect"]["offsetsShifted"].clone();
+    assert_eq!(Vec::from_iter(plans.iter().map(shifted)), [0, 68]);
+    assert_eq!(paths(&plans[0]).len(), 4);
+
+    let copy = repair(&store).0;
+    let after = plan_for(&copy, &store);
+    assert_eq!(after["advice"]["action"], "start");
+    assert_eq!(shifted(&after["plans"][0]), 0);
+    assert_eq!(after["plans"][0]["expect"]["blocking"], 0);
+}
+
+/// A committed offset is only a lower bound, and a node that copies from a master needs the exact end.
+#[test]
+fn an_elected_node_takes_idle_queues_from_another_node_and_a_slave_needs_none() {
+    let elected = advice(&without_idle_queues("5.3.3").with("--set enableControllerMode=true"));
+    assert_eq!(elected["action"], "restore");
+    let sentence = elected["sentence"].as_str().unwrap();
+    assert!(sentence.contains("consumequeue/Seq/3"), "{sentence}");
+
+    let slave = without_idle_queues("4.9.7").with("--set brokerRole=SLAVE --set brokerId=1");
+    assert_eq!(local_plans(&slave)[0]["expect"]["offsetsShifted"], 0);
+    assert_eq!(advice(&slave)["action"], "start");
+}
+
+/// A corrupt checkpoint takes its log directory offline.
+#[test]
+fn a_corrupt_checkpoint_is_deleted_only_in_its_own_directory() {
+    let mut store = incident("kafka-jbod-nul-checkpoint").with("--broker kafka-3.6.2");
+    store.store.push("jbod-nul-checkpoint");
+    let file = |root: &Path, disk: &str, name: &str| {
+        fs::read(root.join(format!("{disk}/kafka/{name}-offset-checkpoint"))).ok()
+    };
+    let second = store.store.join("disk2/kafka");
+    fs::write(second.join("replication-offset-checkpoint"), [0; 40]).unwrap();
+    assert_eq!(advice(&store)["action"], "repair");
+
+    let copy = repair(&store).0;
+    for (corrupt, intact, name) in [
+        ("disk1", "disk2", "recovery-point"),
+        ("disk2", "disk1", "replication"),
+    ] {
+        assert_eq!(file(&copy, corrupt, name), None);
+        let kept = file(&copy, intact, name);
+        assert!(kept.is_some() && kept == file(&store.store, intact, name));
+    }
+    assert_eq!(plan_for(&copy, &store)["advice"]["action"], "start");
+}
+
+const COMPACTED_SEGMENT: &str = "data/profiles-0/00000000000000000000.log";
+
+/// A follower fetches only what follows its log end, so it keeps the damage in a closed segment.
+#[test]
+fn a_follower_refetches_damage_in_a_compacted_segment() {
+    let damages: [fn(&Path); 2] = [
+        |segment| overwrite(segment, 8 * 4096, &[0; 4096]),
+        |segment| overwrite(segment, 40986, &[read::<1>(segment, 40986)[0] ^ 1]),
+    ];
+    for damage in damages {
+        let store = node("kafka-4.4.0-compacted-follower", "kafka-4.4.0");
+        damage(&store.store.join(COMPACTED_SEGMENT));
+        let plans = local_plans(&store);
+        assert_eq!(plans[0]["steps"][0]["do"], "truncate");
+        assert_eq!(plans[0]["expect"]["userLost"], 0);
+        let diverged = plans.iter().map(|plan| &plan["expect"]["replicasDiverge"]);
+        assert_eq!(Vec::from_iter(diverged), [0, 1]);
+    }
+}
+
+/// The followers kept their intact copy of a batch that the only in-sync replica had damaged.
+#[test]
+fn a_leader_that_keeps_damage_diverges_from_its_followers() {
+    let mut store = incident("kafka-sole-isr").with("--broker kafka-4.1.1");
+    store.store.push("sole-isr/n3/data");
+    let diverged = || local_plans(&store).pop().unwrap()["expect"]["replicasDiverge"].as_u64();
+    // Followers truncate to match a leader that has truncated.
+    assert_eq!(diverged(), Some(0));
+    // After a clean shutdown, recovery does not reach the damage.
+    fs::write(store.store.join(".kafka_cleanshutdown"), "").unwrap();
+    assert!(diverged() > Some(0));
+}
