@@ -66,10 +66,10 @@ impl PlanSimulator<'_> {
     ) -> Result<(Store, RecoveryOptions), ReadError> {
         let steps = remedies.iter().flat_map(|remedy| &remedy.edits);
         let steps: Vec<Edit> = steps.cloned().collect();
-        Ok((
-            edit::apply(self.original, &steps)?,
-            options_with_setting_edits(&self.options, &steps),
-        ))
+        let mut edited = edit::apply(self.original, &steps)?;
+        // A further repair may have to know which directory a file came from.
+        edited.directories = self.original.directories.clone();
+        Ok((edited, options_with_setting_edits(&self.options, &steps)))
     }
 
     /// Simulates one startup. Its progress is reported as a part of the overall search for repair plans.

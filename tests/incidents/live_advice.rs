@@ -71,7 +71,8 @@ fn without_idle_queues(release: &str) -> Scratch {
 /// Retention has deleted every message of `Seq`. Without its files, the queues restarted at 0, and a group skipped 68 new messages.
 #[test]
 fn idle_queues_without_files_are_recreated_at_their_committed_offsets() {
-    let store = without_idle_queues("4.9.7");
+    let mut store = without_idle_queues("4.9.7");
+    store.store.push("store");
     let plans = local_plans(&store);
     let shifted = |plan: &Value| plan["expect"]["offsetsShifted"].clone();
     assert_eq!(Vec::from_iter(plans.iter().map(shifted)), [0, 68]);
@@ -144,12 +145,18 @@ fn a_follower_refetches_damage_in_a_compacted_segment() {
 /// The followers kept their intact copy of a batch that the only in-sync replica had damaged.
 #[test]
 fn a_leader_that_keeps_damage_diverges_from_its_followers() {
-    let mut store = incident("kafka-sole-isr").with("--broker kafka-4.1.1");
-    store.store.push("sole-isr/n3/data");
-    let diverged = || local_plans(&store).pop().unwrap()["expect"]["replicasDiverge"].as_u64();
-    // Followers truncate to match a leader that has truncated.
-    assert_eq!(diverged(), Some(0));
-    // After a clean shutdown, recovery does not reach the damage.
-    fs::write(store.store.join(".kafka_cleanshutdown"), "").unwrap();
-    assert!(diverged() > Some(0));
+    let store = node("kafka-4.4.0-only-in-sync", "kafka-4.4.0");
+    let segment = store.store.join("data/events-0/00000000000000000215.log");
+    overwrite(&segment, 825_183, &[read::<1>(&segment, 825_183)[0] ^ 1]);
+    let expected = |member: &str| -> Vec<Value> {
+        let plans = local_plans(&store).into_iter();
+        plans.map(|plan| plan["expect"][member].clone()).collect()
+    };
+    assert_eq!(expected("replicasDiverge"), [0, 1]);
+
+    // The node fetches this page of its metadata again, which had the replicas of the partition.
+    let metadata = "data/__cluster_metadata-0/00000000000000000000.log";
+    overwrite(&store.store.join(metadata), 4096, &[0; 4096]);
+    assert_eq!(expected("replicasDiverge"), [0, 1]);
+    assert_eq!(expected("lostByCrash"), [0, 0]);
 }
