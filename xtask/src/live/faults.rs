@@ -40,6 +40,8 @@ pub struct Faults {
 pub struct Applied {
     pub names: Vec<String>,
     pub details: Vec<String>,
+    /// This many directories have a fault other than the power failure.
+    pub directories: usize,
 }
 
 impl Faults {
@@ -105,6 +107,7 @@ impl Faults {
             targets.push((other, logs, Vec::from_iter(random.choice(kinds))));
         }
         for (directory, logs, kinds) in targets {
+            applied.directories += usize::from(!kinds.is_empty());
             let name = directory.strip_prefix(folder)?.display();
             for kind in kinds {
                 let detail = kind.apply(setup.broker, &directory, &logs, random.u32(..))?;

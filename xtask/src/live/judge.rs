@@ -184,10 +184,7 @@ impl Judge<'_> {
             }
             (false, true) => return vec!["the node runs, but the plan says it does not".into()],
         }
-        let mut lost = self.traced(&outcome.missing);
-        if seen.blocked.is_empty() {
-            lost.extend(outcome.skipped.iter().cloned());
-        }
+        let lost = self.provably_lost(outcome);
         // A slave writes nothing itself, so duplicates come from the restart of its master.
         let mut redelivered = if self.refetches {
             Items::new()
@@ -217,6 +214,25 @@ impl Judge<'_> {
             ]));
         }
         found
+    }
+
+    /// Reports a plan that loses more messages than it states, unless it states a lower bound.
+    pub fn broken_promise(&self, plan: &Plan, outcome: &Outcome) -> Option<String> {
+        let promised = plan.expect["userLost"].as_u64()?;
+        let lost = self.provably_lost(outcome);
+        let is_exact = outcome.seen.running && promised > 0 && !plan.names("uncountedLosses");
+        (is_exact && lost.len() as u64 > promised).then(|| {
+            let (count, examples) = (lost.len(), examples(&lost));
+            format!("{count} messages are lost instead of {promised}, such as {examples}")
+        })
+    }
+
+    fn provably_lost(&self, outcome: &Outcome) -> Items {
+        let mut lost = self.traced(&outcome.missing);
+        if outcome.seen.blocked.is_empty() {
+            lost.extend(outcome.skipped.iter().cloned());
+        }
+        lost
     }
 
     /// Returns the groups that resume earlier after a plan than after starting as it is.

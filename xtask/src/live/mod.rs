@@ -10,6 +10,7 @@ mod events;
 mod evidence;
 mod faults;
 mod files;
+mod in_place;
 mod java;
 mod judge;
 mod layout;

@@ -83,6 +83,11 @@ impl Advice {
         self.depends_on.iter().any(|subject| subject == "role")
     }
 
+    /// Returns true if `repair` needs no `--plan` to follow this advice.
+    pub fn is_a_settled_repair(&self) -> bool {
+        self.action == "repair" && self.depends_on.is_empty()
+    }
+
     /// Returns true if an operator who has a replica should restore files from it.
     pub fn prefers_a_replica(&self) -> bool {
         self.asks_for_files()
@@ -150,11 +155,12 @@ impl Prediction {
 }
 
 /// The program, with the store and options that every call in a trial shares.
+#[derive(Clone)]
 pub struct Storescope<'a> {
     pub program: &'a Path,
     pub store: &'a Path,
     pub options: Vec<OsString>,
-    /// The commands `plan` and `replicas` also get these stores of other nodes.
+    /// The commands `plan`, `repair` and `replicas` also get these stores of other nodes.
     pub peers: Vec<PathBuf>,
 }
 
@@ -204,9 +210,9 @@ impl Storescope<'_> {
         Ok(settings::parse(&printed))
     }
 
-    fn arguments(&self, command: &str) -> Vec<OsString> {
+    pub fn arguments(&self, command: &str) -> Vec<OsString> {
         let mut all = vec![command.into(), self.store.into()];
-        if matches!(command, "plan" | "replicas") {
+        if matches!(command, "plan" | "repair" | "replicas") {
             all.extend(self.peers.iter().map(OsString::from));
         }
         all.extend(self.options.iter().cloned());

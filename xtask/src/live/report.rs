@@ -42,6 +42,7 @@ pub struct Verdict {
     pub advice: Option<Advice>,
     /// This is the label of the plan that following the advice led to.
     pub followed: Option<String>,
+    pub repaired_in_place: bool,
     /// This says which files came from a replica, and what was advised then.
     pub restored: Option<String>,
     pub plans: Vec<String>,
@@ -71,6 +72,7 @@ impl Verdict {
             command: String::new(),
             advice: None,
             followed: None,
+            repaired_in_place: false,
             restored: None,
             plans: Vec::new(),
             lost_as_it_is: None,
@@ -169,7 +171,14 @@ impl Verdict {
             self.seed.to_string(),
             self.faults.names.join(", "),
             or_dash(self.advice.as_ref().map(|advice| advice.action.clone())),
-            or_dash(self.followed.clone()),
+            or_dash(
+                self.followed
+                    .as_ref()
+                    .map(|label| match self.repaired_in_place {
+                        true => format!("{label} in place"),
+                        false => label.clone(),
+                    }),
+            ),
             self.plans.len().to_string(),
             count(self.lost_as_it_is),
             count(self.lost_as_advised),
@@ -215,6 +224,11 @@ pub fn print(verdicts: &[Verdict]) -> bool {
         count(&|verdict| found(&verdict.harm)),
         count(&|verdict| found(&verdict.better_plans)),
         count(&|verdict| verdict.error.is_some()),
+    );
+    println!(
+        "Repaired in place: {}, of which {} had faults in several directories.",
+        count(&|verdict| verdict.repaired_in_place),
+        count(&|verdict| verdict.repaired_in_place && verdict.faults.directories > 1),
     );
     println!(
         "Intact messages saved on single nodes: {} (95% are required).",

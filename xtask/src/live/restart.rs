@@ -6,7 +6,7 @@ use super::{
     layout::Topology,
     recording::Recording,
     replicas,
-    sandbox::Process,
+    sandbox::{self, Process},
     settings::{self, Settings},
 };
 use crate::Result;
@@ -24,6 +24,8 @@ pub struct Restart<'a> {
     /// The operator starts the damaged node before the others, so that it is elected.
     pub damaged_first: bool,
     pub settings: Settings,
+    /// All processes run as this user, who owns the damaged store, or else as the caller.
+    pub user: Option<u32>,
 }
 
 impl Restart<'_> {
@@ -46,6 +48,10 @@ impl Restart<'_> {
         }
         for (recorded, copy) in &copies {
             files::copy_store(recorded, copy)?;
+        }
+        if let Some(user) = self.user {
+            sandbox::give_to_broker(self.folder)?;
+            cluster = cluster.with_user(user);
         }
         let mut client = cluster.start_client("Drain", &[])?;
         client.reach("ready")?;

@@ -16,6 +16,30 @@ use std::{
 
 const STAGE_SECONDS: u32 = 360;
 
+pub const BROKER_USER: u32 = 3000;
+
+/// Returns the broker's own user, or `None` if the caller is not root and so must be that user.
+pub fn broker_user() -> Result<Option<u32>> {
+    let caller = files::output_of(Command::new("id").arg("-u"))?;
+    Ok((caller.trim() == "0").then_some(BROKER_USER))
+}
+
+pub fn give_to_broker(folder: &Path) -> Result<()> {
+    let owner = format!("{BROKER_USER}:{BROKER_USER}");
+    files::output_of(Command::new("chown").args(["-R", &owner]).arg(folder))
+        .map_err(|error| format!("only root can give files to the broker's user: {error}"))?;
+    Ok(())
+}
+
+/// Returns the options of `setpriv` that change to a user and its group.
+pub fn as_user(id: u32) -> [String; 3] {
+    [
+        "--clear-groups".into(),
+        format!("--reuid={id}"),
+        format!("--regid={id}"),
+    ]
+}
+
 /// A process that keeps new namespaces alive until this value is dropped or xtask ends.
 pub struct Holder(Child);
 
@@ -82,9 +106,7 @@ impl Sandbox {
         }
         command.args(["--target", &self.holder.id().to_string(), "--net"]);
         match self.user {
-            Some(id) => command
-                .args(["setpriv", "--clear-groups"])
-                .args([format!("--reuid={id}"), format!("--regid={id}")]),
+            Some(id) => command.arg("setpriv").args(as_user(id)),
             None => command.args(["--user", "--preserve-credentials", "setpriv"]),
         };
         let child = command

@@ -6,6 +6,7 @@ use super::{
     evidence::Evidence,
     faults::Faults,
     files::{self, Fingerprint},
+    in_place,
     judge::{self, Judge},
     operator::Operator,
     outcome::Outcome,
@@ -14,6 +15,7 @@ use super::{
     records,
     report::Verdict,
     restart::Restart,
+    sandbox,
     settings::{self, Settings},
 };
 use crate::Result;
@@ -146,13 +148,19 @@ impl<'a> Trial<'a> {
                 continue;
             }
             let is_advised = !follows_restore && index == local_choice;
-            let outcome = self.carry_out(storescope, plan, index + 1, judge, verdict)?;
+            let outcome = if is_advised && !plan.is_as_it_is() {
+                let folder = self.folder.join(format!("plan-{}", index + 1));
+                self.repair_in_place(storescope, prediction, &folder, "", verdict)?
+            } else {
+                self.carry_out(storescope, plan, index + 1, judge, verdict)?
+            };
             let unnamed = judge
                 .unnamed_effects(plan, &outcome, is_advised)
                 .into_iter();
             let all_unnamed = verdict.unnamed_effects.get_or_insert_default();
             all_unnamed.extend(unnamed.map(|effect| format!("{label}: {effect}")));
             if is_advised {
+                all_unnamed.extend(judge.broken_promise(plan, &outcome));
                 advised = Some(outcomes.len());
             }
             outcomes.push((label, outcome));
@@ -189,7 +197,7 @@ impl<'a> Trial<'a> {
         let label = format!("plan {number}");
         let folder = self.folder.join(format!("plan-{number}"));
         let fingerprint = Fingerprint::of(&self.original)?;
-        let result = self.run_script(storescope, plan, number, &folder, "");
+        let result = self.run_script(storescope, plan, number, &folder);
         let in_use = self.left_in_use(&folder);
         let changes = self.restore_if_changed(&fingerprint, &label, &in_use)?;
         if !changes.is_empty() {
@@ -238,8 +246,7 @@ impl<'a> Trial<'a> {
             return Ok(None);
         }
         let (storescope, again) = self.operator.consult(&store, &folder)?;
-        let index = again.local_choice()?;
-        let plan = &again.plans[index];
+        let plan = &again.plans[again.local_choice()?];
         let done = done.join(", ");
         verdict.restored = Some(format!(
             "{done}; then {}: {}",
@@ -249,7 +256,7 @@ impl<'a> Trial<'a> {
             let first = self.operator.starts_it_first(&storescope, &folder)?;
             self.start_copy(&store, &folder, &done, first)?
         } else {
-            self.run_script(&storescope, plan, index + 1, &folder, &done)?
+            self.repair_in_place(&storescope, &again, &folder, &done, verdict)?
         }))
     }
 
@@ -280,7 +287,7 @@ impl<'a> Trial<'a> {
         let copy = folder.join("copy");
         fs::create_dir_all(folder)?;
         files::copy_store(store, &copy)?;
-        self.restart(folder, self.settings_for(&copy), done, first)
+        self.restart(folder, self.settings_for(&copy), done, first, None)
     }
 
     /// The node keeps its old configuration, which names the original, except for the settings
@@ -291,17 +298,48 @@ impl<'a> Trial<'a> {
         plan: &Plan,
         number: usize,
         folder: &Path,
-        done: &str,
     ) -> Result<Outcome> {
         let copy = folder.join("copy");
         fs::create_dir_all(folder)?;
         files::remove(&copy)?;
         let mut settings = self.settings_for(storescope.store);
         settings.extend(storescope.run_script(Some(number), folder, &copy)?);
-        // A plan that truncates the log relies on another node, which must lead.
-        let first =
-            !plan.names("refetched") && self.operator.starts_it_first(storescope, folder)?;
-        self.restart(folder, settings, &format!("{done} {:?}", plan.steps), first)
+        let first = self.starts_first(storescope, plan, folder)?;
+        self.restart(folder, settings, &format!("{:?}", plan.steps), first, None)
+    }
+
+    /// Installs a copy of the store as the node's own, repairs it in place as the advice says, and
+    /// starts the node there. `done` says how the store differs from the original.
+    fn repair_in_place(
+        &self,
+        storescope: &Storescope,
+        prediction: &Prediction,
+        folder: &Path,
+        done: &str,
+        verdict: &mut Verdict,
+    ) -> Result<Outcome> {
+        let store = folder.join("copy");
+        fs::create_dir_all(folder)?;
+        files::copy_store(storescope.store, &store)?;
+        settings::write_file(self.recording.setup, self.faults.node, &store)?;
+        let index = prediction.local_choice()?;
+        let plan = &prediction.plans[index];
+        let own = Storescope {
+            store: &store,
+            ..storescope.clone()
+        };
+        let number = (!prediction.advice.is_a_settled_repair()).then_some(index + 1);
+        let mut settings = self.settings_for(&store);
+        settings.extend(in_place::repair(&own, plan, number, folder)?);
+        verdict.repaired_in_place = true;
+        let first = self.starts_first(storescope, plan, folder)?;
+        let changes = format!("{done} in place {:?}", plan.steps);
+        self.restart(folder, settings, &changes, first, sandbox::broker_user()?)
+    }
+
+    /// A plan that truncates the log relies on another node, which must lead.
+    fn starts_first(&self, storescope: &Storescope, plan: &Plan, folder: &Path) -> Result<bool> {
+        Ok(!plan.names("refetched") && self.operator.starts_it_first(storescope, folder)?)
     }
 
     /// Runs the brokers, unless they have run before with the same changes and settings.
@@ -311,6 +349,7 @@ impl<'a> Trial<'a> {
         settings: Settings,
         changes: &str,
         first: bool,
+        user: Option<u32>,
     ) -> Result<Outcome> {
         let run = folder.join("run");
         let stamp = run.join("complete");
@@ -323,6 +362,7 @@ impl<'a> Trial<'a> {
                 damaged_node: self.faults.node,
                 damaged_first: first,
                 settings,
+                user,
             };
             restart.observe()?;
             fs::write(stamp, key)?;

@@ -13,6 +13,7 @@ use super::{
     prediction::Storescope,
     recorder::Tools,
     recording::Recording,
+    sandbox,
     table::Row,
 };
 use crate::Result;
@@ -71,7 +72,7 @@ pub fn run(
         let (kind, change) = make()?;
         row.cells.extend([kind.into(), change.clone()]);
         let unaided = predict(program, setup, &folder, &[])?;
-        let user = permissions::BROKER_USER.to_string();
+        let user = sandbox::BROKER_USER.to_string();
         let prediction = predict(program, setup, &folder, &["--user", &user])?;
 
         let answer_file = folder.join("answer");
@@ -105,7 +106,7 @@ fn make_changed_store(
     files::copy_store(base, &store)?;
     let mut conf = super::settings::of_node(setup, 0, &store);
     let (turn, mut random) = (seed as usize / 3, Rng::with_seed(seed.into()));
-    permissions::give_to_broker(&store)?;
+    sandbox::give_to_broker(&store)?;
     let broker = setup.broker;
     let change = match seed % 3 {
         0 => ("setting", settings::change(broker, &mut conf, turn)),
@@ -150,8 +151,8 @@ fn predict(program: &Path, setup: &Setup, folder: &Path, options: &[&str]) -> Re
 }
 
 fn start_broker(setup: &Setup, installation: &Installation, folder: &Path) -> Result<&'static str> {
-    let cluster = Cluster::new(setup, installation, folder)?.with_user(permissions::BROKER_USER);
-    permissions::give_to_broker(&folder.join("home"))?;
+    let cluster = Cluster::new(setup, installation, folder)?.with_user(sandbox::BROKER_USER);
+    sandbox::give_to_broker(&folder.join("home"))?;
     let mut node = cluster.start_node_with(0, CONF_FILE)?;
     let announced = node.prints(cluster.started_message(), HANG_TIME)?;
     if announced {

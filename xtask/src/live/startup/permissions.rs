@@ -5,8 +5,6 @@ use crate::{Result, live::files, oracle::Broker};
 use fastrand::Rng;
 use std::{path::Path, process::Command};
 
-pub const BROKER_USER: u32 = 3000;
-
 /// Each entry is a shell command in which `{}` stands for the path. The first is the commonest.
 const COMMANDS: &[&str] = &[
     "chown -R 0:0 {}",
@@ -55,13 +53,6 @@ const KAFKA: &[&str] = &[
     "__cluster_metadata-0/*.log",
     "*",
 ];
-
-pub fn give_to_broker(folder: &Path) -> Result<()> {
-    let owner = format!("{BROKER_USER}:{BROKER_USER}");
-    files::output_of(Command::new("chown").args(["-R", &owner]).arg(folder))
-        .map_err(|error| format!("startup trials must run as root: {error}"))?;
-    Ok(())
-}
 
 /// Runs a random command on the file or folder whose turn it is, and describes the change.
 pub fn change(broker: Broker, store: &Path, turn: usize, random: &mut Rng) -> Result<String> {

@@ -1,7 +1,11 @@
 //! What crashes, full disks, editors and hasty clean-ups do to the files beside the log.
 
-use super::{choose_in_turn, permissions};
-use crate::{Result, live::files, oracle::Broker};
+use super::choose_in_turn;
+use crate::{
+    Result,
+    live::{files, sandbox},
+    oracle::Broker,
+};
 use fastrand::Rng;
 use std::{
     fs::{self, File},
@@ -85,7 +89,7 @@ pub fn change(broker: Broker, store: &Path, turn: usize, random: &mut Rng) -> Re
     if backup.exists() && fault != Fault::Copied && random.u8(..3) > 0 {
         description += &format!(", its backup {}", fault.apply(&backup, random)?);
     }
-    permissions::give_to_broker(store)?;
+    sandbox::give_to_broker(store)?;
     Ok(description)
 }
 
