@@ -31,7 +31,7 @@
 //! - The same files and options give the same outcome, byte for byte, natively and in WebAssembly.
 //! - The library prints nothing and does not read the clock. Only [`store::disk`] opens paths. The only global state is the set of
 //!   texts that the web page loads into [`language`].
-//! - Input files are never written. Every write goes to a [`store::overlay::Overlay`].
+//! - The library never writes to input files. Every write goes to a [`store::overlay::Overlay`].
 //! - Damage in a store is a result, not an error. A file that cannot be read gives a [`store::ReadError`].
 //! - The library does not panic. Lints deny unchecked indexing, arithmetic and unwrapping.
 //!

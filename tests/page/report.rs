@@ -102,7 +102,7 @@ fn page_one_has_the_action_the_cause_and_the_impact_and_the_appendix_has_the_sou
     for words in [
         "Do not start the broker yet: it would discard 4 messages.",
         "offset 68869 in <code>commitlog/00000000000000065536</code>",
-        "Repair a copy",
+        "storescope repair",
         "RocketMQ 4.9.3",
         "2026-03-02 14:02:11.902 UTC",
         "<svg viewBox=",

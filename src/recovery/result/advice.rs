@@ -10,7 +10,7 @@ pub enum AdvisedAction {
     /// Start the broker without repairs. This is advised if nothing will be lost, if no repair can save the lost messages, or if other
     /// replicas will send them again.
     Start,
-    /// Apply the best repair plan to a copy of the store before starting.
+    /// Apply the best repair plan before starting.
     Repair,
     /// Get files from a replica or a backup before starting.
     Restore,

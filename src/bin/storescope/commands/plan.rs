@@ -19,8 +19,8 @@ use storescope::recovery::result::outcome::Outcome;
 use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::report::script;
 use storescope::salvage;
-use storescope::store::ReadError;
 use storescope::store::find::end_of_data;
+use storescope::store::{ReadError, Store};
 use storescope::view_model::advice;
 use storescope::view_model::results::{plans as words, startup_time};
 use storescope::view_model::summary::{edited_notice, plan_conditions, summary};
@@ -63,20 +63,19 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     if args.sh {
         return print_repair_script(args, opened, outcome, plans, &as_it_is, &advice);
     }
-    // A script needs the store's bytes, which most capsules leave out.
+    // A repair needs the store's bytes, which most capsules leave out.
     let has_bytes = opened
         .capsule
         .as_ref()
         .is_none_or(|about| about.includes_all_store_bytes());
     let repair = words::best_repair(plans).filter(|_| has_bytes);
-    let layout = repair.map(|plan| script_layout(args, opened, plan));
-    let copied = match layout {
-        Some(Ok(layout)) => match sparse_copy_size(&layout) {
-            Ok(bytes) => Some(bytes),
-            Err(error) => return fail(&error.to_string()),
-        },
-        Some(Err(NoScript::Unread(error))) => return fail(&error.to_string()),
-        Some(Err(NoScript::Unavailable(_))) | None => None,
+    let is_complete = !opened.stores.is_empty();
+    let copied = repair
+        .filter(|_| is_complete)
+        .map(|_| sparse_copy_size(&opened.store));
+    let copied = match copied.transpose() {
+        Ok(bytes) => bytes,
+        Err(error) => return fail(&error.to_string()),
     };
     let language = args.language;
     let result = summary(outcome, Some(plans), &[], language);
@@ -162,15 +161,15 @@ fn join_sentences(sentences: &[Sentence]) -> String {
 }
 
 /// Returns the size of a sparse copy, which leaves out the zeros at the end of each file.
-fn sparse_copy_size(layout: &CopyLayout<'_>) -> Result<u64, ReadError> {
-    let files = layout.copied().flat_map(|(_, one)| one.files.files());
-    files
+fn sparse_copy_size(store: &Store) -> Result<u64, ReadError> {
+    store
+        .files()
         .map(|(path, file)| end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str())))
         .sum()
 }
 
 /// Returns the repair plans as text, numbered as `--plan` expects.
-/// `copied` is the number of bytes that the repair script would copy, or `None` if there is no script.
+/// `copied` is the number of bytes in a repaired copy, or `None` if no plan can be applied.
 fn plan_lines(
     args: &Args,
     plans: &[Plan],
@@ -202,7 +201,7 @@ fn plan_lines(
     }
     if let Some((bytes, index)) = copied.zip(plans.iter().position(|plan| !plan.needs_a_backup())) {
         let facts = facts! { n = index + 1, bytes = bytes };
-        lines.push(language.plain("screen.script", &facts));
+        lines.push(language.plain("screen.apply", &facts));
     }
     lines
 }

@@ -187,9 +187,7 @@ impl SummaryScreen {
             _ if outcome.has_exportable_truncated_messages() && !is_capsule => {
                 ("screen.next.export", "export", &["--lost", "-o lost.jsonl"])
             }
-            AdvisedAction::Repair if !is_capsule => {
-                ("screen.next.script", "plan", &["--sh", "> plan.sh"])
-            }
+            AdvisedAction::Repair if !is_capsule => ("screen.next.repair", "repair", &[]),
             AdvisedAction::Start if has_losses => (
                 "screen.next.losses",
                 "losses",
@@ -208,8 +206,8 @@ impl SummaryScreen {
                 true => "STORE".to_owned(),
                 false => shell_quote(&path.to_string_lossy()),
             });
-        let full =
-            (args.full && ["plan", "check", "recover"].contains(&command)).then_some("--full");
+        let full = (args.full && ["plan", "repair", "check", "recover"].contains(&command))
+            .then_some("--full");
         let options = args.store_options.chunks(2);
         let words = [format!("storescope {command}")].into_iter().chain(paths);
         let words = words
@@ -217,15 +215,6 @@ impl SummaryScreen {
             .chain(full.iter().chain(rest).map(|word| (*word).to_owned()));
         let mut lines = self.wrap_with_label(Some("screen.next"), self.language.text(key));
         lines.extend(self.wrap_shell_command(words));
-        if key == "screen.next.script" {
-            // The repair script has a store directory's path built in. For an archive, the user must pass the path of the unpacked store.
-            let store = if args.path.is_dir() {
-                ""
-            } else {
-                " UNPACKED_STORE"
-            };
-            lines.push(format!("  sh plan.sh{store}"));
-        }
         lines
     }
 
