@@ -4,11 +4,11 @@ use super::Analysis;
 use crate::broker::RecoveryResult;
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::recovery::result::losses::Loss;
-use crate::recovery::result::outcome::EndKind;
+use crate::recovery::result::outcome::{AlternativeReleases, EndKind};
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Outcome, Progress};
-use crate::what_if::SimulationError;
 use crate::what_if::assessment::assess;
+use crate::what_if::{self, SimulationError};
 use std::collections::BTreeMap;
 
 /// The number of lost messages that are kept individually. Further ones are merged into ranges of consecutive offsets per queue.
@@ -20,6 +20,8 @@ const MAX_EXTRA_DESTROYED: usize = 1000;
 /// The plans for a store, and the losses of starting it as it is.
 pub(super) struct Assessment {
     pub plans: Result<Vec<Plan>, SimulationError>,
+    /// The results under the other versions. An error under one of them is the error of the plans.
+    pub candidates: Vec<AlternativeReleases>,
     /// After the first [`MAX_INDIVIDUAL_LOSSES`], consecutive losses are merged.
     pub losses: Vec<Loss>,
     pub lost_topics: Vec<LostTopic>,
@@ -33,24 +35,28 @@ impl Assessment {
         progress: &mut dyn FnMut(Progress),
     ) -> Self {
         let mut lost = LossRunCollector::new(&started.outcome);
-        let plans = match started.outcome.end.kind {
-            EndKind::Unreadable => Ok(Vec::new()),
-            _ => analysis.other_versions(progress).and_then(|others| {
-                let (store, options) = (analysis.store(), analysis.options());
-                let visit = &mut |loss| lost.add(loss);
-                assess(
-                    store,
-                    started,
-                    options,
-                    analysis.scope,
-                    others,
-                    visit,
-                    progress,
-                )
-            }),
-        };
+        let (store, options) = (analysis.store(), analysis.options());
+        let mut candidates = Vec::new();
+        let others = what_if::simulate_other_versions(store, options, &started.outcome, progress);
+        let plans = others.and_then(|others| {
+            candidates.clone_from(&others.candidates);
+            if started.outcome.end.kind == EndKind::Unreadable {
+                return Ok(Vec::new());
+            }
+            let visit = &mut |loss| lost.add(loss);
+            assess(
+                store,
+                started,
+                options,
+                analysis.scope,
+                others,
+                visit,
+                progress,
+            )
+        });
         Self {
             plans,
+            candidates,
             lost_topics: lost.topics(),
             losses: lost.into_rows(),
         }

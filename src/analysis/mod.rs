@@ -20,15 +20,14 @@ use crate::brokers::{self, OpenedStore};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::losses::{Loss, LossCount};
-use crate::recovery::result::outcome::AlternativeReleases;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Outcome, Progress};
 use crate::salvage;
 use crate::store::{ReadError, Store};
 use crate::view_model::text;
+use crate::what_if::SimulationError;
 use crate::what_if::assessment::{AssessmentScope, record_assessment};
-use crate::what_if::{self, SimulationError};
 use assessment::Assessment;
 use std::cell::OnceCell;
 use std::rc::Rc;
@@ -54,7 +53,6 @@ pub struct Analysis {
 #[derive(Default)]
 struct Answers {
     startup: OnceCell<Result<Rc<RecoveryResult>, BadRequest>>,
-    other_versions: OnceCell<Result<Vec<AlternativeReleases>, SimulationError>>,
     damage: OnceCell<Result<CheckReport, BadRequest>>,
     assessment: OnceCell<Rc<Assessment>>,
     consumer_offsets: OnceCell<Result<ConsumerOffsets, ReadError>>,
@@ -116,7 +114,6 @@ impl Analysis {
             unedited: self.unedited.clone(),
             options: self.options_with_startup_time(),
             answers: Answers {
-                other_versions: self.answers.other_versions.clone(),
                 assessment: self.answers.assessment.clone(),
                 consumer_offsets: self.answers.consumer_offsets.clone(),
                 ..Answers::default()
@@ -174,18 +171,6 @@ impl Analysis {
         self.answers.startup.get()?.as_ref().ok()
     }
 
-    /// Simulates the startup under the other versions that could have written the files.
-    fn other_versions(
-        &self,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<&[AlternativeReleases], SimulationError> {
-        let outcome = &self.startup(progress)?.outcome;
-        let simulate =
-            || what_if::try_other_releases(self.store(), &self.options, outcome, progress);
-        let others = self.answers.other_versions.get_or_init(simulate);
-        others.as_deref().map_err(Clone::clone)
-    }
-
     fn assessment(&self, progress: &mut dyn FnMut(Progress)) -> Result<&Assessment, BadRequest> {
         let started = self.startup(progress)?;
         let assess = || Rc::new(Assessment::new(self, started, progress));
@@ -229,10 +214,7 @@ impl Analysis {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(), BadRequest> {
         let assessment = self.assessment(progress)?;
-        // An error under another version is also the error of the plans, and is recorded with them.
-        if let Ok(others) = self.other_versions(progress) {
-            outcome.candidates = others.to_vec();
-        }
+        outcome.candidates.clone_from(&assessment.candidates);
         brokers::add_failed_read_findings(self.store(), &mut outcome.findings);
         record_assessment(outcome, assessment.plans.as_deref());
         Ok(())

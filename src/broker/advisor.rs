@@ -18,6 +18,15 @@ pub trait StartupImpactAnalyzer {
         started: &RecoveryResult,
     ) -> Result<BTreeSet<StorePath>, ReadError>;
 
+    /// Returns true if two startups certainly serve the same messages, so that the losses of one need not be searched again for the other.
+    fn serve_the_same(
+        &self,
+        _one: &RecoveryResult,
+        _other: &RecoveryResult,
+    ) -> Result<bool, ReadError> {
+        Ok(false)
+    }
+
     /// Passes every lost message to `visit`, and returns the startup's other effects on applications, such as redeliveries.
     fn impact(
         &self,

@@ -43,12 +43,25 @@ pub struct RecoveryOptions {
     /// always means that this node has the only copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replicas: Option<u32>,
+    /// True if only the verdict, the counts and the served messages of this recovery are used. The contents of a rebuilt key index are
+    /// then not worked out.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub is_trial: bool,
 }
 
 impl RecoveryOptions {
     /// Returns true if recovery runs on the input files with no edits or simulated faults.
     pub fn has_no_store_edits(&self) -> bool {
         self.edits.is_empty() && self.actions.is_empty()
+    }
+
+    /// Returns these options for a trial; see [`Self::is_trial`].
+    pub(crate) fn for_trial(&self) -> Self {
+        Self {
+            is_trial: true,
+            ..self.clone()
+        }
     }
 
     /// Returns true if the setting `key` comes from the broker's configuration file and not from the user.

@@ -1,6 +1,7 @@
 //! Assesses the impact of a Kafka startup on applications: the records that consumers lose, receive twice or get stuck at.
 
 mod premises;
+mod served;
 
 use super::analysis::consumer::{LoadedBroker, ServedPartition};
 use super::analysis::losses::{self, CommittedOffsetRanges, ConsumerVisibleProblems};
@@ -93,6 +94,14 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             }
         }
         Ok(unaffected)
+    }
+
+    fn serve_the_same(
+        &self,
+        one: &RecoveryResult,
+        other: &RecoveryResult,
+    ) -> Result<bool, ReadError> {
+        served::serve_the_same(one, other)
     }
 
     fn impact(

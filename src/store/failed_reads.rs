@@ -109,10 +109,6 @@ impl ReadAt for MonitoredFile {
         self.inner.host_path()
     }
 
-    fn expect_repeated_scans(&self) {
-        self.inner.expect_repeated_scans();
-    }
-
     fn conserve_memory(&self) {
         self.inner.conserve_memory();
     }

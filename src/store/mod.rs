@@ -16,13 +16,16 @@ pub mod in_page;
 pub mod overlay;
 pub mod partial_file;
 mod read_at;
+pub(crate) mod same_bytes;
+mod scratch;
 pub mod stripes;
 pub(crate) mod surroundings;
 mod window;
+mod written_page;
 
-pub(crate) use read_at::ScratchFile;
 pub(crate) use read_at::read_range;
 pub use read_at::{MemoryFileWithMtime, ReadAt, ReadError};
+pub(crate) use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
 pub use surroundings::NearbyFiles;
 pub use window::{PAGE, ReadWindow};
 

@@ -8,9 +8,9 @@
 
 use super::compressed_page::CompressedPage;
 use super::stripes::{ScanTask, StripeResults, VerifiedRecordRange};
+use super::written_page::{Page, RecentlyDecompressedPages};
 use super::{DiskUsage, ReadAt, ReadError, ReadWindow, Store, StorePath};
 use crate::decode::num::{u64_of, usize_of};
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
@@ -38,13 +38,7 @@ struct OverlayFile {
     pages: Vec<Option<Rc<Page>>>,
     /// The offset at which the last write ended.
     written_to: u64,
-}
-
-#[derive(Clone)]
-struct Page {
-    /// Empty while the page is compressed.
-    bytes: Vec<u8>,
-    packed: Option<Box<CompressedPage>>,
+    decompressed: Rc<RecentlyDecompressedPages>,
 }
 
 /// The size of a copy-on-write page. Larger pages would waste memory on each queue's partly filled last page. Smaller pages would need more
@@ -66,6 +60,7 @@ impl OverlayFile {
             is_scratch: false,
             pages: Vec::new(),
             written_to: 0,
+            decompressed: Rc::default(),
         }
     }
 
@@ -77,8 +72,9 @@ impl OverlayFile {
     }
 
     fn is_written_in(&self, bytes: Range<u64>) -> bool {
-        let mut pages = bytes.start / PAGE_U64..bytes.end.div_ceil(PAGE_U64);
-        pages.any(|no| matches!(self.pages.get(usize_of(no)), Some(Some(_))))
+        let end = usize_of(bytes.end.div_ceil(PAGE_U64)).min(self.pages.len());
+        let pages = self.pages.get(usize_of(bytes.start / PAGE_U64)..end);
+        pages.is_some_and(|pages| pages.iter().any(Option::is_some))
     }
 
     fn set_size(&mut self, size: u64) {
@@ -201,23 +197,6 @@ fn past_end_error(path: &StorePath, size: u64, offset: u64, len: u64) -> ReadErr
     }
 }
 
-impl Page {
-    /// Returns the bytes for writing, and decompresses them if necessary.
-    fn bytes_mut(&mut self) -> &mut Vec<u8> {
-        if let Some(packed) = self.packed.take() {
-            self.bytes = packed.decompress();
-        }
-        &mut self.bytes
-    }
-
-    fn bytes(&self) -> Cow<'_, [u8]> {
-        match &self.packed {
-            Some(packed) => packed.decompress().into(),
-            None => (&self.bytes).into(),
-        }
-    }
-}
-
 impl ReadAt for OverlayFile {
     fn size(&self) -> u64 {
         self.size
@@ -228,17 +207,23 @@ impl ReadAt for OverlayFile {
     }
 
     /// Starts a parallel scan of the underlying file, and discards the results for ranges that the simulation has overwritten.
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
-        let base = self
-            .base
-            .as_ref()
-            .filter(|_| task.part.end <= self.base_end)?;
+    fn crew(&self, mut task: ScanTask) -> Option<StripeResults> {
+        if task.look.has_independent_records() {
+            task.part.end = task.part.end.min(self.base_end);
+        }
+        let is_in_base = !task.part.is_empty() && task.part.end <= self.base_end;
+        let base = self.base.as_ref().filter(|_| is_in_base)?;
         let (file, from) = (self.clone(), task.part.start);
         let counts = move |run: &VerifiedRecordRange| {
             let [start, stop] = [run.start, run.stop].map(|at| at.saturating_add(from));
             run.is_empty() || !file.is_written_in(start..stop)
         };
         Some(Box::new(base.crew(task)?.filter(counts)))
+    }
+
+    fn unchanged_base(&self, range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
+        let is_unchanged = range.end <= self.base_end && !self.is_written_in(range.clone());
+        self.base.as_ref().filter(|_| is_unchanged)
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {
@@ -272,10 +257,10 @@ impl ReadAt for OverlayFile {
             let len = rest.len().min(PAGE.saturating_sub(skip));
             let (now, later) = rest.split_at_mut(len);
             match self.pages.get(usize_of(at / PAGE_U64)) {
-                Some(Some(page)) => match page.bytes().get(skip..skip.saturating_add(len)) {
-                    Some(bytes) => now.copy_from_slice(bytes),
-                    None => return Err(past_end_error(&self.path, self.size, at, u64_of(len))),
-                },
+                Some(Some(page)) => {
+                    let copied = self.decompressed.copy_from(page, skip, now);
+                    copied.ok_or_else(|| past_end_error(&self.path, self.size, at, u64_of(len)))?;
+                }
                 _ => self.read_base(at, now)?,
             }
             at = at.saturating_add(u64_of(len));

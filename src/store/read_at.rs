@@ -5,7 +5,7 @@ use crate::decode::num::{u64_of, usize_of};
 use serde::{Deserialize, Serialize};
 use std::ffi::OsStr;
 use std::fmt;
-use std::io::{Read, Seek, Write};
+use std::ops::Range;
 use std::rc::Rc;
 
 /// Positioned reads of a file whose size is known. Synchronous on every host: in a browser the library runs in a worker.
@@ -49,7 +49,13 @@ pub trait ReadAt {
         None
     }
 
-    /// Hints that the file will be scanned many more times, so that a cache may spend more memory on the scan results.
+    /// For an edited copy of a file, returns the file below it if no edit touches `range`.
+    fn unchanged_base(&self, _range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
+        None
+    }
+
+    /// Does nothing. It remains for compatibility: the cache keeps the results of every scan.
+    #[doc(hidden)]
     fn expect_repeated_scans(&self) {}
 
     /// Announces that saving memory matters more than fast repeated reads. A cache then keeps little data for all files of the same store.
@@ -171,8 +177,8 @@ impl ReadAt for Rc<dyn ReadAt> {
         (**self).host_path()
     }
 
-    fn expect_repeated_scans(&self) {
-        (**self).expect_repeated_scans();
+    fn unchanged_base(&self, range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
+        (**self).unchanged_base(range)
     }
 
     fn conserve_memory(&self) {
@@ -210,14 +216,7 @@ impl ReadAt for Vec<u8> {
 }
 
 /// Reads a range of a file into a new buffer.
-pub(crate) fn read_range(
-    file: &dyn ReadAt,
-    range: std::ops::Range<u64>,
-) -> Result<Vec<u8>, ReadError> {
+pub(crate) fn read_range(file: &dyn ReadAt, range: Range<u64>) -> Result<Vec<u8>, ReadError> {
     let mut bytes = vec![0; crate::decode::num::usize_of(range.end.saturating_sub(range.start))];
     file.read_exact_at(range.start, &mut bytes).map(|()| bytes)
 }
-
-/// A temporary file for data that does not fit in memory.
-pub(crate) trait ScratchFile: Read + Write + Seek {}
-impl<T: Read + Write + Seek> ScratchFile for T {}

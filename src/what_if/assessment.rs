@@ -3,16 +3,16 @@
 //! An assessment is the list of plans for a store, best first. The plan without repairs holds the losses and side effects of starting
 //! the store as it is, and [`crate::recovery::result::advice::AdvisedAction::of`] derives the advice from the list.
 
-use super::SimulationError;
 use super::basis::Assessed;
 use super::plans::PlanSearch;
 use super::trial::{PlanSimulator, without_files};
+use super::{OtherVersions, SimulationError};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::evidence::Evidence;
 use crate::facts;
 use crate::recovery::result::losses::{Loss, LossCount};
-use crate::recovery::result::outcome::{AlternativeReleases, EndKind, LARGE_LOG_BYTES, Outcome};
+use crate::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES, Outcome};
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Fact, Finding, Progress, Severity, history};
 use crate::store::{ReadError, Store, StorePath};
@@ -127,7 +127,7 @@ pub fn evaluate_repair_plans(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<Plan>, SimulationError> {
-    let other_versions = &started.outcome.candidates;
+    let other_versions = OtherVersions::without_startups(&started.outcome.candidates);
     assess(
         store,
         started,
@@ -145,7 +145,7 @@ pub(crate) fn assess(
     started: &RecoveryResult,
     request: &RecoveryOptions,
     scope: AssessmentScope,
-    other_versions: &[AlternativeReleases],
+    other_versions: OtherVersions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<Plan>, SimulationError> {
@@ -180,6 +180,7 @@ pub(crate) fn assess(
         other_versions: others
             .filter_map(|group| Some(used.release_option(group.first()?)))
             .collect(),
+        other_startups: other_versions.startups,
         is_thorough,
         faster_plans: scope.faster_plans,
         all_losses: scope.all_losses,
@@ -195,7 +196,7 @@ pub(crate) fn assess(
         store,
         options: request,
         started,
-        other_versions,
+        other_versions: &other_versions.candidates,
         plans: &plans,
         newest_loss_ms,
     };

@@ -25,7 +25,9 @@ use crate::store::{ReadError, Store};
 use crate::view_model::compare::side_by_side::RecoveryComparison;
 use crate::view_model::text;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fmt;
+use std::rc::Rc;
 
 /// An alternative scenario: other options, and edits to the store.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -177,6 +179,26 @@ fn other_release_groups(
     groups
 }
 
+/// Startups on one store, by the option that selects their version.
+type StartupsByVersion = BTreeMap<String, Rc<RecoveryResult>>;
+
+/// The results under the other versions that could have written a store's files.
+#[derive(Default)]
+pub(crate) struct OtherVersions {
+    pub candidates: Vec<AlternativeReleases>,
+    /// The search for plans takes these, so that it need not simulate them again.
+    startups: StartupsByVersion,
+}
+
+impl OtherVersions {
+    fn without_startups(candidates: &[AlternativeReleases]) -> Self {
+        Self {
+            candidates: candidates.to_vec(),
+            ..Self::default()
+        }
+    }
+}
+
 /// Simulates the startup under every other broker version that could have written the files.
 ///
 /// The result is empty if the options name a version, if the store has no verdict, or if it has a large log or thousands of files.
@@ -186,37 +208,52 @@ pub fn try_other_releases(
     outcome: &Outcome,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<AlternativeReleases>, SimulationError> {
+    Ok(simulate_other_versions(store, request, outcome, progress)?.candidates)
+}
+
+/// Like [`try_other_releases`], and also keeps the startups.
+pub(crate) fn simulate_other_versions(
+    store: &Store,
+    request: &RecoveryOptions,
+    outcome: &Outcome,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<OtherVersions, SimulationError> {
     let stored = Evidence::from_capsule_if_options_match(store, request)
         .filter(|stored| stored.asked.release == request.release);
     if let Some(evidence) = stored {
-        return Ok(evidence.outcome.candidates.clone());
+        return Ok(OtherVersions::without_startups(
+            &evidence.outcome.candidates,
+        ));
     }
-    let mut candidates = Vec::new();
+    let mut others = OtherVersions::default();
     let is_large = outcome.ledger.total.bytes > LARGE_LOG_BYTES || outcome.has_many_files();
     if is_large || outcome.end.kind == EndKind::Unreadable {
-        return Ok(candidates);
+        return Ok(others);
     }
     for group in other_release_groups(store, request, &outcome.broker) {
         // Versions with identical recovery can differ in their earlier checks, such as those of settings. If such a check stops one version
         // from starting, the rest of its group is simulated separately.
         let mut rest = group.as_slice();
         while let Some((release, later)) = rest.split_first() {
-            let under = WhatIf::with_release(request, outcome.broker.release_option(release));
-            let mut other = under.recover(store, progress)?.outcome;
+            let version = outcome.broker.release_option(release);
+            let under = WhatIf::with_release(&request.for_trial(), version.clone());
+            let mut started = under.recover(store, progress)?;
+            let other = &mut started.outcome;
             let (alike, untried) = match other.end.beside && !outcome.end.beside {
                 true => (std::slice::from_ref(release), later),
                 false => (rest, [].as_slice()),
             };
             rest = untried;
-            text::fill_sentences(&mut other);
-            candidates.push(AlternativeReleases {
+            text::fill_sentences(other);
+            others.candidates.push(AlternativeReleases {
                 releases: alike.iter().map(|release| (*release).to_owned()).collect(),
-                differs: verdict_differences(outcome, &other),
-                end: other.end,
+                differs: verdict_differences(outcome, other),
+                end: other.end.clone(),
             });
+            others.startups.insert(version, Rc::new(started));
         }
     }
-    Ok(candidates)
+    Ok(others)
 }
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.

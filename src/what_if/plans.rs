@@ -3,9 +3,9 @@
 //! The search starts with the unrepaired store and tries few repairs before many. Each combination is applied to a copy in memory and
 //! recovered by the same code as the store itself. The search ends at the first plan that cannot be improved, or after 32 combinations.
 
-use super::SimulationError;
 use super::ranking::{dominates, has_no_avoidable_harm, rank_plans};
 use super::trial::{PlanSimulator, SimulatedPlan, without_files};
+use super::{SimulationError, StartupsByVersion};
 use crate::broker::{Broker, RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::facts;
@@ -19,6 +19,7 @@ use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 use std::mem::take;
+use std::rc::Rc;
 
 /// The maximum number of required repairs in one plan. Files that stop a startup are found and repaired one at a time.
 const MAX_REQUIRED_REPAIRS: usize = 64;
@@ -146,6 +147,8 @@ pub(super) struct PlanSearch<'s> {
     /// The other broker versions under which plans are tested. Versions that could have written the files are grouped by recovery
     /// behaviour, and each group contributes one.
     pub other_versions: Vec<String>,
+    /// The startups on the unrepaired store that were already simulated under those versions.
+    pub other_startups: StartupsByVersion,
     /// Whether a startup that loses nothing is also tested against a second crash. That costs another recovery.
     pub is_thorough: bool,
     pub faster_plans: bool,
@@ -182,7 +185,7 @@ impl PlanSearch<'_> {
                 .simulate_second_crash(&base.plan, started)?
                 .lost;
         }
-        self.try_other_versions(&mut base.plan, 0)?;
+        self.try_other_versions(&mut base.plan, started, 0)?;
         let mut unrepaired = base.plan.clone();
         if let Some(salvager) = self.simulator.broker.salvager() {
             unrepaired.history = salvager.earlier_truncations(original, &request)?;
@@ -242,10 +245,6 @@ impl PlanSearch<'_> {
         }
         let mut unavoidable = 0;
         if !base.is_optimal(0) {
-            // Trying repairs scans the same files many times, so let the cache keep more scan results. Memory stays bounded, because a
-            // thorough search runs only on logs of at most 2 GiB.
-            let files = self.simulator.original.files().filter(|_| self.is_thorough);
-            files.for_each(|(_, file)| file.expect_repeated_scans());
             unavoidable = self.try_combinations(&base, damaged, tried)?;
         }
         if !needed.is_empty() {
@@ -306,15 +305,16 @@ impl PlanSearch<'_> {
         let (mut attempt, started) = self.simulator.simulate_repairs(remedies, visit)?;
         let plan = &mut attempt.plan;
         plan.expect.lost_by_crash = self.simulator.simulate_second_crash(plan, &started)?.lost;
-        self.try_other_versions(plan, unavoidable)?;
+        self.try_other_versions(plan, &started, unavoidable)?;
         Ok(attempt)
     }
 
     /// Simulates the plan under the other possible broker versions, and records those under which it loses more messages. This is done only
-    /// for a plan that cannot otherwise be improved.
+    /// for a plan that cannot otherwise be improved. `started` is the plan's startup under the chosen version.
     fn try_other_versions(
         &mut self,
         plan: &mut Plan,
+        started: &RecoveryResult,
         unavoidable: u64,
     ) -> Result<(), SimulationError> {
         if self.other_versions.is_empty() || !has_no_avoidable_harm(plan, unavoidable) {
@@ -323,12 +323,21 @@ impl PlanSearch<'_> {
         let (edited, mut request) = self.simulator.apply_repairs(&plan.remedies)?;
         for version in &self.other_versions {
             request.release = Some(version.clone());
-            let started = self.simulator.recover(&edited, &request)?;
-            let lost = self
-                .simulator
-                .count_permanently_lost_messages(&started, &request)?;
+            let known = self
+                .other_startups
+                .get(version)
+                .filter(|_| plan.is_unrepaired());
+            let other = match known {
+                Some(other) => other.clone(),
+                None => Rc::new(self.simulator.recover(&edited, &request)?),
+            };
+            let lost = self.simulator.count_permanently_lost_messages(
+                &other,
+                &request,
+                (plan, started),
+            )?;
             if lost.is_none_or(|lost| lost > unavoidable) {
-                let broker = &started.outcome.broker;
+                let broker = &other.outcome.broker;
                 plan.elsewhere
                     .push((format!("{} {}", broker.family, broker.release), lost));
             }
@@ -355,7 +364,7 @@ impl PlanSearch<'_> {
             let crash = self.simulator.simulate_second_crash(&plan, &started)?;
             plan.expect.lost_by_crash = crash.lost;
             plan.expect.destroyed = best.expect.destroyed;
-            self.try_other_versions(&mut plan, unavoidable)?;
+            self.try_other_versions(&mut plan, &started, unavoidable)?;
             if has_no_avoidable_harm(&plan, unavoidable) && dominates(&plan, best) {
                 let started = self.simulator.recover(&edited, &request)?;
                 if crash.truncated

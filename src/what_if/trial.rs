@@ -81,12 +81,17 @@ impl PlanSimulator<'_> {
         let before = self.startups;
         self.startups = before.saturating_add(1);
         let progress = &mut *self.progress;
-        Ok(brokers::recover(store, request, false, &mut |one| {
-            // The number of startups in the search is not known in advance, so the total assumes that one more follows this one.
-            let of = one.of.saturating_mul(before.saturating_add(2));
-            let bytes = one.of.saturating_mul(before).saturating_add(one.bytes);
-            progress(Progress { bytes, of });
-        })?)
+        Ok(brokers::recover(
+            store,
+            &request.for_trial(),
+            false,
+            &mut |one| {
+                // The number of startups in the search is not known in advance, so the total assumes that one more follows this one.
+                let of = one.of.saturating_mul(before.saturating_add(2));
+                let bytes = one.of.saturating_mul(before).saturating_add(one.bytes);
+                progress(Progress { bytes, of });
+            },
+        )?)
     }
 
     /// Starts the broker on a copy with these repairs.
@@ -204,12 +209,25 @@ impl PlanSimulator<'_> {
         }
     }
 
-    /// Counts the messages that a startup loses and that no replica sends again. Returns `None` if the broker does not start.
+    /// Counts the messages that a startup loses and that no replica sends again. Returns `None` if the broker does not start. `known` is a
+    /// plan with its own startup, whose count applies if both serve the same messages.
     pub fn count_permanently_lost_messages(
         &self,
         started: &RecoveryResult,
         request: &RecoveryOptions,
+        (known, known_startup): (&Plan, &RecoveryResult),
     ) -> Result<Option<u64>, ReadError> {
+        // Whether a replica sends a message again can depend on the version.
+        let is_comparable = known
+            .expect
+            .losses
+            .is_some_and(|count| count.refetched == 0)
+            || known_startup.outcome.broker.release == started.outcome.broker.release;
+        if let Some(advisor) = self.broker.advisor().filter(|_| is_comparable)
+            && advisor.serve_the_same(known_startup, started)?
+        {
+            return Ok(known.expect.permanently_lost());
+        }
         let losses = brokers::losses(
             &self.files_to_examine(started)?,
             started,
@@ -243,7 +261,7 @@ impl PlanSimulator<'_> {
         let request = options_with_setting_edits(&self.options, &steps);
         let again = self.recover(&running.after.to_store(), &request)?;
         let lost = self
-            .count_permanently_lost_messages(&again, &request)?
+            .count_permanently_lost_messages(&again, &request, (plan, started))?
             .unwrap_or(0);
         let ledger = again.outcome.ledger;
         let truncated = [ledger.cut_readable, ledger.cut_unreadable, ledger.unwritten];

@@ -3,10 +3,10 @@
 //! A plan's losses are counted against the unrepaired files, so a plan can look complete although its result has new damage, or damage
 //! that only shows once the first is repaired.
 
-use super::SimulationError;
 use super::plans::{PlanSearch, collect_if_damaged};
 use super::ranking::rank_plans;
 use super::trial::PlanSimulator;
+use super::{SimulationError, StartupsByVersion};
 use crate::facts;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Finding, Severity};
@@ -64,6 +64,7 @@ impl PlanSearch<'_> {
                 startups: self.simulator.startups,
             },
             other_versions: Vec::new(),
+            other_startups: StartupsByVersion::new(),
             is_thorough: self.is_thorough,
             faster_plans: false,
             all_losses: false,

@@ -98,7 +98,6 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
         "The error has already become a finding, or the caller of this function reports the same error.",
         &[
-            ("analysis/mod", "other_versions"),
             ("bin/storescope/commands/check", "plans"),
             ("brokers/archives", "open_archive"),
             ("store/archive/zip", "read_up_to"),

@@ -16,6 +16,8 @@ mod invariants;
 mod kafka_production;
 #[cfg(unix)]
 mod live;
+#[cfg(target_os = "linux")]
+mod passes;
 #[cfg(unix)]
 mod live_advice;
 #[cfg(unix)]

@@ -234,7 +234,7 @@ fn questions_share_one_assessment() {
 
 /// Returns the MiB that one call reads, by the kernel's count.
 #[cfg(target_os = "linux")]
-fn mib_read(command: &str, store: &Path) -> u64 {
+pub fn mib_read(command: &str, store: &Path) -> u64 {
     let script = r#""$0" "$@" >/dev/null 2>&1; [ $? -le 1 ] && cat /proc/$$/io"#;
     let mut shell = std::process::Command::new("sh");
     shell.args(["-c", script, env!("CARGO_BIN_EXE_storescope"), command]);
@@ -242,14 +242,6 @@ fn mib_read(command: &str, store: &Path) -> u64 {
     let mut lines = crate::scratch::stdout(&output).lines();
     let bytes = lines.find_map(|line| line.strip_prefix("rchar: "));
     bytes.expect("the command failed").parse::<u64>().unwrap() / MIB
-}
-
-/// The indexes of the segment are padded with zeros, as `kill -9` leaves them.
-#[cfg(target_os = "linux")]
-#[test]
-fn a_kafka_plan_reads_the_log_a_few_times() {
-    let read = mib_read("plan", &incident("kafka-killed-128-mib-segment").store);
-    assert!(read <= 5 * 128, "{read} MiB");
 }
 
 /// `scp` and zip files fill the holes. The commit log stays sparse here, which saves writing 2 GiB.

@@ -12,7 +12,7 @@ use crate::kafka::options::Options;
 use crate::kafka::release::ReleaseBehavior;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::kafka::startup::load_log::PartitionLog;
-use crate::kafka::startup::parallel_crc::VerifiedBatches;
+use crate::kafka::startup::parallel_crc::{BatchScanner, VerifiedBatches, is_compressed};
 use crate::kafka::startup::segment::Segments;
 use crate::kafka::startup::{BrokerException, StartupContext, StartupResult};
 use crate::recovery::Progress;
@@ -167,8 +167,10 @@ struct SimulatedConsumer {
     /// The last batch from which no record could be decoded: its file, its position, and the fetch offset that failed.
     /// This avoids decoding the batch again for each of its offsets.
     empty: Option<(StorePath, u64, i64)>,
-    /// The worker threads that decode the current segment. They are reused from one fetch to the next.
+    /// The verified batches of the current segment. They are reused from one fetch to the next.
     ahead: Option<(StorePath, Option<VerifiedBatches>)>,
+    /// True once the consumer has met a compressed batch. From then on, the scan decompresses for it.
+    needs_decompression: bool,
 }
 
 /// The reason why a consumer cannot advance.
@@ -201,6 +203,7 @@ pub(crate) fn consume_partition(
         delivered: DeliveredOffsets::default(),
         empty: None,
         ahead: None,
+        needs_decompression: false,
     };
     let mut empty_fetches = 0;
     // Decreasing offsets can send the consumer back, so visited offsets are tracked to avoid a loop.
@@ -243,6 +246,7 @@ pub(crate) fn first_delivered_offset(
         delivered: DeliveredOffsets::default(),
         empty: None,
         ahead: None,
+        needs_decompression: false,
     };
     while consumer.position < log.end {
         let from = consumer.position;
@@ -319,6 +323,7 @@ pub(crate) fn can_consume_next_batch(batches: &mut BatchReader<'_>) -> Result<bo
         delivered: DeliveredOffsets::default(),
         empty: None,
         ahead: None,
+        needs_decompression: false,
     };
     let decoded = match batches.next() {
         Ok(Some(batch)) => consumer.consume_unless_known_corrupt(batches, &batch),
@@ -401,10 +406,15 @@ impl SimulatedConsumer {
             return Ok(());
         };
         let mut batches = fetched.batches(&broker.policy);
+        let decompresses = self.needs_decompression;
+        let is_enough = |ahead: &VerifiedBatches| ahead.scanner.decompresses == decompresses;
         batches.ahead = match self.ahead.take() {
-            Some((path, ahead)) if path == fetched.path => ahead,
+            Some((path, ahead)) if path == fetched.path && ahead.as_ref().is_none_or(is_enough) => {
+                ahead
+            }
             _ if max_bytes == MAX_FETCH_BYTES && !batches.is_legacy() => {
-                VerifiedBatches::with_decoding(&*fetched.file)
+                let rest = fetched.start..fetched.file.size();
+                VerifiedBatches::for_range(&*fetched.file, rest, BatchScanner { decompresses })
             }
             _ => None,
         };
@@ -476,6 +486,7 @@ impl SimulatedConsumer {
             return Ok(());
         }
         batches.ensure_valid(batch)?;
+        self.needs_decompression |= is_compressed(&batch.header);
         let read = batches.decode_records_until_error(batch)?;
         // A real consumer decompresses this batch, but it exceeds storescope's limit, so the result is unknown.
         if let Some(fault @ RecordError::TooLarge) = read.fault {

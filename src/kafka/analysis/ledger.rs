@@ -188,7 +188,8 @@ impl PartitionByteTotals {
 
 /// Counts the records in the batches before position `to`. Returns `None` if that would need decompression.
 fn count_records(file: &dyn ReadAt, path: &StorePath, to: u64) -> Result<Option<u64>, ReadError> {
-    let mut batches = BatchReader::new(file, path, 0, to);
+    let mut batches =
+        BatchReader::new(file, path, 0, to).with_parallel_crc_verification(file, 0..to);
     let mut records = Some(0u64);
     loop {
         match batches.next() {

@@ -3,13 +3,18 @@
 //! Many positions look like the start of a batch, and each can claim to be as long as the file. The checksum of a range is therefore
 //! derived from the prefix checksums at its two ends, so each byte is read once however many candidates cover it.
 
-use crate::decode::num::{long_of, u64_of, usize_of};
+use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::kafka::format::batch;
 use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::kafka::startup::parallel_crc::has_consistent_header;
 use crate::store::find::search;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 use std::ops::Range;
+
+/// A candidate that claims to be larger must have consistent fields before its checksum is computed. Damaged bytes often claim a length
+/// near that of the file, and checking such a candidate would read the file again.
+const LARGE_BATCH_BYTES: u64 = 1 << 20;
 
 /// Searches one segment file for batches with a valid checksum.
 pub(crate) struct IntactBatchFinder<'f> {
@@ -72,6 +77,8 @@ impl<'f> IntactBatchFinder<'f> {
         }
         let is_intact = if batch.crc_verified {
             true
+        } else if batch.size > LARGE_BATCH_BYTES && !self.has_consistent_fields(&batch)? {
+            false
         } else if !batch.is_v2() {
             let stored = batch.header.legacy_crc().unwrap_or(0);
             stored
@@ -88,6 +95,25 @@ impl<'f> IntactBatchFinder<'f> {
             false
         };
         Ok(is_intact.then_some(batch))
+    }
+
+    /// Returns true if the fields of a candidate agree with each other, as they do in everything that a broker writes.
+    fn has_consistent_fields(&self, batch: &LocatedBatchHeader) -> Result<bool, ReadError> {
+        if batch.is_v2() {
+            return Ok(has_consistent_header(&batch.header));
+        }
+        // A legacy message ends with its key and its value, each with a length of four bytes. A negative length means null.
+        let mut at = batch.position.saturating_add(key_length_position(batch));
+        for _ in ["key", "value"] {
+            let mut length = [0; 4];
+            if at.saturating_add(4) > batch.end() {
+                return Ok(false);
+            }
+            self.file.read_exact_at(at, &mut length)?;
+            let length = pos_of(i32::from_be_bytes(length).into());
+            at = at.saturating_add(4).saturating_add(length);
+        }
+        Ok(at == batch.end())
     }
 
     /// Returns the next position in `from..end` with a plausible length and magic, or `end` if there is none.
@@ -121,8 +147,12 @@ fn has_plausible_header(batch: &LocatedBatchHeader) -> bool {
         let (last_offset_delta, records) = (int(23), int(57));
         return last_offset_delta >= 0 && (0..=size).contains(&records);
     }
-    let key = int(if batch.magic == 0 { 18 } else { 26 });
-    (-1..=size).contains(&key)
+    (-1..=size).contains(&int(usize_of(key_length_position(batch))))
+}
+
+/// Returns the position of the key's length in a legacy message.
+fn key_length_position(message: &LocatedBatchHeader) -> u64 {
+    if message.magic == 0 { 18 } else { 26 }
 }
 
 /// Returns the I/O error in `thrown`, if any. Every other exception just means that there is no batch.

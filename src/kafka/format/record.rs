@@ -10,7 +10,7 @@
 
 use super::batch::{self, BatchHeader};
 use super::compression::{
-    Codec, CodecChecks, DecompressedData, TOO_LARGE, ZstdTrailingBytesHandling, decompress_stream,
+    Codec, CodecChecks, TOO_LARGE, ZstdTrailingBytesHandling, decompress_stream,
 };
 use super::varint::{VarintError, varint, varlong};
 use crate::decode::num;
@@ -110,22 +110,59 @@ pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling)
     let Some(codec) = Codec::from_id(i64::from(attributes & batch::CODEC_MASK)) else {
         return DecodedRecords::from_error(RecordError::Throws("unknown compression type"));
     };
+    with_reader(&header, codec, payload, zstd, |reader| {
+        reader.read_records(count)
+    })
+}
+
+/// Returns true if every client decodes exactly one record for each offset of a batch. This copies no record. It returns false for a batch
+/// that may expand very much, which is left to a reader with a budget for decompression.
+pub(crate) fn has_record_for_every_offset(batch: &[u8]) -> bool {
+    let header = BatchHeader::new(batch);
+    let check = || {
+        let (count, last_delta) = (header.count().ok()?, header.last_offset_delta().ok()?);
+        let codec = Codec::from_id(i64::from(header.attributes().ok()? & batch::CODEC_MASK))?;
+        header.offset().ok()?.checked_add(last_delta.into())?;
+        let is_candidate = last_delta.checked_add(1) == Some(count)
+            && (1..=MAX_RECORDS).contains(&usize::try_from(count).ok()?)
+            && zstd_expansion(batch) <= 4 << 20;
+        let payload = batch.get(batch::HEADER..).filter(|_| is_candidate)?;
+        // Use the strictest zstd mode, so that an accepted batch is valid for every release that supports zstd.
+        let zstd = ZstdTrailingBytesHandling::ToTheEnd;
+        Some(with_reader(&header, codec, payload, zstd, |mut reader| {
+            let is_at = |fields: RecordFields<'_>, delta| fields.offset_delta == delta;
+            (0..count).all(|delta| {
+                reader
+                    .next_fields()
+                    .is_ok_and(|fields| is_at(fields, delta))
+            }) && reader.remaining().is_empty()
+                && reader.fault.is_none()
+        }))
+    };
+    check().unwrap_or(false)
+}
+
+/// Passes a reader for the records in `payload` to `read`, after decompressing them if necessary.
+fn with_reader<T>(
+    header: &BatchHeader,
+    codec: Codec,
+    payload: &[u8],
+    zstd: ZstdTrailingBytesHandling,
+    read: impl FnOnce(RecordReader<'_>) -> T,
+) -> T {
     if codec == Codec::None {
-        let plain = DecompressedData {
-            bytes: payload.to_vec(),
-            fault: None,
-        };
-        return RecordReader::new(&header, &plain, false).read_records(count);
+        return read(RecordReader::new(header, payload));
     }
-    let decompressed = decompress_stream(
-        codec,
-        payload,
-        CodecChecks {
-            zstd,
-            ..CodecChecks::NEWEST
-        },
-    );
-    RecordReader::new(&header, &decompressed, true).read_records(count)
+    let checks = CodecChecks {
+        zstd,
+        ..CodecChecks::NEWEST
+    };
+    let decompressed = decompress_stream(codec, payload, checks);
+    read(RecordReader {
+        is_stream: true,
+        fault: decompressed.fault,
+        ..RecordReader::new(header, &decompressed.bytes)
+    })
 }
 
 /// Returns how many bytes decompressing a zstd batch can produce at most, or 0 for any other batch.
@@ -140,7 +177,9 @@ pub(crate) fn zstd_expansion(batch: &[u8]) -> u64 {
 }
 
 struct RecordReader<'a> {
-    unpacked: &'a DecompressedData,
+    bytes: &'a [u8],
+    /// The error that ended decompression early, if any.
+    fault: Option<&'static str>,
     is_stream: bool,
     at: usize,
     base_offset: i64,
@@ -150,11 +189,12 @@ struct RecordReader<'a> {
 }
 
 impl<'a> RecordReader<'a> {
-    fn new(header: &BatchHeader, decompressed: &'a DecompressedData, is_stream: bool) -> Self {
+    fn new(header: &BatchHeader, bytes: &'a [u8]) -> Self {
         let attributes = header.attributes().unwrap_or(0);
         Self {
-            unpacked: decompressed,
-            is_stream,
+            bytes,
+            fault: None,
+            is_stream: false,
             at: 0,
             base_offset: header.offset().unwrap_or(0),
             base_timestamp: header.base_timestamp().unwrap_or(0),
@@ -165,7 +205,7 @@ impl<'a> RecordReader<'a> {
     }
 
     fn remaining(&self) -> &'a [u8] {
-        self.unpacked.bytes.get(self.at..).unwrap_or(&[])
+        self.bytes.get(self.at..).unwrap_or(&[])
     }
 
     fn read_records(mut self, count: i32) -> DecodedRecords {
@@ -177,8 +217,8 @@ impl<'a> RecordReader<'a> {
             if read.records.len() == MAX_RECORDS {
                 return DecodedRecords::from_error(RecordError::TooLarge);
             }
-            match self.next_record() {
-                Ok(record) => read.records.push(record),
+            match self.next_fields() {
+                Ok(fields) => read.records.push(self.to_record(&fields)),
                 Err(fault) => {
                     read.fault = Some(fault);
                     return read;
@@ -187,7 +227,7 @@ impl<'a> RecordReader<'a> {
             if no == count && !self.remaining().is_empty() {
                 read.records.pop();
                 read.fault = Some(RecordError::Invalid("bytes after the last record"));
-            } else if let (true, Some(why)) = (no == count, self.unpacked.fault) {
+            } else if let (true, Some(why)) = (no == count, self.fault) {
                 read.records.pop();
                 read.fault = Some(RecordError::from_decompression(why));
             }
@@ -197,13 +237,39 @@ impl<'a> RecordReader<'a> {
 
     /// Returns the error for input that ends too early: the decompression error if decompression failed, or else the message `otherwise`.
     fn end_of_input_error(&self, otherwise: &'static str) -> RecordError {
-        match self.unpacked.fault {
+        match self.fault {
             Some(why) if self.is_stream => RecordError::from_decompression(why),
             _ => RecordError::Invalid(otherwise),
         }
     }
 
-    fn next_record(&mut self) -> Result<Record, RecordError> {
+    fn to_record(&self, fields: &RecordFields<'_>) -> Record {
+        let mut headers = RecordFieldReader {
+            bytes: fields.headers,
+            at: 0,
+        };
+        let headers = std::iter::from_fn(|| headers.read_header());
+        Record {
+            offset: self
+                .base_offset
+                .wrapping_add(i64::from(fields.offset_delta)),
+            timestamp: self
+                .append_time
+                .unwrap_or(self.base_timestamp.wrapping_add(fields.timestamp_delta)),
+            sequence: if self.base_sequence >= 0 {
+                batch::increment_sequence(self.base_sequence, fields.offset_delta)
+            } else {
+                batch::NO_SEQUENCE
+            },
+            key: fields.key.map(<[u8]>::to_vec),
+            value: fields.value.map(<[u8]>::to_vec),
+            headers: headers
+                .map(|(name, value)| (name.to_vec(), value.map(<[u8]>::to_vec)))
+                .collect(),
+        }
+    }
+
+    fn next_fields(&mut self) -> Result<RecordFields<'a>, RecordError> {
         let (size, len) = match varint(self.remaining()) {
             Ok(read) => read,
             Err(VarintError::Ends) => return Err(self.end_of_input_error("the records end early")),
@@ -226,7 +292,7 @@ impl<'a> RecordReader<'a> {
         let from = if self.is_stream { body } else { rest };
         let mut fields = RecordFieldReader { bytes: from, at: 0 };
         let record = fields
-            .read_record(self)
+            .read_record()
             .ok_or(RecordError::Invalid("invalid record fields"))?;
         if fields.at != body.len() {
             return Err(RecordError::Invalid(
@@ -236,6 +302,16 @@ impl<'a> RecordReader<'a> {
         self.at = self.at.saturating_add(body.len());
         Ok(record)
     }
+}
+
+/// The fields of a record, as slices of its batch.
+struct RecordFields<'a> {
+    timestamp_delta: i64,
+    offset_delta: i32,
+    key: Option<&'a [u8]>,
+    value: Option<&'a [u8]>,
+    /// The encoded headers, without their count.
+    headers: &'a [u8],
 }
 
 struct RecordFieldReader<'a> {
@@ -255,20 +331,25 @@ impl<'a> RecordFieldReader<'a> {
     }
 
     /// Reads a length-prefixed field. A negative length means null.
-    fn read_nullable_bytes(&mut self) -> Option<Option<Vec<u8>>> {
+    fn read_nullable_bytes(&mut self) -> Option<Option<&'a [u8]>> {
         let length = self.read_varint()?;
         let Ok(length) = usize::try_from(length) else {
             return Some(None);
         };
         let bytes = self.remaining().get(..length)?;
         self.at = self.at.saturating_add(length);
-        Some(Some(bytes.to_vec()))
+        Some(Some(bytes))
     }
 
-    fn read_record(&mut self, reader: &RecordReader<'_>) -> Option<Record> {
+    fn read_header(&mut self) -> Option<(&'a [u8], Option<&'a [u8]>)> {
+        let name = self.read_nullable_bytes()??;
+        Some((name, self.read_nullable_bytes()?))
+    }
+
+    fn read_record(&mut self) -> Option<RecordFields<'a>> {
         self.remaining().first()?;
         self.at = self.at.saturating_add(1);
-        let (delta, len) = varlong(self.remaining()).ok()?;
+        let (timestamp_delta, len) = varlong(self.remaining()).ok()?;
         self.at = self.at.saturating_add(len);
         let offset_delta = self.read_varint()?;
         let key = self.read_nullable_bytes()?;
@@ -277,24 +358,16 @@ impl<'a> RecordFieldReader<'a> {
         if count > self.remaining().len() {
             return None;
         }
-        let mut headers = Vec::with_capacity(count.min(64));
+        let headers_at = self.at;
         for _ in 0..count {
-            let name = self.read_nullable_bytes()??;
-            headers.push((name, self.read_nullable_bytes()?));
+            self.read_header()?;
         }
-        Some(Record {
-            offset: reader.base_offset.wrapping_add(i64::from(offset_delta)),
-            timestamp: reader
-                .append_time
-                .unwrap_or(reader.base_timestamp.wrapping_add(delta)),
-            sequence: if reader.base_sequence >= 0 {
-                batch::increment_sequence(reader.base_sequence, offset_delta)
-            } else {
-                batch::NO_SEQUENCE
-            },
+        Some(RecordFields {
+            timestamp_delta,
+            offset_delta,
             key,
             value,
-            headers,
+            headers: self.bytes.get(headers_at..self.at)?,
         })
     }
 }

@@ -44,7 +44,8 @@ pub(super) fn raise_message_size_limit(
         for segment in input_segments(store, policy.read_mode, &dir)? {
             let mut batches =
                 BatchReader::new(&*segment.file, &segment.path, 0, segment.file.size())
-                    .with_read_mode(policy.read_mode);
+                    .with_read_mode(policy.read_mode)
+                    .with_parallel_crc_verification(&*segment.file, 0..segment.file.size());
             while let Ok(Some(batch)) = batches.next() {
                 let is_too_large = long_of(batch.size.saturating_sub(LOG_OVERHEAD)) > limit;
                 if is_too_large && batches.ensure_valid(&batch).is_ok() {

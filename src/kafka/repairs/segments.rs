@@ -422,7 +422,9 @@ pub(super) fn count_blocking_batches_in_file(
     places: &[u64],
     read_mode: SegmentReadMode,
 ) -> Result<u64, ReadError> {
-    let mut batches = BatchReader::new(file, path, 0, file.size()).with_read_mode(read_mode);
+    let mut batches = BatchReader::new(file, path, 0, file.size())
+        .with_read_mode(read_mode)
+        .with_parallel_crc_verification(file, 0..file.size());
     let mut places = places.iter().copied().peekable();
     let mut stops = 0u64;
     while let Some(place) = places.peek().copied() {

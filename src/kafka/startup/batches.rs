@@ -1,6 +1,6 @@
 //! Reads the batches of a segment file in order, as `FileLogInputStream` does. Checksums are verified only on request.
 
-use super::parallel_crc::VerifiedBatches;
+use super::parallel_crc::{BatchScanner, VerifiedBatches};
 use super::{BrokerException, ExceptionDetails, StartupResult, fatal_exception_at};
 use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
@@ -12,7 +12,7 @@ use crate::kafka::format::record::{self, DecodedRecords, Record, RecordError};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location};
-use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use crate::store::{PAGE, ReadAt, ReadError, ReadWindow, StorePath};
 use std::ops::Range;
 
 /// The position and header of a record batch or of a top-level legacy message.
@@ -63,7 +63,7 @@ impl<'f> BatchReader<'f> {
 
     /// Starts worker threads that verify the checksums in `part` of the file, for callers that validate every batch in order.
     pub fn with_parallel_crc_verification(mut self, file: &dyn ReadAt, part: Range<u64>) -> Self {
-        self.ahead = VerifiedBatches::for_range(file, part);
+        self.ahead = VerifiedBatches::for_range(file, part, BatchScanner::default());
         self
     }
 
@@ -76,6 +76,14 @@ impl<'f> BatchReader<'f> {
     ) -> Self {
         Self {
             window: ReadWindow::for_point_reads(file).at_most(end.saturating_sub(position)),
+            ..Self::new(file, path, position, end)
+        }
+    }
+
+    /// Creates a reader that reads one page at a time, for finding a batch by its header.
+    pub fn for_headers(file: &'f dyn ReadAt, path: &'f StorePath, position: u64, end: u64) -> Self {
+        Self {
+            window: ReadWindow::with_block(file, PAGE),
             ..Self::new(file, path, position, end)
         }
     }

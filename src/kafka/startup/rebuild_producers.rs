@@ -175,7 +175,8 @@ fn replay_producer_batches(
 ) -> StartupResult {
     let path = segment.path();
     let file = broker.disk.shared(segment.log);
-    let mut batches = BatchReader::new(&*file, &path, from, to);
+    let mut batches =
+        BatchReader::new(&*file, &path, from, to).with_parallel_crc_verification(&*file, from..to);
     let mut loaded: BTreeMap<i64, ProducerAppendInfo> = BTreeMap::new();
     let mut completed = Vec::new();
     let mut count = 0u64;

@@ -1,6 +1,7 @@
 //! Assesses the impact of a RocketMQ startup: which messages applications lose, receive twice or cannot read afterwards.
 
 mod premises;
+mod served;
 mod unaffected;
 
 use super::analysis::losses::{self, QueueDefects};
@@ -85,6 +86,14 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         started: &RecoveryResult,
     ) -> Result<BTreeSet<StorePath>, ReadError> {
         unaffected::unaffected_log_files(original, started)
+    }
+
+    fn serve_the_same(
+        &self,
+        one: &RecoveryResult,
+        other: &RecoveryResult,
+    ) -> Result<bool, ReadError> {
+        served::serve_the_same(one, other)
     }
 
     fn impact(

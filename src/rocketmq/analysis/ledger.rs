@@ -9,10 +9,8 @@ use crate::rocketmq::format::message;
 use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
-use crate::rocketmq::startup::record::dispatch_request::DispatchRequest;
-use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
+use crate::rocketmq::startup::record::summary::{RecordSummaries, integrity_options};
 use crate::store::find::end_of_data;
-use crate::store::stripes::{ParallelScan, ParallelScanLookup};
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 
 /// The byte totals of the log, with the ranges that are truncated or skipped.
@@ -205,26 +203,27 @@ fn classify_tail(
     let mut at = from;
     let mut in_unreadable = false;
     let mut data_end = from;
-    let mut stripes = None;
+    let mut summaries = RecordSummaries::of(file, from..written_end);
+    let check = integrity_options();
     while at < written_end {
         let here = start.wrapping_add(long_of(at));
-        let found = match stripes
-            .as_mut()
-            .and_then(|stripes| intact_run_from_parallel_scan(stripes, at, here))
+        let fields = summaries
+            .at(at)
+            .map(|summary| summary.accepted_under(&check));
+        let found = match fields
+            .flatten()
+            .filter(|fields| fields.commit_log_offset == here)
         {
-            Some(messages) => messages,
+            Some(fields) => RecordClass::Intact {
+                len: pos_of(fields.msg_size.into()),
+            },
             None => classify_with_dledger_header(&mut window, at, size, here)
                 .map_err(|error| error.in_file(path.as_str()))?,
         };
         match found {
-            RecordClass::Intact { messages, len } => {
-                // Start the parallel scan only at the first intact message, because a worker stops at the first damage that it meets.
-                if sums.messages == 0 {
-                    let rest = at.saturating_add(len)..written_end;
-                    stripes = ParallelScan::start_in_range(file, rest, INTEGRITY_VALIDATOR.clone());
-                }
+            RecordClass::Intact { len } => {
                 sums.readable = sums.readable.saturating_add(len);
-                sums.messages = sums.messages.saturating_add(messages);
+                sums.messages = sums.messages.saturating_add(1);
                 at = at.saturating_add(len);
                 in_unreadable = false;
                 data_end = at;
@@ -267,33 +266,12 @@ fn classify_tail(
 
 enum RecordClass {
     Intact {
-        messages: u64,
         len: u64,
     },
     Blank,
     /// The bytes begin like a message but are invalid.
     Broken,
     Nothing,
-}
-
-/// Returns the count and length of the consecutive intact messages that worker threads found at the file position `at`, if any.
-fn intact_run_from_parallel_scan(
-    stripes: &mut ParallelScan,
-    at: u64,
-    log_offset: i64,
-) -> Option<RecordClass> {
-    let ParallelScanLookup::Stretch(good) = stripes.offer_at(at) else {
-        return None;
-    };
-    let (mut messages, mut len) = (0u64, 0u64);
-    for (request, _) in DispatchRequest::unpack_all(&good.notes) {
-        if request.commit_log_offset != log_offset.wrapping_add(long_of(len)) {
-            break;
-        }
-        messages = messages.saturating_add(1);
-        len = len.saturating_add(pos_of(request.msg_size.into()));
-    }
-    (messages > 0).then_some(RecordClass::Intact { messages, len })
 }
 
 /// Classifies the record at the position `at`. A DLedger header counts as part of its message.
@@ -313,8 +291,7 @@ fn classify_with_dledger_header(
     let body = at.saturating_add(dledger::BODY_AT);
     let offset = log_offset.wrapping_add(long_of(dledger::BODY_AT));
     Ok(match classify_record(window, body, size, offset)? {
-        RecordClass::Intact { messages, len } => RecordClass::Intact {
-            messages,
+        RecordClass::Intact { len } => RecordClass::Intact {
             len: len.saturating_add(dledger::BODY_AT),
         },
         _ => RecordClass::Broken,
@@ -327,7 +304,7 @@ fn classify_record(
     size: u64,
     log_offset: i64,
 ) -> Result<RecordClass, ReadError> {
-    let check = INTEGRITY_VALIDATOR.options();
+    let check = integrity_options();
     let mut want = 4096;
     loop {
         let bytes = window.bytes_at(at, want)?;
@@ -339,7 +316,6 @@ fn classify_record(
             }
             Ok(RecordCheckResult::Message(request)) if request.commit_log_offset == log_offset => {
                 RecordClass::Intact {
-                    messages: 1,
                     len: pos_of(i64::from(request.msg_size)),
                 }
             }

@@ -62,6 +62,7 @@ pub fn simulate_startup(
     chosen.options.without_rule = without_rule.map(str::to_owned);
     let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
     broker.observations.with_state = with_state;
+    broker.index.counts_only = request.is_trial;
     broker.store_log = SimulatedBrokerLog::new(chosen.options.release, with_state);
 
     let mut stages = Vec::new();

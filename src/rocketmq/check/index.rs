@@ -500,7 +500,7 @@ fn key_hashes(message: &LogMessage<'_>) -> KeyHashes {
     if message::transaction(request.sys_flag) == Transaction::Rollback {
         return KeyHashes::default();
     }
-    let properties = request.properties(message.record);
+    let properties = request.properties(message.texts);
     let prefix = java::hash_onto(java::hash(message.topic), "#");
     let of_key = |key| index_file::key_hash(java::hash_utf8(prefix, key));
     let of_tag = |tag| index_file::key_hash(java::hash_utf8(java::hash_onto(prefix, "T#"), tag));

@@ -9,18 +9,20 @@ use super::index::IndexChecker;
 use super::units::{QueueChecker, QueueEntryPresence};
 use super::{CheckContext, LogMessage};
 use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
+use crate::decode::num::{long_of, pos_of, u64_of};
 use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Facts, Location, Severity};
 use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message;
+use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::check_message::{
     BrokerCopyBufferSize, InvalidRecord, NeedMore, RecordCheckOptions, RecordCheckResult,
     check_message,
 };
 use crate::rocketmq::startup::record::reject::RejectReason;
+use crate::rocketmq::startup::record::summary::RecordSummaries;
 use crate::store::find::{end_of_data_before, search};
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 
@@ -150,6 +152,7 @@ impl LogChecker<'_, '_> {
         };
         let size = data.size();
         let mut window = ReadWindow::scan(&**data);
+        let mut summaries = RecordSummaries::of(&**data, 0..size);
         let mut invalid: Option<InvalidRange> = None;
         let mut at = 0u64;
         let mut reported = 0u64;
@@ -159,26 +162,23 @@ impl LogChecker<'_, '_> {
                 reported = at;
             }
             let left = size.saturating_sub(at);
-            let mut want = 4096;
-            let (checked, bytes) = loop {
-                let bytes = window.bytes_at(at, want)?;
-                match check_message(&mut Cursor::new(bytes, left), self.check_options()) {
-                    Err(NeedMore(more)) if more <= MAX_RECORD_SIZE => want = more,
-                    Err(NeedMore(_)) => break (reject_oversized(bytes), bytes),
-                    Ok(checked) => break (checked, bytes),
+            let check = self.check_options();
+            let (checked, bytes) = match summaries.at(at) {
+                Some(summary) if let Some(request) = summary.accepted_under(&check) => {
+                    (RecordCheckResult::Message(request), summary.texts)
                 }
+                _ => read_and_check(&mut window, at, left, check)?,
             };
             let reason = match checked {
                 RecordCheckResult::Message(request) => {
                     let len = pos_of(i64::from(request.msg_size)).max(1);
-                    let record = bytes.get(..usize_of(len)).unwrap_or(bytes);
                     let message = LogMessage {
                         path: &file.path,
                         at,
                         offset: file.start.wrapping_add(long_of(at)),
                         request: &request,
-                        record,
-                        topic: &request.topic(record),
+                        texts: bytes,
+                        topic: &request.topic(bytes),
                     };
                     let stores_real_offset = request.commit_log_offset == message.offset;
                     if invalid.is_none() || stores_real_offset {
@@ -252,7 +252,7 @@ impl LogChecker<'_, '_> {
                 InvalidReason::Blank => queued == QueueEntryPresence::Yes,
             };
             if !is_part_of_log {
-                let len = u64_of(message.record.len());
+                let len = message.size();
                 let stale = before.stale.get_or_insert(StaleMessages {
                     from: message.at,
                     to: message.at,
@@ -275,7 +275,7 @@ impl LogChecker<'_, '_> {
         self.check_header(message);
         self.entries
             .check_message_entries(self.context, message, self.notes)?;
-        let len = u64_of(message.record.len());
+        let len = message.size();
         let seen = &mut self.context.seen;
         seen.messages = seen.messages.saturating_add(1);
         seen.message_bytes = seen.message_bytes.saturating_add(len);
@@ -293,7 +293,7 @@ impl LogChecker<'_, '_> {
             facts! {
                 offset = message.offset,
                 found = message.request.commit_log_offset,
-                bytes = message.record.len(),
+                bytes = message.size(),
             },
         );
     }
@@ -414,34 +414,28 @@ impl LogChecker<'_, '_> {
                 facts! { offset = message.offset, found = request.commit_log_offset },
             );
         }
-        let mut cursor = Cursor::whole(message.record);
-        let read = message::parse_size_and_magic(&mut cursor, &mut ())
-            .ok()
-            .and_then(|_| message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok())
-            .and_then(|head| {
-                let tail = message::parse_topic_and_properties(
-                    &mut cursor,
-                    request.version,
-                    None,
-                    &mut (),
-                )
-                .ok()?;
-                Some((head, tail))
-            });
-        let Some((head, tail)) = read else { return };
+        let topic = request.topic_bytes(message.texts);
+        let properties = request.property_bytes(message.texts);
+        let has_v6_hosts = self.context.options.rules().has(&rules::CHECK_V6_HOSTS);
+        let hosts = message::host_flags(request.sys_flag, has_v6_hosts);
+        let fixed_len = message::expected_length(request.version, hosts, 0, 0, 0);
+        let texts_len = u64_of(topic.len().saturating_add(properties.len()));
+        let body_len = message
+            .size()
+            .saturating_sub(texts_len.saturating_add(pos_of(fixed_len.into())));
         let seen = &mut self.context.seen;
-        seen.covered_bytes = seen.covered_bytes.saturating_add(u64_of(head.body.len()));
-        let torn = if head.queue_id < 0 {
+        seen.covered_bytes = seen.covered_bytes.saturating_add(body_len);
+        let torn = if request.queue_id < 0 {
             Some(("queueId", 12, 4))
-        } else if head.queue_offset < 0 {
+        } else if request.queue_offset < 0 {
             Some(("queueOffset", 20, 8))
-        } else if head.store_timestamp <= 0 {
-            let at = message::store_timestamp_at(head.sys_flag);
+        } else if request.store_timestamp <= 0 {
+            let at = message::store_timestamp_at(request.sys_flag);
             Some(("storeTimestamp", at, 8))
-        } else if tail.topic.is_empty() || tail.topic.iter().any(|byte| *byte < b' ') {
-            let trailing = u64_of(tail.properties.len().saturating_add(2));
-            let end = u64_of(message.record.len()).saturating_sub(trailing);
-            let len = u64_of(tail.topic.len());
+        } else if topic.is_empty() || topic.iter().any(|byte| *byte < b' ') {
+            let trailing = u64_of(properties.len().saturating_add(2));
+            let end = message.size().saturating_sub(trailing);
+            let len = u64_of(topic.len());
             Some(("topic", end.saturating_sub(len), len))
         } else {
             None
@@ -454,14 +448,14 @@ impl LogChecker<'_, '_> {
                 facts! { offset = message.offset, field = field },
             );
         }
-        if let Some(zeros) = first_zero_and_zero_count(tail.properties) {
-            let start = u64_of(message.record.len().saturating_sub(tail.properties.len()));
+        if let Some(zeros) = first_zero_and_zero_count(properties) {
+            let start = message.size().saturating_sub(u64_of(properties.len()));
             let at = message.at.saturating_add(start).saturating_add(zeros.0);
             self.notes.add(
                 "properties-torn",
                 Severity::Warning,
                 Location::before(message.path, at, zeros.1),
-                facts! { offset = message.offset, zeros = zeros.1, length = tail.properties.len() },
+                facts! { offset = message.offset, zeros = zeros.1, length = properties.len() },
             );
         }
     }
@@ -501,6 +495,25 @@ fn begins_with_a_record(context: &CheckContext<'_>, path: &StorePath) -> Result<
 const PROGRESS_INTERVAL_BYTES: u64 = 4 << 20;
 /// A record that claims to be larger than this is treated as corrupt. By default the broker accepts messages of up to 4 MiB.
 pub(super) const MAX_RECORD_SIZE: usize = 64 << 20;
+
+/// Checks the record at position `at` from its bytes, and returns them with the result. `left` is the distance to the end of the file.
+fn read_and_check<'w>(
+    window: &'w mut ReadWindow<'_>,
+    at: u64,
+    left: u64,
+    check: RecordCheckOptions<'_>,
+) -> Result<(RecordCheckResult, &'w [u8]), ReadError> {
+    let mut want = 4096;
+    let checked = loop {
+        let bytes = window.bytes_at(at, want)?;
+        match check_message(&mut Cursor::new(bytes, left), check) {
+            Err(NeedMore(more)) if more <= MAX_RECORD_SIZE => want = more,
+            Err(NeedMore(_)) => break reject_oversized(bytes),
+            Ok(checked) => break checked,
+        }
+    };
+    Ok((checked, window.bytes_at(at, want)?))
+}
 
 fn reject_oversized(bytes: &[u8]) -> RecordCheckResult {
     let stored = Cursor::whole(bytes).i32().unwrap_or(0);

@@ -41,14 +41,18 @@ struct LogMessage<'m> {
     /// The real commit log offset, which may differ from the stored one.
     offset: i64,
     request: &'m DispatchRequest,
-    record: &'m [u8],
+    /// The bytes that the ranges of `request` refer to.
+    texts: &'m [u8],
     topic: &'m str,
 }
 
 impl LogMessage<'_> {
+    fn size(&self) -> u64 {
+        u64::try_from(self.request.msg_size).unwrap_or(0)
+    }
+
     fn place(&self) -> Location {
-        let size = u64::try_from(self.request.msg_size).unwrap_or(0);
-        Location::before(self.path, self.at, size)
+        Location::before(self.path, self.at, self.size())
     }
 
     fn queue_label_fact(&self) -> Fact {

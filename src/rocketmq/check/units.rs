@@ -428,7 +428,7 @@ impl<'s> CheckedQueue<'s> {
         notes: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         let request = message.request;
-        let tags = request.properties(message.record).tags_code();
+        let tags = request.properties(message.texts).tags_code();
         let expected = request.deliver_at.unwrap_or(tags);
         if unit.tags_code == expected
             && queue_ext::extension_offset_from_tags_code(expected).is_none()

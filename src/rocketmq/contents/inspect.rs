@@ -13,7 +13,7 @@ use crate::rocketmq::format::{batch_queue, dledger, queue_ext, timer};
 use crate::rocketmq::format::{checkpoint, consume_queue, index_file};
 use crate::rocketmq::options::{self, Options};
 use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
-use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
+use crate::rocketmq::startup::record::summary::integrity_options;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
 /// The maximum number of bytes of one record that are decoded for display.
@@ -401,7 +401,7 @@ fn record_at(
     at: u64,
     size: u64,
 ) -> Result<(RecordKind, u64, String), ReadError> {
-    let check = INTEGRITY_VALIDATOR.options();
+    let check = integrity_options();
     let left = size.saturating_sub(at);
     let mut want = 4096;
     loop {

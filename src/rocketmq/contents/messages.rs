@@ -26,8 +26,8 @@ use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::check_message::{
     RecordCheckOptions, RecordCheckResult, check_message,
 };
-use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
 use crate::rocketmq::startup::record::reject::RejectReason;
+use crate::rocketmq::startup::record::summary::integrity_options;
 use crate::store::find::{self, end_of_data};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use serde_json::{Map, Value as Json, json};
@@ -511,7 +511,7 @@ fn message_defects(
 ) -> Vec<Explanation> {
     let check = RecordCheckOptions {
         crc: recovered.sums,
-        ..INTEGRITY_VALIDATOR.options()
+        ..integrity_options()
     };
     let mut found = Vec::new();
     if let Ok(RecordCheckResult::Bad(bad)) = check_message(&mut Cursor::whole(decoded.bytes), check)

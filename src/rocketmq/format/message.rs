@@ -270,6 +270,24 @@ pub struct RecordHeaderAndBody<'a> {
     pub body: &'a [u8],
 }
 
+impl RecordHeaderAndBody<'_> {
+    /// Returns true if both hosts have a valid port. A client fails to decode a message with an invalid one.
+    pub(crate) fn has_valid_ports(&self) -> bool {
+        is_port(self.born_host.port()) && is_port(self.store_host.port())
+    }
+}
+
+/// Returns true if `port` is a valid TCP port number.
+pub(crate) fn is_port(port: i32) -> bool {
+    u16::try_from(port).is_ok()
+}
+
+/// Returns true if `bytes` are a topic name that `TopicValidator` allows.
+pub(crate) fn is_topic(bytes: &[u8]) -> bool {
+    let is_allowed = |byte: &u8| byte.is_ascii_alphanumeric() || b"%|-_".contains(byte);
+    !bytes.is_empty() && bytes.iter().all(is_allowed)
+}
+
 /// Parses the fields that follow the [`Frame`], up to and including the body.
 ///
 /// The broker copies each variable-length field into an array of `capacity` bytes, and a longer field is an error; `None` means no limit.

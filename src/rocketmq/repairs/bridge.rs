@@ -187,7 +187,8 @@ fn find_damaged_ranges(
     // Only the first `confirmed` ranges need a repair. Each of them is followed by an intact record or contains a restorable record.
     let (mut damaged_ranges, mut confirmed) = (Vec::<DamagedRange>::new(), 0);
     let mut store_timestamp = 0;
-    records::scan_log(store, RecordDetail::Bytes, &mut |item| {
+    let detail = RecordDetail::BytesForRepair { with_property_crc };
+    records::scan_log(store, detail, &mut |item| {
         let (mut is_restorable, mut is_readable) = (false, false);
         let damaged = match item {
             // Treat a record of the schedule, timer or op topic as damaged if its routing properties are zeroed, because the broker's

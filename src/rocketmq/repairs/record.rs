@@ -4,18 +4,16 @@
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_len, pos_of, usize_of};
-use crate::rocketmq::analysis::losses::records::{
-    Record, checksums_nearly_match, is_port, is_topic,
-};
-use crate::rocketmq::format::message::{self, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
+use crate::rocketmq::analysis::losses::records::{Record, checksums_nearly_match};
+use crate::rocketmq::format::message::{self, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, is_port, is_topic};
 use crate::rocketmq::startup::record::check_message::{
     RecordCheckOptions, RecordCheckResult, check_message,
 };
-use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
 use crate::rocketmq::startup::record::reject::RejectReason;
+use crate::rocketmq::startup::record::summary::integrity_options;
 
 /// Returns true if an otherwise intact record is rejected: by recovery for a corrupt checksum or numeric property, or by clients for an
-/// invalid port.
+/// invalid port. A record without bytes comes from a summary, whose properties recovery accepts.
 pub(super) fn is_rejected(record: &Record<'_>, with_property_crc: bool) -> bool {
     let of_properties = || match check_record(record.bytes, with_property_crc) {
         Some(RecordCheckResult::Bad(bad)) => matches!(
@@ -28,13 +26,15 @@ pub(super) fn is_rejected(record: &Record<'_>, with_property_crc: bool) -> bool 
         ),
         _ => false,
     };
-    record.stored.body_crc != record.body_crc || !record.has_valid_ports || of_properties()
+    record.stored.body_crc != record.body_crc
+        || !record.has_valid_ports
+        || !record.bytes.is_empty() && of_properties()
 }
 
 fn check_record(record: &[u8], property_crc: bool) -> Option<RecordCheckResult> {
     let check = RecordCheckOptions {
         property_crc,
-        ..INTEGRITY_VALIDATOR.options()
+        ..integrity_options()
     };
     check_message(&mut Cursor::whole(record), check).ok()
 }

@@ -206,6 +206,14 @@ fn find_store_time_regression(
     store: &Store,
     start: i64,
 ) -> Result<(bool, Option<StoreTimeRegression>), ReadError> {
+    // Store times nearly always rise, and checking that alone is several times faster than following every queue.
+    let (mut newest, mut steps_back) = (None, false);
+    for_each_intact_record(store, start, &mut |_, time, _| {
+        steps_back |= newest.replace(time).is_some_and(|before| time < before);
+    })?;
+    if !steps_back {
+        return Ok((newest.is_some(), None));
+    }
     let mut seam: Option<StoreTimeRegression> = None;
     let mut last_offsets = PerQueue::<Option<i64>>::default();
     // Compare each store time with the two previous ones, because no checksum covers a store time and a single one may be corrupt.
@@ -234,10 +242,7 @@ fn find_store_time_regression(
         let [_, last] = last_times;
         last_times = [last, Some(time)];
     })?;
-    Ok((
-        last_times != [None, None],
-        seam.filter(|seam| seam.is_confirmed),
-    ))
+    Ok((true, seam.filter(|seam| seam.is_confirmed)))
 }
 
 /// Visits each intact record that has a correct `physicalOffset`. `visit` also receives the store time, and whether invalid bytes precede

@@ -308,7 +308,7 @@ impl<'s> StartupContext<'s> {
         }
     }
 
-    /// Returns record validation options that borrow nothing, so that they can be sent to a worker thread or kept for later reads.
+    /// Returns record validation options that borrow nothing, so that they can be kept for later reads.
     pub(crate) fn new_record_validator(&self, crc: bool) -> RecordValidator {
         RecordValidator {
             crc,

@@ -10,11 +10,9 @@ use super::common::observations::AffectedMessages;
 use super::common::observations::QueueEntryDigest;
 use super::common::store_log::lines;
 use super::key_index::lazy_rebuild::DispatchRecord;
-use super::record::check_message::InvalidRecord;
+use super::record::check_message::{InvalidRecord, RecordCheckOptions, RecordCheckResult};
 use super::record::dispatch_request::DispatchRequest;
-use super::record::log_scanner::{
-    LogScanner, RecordValidator, ScannedBlock, ValidRecordsEnd, record_len,
-};
+use super::record::log_scanner::{LogScanner, RecordValidator, record_len};
 use super::record::reject::RejectReason;
 use super::{
     CONFIRM_OFFSET, MAX_OFFSET, MIN_OFFSET, PROCESS_OFFSET, StartupContext, StartupResult,
@@ -104,8 +102,22 @@ pub(crate) struct ScannedMessagesSinceLastStep {
     pub last_store_timestamp: i64,
 }
 
+/// The scan of one commit log file.
+struct FileScan<'s> {
+    file: &'s MappedFile,
+    mode: RecoveryMode,
+    scanner: LogScanner<'s>,
+    check: RecordCheckOptions<'s>,
+    /// The position of the next record.
+    at: u64,
+    scanned: ScannedFile,
+    run: ScannedMessagesSinceLastStep,
+}
+
 /// The number of bytes between two progress reports.
 const PROGRESS_BYTES: u64 = 8 << 20;
+/// The number of bytes that one call of [`StartupContext::scan_block`] covers.
+const BLOCK_BYTES: u64 = 256 << 10;
 
 /// How a file's scan ended.
 enum FileScanEnd {
@@ -221,51 +233,57 @@ impl StartupContext<'_> {
             dup_info: self.options.duplication_enable,
             ..self.new_record_validator(self.options.check_crc_on_recover)
         };
-        let mut scanner = LogScanner::open(&*bytes_of_file, checking);
-        let mut scanned = ScannedFile {
-            path: log_path,
-            from: file.from,
-            good: 0,
-            messages: 0,
-            blank: false,
+        let mut scan = FileScan {
+            file,
+            mode,
+            scanner: LogScanner::new(&*bytes_of_file, 0..size),
+            check: checking.options(),
+            at: 0,
+            scanned: ScannedFile {
+                path: log_path,
+                from: file.from,
+                good: 0,
+                messages: 0,
+                blank: false,
+            },
+            run: ScannedMessagesSinceLastStep::default(),
         };
-        let (mut run, mut reported) = (ScannedMessagesSinceLastStep::default(), 0u64);
+        let mut reported = 0u64;
         let end = loop {
-            let block = scanner
-                .next(self.buffer)
-                .map_err(|error| error.in_file(scanned.path.as_str()))?;
-            let stop = block.good.stop;
-            if let Some(end) = self.scan_block(file, mode, block, &mut scanned, &mut run)? {
+            if let Some(end) = self.scan_block(&mut scan)? {
                 break end;
             }
-            if stop.saturating_sub(reported) >= PROGRESS_BYTES {
-                self.report_progress(stop.saturating_sub(reported));
-                reported = stop;
+            if scan.at.saturating_sub(reported) >= PROGRESS_BYTES {
+                self.report_progress(scan.at.saturating_sub(reported));
+                reported = scan.at;
             }
         };
-        let good = scanned.good;
-        self.record_scanned_messages_step(file, &mut run, good);
-        scanned.blank = matches!(end, FileScanEnd::Blank { .. });
-        self.scan.files.push(scanned);
+        let good = scan.scanned.good;
+        self.record_scanned_messages_step(file, &mut scan.run, good);
+        scan.scanned.blank = matches!(end, FileScanEnd::Blank { .. });
+        self.scan.files.push(scan.scanned);
         self.report_progress(size.saturating_sub(reported));
         Ok((good, end))
     }
 
-    /// Accepts the valid records of one block, and returns why the scan of the file ends, if it does. This is a separate function because
-    /// browsers switch to optimised WebAssembly code only at a function's next call, never inside a running loop.
+    /// Accepts the valid records of the next block, and returns why the scan of the file ends, if it does. This is a separate function
+    /// because browsers switch to optimised WebAssembly code only at a function's next call, never inside a running loop.
     #[inline(never)]
-    fn scan_block(
-        &mut self,
-        file: &MappedFile,
-        mode: RecoveryMode,
-        block: ScannedBlock,
-        scanned: &mut ScannedFile,
-        run: &mut ScannedMessagesSinceLastStep,
-    ) -> StartupResult<Option<FileScanEnd>> {
-        let splits_values = self.options.release.policy().splits_values;
-        let mut at = block.good.start;
-        for (ref request, texts) in block.messages() {
-            if self.has_offset_outside_file(file, request, mode) {
+    fn scan_block(&mut self, scan: &mut FileScan<'_>) -> StartupResult<Option<FileScanEnd>> {
+        let file = scan.file;
+        let block_end = scan.at.saturating_add(BLOCK_BYTES);
+        while scan.at < block_end {
+            let at = scan.at;
+            scan.check.buffer = self.buffer;
+            let checked = scan.scanner.check_at(at, &scan.check);
+            let (checked, texts) =
+                checked.map_err(|error| error.in_file(scan.scanned.path.as_str()))?;
+            let request = match checked {
+                RecordCheckResult::Message(ref request) => request,
+                RecordCheckResult::Blank => return Ok(Some(FileScanEnd::Blank { at })),
+                RecordCheckResult::Bad(bad) => return Ok(Some(FileScanEnd::Bad { at, bad })),
+            };
+            if self.has_offset_outside_file(file, request, scan.mode) {
                 let bad = InvalidRecord {
                     reject: RejectReason::OffsetField {
                         stored: request.commit_log_offset,
@@ -277,27 +295,24 @@ impl StartupContext<'_> {
                 return Ok(Some(FileScanEnd::Bad { at, bad }));
             }
             self.scan.last_message = Some(file.from.wrapping_add(long_of(at)));
-            scanned.messages = scanned.messages.saturating_add(1);
+            scan.scanned.messages = scan.scanned.messages.saturating_add(1);
             let record = DispatchRecord {
                 request,
                 texts,
                 log: file.file,
                 at,
-                splits_values,
+                splits_values: scan.check.splits_values,
                 parsed_properties: OnceCell::new(),
             };
-            self.dispatch_scanned_message_if_needed(&record, mode)?;
-            self.record_valid_message(file, run, &record);
-            at = at.saturating_add(record_len(request.msg_size));
+            self.dispatch_scanned_message_if_needed(&record, scan.mode)?;
+            self.record_valid_message(file, &mut scan.run, &record);
+            scan.at = at.saturating_add(record_len(request.msg_size));
             // Tests disable the rule `SCAN_ACCEPTED` to see its effect. No message then counts towards the valid length of the file.
             if self.is_rule_enabled(&rules::SCAN_ACCEPTED) {
-                scanned.good = at;
+                scan.scanned.good = scan.at;
             }
         }
-        Ok(block.end.map(|end| match end {
-            ValidRecordsEnd::Blank => FileScanEnd::Blank { at },
-            ValidRecordsEnd::Bad(bad) => FileScanEnd::Bad { at, bad },
-        }))
+        Ok(None)
     }
 
     /// Accepts a valid message and dispatches it if the recovery mode requires that.

@@ -9,10 +9,10 @@
 use super::common::mapped_file_queue::MappedFile;
 use super::common::store_log::lines;
 use super::key_index::lazy_rebuild::DispatchRecord;
-use super::record::check_message::{InvalidRecord, NeedMore, RecordCheckResult, check_message};
+use super::record::check_message::{InvalidRecord, RecordCheckResult};
+use super::record::log_scanner::LogScanner;
 use super::record::reject::RejectReason;
 use super::{CONFIRM_OFFSET, REPUT_FROM_OFFSET, StartupContext, StartupResult};
-use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::facts;
 use crate::recovery::replay::trace::Change;
@@ -20,7 +20,6 @@ use crate::recovery::{Location, Phase};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::release::ReputStart;
 use crate::rocketmq::rules;
-use crate::store::ReadWindow;
 use crate::store::overlay::FileNo;
 use std::cell::OnceCell;
 use std::collections::HashSet;
@@ -320,14 +319,13 @@ impl StartupContext<'_> {
             return Ok(self.log.next_file_offset(from));
         };
         let limit = limit.min(bytes_of_file.size());
-        let mut window = ReadWindow::scan(&*bytes_of_file);
-        let (mut read_size, mut buffer, mut want) = (0i64, position, 4096);
+        let mut scanner = LogScanner::new(&*bytes_of_file, position..limit);
+        let (mut read_size, mut buffer) = (0i64, position);
         while read_size < size {
-            let bytes = window.bytes_at(buffer, want)?;
-            let mut cursor = Cursor::new(bytes, limit.saturating_sub(buffer));
-            match check_message(&mut cursor, self.record_validation_options(false, false)) {
-                Err(NeedMore(bytes)) => want = bytes.max(4096),
-                Ok(RecordCheckResult::Message(request)) => {
+            let (checked, bytes) =
+                scanner.check_at(buffer, &self.record_validation_options(false, false))?;
+            match checked {
+                RecordCheckResult::Message(request) => {
                     let msg_size = i64::from(request.msg_size);
                     let read = request.read;
                     if self.is_rule_enabled(&rules::REPUT_DISPATCHED) {
@@ -346,12 +344,11 @@ impl StartupContext<'_> {
                     from = end;
                     read_size = read_size.saturating_add(msg_size);
                     buffer = buffer.saturating_add(u64_of(read));
-                    want = 4096;
                     if from.saturating_sub(run.from) >= RUN_BYTES {
                         self.record_dispatched_messages_step(run, from);
                     }
                 }
-                Ok(RecordCheckResult::Blank) => {
+                RecordCheckResult::Blank => {
                     if !self.is_rule_enabled(&rules::REPUT_BLANK) {
                         return Err(self.record_startup_hang(
                             &rules::REPUT_BLANK,
@@ -362,12 +359,12 @@ impl StartupContext<'_> {
                     self.dispatched.count_rule_application(&rules::REPUT_BLANK);
                     return Ok(self.log.next_file_offset(from));
                 }
-                Ok(RecordCheckResult::Bad(_)) if self.is_master => {
+                RecordCheckResult::Bad(_) if self.is_master => {
                     self.record_dispatched_messages_step(run, from);
                     self.truncate_invalid_messages(from)?;
                     return Ok(from);
                 }
-                Ok(RecordCheckResult::Bad(bad)) => {
+                RecordCheckResult::Bad(bad) => {
                     self.print_reject(&path, buffer, &bad.reject);
                     let place = Location::before(&path, buffer, u64_of(bad.stopped_at));
                     if let Some(size) = bad.size.filter(|size| *size > 0)
@@ -385,7 +382,6 @@ impl StartupContext<'_> {
                         from = from.wrapping_add(i64::from(size));
                         run.from = from;
                         buffer = buffer.saturating_add(u64_of(bad.stopped_at));
-                        want = 4096;
                     } else {
                         return self.skip_rest_of_file(
                             place,

@@ -23,10 +23,10 @@ mod zip;
 
 pub(crate) use split::join_split_archives;
 
-use super::{ReadAt, ReadError, Store, StorePath};
+use super::{ReadAt, ReadError, Store, StorePath, TEMP_FILE, TempFileFactory};
 use crate::decode::num::{u64_of, usize_of};
 use links::Symlink;
-use spool::{PageStorage, TempFileFactory};
+use spool::PageStorage;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
@@ -226,11 +226,6 @@ impl From<ReadError> for ArchiveError {
         Self::Unreadable(error)
     }
 }
-
-#[cfg(not(target_arch = "wasm32"))]
-const TEMP_FILE: Option<TempFileFactory> = Some(super::disk::temp_file);
-#[cfg(target_arch = "wasm32")]
-const TEMP_FILE: Option<TempFileFactory> = None;
 
 /// Opens the archive `file`, whose file name is `name`. `progress` reports progress for formats that must be read in full.
 pub fn open(

@@ -6,7 +6,7 @@
 use super::{ArchiveError, Limits, past_end_error, read_by_blocks};
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::find::is_zeros;
-use crate::store::{ReadAt, ReadError, ScratchFile};
+use crate::store::{ReadAt, ReadError, ScratchFile, TempFileFactory};
 use std::borrow::Cow;
 use std::cell::{Cell, RefCell};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -15,9 +15,6 @@ use std::rc::Rc;
 const PAGE: usize = 64 << 10;
 /// The maximum memory for buffered decompressed data. Further data goes to a temporary file, if the platform has one.
 const MEMORY_BEFORE_SPILL: u64 = 128 << 20;
-
-/// Creates a temporary file that has no name and disappears when it is closed.
-pub(crate) type TempFileFactory = fn() -> io::Result<Box<dyn ScratchFile>>;
 
 /// Holds the decompressed data of all streams of one archive, in 64 KiB pages in memory or in a temporary file.
 pub(super) struct PageStorage {

@@ -70,15 +70,8 @@ impl CachedExtents {
         gaps
     }
 
-    /// Caches bytes that were just read from the file, as far as the memory budget allows. With `keep_data` false, only the ranges of zeros
-    /// are cached.
-    pub fn insert(
-        &mut self,
-        mut offset: u64,
-        mut bytes: &[u8],
-        keep_data: bool,
-        budget: &MemoryBudget,
-    ) {
+    /// Caches bytes that were just read from the file, as far as the memory budget allows.
+    pub fn insert(&mut self, mut offset: u64, mut bytes: &[u8], budget: &MemoryBudget) {
         while let Some(first) = bytes.chunks(PAGE).next() {
             let zeros = is_zeros(first);
             let pages = bytes
@@ -88,7 +81,7 @@ impl CachedExtents {
             let len = u64_of(run.len());
             if zeros {
                 self.insert_zeros(offset, len, budget);
-            } else if keep_data && budget.try_reserve_bytes(len.saturating_add(ENTRY_BYTES)) {
+            } else if budget.try_reserve_bytes(len.saturating_add(ENTRY_BYTES)) {
                 self.0.insert(offset, Extent::Data(run.into()));
             }
             (offset, bytes) = (offset.saturating_add(len), rest);

@@ -2,14 +2,14 @@
 
 use super::SharedCacheState;
 use super::extents::{CachedExtents, slice_for_range};
-use super::scans::ScanRecordings;
+use super::scans::{ScanRecordings, ScanSource};
 use super::tail::{self, TrailingZerosTracker};
 use crate::decode::num::u64_of;
 use crate::store::find::end_of_data;
 use crate::store::stripes::{ScanTask, StripeResults};
 use crate::store::{ReadAt, ReadError};
 use std::cell::{Cell, RefCell};
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
 /// The minimum length of a preallocated file's unused end for the cache to assume that it is zeros. A shorter end is simply read.
 const MIN_TAIL_BYTES: u64 = 2 << 20;
@@ -28,22 +28,21 @@ pub(super) struct CachedFile {
     scans: ScanRecordings,
     /// Whether the file's data fits in the cache's memory budget. It is `None` until the first scan of the file.
     fits: Cell<Option<bool>>,
-    /// Whether [`ReadAt::expect_repeated_scans`] has already raised the memory budget for scan results on behalf of this file.
-    has_raised_budget: Cell<bool>,
+    this: Weak<Self>,
 }
 
 impl CachedFile {
     /// Wraps a file, with the memory budget in `shared`.
-    pub fn new(inner: Rc<dyn ReadAt>, shared: Rc<SharedCacheState>) -> Self {
-        Self {
+    pub fn new(inner: Rc<dyn ReadAt>, shared: Rc<SharedCacheState>) -> Rc<Self> {
+        Rc::new_cyclic(|this| Self {
             inner,
             tail: TrailingZerosTracker::default(),
             shared,
             extents: RefCell::default(),
             scans: ScanRecordings::default(),
             fits: Cell::new(None),
-            has_raised_budget: Cell::new(false),
-        }
+            this: this.clone(),
+        })
     }
 
     fn estimated_end(&self) -> u64 {
@@ -97,9 +96,16 @@ impl ReadAt for CachedFile {
         }
     }
 
-    /// Starts or replays a parallel scan. Returns `None` if the file's data fits in memory, because scan workers would bypass the cache.
+    /// Starts or replays a scan. In a file that fits in memory, only a scan of records is worth recording.
     fn crew(&self, task: ScanTask) -> Option<StripeResults> {
-        (!self.fits_in_memory()).then(|| self.scans.replay_or_scan(&self.inner, task, &self.shared))
+        let source = if !self.fits_in_memory() {
+            ScanSource::Host(self.inner.clone())
+        } else if task.look.has_independent_records() {
+            ScanSource::Memory(self.this.upgrade()?)
+        } else {
+            return None;
+        };
+        Some(self.scans.replay_or_scan(source, task, &self.shared.scans))
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {
@@ -112,20 +118,12 @@ impl ReadAt for CachedFile {
         self.inner.at_hand(offset)
     }
 
-    /// Raises the memory budget for cached scan results by a quarter of the file's size. A search for repair plans simulates many
-    /// recoveries, which can then reuse those results instead of each scanning the log again.
-    fn expect_repeated_scans(&self) {
-        if !self.has_raised_budget.replace(true) {
-            self.shared
-                .scans
-                .0
-                .update(|left| left.saturating_add(self.size() / 4));
-        }
-    }
-
     fn conserve_memory(&self) {
-        self.shared.data.0.update(|left| left.min(MIN_FREE_BYTES));
-        self.shared.scans.0.set(0);
+        /// Enough for the compressed summaries of about a million records.
+        const SCAN_BYTES: u64 = 40 << 20;
+        self.shared.data.reduce_to(MIN_FREE_BYTES);
+        self.shared.excerpts.reduce_to(MIN_FREE_BYTES);
+        self.shared.scans.budget.reduce_to(SCAN_BYTES);
     }
 
     fn modified(&self) -> Option<i64> {
@@ -155,10 +153,13 @@ impl ReadAt for CachedFile {
         // Read all uncached ranges in one call, because in a browser each call has a high fixed cost.
         let missing = slice_for_range(buf, offset, &(first.start..last.end));
         self.inner.read_exact_at(first.start, missing)?;
-        let keep_data = self.fits.get() != Some(false);
+        let budget = match self.fits.get() {
+            Some(false) => &self.shared.excerpts,
+            _ => &self.shared.data,
+        };
         for gap in &gaps {
             let bytes = slice_for_range(buf, offset, gap);
-            extents.insert(gap.start, bytes, keep_data, &self.shared.data);
+            extents.insert(gap.start, bytes, budget);
         }
         Ok(())
     }

@@ -5,25 +5,30 @@
 //!
 //! | module | what it keeps |
 //! |---|---|
-//! | `extents` | ranges of zeros, and the bytes of files whose data fits in memory |
-//! | `scans` | the records that earlier scans validated in larger files |
+//! | `extents` | ranges of zeros, the bytes of files whose data fits in memory, and a few bytes of larger files |
+//! | `scan_memory` | the output of scans, within a budget |
+//! | `scans` | which records earlier scans have validated |
 //! | `tail` | where the unused space at the end of a preallocated file starts |
-//! | `file` | the wrapper that puts these three in front of a file |
+//! | `file` | the wrapper that puts all of these in front of a file |
 
 mod extents;
 mod file;
+mod scan_memory;
 mod scans;
 mod tail;
 
-use super::{Store, StorePath};
+use super::{Store, StorePath, TEMP_FILE};
 use file::CachedFile;
+use scan_memory::ScanMemory;
 use std::cell::Cell;
 use std::rc::Rc;
 
 /// The size threshold for caching a file. A smaller file costs only one short read, which the operating system's cache serves.
 const MIN_FILE_BYTES: u64 = 64 << 10;
 const DATA_CAPACITY_BYTES: u64 = 64 << 20;
-const SCAN_CAPACITY_BYTES: u64 = 48 << 20;
+/// The capacity for the bytes of files whose data does not fit. Every trial reads the same few ranges of these: the damage and the edits.
+const EXCERPT_CAPACITY_BYTES: u64 = 16 << 20;
+const SCAN_CAPACITY_BYTES: u64 = 128 << 20;
 
 /// The remaining cache memory, in bytes, that the files of one store share. Nothing is evicted: every recovery reads the files in the same
 /// order, so eviction would drop each byte before its next use.
@@ -35,11 +40,20 @@ impl MemoryBudget {
         let left = self.0.get().checked_sub(bytes);
         left.inspect(|left| self.0.set(*left)).is_some()
     }
+
+    fn release_bytes(&self, bytes: u64) {
+        self.0.update(|left| left.saturating_add(bytes));
+    }
+
+    fn reduce_to(&self, bytes: u64) {
+        self.0.update(|left| left.min(bytes));
+    }
 }
 
 struct SharedCacheState {
     data: MemoryBudget,
-    scans: MemoryBudget,
+    excerpts: MemoryBudget,
+    scans: Rc<ScanMemory>,
     /// Whether a preallocated file's unused end may be assumed to be zeros without reading it; see [`Cache::set_assume_trailing_zeros`].
     may_assume: Cell<bool>,
 }
@@ -56,7 +70,8 @@ impl Default for Cache {
         Self {
             shared: Rc::new(SharedCacheState {
                 data: MemoryBudget(DATA_CAPACITY_BYTES.into()),
-                scans: MemoryBudget(SCAN_CAPACITY_BYTES.into()),
+                excerpts: MemoryBudget(EXCERPT_CAPACITY_BYTES.into()),
+                scans: Rc::new(ScanMemory::new(SCAN_CAPACITY_BYTES, TEMP_FILE)),
                 may_assume: false.into(),
             }),
             files: Vec::new(),
@@ -70,7 +85,7 @@ impl Cache {
         let mut cache = Self::default();
         for (path, file) in &mut store.files {
             if file.size() > MIN_FILE_BYTES {
-                let cached = Rc::new(CachedFile::new(file.clone(), cache.shared.clone()));
+                let cached = CachedFile::new(file.clone(), cache.shared.clone());
                 cache.files.push((path.clone(), cached.clone()));
                 *file = cached;
             }

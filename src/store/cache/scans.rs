@@ -1,58 +1,77 @@
 //! Records the results of parallel scans of a file, and replays them to later scans of the same kind.
+//!
+//! A recording is a map from file positions to the next result. A scan that starts anywhere replays what is recorded there, and reads only
+//! the ranges that no earlier scan has reached.
 
-use super::SharedCacheState;
-use crate::decode::num::{u64_of, usize_of};
+use super::scan_memory::{RecordedNotes, ScanMemory};
+use crate::decode::num::usize_of;
 use crate::store::ReadAt;
 use crate::store::stripes::{ScanTask, StripeResults, StripeScanState, VerifiedRecordRange};
 use std::cell::RefCell;
-use std::collections::HashMap;
-use std::ops::Range;
+use std::collections::{BTreeMap, HashMap};
+use std::ops::{Bound, Range};
 use std::rc::Rc;
 
-/// The approximate memory overhead of one cached scan result, excluding the scanner's output bytes.
-const RUN_OVERHEAD_BYTES: u64 = 64;
+/// One result of a scan. Its offsets are file offsets.
+struct RecordedResult {
+    /// The position that the scan had reached before this result. Nothing valid was found between it and `records`.
+    from: u64,
+    records: Range<u64>,
+    notes: RecordedNotes,
+}
 
-/// The cached results of a parallel scan, in file order. They end where the caller stopped reading or the memory budget ran out.
-type ScanRecording = Rc<RefCell<Vec<VerifiedRecordRange>>>;
+/// The recorded results of one scanner, by the offset at which each ends.
+type ScanRecording = Rc<RefCell<BTreeMap<u64, RecordedResult>>>;
 
-/// The cached results of earlier scans of one file, keyed by scanner and byte range.
+/// A serialized scanner, and the range that it scanned if its results depend on that.
+type ScanKey = (String, Option<Range<u64>>);
+
+/// The recordings of one file.
 #[derive(Default)]
-pub(super) struct ScanRecordings(RefCell<HashMap<(String, Range<u64>), ScanRecording>>);
+pub(super) struct ScanRecordings(RefCell<HashMap<ScanKey, ScanRecording>>);
+
+/// The file from which a scan reads whatever is not recorded.
+pub(super) enum ScanSource {
+    /// The host's file, which its workers may read.
+    Host(Rc<dyn ReadAt>),
+    /// A file that is cached in memory. It is scanned on this thread, because workers would bypass the cache.
+    Memory(Rc<dyn ReadAt>),
+}
 
 impl ScanRecordings {
-    /// Returns the results of a scan. Results cached from an earlier scan come first, and the rest are read from the file.
+    /// Returns the results of a scan, from the recording where there is one and otherwise from the file.
     pub fn replay_or_scan(
         &self,
-        file: &Rc<dyn ReadAt>,
+        source: ScanSource,
         task: ScanTask,
-        shared: &Rc<SharedCacheState>,
+        memory: &Rc<ScanMemory>,
     ) -> StripeResults {
-        let key = (task.look.in_words(), task.part.clone());
-        let recording = self.0.borrow_mut().entry(key).or_default().clone();
-        // If no results are cached, start scanning now instead of lazily. Callers start scans early so that they run in the background.
-        let is_new = recording.borrow().is_empty();
-        Box::new(ScanReplay {
-            live: is_new.then(|| start_scan(file, &task, 0)),
-            file: file.clone(),
+        let range = (!task.look.has_independent_records()).then(|| task.part.clone());
+        let key = (task.look.in_words(), range);
+        let mut replay = ScanReplay {
+            source,
+            at: task.part.start,
             task,
-            shared: shared.clone(),
-            recording,
-            next: 0,
-            reached: 0,
-        })
+            memory: memory.clone(),
+            recording: self.0.borrow_mut().entry(key).or_default().clone(),
+            live: None,
+        };
+        // Callers start scans early so that they run in the background, so do not wait for the first result to be requested.
+        if replay.next_recorded().is_none() {
+            replay.live = Some(replay.start_scan());
+        }
+        Box::new(replay)
     }
 }
 
 struct ScanReplay {
-    file: Rc<dyn ReadAt>,
+    source: ScanSource,
     task: ScanTask,
-    shared: Rc<SharedCacheState>,
+    memory: Rc<ScanMemory>,
     recording: ScanRecording,
-    /// The index of the next result.
-    next: usize,
-    /// The highest end offset of any result so far, relative to the start of the scanned range.
-    reached: u64,
-    /// The real scan of the file, which takes over when the cached results run out.
+    /// The highest file offset that any result has reached.
+    at: u64,
+    /// The scan of the file, which runs while nothing is recorded at `at`.
     live: Option<StripeResults>,
 }
 
@@ -60,84 +79,110 @@ impl Iterator for ScanReplay {
     type Item = VerifiedRecordRange;
 
     fn next(&mut self) -> Option<VerifiedRecordRange> {
-        let recorded = match self.live {
-            Some(_) => None,
-            None => self
-                .recording
-                .borrow()
-                .get(self.next)
-                .and_then(decompress_recorded_scan_result),
+        let Range { start, end } = self.task.part;
+        if self.at >= end {
+            return None;
+        }
+        let mut result = match self.next_recorded() {
+            Some(result) => {
+                self.live = None;
+                result
+            }
+            None => self.scan_and_record_next()?,
         };
-        let run = recorded.or_else(|| self.scan_and_record_next())?;
-        self.next = self.next.saturating_add(1);
-        self.reached = self.reached.max(run.stop);
-        Some(run)
+        self.at = self.at.max(result.stop);
+        // A scan of another range may have recorded records that lie partly outside this one. The caller reads those itself.
+        if result.start < start || result.stop > end {
+            result = VerifiedRecordRange::empty_at(result.stop.min(end));
+        }
+        Some(VerifiedRecordRange {
+            start: result.start.saturating_sub(start),
+            stop: result.stop.saturating_sub(start),
+            notes: result.notes,
+        })
     }
 }
 
 impl ScanReplay {
+    fn next_recorded(&self) -> Option<VerifiedRecordRange> {
+        let recording = self.recording.borrow();
+        let mut later = recording.range((Bound::Excluded(self.at), Bound::Unbounded));
+        let (_, result) = later.next().filter(|(_, result)| result.from <= self.at)?;
+        Some(VerifiedRecordRange {
+            start: result.records.start,
+            stop: result.records.end,
+            notes: result.notes.to_vec()?,
+        })
+    }
+
     fn scan_and_record_next(&mut self) -> Option<VerifiedRecordRange> {
-        let resume = || start_scan(&self.file, &self.task, self.reached);
-        let run = self.live.get_or_insert_with(resume).next()?;
-        let mut recording = self.recording.borrow_mut();
-        if recording.len() == self.next && self.shared.scans.0.get() > RUN_OVERHEAD_BYTES {
-            let mut notes = lz4_flex::compress_prepend_size(&run.notes);
-            notes.shrink_to_fit();
-            if self
-                .shared
-                .scans
-                .try_reserve_bytes(u64_of(notes.len()).saturating_add(RUN_OVERHEAD_BYTES))
-            {
-                recording.push(VerifiedRecordRange { notes, ..run });
-            }
+        let from = self.at;
+        let mut live = self.live.take().unwrap_or_else(|| self.start_scan());
+        let result = live.find(|result| result.stop > from)?;
+        self.live = Some(live);
+        if let Some(notes) = self.memory.keep(&result.notes) {
+            let recorded = RecordedResult {
+                from,
+                records: result.start..result.stop,
+                notes,
+            };
+            self.recording.borrow_mut().insert(result.stop, recorded);
         }
-        Some(run)
+        Some(result)
+    }
+
+    /// Starts scanning the rest of the task's range. Without workers the calling thread scans, so that there are still results to record.
+    fn start_scan(&self) -> StripeResults {
+        let from = self.at;
+        let rest = ScanTask {
+            part: from..self.task.part.end,
+            look: self.task.look.clone(),
+        };
+        let results = match &self.source {
+            ScanSource::Host(file) => file
+                .crew(rest.clone())
+                .unwrap_or_else(|| scan_on_this_thread(file.clone(), rest)),
+            ScanSource::Memory(file) => scan_on_this_thread(file.clone(), rest),
+        };
+        Box::new(results.map(move |result| VerifiedRecordRange {
+            start: result.start.saturating_add(from),
+            stop: result.stop.saturating_add(from),
+            notes: result.notes,
+        }))
     }
 }
 
-/// Decompresses a cached scan result. Results are cached compressed, because topics and properties repeat from record to record.
-fn decompress_recorded_scan_result(recorded: &VerifiedRecordRange) -> Option<VerifiedRecordRange> {
-    let notes = lz4_flex::decompress_size_prepended(&recorded.notes).ok()?;
-    Some(VerifiedRecordRange { notes, ..*recorded })
-}
-
-/// Starts scanning the task's range, `skip` bytes after its start. Without worker threads, the calling thread scans, so that there are
-/// still results to cache.
-fn start_scan(file: &Rc<dyn ReadAt>, task: &ScanTask, skip: u64) -> StripeResults {
-    let rest = ScanTask {
-        part: task.part.start.saturating_add(skip)..task.part.end,
-        look: task.look.clone(),
-    };
-    if rest.part.is_empty() {
-        return Box::new(std::iter::empty());
-    }
-    let results = file.crew(rest.clone());
-    let results = results.unwrap_or_else(|| scan_on_this_thread(file.clone(), rest));
-    Box::new(results.map(move |run| VerifiedRecordRange {
-        start: run.start.saturating_add(skip),
-        stop: run.stop.saturating_add(skip),
-        ..run
-    }))
-}
-
-/// Scans the task's whole range sequentially, up to the first invalid record. Reads start small, because most queue files hold little data.
+/// Scans the task's range sequentially. Reads start small, because most queue files hold little data.
 fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
+    /// How far the scan jumps after it has lost track of the records.
+    const RESUME_DISTANCE_BYTES: u64 = 4 << 20;
+    let size = task.size();
     let mut walk = StripeScanState::new(task.clone());
-    walk.begin(0..task.size());
-    let end = walk.end();
+    walk.begin(0..size);
     let mut block: usize = 64 << 10;
-    let runs = std::iter::from_fn(move || {
-        loop {
-            let from = walk.wants()?;
-            let len = block.min(usize_of(task.size().saturating_sub(from)));
+    let mut reached = 0;
+    Box::new(std::iter::from_fn(move || {
+        if reached >= size {
+            return None;
+        }
+        while let Some(from) = walk.wants() {
+            let len = block.min(usize_of(size.saturating_sub(from)));
             block = block.saturating_mul(2).min(file.block().max(block));
-            // A read error only ends this scan. The recovery's own sequential scan then reads the same range, and reports the error.
+            // A read error only interrupts this scan. The caller's own sequential scan then reads the same range, and reports the error.
             let offset = task.part.start.saturating_add(from);
-            file.read_exact_at(offset, walk.input_buffer(len)).ok()?;
-            if let Some(run) = walk.scan_buffered_bytes() {
-                return Some(run.clone());
+            if file.read_exact_at(offset, walk.input_buffer(len)).is_err() {
+                break;
+            }
+            if let Some(result) = walk.scan_buffered_bytes() {
+                reached = result.stop;
+                return Some(result.clone());
             }
         }
-    });
-    Box::new(runs.chain([end]))
+        reached = match task.look.has_independent_records() {
+            true => reached.saturating_add(RESUME_DISTANCE_BYTES).min(size),
+            false => size,
+        };
+        walk.begin(reached..size);
+        Some(VerifiedRecordRange::empty_at(reached))
+    }))
 }

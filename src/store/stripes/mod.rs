@@ -35,6 +35,12 @@ pub trait StripeScanner: Send + Sync {
 
     /// Serializes the scanner, so that a web worker can rebuild it with [`crate::brokers::deserialize_scanner`].
     fn in_words(&self) -> String;
+
+    /// Returns true if the output for a record depends only on that record's bytes. The scan then continues after damage, and its results
+    /// also serve scans of other ranges of the file.
+    fn has_independent_records(&self) -> bool {
+        false
+    }
 }
 
 /// The number of bytes of a record that [`StripeScanner::first_in`] may examine.
@@ -156,6 +162,13 @@ impl ParallelScan {
                 ParallelScanLookup::NothingBefore(self.0.peek().map_or(u64::MAX, |next| next.start))
             }
         }
+    }
+
+    /// Returns the verified records whose range includes `at`, which need not be the start of one of them. `at` must not decrease between
+    /// calls.
+    pub(crate) fn range_around(&mut self, at: u64) -> Option<VerifiedRecordRange> {
+        while self.0.next_if(|stretch| stretch.stop <= at).is_some() {}
+        self.0.next_if(|stretch| stretch.start <= at)
     }
 }
 

@@ -17,11 +17,18 @@ pub struct StripeScanState {
     /// The file offset of the first unconsumed byte.
     at: u64,
     output: VerifiedRecordRange,
+    /// How many more times the scan of this stripe may search for a record after an invalid one.
+    resumptions_left: u8,
 }
+
+/// How often the scan of one stripe continues after an invalid record. The limit stops it early in a file that it cannot parse.
+const MAX_RESUMPTIONS: u8 = 3;
+/// How far the scan searches for a record after an invalid one. This much is also read after the last record of a log.
+const MAX_GAP_BYTES: u64 = 512 << 10;
 
 #[derive(Clone, Copy, PartialEq)]
 enum NextAction {
-    Guess,
+    Guess { until: u64 },
     Record { needs: usize },
     Nothing,
 }
@@ -37,6 +44,7 @@ impl StripeScanState {
             pending: 0..0,
             at: 0,
             output: VerifiedRecordRange::default(),
+            resumptions_left: 0,
         }
     }
 
@@ -44,7 +52,13 @@ impl StripeScanState {
     pub fn begin(&mut self, stripe: Range<u64>) {
         self.next = match stripe.start {
             0 => NextAction::Record { needs: 1 },
-            _ => NextAction::Guess,
+            start => NextAction::Guess {
+                until: start.saturating_add(u64_of(MAX_RECORD_BYTES)),
+            },
+        };
+        self.resumptions_left = match self.task.look.has_independent_records() {
+            true => MAX_RESUMPTIONS,
+            false => 0,
         };
         (self.at, self.pending, self.stripe) = (stripe.start, 0..0, stripe);
     }
@@ -53,11 +67,9 @@ impl StripeScanState {
     pub fn wants(&self) -> Option<u64> {
         let from = self.at.saturating_add(u64_of(self.pending.len()));
         let end = match self.next {
-            NextAction::Guess => self.stripe.start.saturating_add(u64_of(MAX_RECORD_BYTES)),
-            NextAction::Record {
-                needs: ..=MAX_RECORD_BYTES,
-            } => self.stripe.end,
-            NextAction::Record { .. } | NextAction::Nothing => return None,
+            NextAction::Guess { until } => until,
+            NextAction::Record { .. } => self.stripe.end,
+            NextAction::Nothing => return None,
         };
         (self.at < end.min(self.stripe.end) && from < self.task.size()).then_some(from)
     }
@@ -84,7 +96,7 @@ impl StripeScanState {
 
     /// Scans the bytes received so far, and returns the newly completed records, if any.
     pub fn scan_buffered_bytes(&mut self) -> Option<&VerifiedRecordRange> {
-        if self.next == NextAction::Guess {
+        if let NextAction::Guess { .. } = self.next {
             self.guess_first_record();
         }
         if !matches!(self.next, NextAction::Record { needs } if needs <= self.pending.len()) {
@@ -97,19 +109,33 @@ impl StripeScanState {
         };
         self.output.notes.clear();
         let noted = self.task.look.note(buffer, &mut self.output.notes);
-        self.next = match noted.needs {
-            Some(needs) if noted.good <= self.pending.len() => NextAction::Record { needs },
-            _ => NextAction::Nothing,
-        };
+        let needs = noted
+            .needs
+            .filter(|needs| *needs <= MAX_RECORD_BYTES && noted.good <= self.pending.len());
         self.output.start = self.at;
         self.consume(noted.good);
         self.output.stop = self.at;
+        self.next = match needs {
+            Some(needs) => NextAction::Record { needs },
+            None => self.skip_invalid_record(),
+        };
         Some(&self.output).filter(|noted| !noted.is_empty())
     }
 
     /// Returns a result without records, which marks the end of this part of the file.
     pub fn end(&self) -> VerifiedRecordRange {
         VerifiedRecordRange::empty_at(self.stripe.end)
+    }
+
+    fn skip_invalid_record(&mut self) -> NextAction {
+        if self.resumptions_left == 0 || self.pending.is_empty() {
+            return NextAction::Nothing;
+        }
+        self.resumptions_left = self.resumptions_left.saturating_sub(1);
+        self.consume(1);
+        NextAction::Guess {
+            until: self.at.saturating_add(MAX_GAP_BYTES),
+        }
     }
 
     fn guess_first_record(&mut self) {

@@ -19,7 +19,7 @@ impl LogSegment {
         let path = self.path();
         let from = log_position_of_entry(entry);
         let file = broker.disk.shared(self.log);
-        let mut batches = BatchReader::with_small_buffer(&*file, &path, from, self.size)
+        let mut batches = BatchReader::for_headers(&*file, &path, from, self.size)
             .with_read_mode(broker.policy.read_mode);
         find_batch_for_offset(&mut batches, &path, offset, &broker.policy, self.size)
     }

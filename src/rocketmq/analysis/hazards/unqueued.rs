@@ -15,8 +15,9 @@ use crate::rocketmq::rules;
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::common::observations::{AffectedMessages, QueueEntryDigest};
 use crate::rocketmq::startup::queues::consume_queues::QueueEntryReader;
-use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
+use crate::rocketmq::startup::record::check_message::RecordCheckResult;
 use crate::rocketmq::startup::record::dispatch_request::{DispatchRequest, belongs_to_a_queue};
+use crate::rocketmq::startup::record::log_scanner::LogScanner;
 use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::store::{ReadError, ReadWindow};
 use foldhash::HashMap;
@@ -246,34 +247,31 @@ fn for_each_scanned_message(
         let Some(file) = broker.store.get(&scanned.path) else {
             continue;
         };
-        let mut window = ReadWindow::scan(&**file);
-        let (mut at, mut want) = (0u64, 4096);
         let good = scanned.kept_bytes(broker.scan.end());
+        let mut scanner = LogScanner::new(&**file, 0..good);
+        let check = broker.record_validation_options(false, true);
+        let mut at = 0;
         // The end of the current DLedger entry, which need not hold a message.
         let mut entry_end = None;
         while at < good {
-            let bytes = window.bytes_at(at, want)?;
-            if let Some(entry) = dledger::parse_valid_entry_header(bytes) {
+            if broker.options.dledger_commit_log
+                && let Some(entry) =
+                    dledger::parse_valid_entry_header(scanner.window.bytes_at(at, dledger::HEADER)?)
+            {
                 entry_end = Some(at.saturating_add(pos_of(entry.size.into())));
                 at = at.saturating_add(dledger::BODY_AT);
                 continue;
             }
-            let mut cursor = Cursor::new(bytes, good.saturating_sub(at));
-            let request =
-                match check_message(&mut cursor, broker.record_validation_options(false, true)) {
-                    Err(NeedMore(more)) => {
-                        want = more;
-                        continue;
-                    }
-                    Ok(RecordCheckResult::Message(request)) => request,
-                    Ok(_) if let Some(end) = entry_end.filter(|end| *end > at) => {
-                        at = end;
-                        continue;
-                    }
-                    // The recovery scan accepted these bytes. They can fail here only if that scan was simulated with one of its checks
-                    // disabled.
-                    Ok(_) => break,
-                };
+            let (request, bytes) = match scanner.check_at(at, &check)? {
+                (RecordCheckResult::Message(request), bytes) => (request, bytes),
+                _ if let Some(end) = entry_end.filter(|end| *end > at) => {
+                    at = end;
+                    continue;
+                }
+                // The recovery scan accepted these bytes. They can fail here only if that scan was simulated with one of its checks
+                // disabled.
+                _ => break,
+            };
             let length = pos_of(i64::from(request.msg_size));
             let topic = request.topic(bytes);
             if belongs_to_a_queue(&request) && !broker.special_queues.is_unsimulated(&topic) {
@@ -285,7 +283,6 @@ fn for_each_scanned_message(
                 })?;
             }
             at = at.saturating_add(length.max(1));
-            want = 4096;
         }
     }
     Ok(())

@@ -8,10 +8,6 @@
 //!
 //! The contents of such a record may still be damaged.
 
-mod intact;
-
-pub(crate) use intact::IntactRecordScanner;
-
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
 use crate::decode::{Cursor, CursorError};
@@ -22,7 +18,10 @@ use crate::rocketmq::format::message::{
     Transaction,
 };
 use crate::rocketmq::format::{dledger, topics};
-use crate::store::stripes::{ParallelScan, ParallelScanLookup};
+use crate::rocketmq::startup::record::check_message::RecordCheckOptions;
+use crate::rocketmq::startup::record::summary::{
+    RecordSummaries, RecordSummary, integrity_options,
+};
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
 
@@ -44,7 +43,7 @@ pub struct Record<'r> {
     /// The real commit log offset.
     pub offset: i64,
     pub size: i64,
-    /// The complete record. It is empty if the scan was asked only for [`RecordDetail::Fields`].
+    /// The complete record. It is empty unless the scan's [`RecordDetail`] asks for it.
     pub bytes: &'r [u8],
     pub stored: StoredHeaderFields,
     pub store_timestamp: Option<i64>,
@@ -61,13 +60,40 @@ pub struct Record<'r> {
     pub body_crc: u32,
 }
 
-impl Record<'_> {
+impl<'r> Record<'r> {
+    /// Builds the record that is at position `at` of a file and at log offset `offset`.
+    #[inline(always)]
+    fn from_summary(summary: RecordSummary<'r>, path: &StorePath, at: u64, offset: i64) -> Self {
+        let fields = summary.fields();
+        let size = i64::from(fields.msg_size);
+        Self {
+            place: Location::before(path, at, pos_of(size)),
+            offset,
+            size,
+            bytes: &[],
+            stored: StoredHeaderFields {
+                body_crc: summary.body_crc(),
+                queue_id: fields.queue_id,
+                queue_offset: fields.queue_offset,
+                physical_offset: fields.commit_log_offset,
+                sys_flag: fields.sys_flag,
+            },
+            store_timestamp: Some(fields.store_timestamp),
+            topic: Some(fields.topic_bytes(summary.texts)),
+            properties: fields.property_bytes(summary.texts),
+            has_valid_lengths: true,
+            has_intact_body: true,
+            has_valid_ports: true,
+            body_crc: summary.body_crc(),
+        }
+    }
+
     /// Returns the log offset at which the record ends.
     pub fn end(&self) -> i64 {
         self.offset.saturating_add(self.size)
     }
 
-    /// Returns the body. It is empty if the scan was asked only for [`RecordDetail::Fields`].
+    /// Returns the body. It is empty unless the scan's [`RecordDetail`] asks for it.
     pub(crate) fn body(&self) -> &[u8] {
         let flag = self.stored.sys_flag;
         let hosts = (message::born_host_len(flag), message::store_host_len(flag));
@@ -120,8 +146,23 @@ pub struct StoredHeaderFields {
 pub enum RecordDetail {
     /// The visitor needs [`Record::bytes`].
     Bytes,
-    /// The visitor needs every field except [`Record::bytes`], so worker threads can scan the intact records in parallel.
+    /// The visitor needs every field except [`Record::bytes`], so the summaries of intact records are enough.
     Fields,
+    /// The visitor needs the bytes of op records, and of the records that recovery may reject with this `forceVerifyPropCRC`.
+    BytesForRepair { with_property_crc: bool },
+}
+
+impl RecordDetail {
+    fn is_covered_by(self, summary: RecordSummary<'_>) -> bool {
+        let Self::BytesForRepair { with_property_crc } = self else {
+            return self == Self::Fields;
+        };
+        let accepted = summary.accepted_under(&RecordCheckOptions {
+            property_crc: with_property_crc,
+            ..integrity_options()
+        });
+        accepted.is_some_and(|request| request.topic_bytes(summary.texts) != topics::OP.as_bytes())
+    }
 }
 
 /// Scans all files of the log, and visits the records and corrupt ranges in log order.
@@ -203,18 +244,17 @@ fn scan_file(
     let mut window = ReadWindow::scan(&**file);
     let mut at = 0u64;
     let mut corrupt_from: Option<u64> = None;
-    let stripes =
-        (needs == RecordDetail::Fields).then(|| ParallelScan::start(&**file, IntactRecordScanner));
-    let mut stripes = stripes.flatten();
+    let mut summaries =
+        (needs != RecordDetail::Bytes).then(|| RecordSummaries::of(&**file, 0..size));
     while at.saturating_add(8) <= size {
-        // Do not use the workers' results right after a corrupt range. A record there is accepted only if its `physicalOffset` field is
-        // correct, and the workers do not check that field.
-        if let Some(stripes) = stripes.as_mut().filter(|_| corrupt_from.is_none())
-            && let ParallelScanLookup::Stretch(intact_run) = stripes.offer_at(at)
+        // Do not use a summary right after a corrupt range. A record there is accepted only if its `physicalOffset` field is correct.
+        if let Some(summaries) = summaries.as_mut().filter(|_| corrupt_from.is_none())
+            && let Some(summary) = summaries.at(at)
+            && needs.is_covered_by(summary)
         {
-            intact::decode_summaries(&intact_run, path, start)
-                .try_for_each(|record| visit(ScanItem::Record(record)))?;
-            at = intact_run.stop;
+            let record = Record::from_summary(summary, path, at, offset(at));
+            at = at.saturating_add(record.place.length);
+            visit(ScanItem::Record(record))?;
             continue;
         }
         let candidate = RecordCandidate {
@@ -439,11 +479,14 @@ fn build_record<'w>(
         bytes,
         stored: parts.stored_fields,
         store_timestamp: parts.head.map(|head| head.store_timestamp),
-        topic: topic.filter(|topic| is_topic(topic)),
+        topic: topic.filter(|topic| message::is_topic(topic)),
         properties: parts.tail.map_or(&[], |tail| tail.properties),
         has_valid_lengths,
         has_intact_body: body.is_some(),
-        has_valid_ports: parts.head.as_ref().is_some_and(hosts_have_valid_ports),
+        has_valid_ports: parts
+            .head
+            .as_ref()
+            .is_some_and(RecordHeaderAndBody::has_valid_ports),
         body_crc: body.unwrap_or(parts.stored_fields.body_crc),
     }
 }
@@ -495,24 +538,9 @@ fn body_at(record: &[u8], (born, store): (i32, i32)) -> Option<(&[u8], &[u8])> {
     rest.split_at_checked(length)
 }
 
-fn hosts_have_valid_ports(head: &RecordHeaderAndBody<'_>) -> bool {
-    is_port(head.born_host.port()) && is_port(head.store_host.port())
-}
-
-/// Returns true if `port` is a valid TCP port number.
-pub fn is_port(port: i32) -> bool {
-    u16::try_from(port).is_ok()
-}
-
 /// Returns true if `id` is a plausible queue id. Ids start at 0, and no real topic has 32,768 queues.
 pub fn is_queue_id(id: i32) -> bool {
     (0..1 << 15).contains(&id)
-}
-
-/// Returns true if `bytes` are a topic name that `TopicValidator` allows.
-pub fn is_topic(bytes: &[u8]) -> bool {
-    let is_allowed = |byte: &u8| byte.is_ascii_alphanumeric() || b"%|-_".contains(byte);
-    !bytes.is_empty() && bytes.iter().all(is_allowed)
 }
 
 /// Returns true if `bytes` are not empty and contain no zero byte. Zeros in a text field indicate unwritten space.

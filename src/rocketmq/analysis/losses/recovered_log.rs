@@ -3,9 +3,11 @@
 
 use super::records::{self, Record};
 use crate::decode::num::pos_of;
+use crate::recovery::Location;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
+use crate::store::same_bytes::share_bytes;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::rc::Rc;
 
@@ -19,9 +21,23 @@ pub struct RecoveredLog<'s> {
 struct RecoveredFile<'s> {
     path: StorePath,
     start: i64,
-    data: &'s dyn ReadAt,
+    data: &'s Rc<dyn ReadAt>,
+    data_in_input: Option<Rc<dyn ReadAt>>,
     /// True if neither a repair nor recovery has written to the file.
     is_unmodified: bool,
+}
+
+impl RecoveredFile<'_> {
+    /// Returns true if no write has touched an input record. The extent of a record with wrong lengths is uncertain.
+    fn is_unmodified_at(&self, record: &Record<'_>) -> bool {
+        let Location { offset, length, .. } = record.place;
+        let is_same =
+            |input| share_bytes(input, self.data, &(offset..offset.saturating_add(length)));
+        self.is_unmodified
+            || record.has_valid_lengths
+                && record.place.file == self.path
+                && self.data_in_input.as_ref().is_some_and(is_same)
+    }
 }
 
 impl<'s> RecoveredLog<'s> {
@@ -34,7 +50,8 @@ impl<'s> RecoveredLog<'s> {
                 let input_file = original.get(&path);
                 Some(RecoveredFile {
                     start,
-                    data: &**data,
+                    data,
+                    data_in_input: input_file.cloned(),
                     is_unmodified: input_file
                         .is_some_and(|input_file| Rc::ptr_eq(input_file, data)),
                     path,
@@ -51,7 +68,11 @@ impl<'s> RecoveredLog<'s> {
         let Some(which) = self.file_at(record.offset) else {
             return Ok(false);
         };
-        if self.files.get(which).is_some_and(|file| file.is_unmodified) {
+        if self
+            .files
+            .get(which)
+            .is_some_and(|file| file.is_unmodified_at(record))
+        {
             return Ok(record.has_intact_body);
         }
         self.record_satisfies(which, record.offset, |recovered| {
@@ -154,7 +175,7 @@ impl<'s> RecoveredLog<'s> {
         let Some(file) = self.files.get(which) else {
             return Ok(false);
         };
-        let open = || (which, ReadWindow::scan(file.data));
+        let open = || (which, ReadWindow::scan(&**file.data));
         let window = self.window.get_or_insert_with(open);
         if window.0 != which {
             *window = open();

@@ -4,7 +4,7 @@
 //! log files that it scans, so the entries of earlier messages are lost.
 
 use super::lazy_rebuild::{
-    DispatchRecord, PendingIndexEntries, RebuiltIndexFile, SlotState, key_hashes,
+    DispatchRecord, PendingIndexEntries, RebuiltIndexFile, SlotState, indexed_keys, key_hashes,
     seconds_since_file_start,
 };
 use crate::decode::java;
@@ -53,6 +53,8 @@ pub(crate) struct IndexService {
     slots: i32,
     entries: i32,
     new_files: u32,
+    /// True if added entries are only counted, so that no key is hashed and no slot is read.
+    pub counts_only: bool,
     /// The index files that crash recovery deleted. The analysis uses them to determine which entries are lost.
     destroyed: Vec<DeletedIndexFile>,
     rebuilt: u64,
@@ -75,6 +77,7 @@ impl IndexService {
             slots: options.max_hash_slot_num,
             entries: options.max_index_num,
             new_files: 0,
+            counts_only: false,
             destroyed: Vec::new(),
             rebuilt: 0,
             stopped_at: None,
@@ -317,8 +320,13 @@ impl StartupContext<'_> {
         } else if self.rule_applies(&rules::INDEX_TAGS, properties.tags().is_some()) {
             self.dispatched.count_rule_application(&rules::INDEX_TAGS);
         }
+        if self.index.counts_only {
+            let keys = indexed_keys(request, properties, self.rules).count();
+            let put = |at, before| self.put_key(at, None, record, before);
+            return (0..keys).try_fold(at, put).map(drop);
+        }
         let hashes = key_hashes(request, record.topic_bytes(), properties, self.rules);
-        let put = |at, (before, hash)| self.put_key(at, hash, record, before);
+        let put = |at, (before, hash)| self.put_key(at, Some(hash), record, before);
         hashes.enumerate().try_fold(at, put).map(drop)
     }
 
@@ -416,7 +424,7 @@ impl StartupContext<'_> {
     fn put_key(
         &mut self,
         at: usize,
-        key_hash: i32,
+        key_hash: Option<i32>,
         record: &DispatchRecord<'_>,
         before: usize,
     ) -> StartupResult<usize> {
@@ -450,11 +458,11 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Appends an index entry and makes it the head of its slot's chain (`IndexFile#putKey`).
+    /// Appends an index entry and makes it the head of its slot's chain (`IndexFile#putKey`). Without a hash the entry is only counted.
     fn put_index_entry(
         &mut self,
         at: usize,
-        key_hash: i32,
+        key_hash: Option<i32>,
         record: &DispatchRecord<'_>,
         before: usize,
     ) -> StartupResult {
@@ -467,7 +475,7 @@ impl StartupContext<'_> {
             puts.begin_record(record, before);
             puts
         });
-        let slot = key_hash.checked_rem(self.index.slots).unwrap_or(0);
+        let slot = key_hash.map(|hash| hash.checked_rem(self.index.slots).unwrap_or(0));
         let previous = puts.put(slot, header.index_count)?;
         let is_out_of_range =
             self.rule_applies(&rules::INDEX_SLOT, previous == SlotState::OutOfRange);

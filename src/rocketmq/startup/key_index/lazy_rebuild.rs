@@ -11,8 +11,9 @@ use crate::rocketmq::format::index_file::{
 };
 use crate::rocketmq::format::message::{Transaction, transaction};
 use crate::rocketmq::rules;
+use crate::rocketmq::startup::record::check_message::RecordCheckResult;
 use crate::rocketmq::startup::record::dispatch_request::{DispatchProperties, DispatchRequest};
-use crate::rocketmq::startup::record::log_scanner::{LogScanner, RecordValidator};
+use crate::rocketmq::startup::record::log_scanner::{LogScanner, RecordValidator, record_len};
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::borrow::Cow;
@@ -59,8 +60,26 @@ impl<'r> DispatchRecord<'r> {
     }
 }
 
-/// Returns the hashes under which a message is indexed, in order: its unique id, each key and, since 5.4, its tag. A rolled-back
-/// transactional message is not indexed.
+/// Returns the texts under which a message is indexed, in order: its unique id, each key and, since 5.4, its tag. Each comes with the
+/// separator between it and the topic. A rolled-back transactional message is not indexed.
+#[inline(always)]
+pub(crate) fn indexed_keys<'r>(
+    request: &DispatchRequest,
+    properties: &DispatchProperties<'r>,
+    active_rules: ActiveRules<'_>,
+) -> impl Iterator<Item = (&'static str, &'r [u8])> + use<'r> {
+    let rolled_back = transaction(request.sys_flag) == Transaction::Rollback;
+    let is_left_out = rolled_back && active_rules.has(&rules::INDEX_ROLLBACK);
+    let keys = properties.uniq_key().into_iter().chain(properties.keys());
+    let tag = properties
+        .tags()
+        .filter(|_| active_rules.has(&rules::INDEX_TAGS));
+    keys.map(|key| ("#", key))
+        .chain(tag.map(|tag| ("#T#", tag)))
+        .filter(move |_| !is_left_out)
+}
+
+/// Returns the hashes of a message's [`indexed_keys`].
 #[inline(always)]
 pub(crate) fn key_hashes<'r>(
     request: &DispatchRequest,
@@ -69,17 +88,10 @@ pub(crate) fn key_hashes<'r>(
     active_rules: ActiveRules<'_>,
 ) -> impl Iterator<Item = i32> + use<'r> {
     let topic = java::hash_utf8(0, topic);
-    let of_key = java::hash_onto(topic, "#");
-    let rolled_back = transaction(request.sys_flag) == Transaction::Rollback;
-    let is_left_out = rolled_back && active_rules.has(&rules::INDEX_ROLLBACK);
-    let keys = properties.uniq_key().into_iter().chain(properties.keys());
-    let tag = properties
-        .tags()
-        .filter(|_| active_rules.has(&rules::INDEX_TAGS));
-    keys.map(move |key| java::hash_utf8(of_key, key))
-        .chain(tag.map(|tag| java::hash_utf8(java::hash_onto(topic, "#T#"), tag)))
-        .map(index_file::key_hash)
-        .filter(move |_| !is_left_out)
+    indexed_keys(request, properties, active_rules).map(move |(separator, key)| {
+        let prefix = java::hash_utf8(topic, separator.as_bytes());
+        index_file::key_hash(java::hash_utf8(prefix, key))
+    })
 }
 
 /// The entries that startup has added to one index file. To save memory, only the ranges of commit log records that produced them are kept.
@@ -142,11 +154,12 @@ impl PendingIndexEntries {
     }
 
     /// Adds index entry number `count` to hash slot `slot`, for the record being dispatched. Returns the slot's previous state.
-    pub fn put(&mut self, slot: i32, count: i32) -> Result<SlotState, ReadError> {
+    /// Without a slot the entry is only counted.
+    pub fn put(&mut self, slot: Option<i32>, count: i32) -> Result<SlotState, ReadError> {
         if let Some(last) = self.runs.last_mut() {
             last.entries = last.entries.saturating_add(1);
         }
-        self.slots.occupy(slot, count)
+        slot.map_or(Ok(SlotState::Free), |slot| self.slots.occupy(slot, count))
     }
 }
 
@@ -289,31 +302,25 @@ impl RebuiltIndexFile {
         offsets: &RangeInclusive<i64>,
         visit: &mut dyn FnMut(i32, i64, i64) -> Result<(), ReadError>,
     ) -> Result<(), ReadError> {
-        let rules = self.validator.options().rules;
-        let splits_values = self.validator.release.policy().splits_values;
+        let check = self.validator.options();
         let overlaps = |run: &IndexedRecordRange| {
             run.offsets.start() <= offsets.end() && offsets.start() <= run.offsets.end()
         };
         for (log, run) in self.runs.iter().filter(|(_, it)| overlaps(it)) {
-            let mut scanner = LogScanner::sequential(&**log, self.validator.clone(), run.from);
-            let (mut skip, mut left) = (run.skip, run.entries);
-            while left > 0 {
-                let block = scanner.next(self.validator.buffer)?;
-                for (request, texts) in block.messages() {
-                    let properties = request.properties_for_release(texts, splits_values);
-                    let topic = request.topic_bytes(texts);
-                    let hashes = key_hashes(&request, topic, &properties, rules);
-                    for hash in hashes.skip(std::mem::take(&mut skip)) {
-                        if left == 0 {
-                            break;
-                        }
-                        left = left.saturating_sub(1);
-                        visit(hash, request.commit_log_offset, request.store_timestamp)?;
-                    }
+            let mut scanner = LogScanner::new(&**log, run.from..log.size());
+            let (mut at, mut skip, mut left) = (run.from, run.skip, run.entries);
+            while left > 0
+                && let (RecordCheckResult::Message(request), texts) =
+                    scanner.check_at(at, &check)?
+            {
+                let properties = request.properties_for_release(texts, check.splits_values);
+                let topic = request.topic_bytes(texts);
+                let hashes = key_hashes(&request, topic, &properties, check.rules);
+                for hash in hashes.skip(std::mem::take(&mut skip)).take(usize_of(left)) {
+                    left = left.saturating_sub(1);
+                    visit(hash, request.commit_log_offset, request.store_timestamp)?;
                 }
-                if block.end.is_some() {
-                    break;
-                }
+                at = at.saturating_add(record_len(request.msg_size));
             }
         }
         Ok(())

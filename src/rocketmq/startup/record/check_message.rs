@@ -301,7 +301,7 @@ fn check_size_fits_file(
 }
 
 /// Checks that the `DUP_INFO` property has two parts separated by `_`. A record without any properties is exempt.
-fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
+pub(super) fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
     if properties.is_empty() {
         return Ok(());
     }
@@ -320,12 +320,12 @@ fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
 }
 
 /// `CommitLog.CRC32_RESERVED_LEN`: the last bytes of a record, which hold its property CRC.
-const PROPERTY_CRC_LEN: usize = 20;
+pub(super) const PROPERTY_CRC_LEN: usize = 20;
 
 /// Verifies the CRC that `forceVerifyPropCRC` requires. It is stored in the `__CRC32#` property as ten decimal digits, least significant
 /// first, and covers all but the last twenty bytes of the record. The record is assumed to end at the parser's position and to start
 /// `totalSize` bytes earlier.
-fn check_property_crc(
+pub(super) fn check_property_crc(
     read: &[u8],
     total_size: i32,
     properties: &[u8],
@@ -364,7 +364,7 @@ fn check_property_crc(
 }
 
 /// Checks that an inner batch's base offset and message count are numbers, if both properties are present.
-fn check_inner_batch(properties: &[u8]) -> Result<(), RejectReason> {
+pub(super) fn check_inner_batch(properties: &[u8]) -> Result<(), RejectReason> {
     static NAME: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("INNER_BASE"));
     if NAME.find(properties).is_none() {
         return Ok(());
@@ -405,7 +405,7 @@ fn check_size_is_allocatable(
 }
 
 /// Returns the due time of a delayed message, computed from its level. A non-numeric level makes the record invalid.
-fn delayed_delivery_time(
+pub(super) fn delayed_delivery_time(
     properties: &[u8],
     store_timestamp: i64,
     check: RecordCheckOptions<'_>,
@@ -454,12 +454,12 @@ impl BrokerCopyBufferSize {
 pub(crate) mod tests {
     use super::*;
     use crate::rocketmq::release::SupportedRelease;
-    use crate::rocketmq::startup::record::log_scanner::INTEGRITY_VALIDATOR;
+    use crate::rocketmq::startup::record::summary::integrity_options;
 
     fn options_for_4_9() -> RecordCheckOptions<'static> {
         RecordCheckOptions {
             rules: ActiveRules::of(SupportedRelease::R4_9_8),
-            ..INTEGRITY_VALIDATOR.options()
+            ..integrity_options()
         }
     }
 

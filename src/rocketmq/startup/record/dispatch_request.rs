@@ -2,7 +2,6 @@
 
 use crate::decode::java;
 use crate::rocketmq::format::message::{self, MessageVersion, Transaction, transaction};
-use bytemuck::{Pod, Zeroable};
 use std::borrow::Cow;
 use std::ops::Range;
 
@@ -25,82 +24,7 @@ pub struct DispatchRequest {
     pub read: usize,
 }
 
-/// The fixed-size binary form in which a `DispatchRequest` passes between threads or web workers. In the buffer, the record's topic and
-/// properties follow this struct.
-#[derive(Clone, Copy, Pod, Zeroable)]
-#[repr(C, packed)]
-struct PackedRequest {
-    commit_log_offset: i64,
-    store_timestamp: i64,
-    queue_offset: i64,
-    deliver_at: i64,
-    read: usize,
-    queue_id: i32,
-    msg_size: i32,
-    sys_flag: i32,
-    topic_len: u16,
-    properties_len: u16,
-    is_delayed: u8,
-    is_v2: u8,
-}
-
 impl DispatchRequest {
-    /// Appends the packed request, with the topic and properties from `record`, to the output buffer.
-    #[inline(always)]
-    pub(crate) fn pack(&self, record: &[u8], packed: &mut Vec<u8>) {
-        // A record stores the lengths of its topic and properties in at most two bytes each, so both fit in a `u16`.
-        let len = |text: &Range<usize>| u16::try_from(text.len()).unwrap_or(u16::MAX);
-        packed.extend_from_slice(bytemuck::bytes_of(&PackedRequest {
-            commit_log_offset: self.commit_log_offset,
-            store_timestamp: self.store_timestamp,
-            queue_offset: self.queue_offset,
-            deliver_at: self.deliver_at.unwrap_or(0),
-            read: self.read,
-            queue_id: self.queue_id,
-            msg_size: self.msg_size,
-            sys_flag: self.sys_flag,
-            topic_len: len(&self.topic),
-            properties_len: len(&self.properties),
-            is_delayed: self.deliver_at.is_some().into(),
-            is_v2: (self.version == MessageVersion::V2).into(),
-        }));
-        let texts = record.get(self.topic.start..self.properties.end);
-        packed.extend_from_slice(texts.unwrap_or(&[]));
-    }
-
-    /// Iterates over packed requests. Each comes with the bytes that its topic and property ranges refer to.
-    pub(crate) fn unpack_all(mut packed: &[u8]) -> impl Iterator<Item = (Self, &[u8])> {
-        std::iter::from_fn(move || Self::unpack_next(&mut packed))
-    }
-
-    #[inline(always)]
-    fn unpack_next<'n>(packed: &mut &'n [u8]) -> Option<(Self, &'n [u8])> {
-        let header: &PackedRequest =
-            bytemuck::try_from_bytes(packed.split_off(..size_of::<PackedRequest>())?).ok()?;
-        let topic = 0..usize::from(header.topic_len);
-        // Skip the two bytes of `propertiesLength`.
-        let from = topic.end.saturating_add(2);
-        let properties = from..from.saturating_add(header.properties_len.into());
-        let texts = packed.split_off(..properties.end)?;
-        let request = Self {
-            topic,
-            queue_id: header.queue_id,
-            commit_log_offset: header.commit_log_offset,
-            msg_size: header.msg_size,
-            store_timestamp: header.store_timestamp,
-            queue_offset: header.queue_offset,
-            properties,
-            deliver_at: (header.is_delayed != 0).then_some(header.deliver_at),
-            sys_flag: header.sys_flag,
-            version: match header.is_v2 {
-                0 => MessageVersion::V1,
-                _ => MessageVersion::V2,
-            },
-            read: header.read,
-        };
-        Some((request, texts))
-    }
-
     /// Decodes the topic from the record's bytes.
     pub fn topic<'r>(&self, record: &'r [u8]) -> Cow<'r, str> {
         message::decode_text(self.topic_bytes(record))
@@ -109,6 +33,11 @@ impl DispatchRequest {
     /// Returns the raw topic from the record's bytes.
     pub(crate) fn topic_bytes<'r>(&self, record: &'r [u8]) -> &'r [u8] {
         record.get(self.topic.clone()).unwrap_or(&[])
+    }
+
+    /// Returns the raw properties from the record's bytes.
+    pub(crate) fn property_bytes<'r>(&self, record: &'r [u8]) -> &'r [u8] {
+        record.get(self.properties.clone()).unwrap_or(&[])
     }
 
     /// Extracts the properties that dispatch uses from the record's bytes.
@@ -124,8 +53,7 @@ impl DispatchRequest {
         record: &'r [u8],
         splits_values: bool,
     ) -> DispatchProperties<'r> {
-        let bytes = record.get(self.properties.clone()).unwrap_or(&[]);
-        DispatchProperties::parse_for_release(bytes, splits_values)
+        DispatchProperties::parse_for_release(self.property_bytes(record), splits_values)
     }
 }
 

@@ -8,10 +8,12 @@
 //! | [`dispatch_request`] | What dispatch needs to know about a valid record. |
 //! | [`reject`] | The reasons for which a record is invalid. |
 //! | [`check_message`] | Validates one record. |
-//! | `log_scanner` | Reads and validates the records of a file. |
+//! | `summary` | Summarizes a file's intact records, once for all versions. |
+//! | `log_scanner` | Validates the records of a file. |
 
 pub mod check_message;
 pub mod delay_levels;
 pub mod dispatch_request;
 pub(crate) mod log_scanner;
 pub mod reject;
+pub(crate) mod summary;

@@ -1,0 +1,346 @@
+//! Summarizes the intact records of a commit log file, so that the file is read only once.
+//!
+//! A summary depends on neither the version nor the settings. Every recovery, every search for losses and `check` replay the same
+//! summaries, and read only the records that have none: damaged ones, and those that an edit has touched.
+
+use super::check_message::{
+    self, BrokerCopyBufferSize, RecordCheckOptions, SCHEDULE_TOPIC, check_inner_batch,
+};
+use super::delay_levels::DelayLevels;
+use super::dispatch_request::DispatchRequest;
+use crate::decode::Cursor;
+use crate::decode::crc::rocketmq_crc32;
+use crate::decode::num::{u32_bits, usize_of};
+use crate::recovery::versions::release::{ActiveRules, ReleaseRuleSet as _};
+use crate::rocketmq::format::message::{self, MessageVersion};
+use crate::rocketmq::release::SupportedRelease;
+use crate::rocketmq::rules;
+use crate::store::ReadAt;
+use crate::store::stripes::{
+    ParallelScan, ScanBuffer, ScanProgress, StripeScanner, VerifiedRecordRange,
+};
+use bytemuck::{Pod, Zeroable};
+use std::ops::Range;
+
+/// Returns the options for checking whether bytes form an intact message, independently of any broker's settings.
+pub(crate) fn integrity_options() -> RecordCheckOptions<'static> {
+    static NO_DELAYS: DelayLevels = DelayLevels::NONE;
+    RecordCheckOptions {
+        crc: true,
+        body: true,
+        dup_info: false,
+        property_crc: false,
+        buffer: BrokerCopyBufferSize::PER_RECORD,
+        delays: &NO_DELAYS,
+        splits_values: SupportedRelease::NEWEST.policy().splits_values,
+        rules: ActiveRules::of(SupportedRelease::NEWEST),
+    }
+}
+
+/// The fixed-size part of a summary. The record's topic and properties follow it.
+#[derive(Clone, Copy, Pod, Zeroable)]
+#[repr(C, packed)]
+struct SummaryHeader {
+    physical_offset: i64,
+    store_timestamp: i64,
+    queue_offset: i64,
+    queue_id: i32,
+    size: u32,
+    sys_flag: i32,
+    body_crc: u32,
+    topic_len: u16,
+    properties_len: u16,
+    flags: u8,
+}
+
+/// The record has a topic length of two bytes.
+const IS_V2: u8 = 1;
+/// The record ends with a correct `__CRC32#` property.
+const HAS_PROPERTY_CRC: u8 = 2;
+
+/// What is known about an intact record without its body. Its lengths add up, its body has the stored checksum, and its ports, topic and
+/// inner batch are valid.
+#[derive(Clone, Copy)]
+pub(crate) struct RecordSummary<'s> {
+    header: &'s SummaryHeader,
+    /// The topic, followed by the properties.
+    pub texts: &'s [u8],
+}
+
+impl<'s> RecordSummary<'s> {
+    #[inline(always)]
+    fn parse(notes: &'s [u8]) -> Option<Self> {
+        let (header, rest) = notes.split_at_checked(size_of::<SummaryHeader>())?;
+        let header: &SummaryHeader = bytemuck::try_from_bytes(header).ok()?;
+        let len = usize::from(header.topic_len).saturating_add(header.properties_len.into());
+        let texts = rest.get(..len)?;
+        Some(Self { header, texts })
+    }
+
+    /// Returns the stored checksum of the body.
+    pub fn body_crc(self) -> u32 {
+        self.header.body_crc
+    }
+
+    /// Returns the record's fields. Their ranges refer to [`Self::texts`], and the due time of a delayed message is left out.
+    #[inline(always)]
+    pub fn fields(self) -> DispatchRequest {
+        let header = self.header;
+        let topic_len = usize::from(header.topic_len);
+        DispatchRequest {
+            topic: 0..topic_len,
+            queue_id: header.queue_id,
+            commit_log_offset: header.physical_offset,
+            msg_size: header.size.cast_signed(),
+            store_timestamp: header.store_timestamp,
+            queue_offset: header.queue_offset,
+            properties: topic_len..self.texts.len(),
+            deliver_at: None,
+            sys_flag: header.sys_flag,
+            version: match header.flags & IS_V2 {
+                0 => MessageVersion::V1,
+                _ => MessageVersion::V2,
+            },
+            read: usize_of(header.size.into()),
+        }
+    }
+
+    /// Returns the dispatch request if [`check_message::check_message`] certainly accepts the record under these options. Otherwise that
+    /// function must decide, from the record's bytes.
+    #[inline(always)]
+    pub fn accepted_under(self, check: &RecordCheckOptions<'_>) -> Option<DispatchRequest> {
+        let mut request = self.fields();
+        let (topic, properties) = self.texts.split_at_checked(request.topic.end)?;
+        let needs_bytes = request.version == MessageVersion::V2
+            && !check.rules.has(&rules::CHECK_TOPIC_OF_TWO_BYTES)
+            || message::has_v6_host(request.sys_flag) && !check.rules.has(&rules::CHECK_V6_HOSTS)
+            || check.crc && check.property_crc && self.header.flags & HAS_PROPERTY_CRC == 0
+            || check.dup_info && check_message::check_dup_info(properties).is_err();
+        if needs_bytes {
+            return None;
+        }
+        if topic == SCHEDULE_TOPIC.as_bytes() {
+            request.deliver_at =
+                check_message::delayed_delivery_time(properties, request.store_timestamp, *check)
+                    .ok()?;
+        }
+        Some(request)
+    }
+}
+
+/// Writes a summary of each consecutive intact record in one part of a file.
+pub(crate) struct IntactRecordScanner;
+
+impl StripeScanner for IntactRecordScanner {
+    fn first_in(&self, bytes: &[u8], _: u64) -> Option<usize> {
+        message::find_magic(bytes.get(usize_of(message::MAGIC_AT)..)?)
+    }
+
+    fn note(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
+        let mut good = 0;
+        let needs = loop {
+            let rest = buffer.bytes.get(good..).unwrap_or_default();
+            if good >= buffer.until {
+                break None;
+            }
+            let Ok(frame) = message::parse_size_and_magic(&mut Cursor::whole(rest), &mut ()) else {
+                break Some(8);
+            };
+            let size = usize::try_from(frame.total_size).ok();
+            let Some((size, version)) = size.zip(MessageVersion::from_magic(frame.magic)) else {
+                break None;
+            };
+            match rest.get(..size) {
+                None => break Some(size),
+                Some(record) if summarize_record(record, version, notes).is_none() => break None,
+                Some(_) => good = good.saturating_add(size),
+            }
+        };
+        ScanProgress { good, needs }
+    }
+
+    fn in_words(&self) -> String {
+        "records".to_owned()
+    }
+
+    fn has_independent_records(&self) -> bool {
+        true
+    }
+}
+
+/// Appends the summary of a record to `notes`. Returns `None` if the record is not intact.
+#[inline(always)]
+fn summarize_record(record: &[u8], version: MessageVersion, notes: &mut Vec<u8>) -> Option<()> {
+    let mut cursor = Cursor::whole(record);
+    let frame = message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
+    let capacity = Some(frame.total_size);
+    let head = message::parse_header_and_body(&mut cursor, capacity, true, &mut ()).ok()?;
+    let tail = message::parse_topic_and_properties(&mut cursor, version, capacity, &mut ()).ok()?;
+    let is_intact = cursor.pos() == record.len()
+        && head.body_len >= 0
+        && tail.properties_len >= 0
+        && head.has_valid_ports()
+        && message::is_topic(tail.topic)
+        && rocketmq_crc32(head.body) == u32_bits(head.body_crc)
+        && check_inner_batch(tail.properties).is_ok();
+    if !is_intact {
+        return None;
+    }
+    let mut flags = 0;
+    if version == MessageVersion::V2 {
+        flags |= IS_V2;
+    }
+    if has_property_crc(record, frame.total_size, tail.properties) {
+        flags |= HAS_PROPERTY_CRC;
+    }
+    notes.extend_from_slice(bytemuck::bytes_of(&SummaryHeader {
+        physical_offset: head.physical_offset,
+        store_timestamp: head.store_timestamp,
+        queue_offset: head.queue_offset,
+        queue_id: head.queue_id,
+        size: frame.total_size.cast_unsigned(),
+        sys_flag: head.sys_flag,
+        body_crc: u32_bits(head.body_crc),
+        topic_len: tail.topic.len().try_into().ok()?,
+        properties_len: tail.properties.len().try_into().ok()?,
+        flags,
+    }));
+    notes.extend_from_slice(tail.topic);
+    notes.extend_from_slice(tail.properties);
+    Some(())
+}
+
+/// Returns true if the record ends with a correct property checksum, as a broker with `enabledAppendPropCRC` writes it.
+#[inline(always)]
+fn has_property_crc(record: &[u8], size: i32, properties: &[u8]) -> bool {
+    let last = properties.last_chunk::<{ check_message::PROPERTY_CRC_LEN }>();
+    last.is_some_and(|last| last.starts_with(b"__CRC32#"))
+        && check_message::check_property_crc(record, size, properties, integrity_options()).is_ok()
+}
+
+/// A cursor over the summaries of a file's intact records.
+pub(crate) struct RecordSummaries {
+    scan: Option<ParallelScan>,
+    /// The current range of records. Its start moves with the cursor.
+    records: VerifiedRecordRange,
+    /// The position of the cursor in the range's notes.
+    note_at: usize,
+}
+
+impl RecordSummaries {
+    /// Starts summarizing the records in `part` of a file. A file without a cache or workers has no summaries.
+    pub fn of(file: &dyn ReadAt, part: Range<u64>) -> Self {
+        Self {
+            scan: ParallelScan::start_in_range(file, part, IntactRecordScanner),
+            records: VerifiedRecordRange::default(),
+            note_at: 0,
+        }
+    }
+
+    /// Returns the summary of the record at position `at`, if there is one. Each position must be higher than the one before.
+    #[inline(always)]
+    pub fn at(&mut self, at: u64) -> Option<RecordSummary<'_>> {
+        if self.records.start != at || self.records.is_empty() {
+            self.skip_to(at)?;
+        }
+        self.next()
+    }
+
+    #[inline(always)]
+    fn next(&mut self) -> Option<RecordSummary<'_>> {
+        let summary = RecordSummary::parse(self.records.notes.get(self.note_at..)?)?;
+        let note_len = size_of::<SummaryHeader>().saturating_add(summary.texts.len());
+        self.note_at = self.note_at.saturating_add(note_len);
+        self.records.start = self
+            .records
+            .start
+            .saturating_add(summary.header.size.into());
+        Some(summary)
+    }
+
+    /// Moves the cursor to the record at `at`. Returns `None` if no summarized record starts there.
+    fn skip_to(&mut self, at: u64) -> Option<()> {
+        if self.records.stop <= at {
+            self.records = self.scan.as_mut()?.range_around(at)?;
+            self.note_at = 0;
+        }
+        while self.records.start < at {
+            self.next()?;
+        }
+        (self.records.start == at).then_some(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::check_message::tests::encode_message;
+    use super::super::check_message::{RecordCheckResult, check_message};
+    use super::*;
+
+    /// Every version, with every combination of the settings that validation uses.
+    fn all_options(delays: &DelayLevels) -> Vec<RecordCheckOptions<'_>> {
+        let with_settings = |release: &SupportedRelease, bits: u8| RecordCheckOptions {
+            crc: bits & 1 != 0,
+            body: bits & 2 != 0,
+            dup_info: bits & 4 != 0,
+            property_crc: bits & 8 != 0,
+            delays,
+            splits_values: release.policy().splits_values,
+            rules: ActiveRules::of(*release),
+            ..integrity_options()
+        };
+        let releases = SupportedRelease::PROVED.iter();
+        releases
+            .flat_map(|release| (0..16).map(move |bits| with_settings(release, bits)))
+            .collect()
+    }
+
+    #[test]
+    fn a_summary_is_accepted_only_where_the_record_gives_the_same_request() {
+        let delays = DelayLevels::parse("1s 5s").unwrap();
+        let options = all_options(&delays);
+        let mut accepted = 0;
+        for intact in [
+            encode_message("Orders", b"body", "KEYS\x01k\x02DUP_INFO\x011_2\x02"),
+            encode_message("Orders", b"", "INNER_BASE\x017\x02INNER_NUM\x012\x02"),
+            encode_message(SCHEDULE_TOPIC, b"body", "DELAY\x012\x02"),
+        ] {
+            for bit in 0..intact.len() * 8 {
+                let mut record = intact.clone();
+                record[bit / 8] ^= 1 << (bit % 8);
+                let (bytes, mut notes) = (&record[..], Vec::new());
+                let buffer = ScanBuffer {
+                    bytes,
+                    left: 1000,
+                    until: 1,
+                };
+                IntactRecordScanner.note(buffer, &mut notes);
+                let Some(summary) = RecordSummary::parse(&notes) else {
+                    continue;
+                };
+                for check in &options {
+                    let Some(request) = summary.accepted_under(check) else {
+                        continue;
+                    };
+                    let checked = check_message(&mut Cursor::whole(bytes), *check);
+                    let Ok(RecordCheckResult::Message(expected)) = checked else {
+                        panic!("bit {bit}: {checked:?}");
+                    };
+                    assert_eq!(request.topic(summary.texts), expected.topic(bytes));
+                    assert_eq!(
+                        request.properties(summary.texts),
+                        expected.properties(bytes)
+                    );
+                    let with_same_ranges = DispatchRequest {
+                        topic: expected.topic.clone(),
+                        properties: expected.properties.clone(),
+                        ..request
+                    };
+                    assert_eq!(with_same_ranges, expected, "bit {bit}");
+                    accepted += 1;
+                }
+            }
+        }
+        assert!(accepted > 100_000, "{accepted}");
+    }
+}

@@ -1,0 +1,170 @@
+//! Keeps the output of recorded scans within a memory budget.
+//!
+//! Output is kept as it is while there is room, because every trial reads it again. After that the oldest output is compressed, which saves
+//! about three quarters, because topics and properties repeat from record to record. When that is not enough, further output goes to a
+//! temporary file. Output that cannot be kept or read back costs only time, because the log is then scanned again.
+
+use super::MemoryBudget;
+use crate::decode::num::u64_of;
+use crate::store::{ScratchFile, TempFileFactory};
+use std::cell::RefCell;
+use std::collections::VecDeque;
+use std::io::{self, SeekFrom};
+use std::rc::Rc;
+
+/// The approximate memory overhead of one recorded result, excluding the scanner's output.
+const RESULT_OVERHEAD_BYTES: u64 = 128;
+/// The size limit of the temporary file, which is enough for about thirty million records.
+const MAX_SPILLED_BYTES: u64 = 1 << 30;
+/// The limit on the number of results in the temporary file, each of which takes a little memory.
+const MAX_SPILLED_RESULTS: u64 = 128 << 10;
+
+/// The memory that the recorded scans of one store share.
+pub(super) struct ScanMemory {
+    pub budget: MemoryBudget,
+    /// The output that has not been compressed yet, oldest first.
+    plain: RefCell<VecDeque<RecordedNotes>>,
+    /// `None` if the host has no temporary files, or if the file is full or has failed.
+    spill: RefCell<Option<Spill>>,
+}
+
+/// A scanner's output for one range of records.
+#[derive(Clone)]
+pub(super) struct RecordedNotes(Rc<RefCell<StoredBytes>>);
+
+enum StoredBytes {
+    Plain(Box<[u8]>),
+    Compressed(Box<[u8]>),
+    /// Compressed, in the temporary file.
+    Spilled {
+        file: SharedFile,
+        at: u64,
+        len: usize,
+    },
+}
+
+type SharedFile = Rc<RefCell<Box<dyn ScratchFile>>>;
+
+/// The temporary file, which is created when it is first needed.
+struct Spill {
+    create: TempFileFactory,
+    file: Option<SharedFile>,
+    bytes: u64,
+    results: u64,
+}
+
+impl ScanMemory {
+    /// Creates an empty memory that holds up to `capacity` bytes.
+    pub fn new(capacity: u64, temp_file: Option<TempFileFactory>) -> Self {
+        let spill = temp_file.map(|create| Spill {
+            create,
+            file: None,
+            bytes: 0,
+            results: 0,
+        });
+        Self {
+            budget: MemoryBudget(capacity.into()),
+            plain: RefCell::default(),
+            spill: spill.into(),
+        }
+    }
+
+    /// Keeps a copy of `notes`. Returns `None` if there is no room for them.
+    pub fn keep(&self, notes: &[u8]) -> Option<RecordedNotes> {
+        let needed = u64_of(notes.len()).saturating_add(RESULT_OVERHEAD_BYTES);
+        let mut plain = self.plain.borrow_mut();
+        while !self.budget.try_reserve_bytes(needed) {
+            let Some(oldest) = plain.pop_front() else {
+                return self.spill(notes);
+            };
+            self.budget.release_bytes(oldest.compress());
+        }
+        let kept = RecordedNotes::new(StoredBytes::Plain(notes.into()));
+        plain.push_back(kept.clone());
+        Some(kept)
+    }
+
+    fn spill(&self, notes: &[u8]) -> Option<RecordedNotes> {
+        let mut spill = self.spill.take()?;
+        let stored = spill.append(&lz4_flex::compress_prepend_size(notes)).ok()?;
+        let has_room = spill.bytes < MAX_SPILLED_BYTES && spill.results < MAX_SPILLED_RESULTS;
+        self.spill.replace(has_room.then_some(spill));
+        Some(RecordedNotes::new(stored))
+    }
+}
+
+impl Spill {
+    fn append(&mut self, bytes: &[u8]) -> io::Result<StoredBytes> {
+        let file = match &self.file {
+            Some(file) => file.clone(),
+            None => Rc::new(RefCell::new((self.create)()?)),
+        };
+        self.file = Some(file.clone());
+        let (at, len) = (self.bytes, bytes.len());
+        file.borrow_mut().seek(SeekFrom::Start(at))?;
+        file.borrow_mut().write_all(bytes)?;
+        self.bytes = at.saturating_add(u64_of(len));
+        self.results = self.results.saturating_add(1);
+        Ok(StoredBytes::Spilled { file, at, len })
+    }
+}
+
+impl RecordedNotes {
+    fn new(stored: StoredBytes) -> Self {
+        Self(Rc::new(RefCell::new(stored)))
+    }
+
+    /// Returns a copy of the output, or `None` if it cannot be read back.
+    pub fn to_vec(&self) -> Option<Vec<u8>> {
+        match &*self.0.borrow() {
+            StoredBytes::Plain(bytes) => Some(bytes.to_vec()),
+            StoredBytes::Compressed(bytes) => lz4_flex::decompress_size_prepended(bytes).ok(),
+            StoredBytes::Spilled { file, at, len } => {
+                let mut file = file.borrow_mut();
+                let mut bytes = vec![0; *len];
+                file.seek(SeekFrom::Start(*at)).ok()?;
+                file.read_exact(&mut bytes).ok()?;
+                lz4_flex::decompress_size_prepended(&bytes).ok()
+            }
+        }
+    }
+
+    /// Compresses the output if that makes it smaller, and returns the number of bytes saved.
+    fn compress(&self) -> u64 {
+        let mut stored = self.0.borrow_mut();
+        let StoredBytes::Plain(bytes) = &*stored else {
+            return 0;
+        };
+        let compressed = lz4_flex::compress_prepend_size(bytes);
+        let saved = bytes.len().saturating_sub(compressed.len());
+        if saved > 0 {
+            *stored = StoredBytes::Compressed(compressed.as_slice().into());
+        }
+        u64_of(saved)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns how many of a thousand outputs are kept, after checking that each is read back unchanged.
+    fn count_kept(temp_file: Option<TempFileFactory>) -> usize {
+        let memory = ScanMemory::new(25_000, temp_file);
+        let notes = |no: usize| vec![no as u8; 10_000];
+        let kept: Vec<_> = (0..1000).map_while(|no| memory.keep(&notes(no))).collect();
+        for (no, kept) in kept.iter().enumerate() {
+            assert_eq!(kept.to_vec(), Some(notes(no)));
+        }
+        kept.len()
+    }
+
+    #[test]
+    fn output_is_compressed_to_make_room_and_then_goes_to_a_temporary_file_if_there_is_one() {
+        let in_memory = count_kept(None);
+        assert!((50..200).contains(&in_memory), "{in_memory}");
+        assert_eq!(count_kept(crate::store::TEMP_FILE), 1000);
+        let on_full_disk = count_kept(Some(|| Err(io::ErrorKind::StorageFull.into())));
+        assert_eq!(on_full_disk, in_memory);
+    }
+}

@@ -1,0 +1,62 @@
+//! A page of a file that a simulation has written.
+
+use super::compressed_page::CompressedPage;
+use std::borrow::Cow;
+use std::cell::RefCell;
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// The content of a written page, which is compressed once sequential writes have filled it.
+#[derive(Clone)]
+pub(super) struct Page {
+    /// Empty while the page is compressed.
+    pub bytes: Vec<u8>,
+    pub packed: Option<Box<CompressedPage>>,
+}
+
+impl Page {
+    /// Returns the bytes for writing, and decompresses them if necessary.
+    pub fn bytes_mut(&mut self) -> &mut Vec<u8> {
+        if let Some(packed) = self.packed.take() {
+            self.bytes = packed.decompress();
+        }
+        &mut self.bytes
+    }
+
+    /// Returns the bytes for reading.
+    pub fn bytes(&self) -> Cow<'_, [u8]> {
+        match &self.packed {
+            Some(packed) => packed.decompress().into(),
+            None => (&self.bytes).into(),
+        }
+    }
+}
+
+/// The compressed pages of one file from which single entries were read last, most recent first. A binary search in an index would
+/// otherwise decompress a page for every entry that it reads.
+#[derive(Default)]
+pub(super) struct RecentlyDecompressedPages(RefCell<VecDeque<(Rc<Page>, Vec<u8>)>>);
+
+/// Enough pages for the path of a binary search through the largest index.
+const MAX_RECENT_PAGES: usize = 12;
+/// The size of the largest index entry. Longer reads are sequential, and do not return to a page.
+const MAX_ENTRY_BYTES: usize = 12;
+
+impl RecentlyDecompressedPages {
+    /// Fills `buf` from position `at` of a page. Returns `None` if the page is too short.
+    pub fn copy_from(&self, page: &Rc<Page>, at: usize, buf: &mut [u8]) -> Option<()> {
+        let range = at..at.saturating_add(buf.len());
+        if page.packed.is_none() || buf.len() > MAX_ENTRY_BYTES {
+            buf.copy_from_slice(page.bytes().get(range)?);
+            return Some(());
+        }
+        let mut recent = self.0.borrow_mut();
+        let known = recent.iter().position(|(known, _)| Rc::ptr_eq(known, page));
+        let entry = known.and_then(|no| recent.remove(no));
+        let entry = entry.unwrap_or_else(|| (page.clone(), page.bytes().into_owned()));
+        buf.copy_from_slice(entry.1.get(range)?);
+        recent.push_front(entry);
+        recent.truncate(MAX_RECENT_PAGES);
+        Some(())
+    }
+}
