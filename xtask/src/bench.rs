@@ -6,7 +6,7 @@
 //! | module | contents |
 //! |---|---|
 //! | [`stores`] | Generates the stores, deterministically and only once. |
-//! | [`growth`] | Compares reads and CPU time on two stores, one ten times the size of the other. |
+//! | [`growth`] | Measures `recover` on healthy and damaged logs of 1 and 10 GiB. |
 //! | [`brokers`] | Runs the real brokers on the same stores. |
 //! | [`export`] | Measures `storescope export` and `kafka-dump-log`. |
 
@@ -44,7 +44,7 @@ pub enum Group {
     Native,
     /// `export` on 4 GiB of log, and `kafka-dump-log` on the same segments.
     Export,
-    /// `check`, `losses` and `plan` on 100 and 1,000 MiB of log.
+    /// `recover` without `--broker` on 1 and 10 GiB of log, healthy and damaged.
     Growth,
     /// A real broker's store with default file sizes, dropped on the page.
     Incident,

@@ -144,45 +144,20 @@ pub fn rocketmq_corrupt() -> Result<Store> {
     Store::new(folder, "commitlog")
 }
 
-/// Returns a RocketMQ store with `mib` MiB of messages in one preallocated file. One page in the middle is zeroed.
-pub fn rocketmq_killed(mib: u64) -> Result<PathBuf> {
-    cached(&format!("rocketmq-killed-{mib}"), |folder| {
-        let first = format!("{:020}", 0);
-        fs::create_dir_all(folder.join("commitlog"))?;
-        let path = folder.join("commitlog").join(&first);
-        let mut log = BufWriter::new(File::create(&path)?);
-        let mut queues = vec![Vec::new(); QUEUES as usize];
-        for number in 0..(mib << 20) / MESSAGE as u64 {
-            let location = Location::new(number, number * MESSAGE as u64);
-            log.write_all(&message(&location, MESSAGE))?;
-            queues[location.queue as usize].extend(queue_entry(&location, MESSAGE));
-        }
-        log.into_inner()?.set_len(LOG_FILE)?;
-        zero_page(&path, mib << 19)?;
-        for (queue, units) in queues.iter().enumerate() {
-            let dir = folder.join(format!("consumequeue/{TOPIC}/{queue}"));
-            preallocated(&dir.join(&first), units, ENTRIES_PER_FILE as u64 * 20)?;
-        }
-        Ok(fs::write(folder.join("abort"), "")?)
-    })
-}
-
-/// Returns a Kafka log directory with one intact segment of `mib` MiB, whose indexes are still padded with zeros.
-pub fn kafka_killed(mib: u64) -> Result<PathBuf> {
-    const RECORDS: u64 = 16;
-    cached(&format!("kafka-killed-{mib}"), |folder| {
-        let file = |kind| folder.join(format!("bench-0/{:020}.{kind}", 0));
-        preallocated(&file("index"), &[], 10_485_760)?;
-        preallocated(&file("timeindex"), &[], 10_485_756)?;
-        let mut log = BufWriter::new(File::create(file("log"))?);
-        let batch = batch(RECORDS as usize, MESSAGE);
-        for number in 0..(mib << 20) / batch.len() as u64 {
-            log.write_all(&(number * RECORDS).to_be_bytes())?;
-            log.write_all(&batch[8..])?;
-        }
-        log.flush()?;
-        Ok(fs::write(folder.join(".lock"), "")?)
-    })
+/// Returns a copy of `store` in which the page in the middle of the log is zeroed.
+pub fn with_zeroed_page(store: &Store) -> Result<Store> {
+    let name = store.folder.file_name().unwrap_or_default();
+    let is_log = |path: &&PathBuf| path.extension().is_none_or(|ending| ending == "log");
+    let files: Vec<_> = store.log.iter().filter(is_log).collect();
+    let middle = files.get(files.len() / 2).ok_or("the store has no log")?;
+    let damaged = middle.strip_prefix(&store.folder)?;
+    let folder = cached(&format!("{}-zeroed", name.display()), |folder| {
+        let others = store.log.iter().filter(|path| path != middle);
+        copy_into(&store.folder, folder, &others.cloned().collect::<Vec<_>>())?;
+        zero_page(&folder.join(damaged), LOG_FILE / 2)
+    })?;
+    let log = damaged.parent().unwrap_or(damaged);
+    Store::new(folder, &log.to_string_lossy())
 }
 
 /// Returns the store of a killed RocketMQ 5.3.3: 23 MB of messages in 2.5 GiB of files. One page in the middle of the messages is zeroed.
