@@ -241,7 +241,9 @@ impl Judge<'_> {
             let (before, now) = (self.as_it_is.seen.positions.get(key)?.start, position.start);
             let (group, queue) = key;
             // A group that has lost its offset resumes at the end, which is not an offset to keep.
-            let had_offset = self.as_it_is.skipped.is_empty();
+            let has_committed = |outcome: &Outcome| outcome.seen.committed.contains_key(queue);
+            let had_offset = self.as_it_is.skipped.is_empty()
+                && (has_committed(self.as_it_is) || !has_committed(outcome));
             (had_offset && now < before)
                 .then(|| format!("{group} on {queue} at {now}, not {before}"))
         });

@@ -185,3 +185,31 @@ fn only_an_unadvised_plain_start_may_block_a_consumer() -> Result<()> {
     assert_eq!((count(&plan, true), count(&plan, false)), (1, 0));
     Ok(())
 }
+
+#[test]
+fn a_repair_may_not_lose_more_than_it_promises() -> Result<()> {
+    let scenario = Scenario::new(TRUNCATED)?;
+    let is_broken = |expect, events| -> Result<bool> {
+        let (plan, outcome) = (repair(expect), scenario.outcome(events)?);
+        Ok(scenario.judge().broken_promise(&plan, &outcome).is_some())
+    };
+    assert!(!is_broken(json!({"userLost": 1}), REPAIRED)?);
+    assert!(is_broken(json!({"userLost": 1}), TRUNCATED)?);
+    let lower_bound = json!({"userLost": 1, "uncountedLosses": 1});
+    assert!(!is_broken(lower_bound, TRUNCATED)?);
+    Ok(())
+}
+
+#[test]
+fn keeping_an_offset_that_would_be_lost_is_no_redelivery() -> Result<()> {
+    let effects = |as_it_is: &str| -> Result<Vec<String>> {
+        let scenario = Scenario::new(&format!("{REPAIRED}; {as_it_is}"))?;
+        let kept = format!("{REPAIRED}; committed T-0 1; position g T-0 1 1");
+        let plan = repair(json!({"starts": true, "userLost": 2}));
+        let outcome = scenario.outcome(&kept)?;
+        Ok(scenario.judge().unnamed_effects(&plan, &outcome, true))
+    };
+    assert!(effects("position g T-0 3 3")?.is_empty());
+    assert_eq!(effects("committed T-0 3; position g T-0 3 3")?.len(), 1);
+    Ok(())
+}
