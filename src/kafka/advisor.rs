@@ -19,7 +19,9 @@ use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::recovery::result::losses::{Loss, LossFate, Slot};
-use crate::recovery::result::plan::{ManualPrerequisite, NEEDS_CONTROLLERS, ONLY_WITHOUT_REPLICAS};
+use crate::recovery::result::plan::{
+    MUST_LEAD, ManualPrerequisite, NEEDS_CONTROLLERS, ONLY_WITHOUT_REPLICAS,
+};
 use crate::recovery::retention::{DeletionReason, RetentionForecast};
 use crate::recovery::{Finding, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
@@ -228,7 +230,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         }
         let is_sole_replica = |dir: &&StorePath| replication(dir) == ReplicationRole::Source;
         if let Some(first) = lost.iter().find(is_sole_replica) {
-            notes.push(note("plan-must-lead", facts! { path = first }));
+            notes.push(note(MUST_LEAD, facts! { path = first }));
         }
         let is_unknown = |dir: &StorePath| replication(dir) == ReplicationRole::Unknown;
         if filled.iter().any(is_unknown) {

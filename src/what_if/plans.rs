@@ -12,7 +12,7 @@ use crate::facts;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::losses::Loss;
-use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
+use crate::recovery::result::plan::{ExpectedPlanResult, FROM_BACKUP, MUST_LEAD, Plan, Repair};
 use crate::recovery::{Finding, Severity};
 use crate::salvage;
 use crate::store::find::end_of_data;
@@ -216,8 +216,10 @@ impl PlanSearch<'_> {
             .simulator
             .broker
             .to_put_back(original, &request, &damaged);
-        let prefers_restore = prefers_restore && replicas_may_have_files(original, &files)?;
-        add_restore_from_backup_plan(&mut plans, files, prefers_restore);
+        let mut notes = plans.iter().flat_map(|plan| &plan.notes);
+        let replicas_help =
+            !notes.any(|note| note.id == MUST_LEAD) && replicas_may_have_files(original, &files)?;
+        add_restore_from_backup_plan(&mut plans, files, replicas_help, prefers_restore);
         Ok(plans)
     }
 
@@ -404,10 +406,11 @@ fn replicas_may_have_files(store: &Store, files: &BTreeSet<StorePath>) -> Result
 /// Adds the plan to get `files` from a replica or a backup, unless the best local plan loses nothing.
 ///
 /// The restore plan comes first if it is the recommended one. Otherwise it comes second, as an alternative for operators who have such a
-/// copy.
+/// copy. Unless `replicas_help`, it names only a backup.
 fn add_restore_from_backup_plan(
     plans: &mut Vec<Plan>,
     mut files: BTreeSet<StorePath>,
+    replicas_help: bool,
     prefers_restore: bool,
 ) {
     let Some(best) = plans.first() else {
@@ -424,21 +427,20 @@ fn add_restore_from_backup_plan(
         return;
     }
     // A plan that has copied a replica's data was simulated, and gets everything that restoring the replica's files would.
-    let prefers_restore = prefers_restore && !best.copies_from_replica();
+    let prefers_restore = prefers_restore && replicas_help && !best.copies_from_replica();
     let is_advised = prefers_restore && missing.is_none() || !best.is_served();
     let edits = files.into_iter().map(|path| Edit::Restore { path });
+    let (id, note) = match replicas_help {
+        true => ("restore", "plan-replica-may-lag"),
+        false => (FROM_BACKUP, "plan-backup-may-lag"),
+    };
     let restore = Plan {
-        remedies: vec![Repair::new("restore", edits.collect())],
+        remedies: vec![Repair::new(id, edits.collect())],
         expect: ExpectedPlanResult {
             starts: true,
             ..ExpectedPlanResult::default()
         },
-        notes: vec![Finding::new(
-            "plan-replica-may-lag",
-            Severity::Warning,
-            None,
-            facts! {},
-        )],
+        notes: vec![Finding::new(note, Severity::Warning, None, facts! {})],
         ..Plan::default()
     };
     plans.insert(usize::from(!is_advised), restore);

@@ -160,3 +160,20 @@ fn a_leader_that_keeps_damage_diverges_from_its_followers() {
     assert_eq!(expected("replicasDiverge"), [0, 1]);
     assert_eq!(expected("lostByCrash"), [0, 0]);
 }
+
+/// Restoring the partition from the replica that had failed earlier lost 130 records. Starting as it is lost none.
+#[test]
+fn the_only_in_sync_replica_is_never_sent_to_another_replica() {
+    let store = node("kafka-4.4.0-only-in-sync", "kafka-4.4.0");
+    let segment = store.store.join("data/orders-0/00000000000000000000.log");
+    let bytes = fs::read(&segment).unwrap();
+    fs::write(&segment, &bytes[..bytes.len() - 30]).unwrap();
+    let answer = json(&store, "plan");
+    let sentence = answer["advice"]["sentence"].as_str().unwrap();
+    assert!(sentence.contains("only in-sync replica"), "{sentence}");
+    assert!(!sentence.contains("or a replica"), "{sentence}");
+    assert_eq!(
+        answer["plans"][1]["title"],
+        "Restore from a backup: orders-0."
+    );
+}

@@ -109,6 +109,12 @@ pub(crate) const ONLY_WITHOUT_REPLICAS: &str = "plan-only-without-replicas";
 /// The id of the note that startup truncates the cluster's metadata, and fetches it again from other nodes.
 pub(crate) const NEEDS_CONTROLLERS: &str = "plan-needs-controllers";
 
+/// The id of the note that the node is the only in-sync replica of a log that loses records.
+pub(crate) const MUST_LEAD: &str = "plan-must-lead";
+
+/// The id of the repair that restores files which the other replicas are known to lack.
+pub(crate) const FROM_BACKUP: &str = "restore-backup";
+
 impl Plan {
     /// Yields the edits of all repairs in order.
     pub fn steps(&self) -> impl Iterator<Item = &Edit> {

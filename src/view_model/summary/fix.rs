@@ -5,7 +5,7 @@ use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
-use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS, Plan};
+use crate::recovery::result::plan::{FROM_BACKUP, ManualPrerequisite, ONLY_WITHOUT_REPLICAS, Plan};
 use crate::recovery::{Fact, Finding, Severity};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::{
@@ -58,7 +58,9 @@ fn advise_without_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sente
     let losses = context.losses;
     let is_lossy =
         context.action == AdvisedAction::Start && plan.expect.permanently_lost() != Some(0);
-    let has_restore = context.plans.iter().any(Plan::needs_a_backup);
+    let mut repairs = context.plans.iter().flat_map(|plan| &plan.remedies);
+    let is_backup_only = repairs.any(|repair| repair.id == FROM_BACKUP);
+    let has_restore = !is_backup_only && context.plans.iter().any(Plan::needs_a_backup);
     let parts = [
         ("fix.beyond-repair", is_lossy),
         ("fix.or-restore", is_lossy && has_restore),
