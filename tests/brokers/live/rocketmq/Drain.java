@@ -3,6 +3,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
 import org.apache.rocketmq.client.consumer.PullResult;
@@ -11,6 +12,7 @@ import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
 import org.apache.rocketmq.client.consumer.store.RemoteBrokerOffsetStore;
 import org.apache.rocketmq.client.impl.MQClientManager;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
+import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -144,33 +146,36 @@ final class Drain {
     }
 
     /** If the queue has restarted at 0, the group's old offset now points into these messages. */
-    private void probeIdleQueue(TransactionMQProducer producer) {
-        try {
-            for (int index = 0; index < History.IDLE_MESSAGES + 10; index++) {
-                String id = "idle" + index;
-                MessageQueue queue = queue(Clients.IDLE_TOPIC, 0);
-                producer.send(Clients.message(Clients.IDLE_TOPIC, id, 20), queue);
-                idleProbes.add(id);
+    private void probeIdleQueue(TransactionMQProducer producer) throws InterruptedException {
+        MessageQueue queue = queue(Clients.IDLE_TOPIC, 0);
+        for (int index = 0; index < History.IDLE_MESSAGES + 10; index++) {
+            String id = "idle" + index;
+            if (!sends(() -> producer.send(Clients.message(Clients.IDLE_TOPIC, id, 20), queue))) {
+                return;
             }
-        } catch (Exception error) {
-            events.write("blocked", "the producer", error);
+            idleProbes.add(id);
         }
+    }
+
+    /** On a busy host a quorum can time out, so a producer is blocked only if retries fail too. */
+    private boolean sends(Callable<SendResult> send) throws InterruptedException {
+        boolean isSent = Harness.await(PROBE_SECONDS, () -> send.call() != null);
+        if (!isSent) {
+            events.write("blocked", "the producer", "every send fails");
+        }
+        return isSent;
     }
 
     /** Each service works in order, so it has handled the older messages when a new one is done. */
     private void probe(TransactionMQProducer producer) throws Exception {
-        Message delayed = Clients.message(PROBE_TOPIC, PROBE, 20);
+        Message delayed = probeMessage();
         delayed.setDelayTimeLevel(1);
-        Message timer = Clients.message(PROBE_TOPIC, PROBE, 20);
+        Message timer = probeMessage();
         Clients.setTimer(timer, System.currentTimeMillis() + 2000);
-        try {
-            producer.sendMessageInTransaction(Clients.message(PROBE_TOPIC, PROBE, 20), null);
-            producer.send(delayed, queue(PROBE_TOPIC, 0));
-            if (Clients.HAS_TIMERS_AND_POP) {
-                producer.send(timer, queue(PROBE_TOPIC, 1));
-            }
-        } catch (Exception error) {
-            events.write("blocked", "the producer", error);
+        if (!sends(() -> producer.sendMessageInTransaction(probeMessage(), null))
+            || !sends(() -> producer.send(delayed, queue(PROBE_TOPIC, 0)))
+            || Clients.HAS_TIMERS_AND_POP
+                && !sends(() -> producer.send(timer, queue(PROBE_TOPIC, 1)))) {
             return;
         }
         if (!Harness.await(PROBE_SECONDS, () -> checked.contains(PROBE))) {
@@ -183,6 +188,10 @@ final class Drain {
             && !Harness.await(PROBE_SECONDS, () -> reader.maxOffset(queue(PROBE_TOPIC, 1)) > 0)) {
             events.write("blocked", "the timer service", "a new message never arrived");
         }
+    }
+
+    private static Message probeMessage() {
+        return Clients.message(PROBE_TOPIC, PROBE, 20);
     }
 
     private void awaitQuiet() throws Exception {
