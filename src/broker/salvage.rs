@@ -4,6 +4,7 @@ use super::repaired_copy::CopyLayout;
 use super::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
 use crate::recovery::edit::Edit;
+use crate::recovery::result::damage::RecordInspection;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Finding, Location, Progress};
 use crate::store::{ReadError, Store, StorePath};
@@ -29,6 +30,11 @@ pub trait Salvager {
         store: &Store,
         request: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError>;
+
+    /// Inspects the damaged record at the start of `bytes`, which may end before the record does.
+    fn inspect_record(&self, _bytes: &[u8]) -> RecordInspection {
+        RecordInspection::default()
+    }
 
     /// Returns findings about the truncations that are recorded in the broker's server log.
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding>;
@@ -87,6 +93,9 @@ pub struct ExportSummary {
     /// Damaged parts of the log that were skipped. They are counted only if all messages are selected.
     #[serde(default)]
     pub damaged_ranges: u64,
+    /// Exported messages that replace a destroyed one, and come from its delayed or transactional original.
+    #[serde(default)]
+    pub rescued: u64,
 }
 
 impl ExportSummary {

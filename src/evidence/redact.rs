@@ -122,8 +122,12 @@ fn apply_aliases_to_plan(plan: &mut Plan, aliases: &mut Aliases) {
         paths,
         first_losses,
         history,
+        damage,
         basis,
     } = plan;
+    for named in damage {
+        aliases.replace_in_location(&mut named.place);
+    }
     if let Some(Basis {
         version,
         settings,

@@ -1,6 +1,7 @@
 //! Formats numbers for users: with grouped digits, as sizes, as durations and as times.
 
 use crate::decode::calendar::{self, DAY_MS};
+use std::borrow::Cow;
 
 /// The separator between groups of three digits, a narrow no-break space.
 const DIGIT_SEPARATOR: char = '\u{202f}';
@@ -22,10 +23,34 @@ pub fn grouped(number: i64) -> String {
     text
 }
 
-/// Formats a size in bytes. It is exact below 10 KiB, and has three significant digits above that: `1 188 B`, `28.0 MiB`, `128 MiB`.
+/// Formats an offset without separators, so that it can be searched for and pasted into a command.
+pub fn offset(number: i64) -> String {
+    number.to_string()
+}
+
+/// Replaces the no-break spaces of formatted numbers with plain ones, for text that is searched with tools such as grep. A no-break space
+/// elsewhere can belong to a user's name, and is kept.
+pub fn with_plain_spaces(text: &str) -> Cow<'_, str> {
+    const SPACES: [char; 2] = [DIGIT_SEPARATOR, '\u{a0}'];
+    if text.is_ascii() || !text.contains(SPACES) {
+        return Cow::Borrowed(text);
+    }
+    let previous = std::iter::once(' ').chain(text.chars());
+    let plain = |(letter, previous): (char, char)| {
+        let is_in_number = previous.is_ascii_digit() || previous == '<';
+        match is_in_number && SPACES.contains(&letter) {
+            true => ' ',
+            false => letter,
+        }
+    };
+    text.chars().zip(previous).map(plain).collect()
+}
+
+/// Formats a size in bytes. It is exact below 10 KiB, and has three significant digits above that: `1 188 B`, `4 KiB`, `28.0 MiB`, `128 MiB`.
 pub fn bytes(number: i64) -> String {
     const UNITS: [&str; 6] = ["KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
-    if number.unsigned_abs() < 10_240 {
+    let is_whole_kib = number != 0 && number.unsigned_abs().is_multiple_of(1024);
+    if number.unsigned_abs() < 10_240 && !is_whole_kib {
         return format!("{}\u{a0}B", grouped(number));
     }
     let mut unit = 1u64 << 10;
@@ -124,6 +149,12 @@ mod tests {
     }
 
     #[test]
+    fn only_the_spaces_of_numbers_become_plain() {
+        let text = format!("{} in {} a\u{a0}b", bytes(1188), format_duration(0));
+        assert_eq!(with_plain_spaces(&text), "1 188 B in < 1 s a\u{a0}b");
+    }
+
+    #[test]
     fn durations_use_seconds_minutes_or_hours() {
         for (seconds, text) in [
             (0, "< 1 s"),
@@ -141,6 +172,7 @@ mod tests {
         for (number, text) in [
             (0, "0 B"),
             (1188, "1 188 B"),
+            (4096, "4 KiB"),
             (10_240, "10 KiB"),
             (16_384, "16 KiB"),
             (29_359_616, "27.9 MiB"),

@@ -6,7 +6,7 @@
 //! | `{n}` | a text as it is, or an integer without separators, so that an offset can be pasted into a command |
 //! | `{n:grouped}` | `163 577 344` |
 //! | `{n:bytes}` | `28.0 MiB`, with the exact number as the span's title |
-//! | `{n:hex}` | `5e0c11d7` |
+//! | `{n:hex}` | `5e0c11d7`, or `(hidden)` if the number is redacted |
 //! | `{n:time}`, `{n:clock}` | `2026-03-02 14:02:11.902 UTC` or `none`; `14:02:11.902`, with the full time as the title |
 //! | `{n:count message\|messages}` | `1 message`, `2 messages`; a single form, as in Chinese, is used for every number |
 //! | `{n:plural is\|are}` | the singular or plural form without the number |
@@ -205,6 +205,10 @@ fn format_slot_value(fact: &Fact, format: &str, language: Language) -> (String, 
     let number = match fact.value() {
         FactValue::Number(number) => number,
         FactValue::Text(text) if format == "file" => return short_file_name(text),
+        // A redacted checksum has an alias, which would read as a garbled value.
+        FactValue::Text(_) if format == "hex" => {
+            return (language.text("report.hidden").to_owned(), None);
+        }
         FactValue::Text(text) => return (text.to_owned(), None),
     };
     let (word, forms) = format.split_once(' ').unwrap_or((format, ""));

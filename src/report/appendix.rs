@@ -190,7 +190,7 @@ fn write_offsets_before_and_after(report: &ReportContext<'_>, document: &mut Doc
     let outcome = report.outcome;
     let shown = |mark: &Mark, value: Option<i64>| match value {
         Some(time) if mark.is_time() => Sentence::plain(&report.language.time(time)),
-        Some(value) => Sentence::plain(&numbers::grouped(value)),
+        Some(value) => Sentence::plain(&numbers::offset(value)),
         None => optional_count_cell(None),
     };
     let moves = |before: Option<i64>, after| before.is_some() && before != after;

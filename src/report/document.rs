@@ -15,6 +15,8 @@ pub(super) enum Block {
     Notice(Sentence),
     /// Labels and values that identify the analysis.
     Metadata(Vec<(&'static str, String)>),
+    /// Says whether the report contains real names.
+    Redaction(Sentence),
     Headline(Tone, Sentence),
     Heading(&'static str),
     Paragraph(Sentence),
@@ -23,9 +25,10 @@ pub(super) enum Block {
     List(Vec<Sentence>),
     Table(Vec<Column>, Vec<Vec<Sentence>>),
     Picture,
+    /// Supporting blocks under a title. Markdown folds them, and HTML shows them without the title.
+    Details(&'static str, Vec<Block>),
     /// Starts the appendix, on a new page.
     Appendix(&'static str),
-    Footer(Sentence),
 }
 
 /// The heading and the alignment of a table column.
@@ -44,6 +47,16 @@ impl Document {
     /// Adds a block.
     pub fn push(&mut self, block: Block) {
         self.blocks.push(block);
+    }
+
+    /// Adds the blocks that `write` produces as supporting details. `title` is a translation key.
+    pub fn details(&mut self, title: &'static str, write: impl FnOnce(&mut Self)) {
+        let start = self.blocks.len();
+        write(self);
+        let blocks = self.blocks.split_off(start);
+        if !blocks.is_empty() {
+            self.push(Block::Details(self.language.text(title), blocks));
+        }
     }
 
     /// Adds a heading, given as a translation key.

@@ -9,18 +9,10 @@ use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::{Fact, Facts};
 use crate::view_model::common::broker_terms::broker_specific_text_key;
-use crate::view_model::results::{consumer_offsets, plans};
-use crate::view_model::summary::happened::recovery_work;
+use crate::view_model::results::{consumer_offsets, plans, reconcile};
+use crate::view_model::summary::happened::{is_crash, what_happened};
 use crate::view_model::summary::{Summary, edited_notice, summary};
 
-/// The ids of the recovery steps' rules that show whether the broker crashed or shut down cleanly. Each is paired with the translation key
-/// of the sentence that the report prints.
-const SHUTDOWN_RULES: [(&str, &str); 4] = [
-    ("load.abort-present", "report.crashed"),
-    ("load.abort-absent", "report.shut-down"),
-    ("k.flag-absent", "report.crashed"),
-    ("k.flag-present", "report.shut-down"),
-];
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
 const MAX_WARNINGS: usize = 6;
 const MAX_TOPICS: usize = 3;
@@ -34,6 +26,11 @@ pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Docume
     let is_edited = notice.is_some();
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
+    let names = match report.options.with_names {
+        true => "report.with-names",
+        false => "report.without-names",
+    };
+    document.push(Block::Redaction(language.sentence(names, &facts! {})));
     document.push(Block::Headline(summary.tone, summary.headline.clone()));
     document.paragraph(summary.branches.clone());
     for (key, text) in report.options.words.sections() {
@@ -52,9 +49,17 @@ pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Docume
         write_impact(report, &summary, document);
     }
     write_recommended_action(report, &summary, document);
-    if has_result {
-        document.push(Block::Picture);
-    }
+    document.details("report.details", |document| {
+        write_options(&summary, document);
+        let numbers = summary.numbers.iter();
+        let rows = numbers.map(|(label, number)| [label.clone(), count_cell(*number)]);
+        document.table(["report.as-it-is", "#report.count"], rows, usize::MAX);
+        let basis = language.sentence("report.basis", &facts! {});
+        document.paragraph([basis, summary.basis.clone()]);
+        if has_result {
+            document.push(Block::Picture);
+        }
+    });
 }
 
 fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
@@ -89,30 +94,28 @@ fn broker_specific_sentence(report: &ReportContext<'_>, key: &str, facts: &Facts
 
 fn write_what_happened(report: &ReportContext<'_>, is_edited: bool, document: &mut Document) {
     let outcome = report.outcome;
-    let shutdown = outcome.trace.steps.iter().find_map(|step| {
-        let (_, key) = SHUTDOWN_RULES.iter().find(|(rule, _)| step.rule == *rule)?;
-        Some(broker_specific_sentence(report, key, &facts! {}))
-    });
     let method = if is_edited {
         "report.method-edited"
     } else {
         "report.method"
     };
     document.heading("report.happened");
-    let work = recovery_work(outcome, report.language);
+    let notes = is_crash(outcome)
+        .then_some("report.copied")
+        .into_iter()
+        .chain([method]);
+    let notes = notes.map(|key| broker_specific_sentence(report, key, &facts! {}));
     document.paragraph(
-        shutdown
+        what_happened(outcome, report.language)
             .into_iter()
-            .chain([work, broker_specific_sentence(report, method, &facts! {})]),
+            .chain(notes),
     );
 }
 
 fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
     let (outcome, language) = (report.outcome, report.language);
     let losses = outcome.losses.unwrap_or_default();
-    let lost = losses
-        .lost_user_messages()
-        .saturating_sub(losses.refetched_user_messages());
+    let lost = summary.lost;
     let key = match outcome.losses {
         _ if outcome.end.kind != EndKind::Started => "report.impact.down",
         None => "report.impact.unknown",
@@ -124,14 +127,13 @@ fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Do
     };
     let facts = facts! { n = lost, refetched = losses.refetched_user_messages(), bytes = losses.torn_bytes };
     let mut sentences = vec![broker_specific_sentence(report, key, &facts)];
+    let plans = report.evidence.plans.as_deref().unwrap_or_default();
+    sentences.extend(reconcile::describe_unlisted_losses(plans, language));
     if outcome.end.kind == EndKind::Started {
         sentences.extend(describe_affected_topics(report, &report.lost_topics));
     }
     document.heading("report.impact");
     document.paragraph(sentences);
-    let numbers = summary.numbers.iter();
-    let rows = numbers.map(|(label, number)| [label.clone(), count_cell(*number)]);
-    document.table(["report.as-it-is", "#report.count"], rows, usize::MAX);
 
     // Warnings about retention come first, because data that is deleted soon after startup matters more than what recovery itself does.
     let mut warnings: Vec<_> = summary.warnings.iter().collect();
@@ -199,12 +201,12 @@ fn write_recommended_action(
         document.paragraph(plans::instructions(best, language).into_iter().chain([how]));
     }
     document.list(summary.conditions.clone());
-    document.paragraph([
-        language.sentence("report.basis", &facts! {}),
-        summary.basis.clone(),
-    ]);
+}
+
+fn write_options(summary: &Summary, document: &mut Document) {
+    let language = document.language;
     let rows = summary.options.iter().map(|option| {
-        let label = option.marked_label(language);
+        let label = option.explained_label(language);
         [
             label,
             optional_count_cell(option.lost),

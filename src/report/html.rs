@@ -59,7 +59,8 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
         Block::Table(columns, rows) => render_table(columns, rows),
         Block::Picture => render_picture(report),
         Block::Appendix(text) => format!("<h2 class=\"appendix\">{}</h2>", escape_html(text)),
-        Block::Footer(text) => format!("<footer>{}</footer>", render_sentence(text)),
+        Block::Redaction(text) => format!("<p class=\"names\">{}</p>", render_sentence(text)),
+        Block::Details(_, blocks) => blocks.iter().map(|one| render_block(report, one)).collect(),
     }
 }
 

@@ -2,19 +2,39 @@
 
 use super::ReportContext;
 use super::document::{Block, Column};
+use super::markup::escape_html;
 use crate::language::escape::is_control_or_bidi;
-use crate::language::{Sentence, TextStyle};
+use crate::language::{Sentence, TextStyle, numbers};
 
-/// Returns the report as Markdown.
+/// Returns the report as Markdown. The first page is visible, and each section of the appendix is folded.
 pub(super) fn render(report: &ReportContext<'_>) -> String {
+    let blocks = report.build_document_blocks();
+    let is_appendix = |block: &Block| matches!(block, Block::Appendix(_));
+    let mut pages = blocks.split_inclusive(is_appendix);
     let mut parts = vec![format!("# {}", report.translate("report.title"))];
-    parts.extend(
-        report
-            .build_document_blocks()
-            .iter()
-            .filter_map(|one| render_block(report, one)),
-    );
+    parts.extend(render_blocks(report, pages.next().unwrap_or_default()));
+    let appendix = pages.next().unwrap_or_default();
+    for section in appendix.chunk_by(|_, next| !matches!(next, Block::Heading(_))) {
+        match section {
+            [Block::Heading(title), rest @ ..] => parts.push(render_details(report, title, rest)),
+            _ => parts.extend(render_blocks(report, section)),
+        }
+    }
     parts.join("\n\n") + "\n"
+}
+
+fn render_blocks(report: &ReportContext<'_>, blocks: &[Block]) -> Vec<String> {
+    let blocks = blocks.iter();
+    blocks.filter_map(|one| render_block(report, one)).collect()
+}
+
+/// The empty lines let Markdown within the HTML element be rendered.
+fn render_details(report: &ReportContext<'_>, title: &str, blocks: &[Block]) -> String {
+    let (title, body) = (escape_html(title), render_blocks(report, blocks));
+    format!(
+        "<details>\n<summary>{title}</summary>\n\n{}\n\n</details>",
+        body.join("\n\n")
+    )
 }
 
 fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
@@ -22,14 +42,15 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
         Block::Notice(notice) => format!("> {}", render_sentence(notice)),
         Block::Metadata(about) => {
             let colon = report.translate("verdict.colon");
-            join_lines(about.iter().map(|(label, value)| {
-                format!("- {}{colon}{}", render_text(label), render_text(value))
-            }))
+            let item = |(label, value): &(&str, String)| {
+                format!("{}{colon}{}", render_text(label), render_text(value))
+            };
+            about.iter().map(item).collect::<Vec<_>>().join(" · ")
         }
         Block::Headline(_, headline) => format!("**{}**", render_text(&headline.to_string())),
         Block::Heading(heading) => format!("## {heading}"),
-        Block::Paragraph(paragraph) => render_sentence(paragraph),
-        Block::Prose(prose) => join_lines(prose.lines().map(render_text)),
+        Block::Paragraph(text) | Block::Redaction(text) => render_sentence(text),
+        Block::Prose(prose) => render_prose(prose),
         Block::List(items) => join_lines(
             items
                 .iter()
@@ -40,9 +61,33 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
             let file = report.options.picture.as_ref()?;
             format!("![{}]({file})", report.translate("report.picture"))
         }
+        Block::Details(title, blocks) => render_details(report, title, blocks),
         Block::Appendix(heading) => format!("# {heading}"),
-        Block::Footer(footer) => format!("---\n{}", render_sentence(footer)),
     })
+}
+
+/// Renders the author's text with its paragraphs and line breaks, and without any other markup.
+fn render_prose(prose: &str) -> String {
+    let lines: Vec<String> = prose.lines().map(render_prose_line).collect();
+    let paragraphs = lines.split(String::is_empty);
+    let paragraphs = paragraphs.filter(|lines| !lines.is_empty());
+    let paragraphs: Vec<String> = paragraphs.map(|lines| lines.join("  \n")).collect();
+    paragraphs.join("\n\n")
+}
+
+/// Escapes what would begin a list, a quotation, a heading's underline or a table. Indentation would begin a code block, and is removed.
+fn render_prose_line(line: &str) -> String {
+    let line = render_text(line.trim());
+    let rest = line.trim_start_matches(|c: char| c.is_ascii_digit());
+    let digits = line.strip_suffix(rest).unwrap_or_default();
+    let is_marker = match digits {
+        "" => rest.starts_with(['-', '+', '=', '>', ':']),
+        _ => rest.starts_with(['.', ')']),
+    };
+    match is_marker {
+        true => format!("{digits}\\{rest}"),
+        false => line,
+    }
 }
 
 fn join_lines(lines: impl Iterator<Item = String>) -> String {
@@ -76,6 +121,7 @@ fn render_text(text: &str) -> String {
             false => escape_markdown(word),
         }
     };
+    let text = numbers::with_plain_spaces(text);
     text.split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
 
@@ -135,4 +181,17 @@ fn render_sentence(sentence: &Sentence) -> String {
             TextStyle::Mono => code_span(&span.text),
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::render_prose;
+
+    #[test]
+    fn the_text_of_an_author_keeps_its_lines_and_gains_no_markup() {
+        assert_eq!(
+            render_prose("02:02 down\n===\n\n\n    1. <details>\n> - a"),
+            "02:02 down  \n\\===\n\n1\\. &lt;details>  \n\\> - a"
+        );
+    }
 }

@@ -30,7 +30,6 @@ pub mod script;
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
-use crate::facts;
 use crate::language::Language;
 use crate::language::escape::escape_control_keeping_lines;
 use crate::recovery::Outcome;
@@ -216,11 +215,6 @@ impl<'r> ReportContext<'r> {
         };
         first_page::write_first_page(self, &mut document);
         appendix::write_appendix(self, &mut document);
-        let names = match self.options.with_names {
-            true => "report.with-names",
-            false => "report.without-names",
-        };
-        document.push(Block::Footer(self.language.sentence(names, &facts! {})));
         document.blocks
     }
 }

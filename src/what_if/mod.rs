@@ -4,6 +4,7 @@
 
 pub mod assessment;
 mod basis;
+mod damage;
 pub mod lab;
 pub mod logs;
 pub mod nodes;

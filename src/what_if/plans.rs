@@ -3,6 +3,7 @@
 //! The search starts with the unrepaired store and tries few repairs before many. Each combination is applied to a copy in memory and
 //! recovered by the same code as the store itself. The search ends at the first plan that cannot be improved, or after 32 combinations.
 
+use super::damage::name_damage;
 use super::ranking::{dominates, has_no_avoidable_harm, rank_plans};
 use super::trial::{PlanSimulator, SimulatedPlan, without_files};
 use super::{SimulationError, StartupsByVersion};
@@ -189,6 +190,8 @@ impl PlanSearch<'_> {
         let mut unrepaired = base.plan.clone();
         if let Some(salvager) = self.simulator.broker.salvager() {
             unrepaired.history = salvager.earlier_truncations(original, &request)?;
+            let losses = &unrepaired.first_losses;
+            unrepaired.damage = name_damage(salvager, original, &started.outcome, losses)?;
         }
         let mut repairs = Vec::new();
         let (mut unavoidable, prefers_restore) =

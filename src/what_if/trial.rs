@@ -183,6 +183,7 @@ impl PlanSimulator<'_> {
             prerequisite: impact.prerequisite,
             first_losses,
             history: Vec::new(),
+            damage: Vec::new(),
             basis: None,
             retention: impact.retention,
             paths: advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(edited, request)),

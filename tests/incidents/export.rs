@@ -70,7 +70,7 @@ fn skipped_damage_sets_the_status() {
     overwrite(&store.store.join(LOG), 90, b"#");
     let output = store.run("export");
     assert_eq!(output.status.code(), Some(1));
-    assert!(String::from_utf8_lossy(&output.stderr).contains("1\u{a0}damaged range"));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("1 damaged range"));
 }
 
 /// The offsets of a compacted log have gaps anyway, so only the bytes show the damage.
@@ -78,7 +78,7 @@ fn skipped_damage_sets_the_status() {
 fn skipped_damage_in_a_compacted_log_sets_the_status() {
     let output = incident("kafka-compacted-page").run("export --filter topic:none");
     assert_eq!(output.status.code(), Some(1));
-    assert!(String::from_utf8_lossy(&output.stderr).contains("1\u{a0}damaged range"));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("1 damaged range"));
 }
 
 #[test]
@@ -114,5 +114,5 @@ fn a_very_compressible_record_is_exported_and_an_undecodable_one_is_counted() {
     fs::write(&segment, batch).unwrap();
     let output = store.run("export");
     assert_eq!((output.stdout.len(), output.status.code()), (0, Some(1)));
-    assert!(String::from_utf8_lossy(&output.stderr).contains("1\u{a0}message could not be"));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("1 message could not be"));
 }

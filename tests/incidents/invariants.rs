@@ -1,6 +1,7 @@
 //! Rules that hold for every recorded store, and that need no broker to judge. `failed_reads` has the rule for unreadable files.
 
 use crate::advice::incident;
+use crate::figures::figures_agree;
 use crate::scratch::{Scratch, cases};
 use rayon::prelude::*;
 use serde_json::Value;
@@ -122,11 +123,12 @@ fn export_accounts_for_losses(_: &Scratch, analysis: &Analysis) -> Verdict {
 
 /// One test applies all rules, so that each store is unpacked and analysed once.
 #[test]
-fn status_repair_and_export_hold_for_every_store() {
+fn status_repair_export_and_figures_hold_for_every_store() {
     let rules = [
         status_agrees_with_advice,
         repair_keeps_its_promise,
         export_accounts_for_losses,
+        figures_agree,
     ];
     let archives = fs::read_dir(cases().join("incidents")).unwrap();
     let names: Vec<String> = archives
@@ -138,7 +140,7 @@ fn status_repair_and_export_hold_for_every_store() {
         let analysis = analyse(&store);
         rules.map(|rule| rule(&store, &analysis).map_err(|broken| format!("{name}: {broken}")))
     };
-    let verdicts: Vec<[Verdict; 3]> = names.par_iter().map(judge).collect();
+    let verdicts: Vec<_> = names.par_iter().map(judge).collect();
     let broken: Vec<_> = verdicts
         .iter()
         .flatten()

@@ -164,7 +164,7 @@ fn a_topics_own_limit_does_not_switch_off_the_brokers_retention() {
     let store = incident("kafka-retention-off").with("--broker kafka-3.9.1");
     let output = store.run("plan --sh");
     assert!(
-        stdout(&output).contains("Retention will delete 1\u{a0}log file"),
+        stdout(&output).contains("Retention will delete 1 log file"),
         "{output:?}"
     );
     assert!(!stdout(&output).contains("log.retention."));

@@ -9,6 +9,8 @@ mod export;
 #[cfg(unix)]
 mod failed_reads;
 #[cfg(unix)]
+mod figures;
+#[cfg(unix)]
 mod input;
 #[cfg(unix)]
 mod invariants;

@@ -79,13 +79,20 @@ fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_c
         .collect();
     assert_eq!(headings, ["What happened", "Cause", "Impact", "Action"]);
     assert!(summary.split_whitespace().count() < 450, "{summary}");
+    let (first_screen, _) = summary.split_once("<details>").unwrap();
+    assert!(
+        first_screen.lines().count() <= 36 && !first_screen.contains("| --"),
+        "{first_screen}"
+    );
+    let mut folded = appendix.split("</details>").map(str::trim).skip(1);
+    assert!(folded.all(|part| part.is_empty() || part.starts_with("<details>\n<summary>")));
     assert!(
         summary.contains("commitlog/00000000000000000000"),
         "{summary}"
     );
 
     // More than 10,000 messages are lost, and only a destroyed one may lack its time.
-    let topics = appendix.split("\n## ").nth(1).unwrap();
+    let topics = appendix.split("<details>").nth(1).unwrap();
     let rows: Vec<&str> = topics
         .lines()
         .filter(|line| line.starts_with("| `"))

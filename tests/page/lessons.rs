@@ -1,5 +1,6 @@
 //! Opens each built-in lesson as the page does, and checks its correct answer against the real broker's result.
 
+use crate::support::texts::shows_with;
 use crate::support::{case_of, kafka, root, store_of};
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -10,6 +11,11 @@ use storescope::language::{Language, sentence};
 use storescope::lesson::{Lesson, LocalizedText};
 use storescope::recovery::edit;
 use storescope::store::{Store, StorePath};
+use storescope::view_model::results::consumer_offsets::totals_by_group;
+use storescope::view_model::summary::happened::what_happened;
+use storescope::view_model::summary::summary;
+use storescope::what_if::assessment::AssessmentScope;
+use storescope::{Analysis, facts};
 
 /// The real RocketMQ 4.9.3's result for the one topic of a lesson's store.
 struct BrokerResult(Arc<Value>);
@@ -162,15 +168,7 @@ fn assert_lesson_answer(id: &str, case: &str, real: i64) {
 
     let answer = lesson.correct_answer(&outcome, &positions);
     assert_eq!(answer, Some(real.into()), "{id}: the real broker's");
-    if lesson.answer.starts_with("/losses/") {
-        let shown = recovered.outcome.losses.unwrap().lost_user_messages();
-        let names_both =
-            (lesson.why.in_language(Language::English)).contains(&format!("{shown} lost"));
-        assert!(
-            answer == Some(shown.into()) || names_both,
-            "{id}: the Result tab shows {shown}"
-        );
-    }
+    assert_page_shows_answer(id, real);
     let right = lesson.choices.iter().filter(|choice| choice.is == real);
     assert_eq!(right.count(), 1, "{id}: one choice is right");
     let rule = lesson.rule.as_deref().unwrap();
@@ -187,6 +185,47 @@ fn assert_lesson_answer(id: &str, case: &str, real: i64) {
         );
     }
     assert!(opened.store.get(&StorePath::new("lesson.toml")).is_none());
+}
+
+/// Asserts that the Result tab shows the answer under the name that the question uses. The Result tab counts neither the scanned messages nor
+/// those of one consumer group, so those answers are compared with the Timeline and the Consumers view.
+fn assert_page_shows_answer(id: &str, answer: i64) {
+    let (opened, lesson) = opened(id);
+    let analysis = Analysis::new(
+        opened,
+        &RecoveryOptions::default(),
+        AssessmentScope::default(),
+    );
+    let outcome = analysis.outcome(&mut drop).unwrap();
+    let plans = analysis.plans(&mut drop).unwrap();
+    let summary = summary(&outcome, Some(plans), &[], Language::English);
+    let happened = what_happened(&outcome, Language::English)
+        .unwrap()
+        .to_string();
+    let says = |key| shows_with(&happened, key, &facts! { n = answer, offset = answer });
+    let group = || totals_by_group(analysis.consumer_offsets(&mut drop).unwrap()).remove(0);
+    let is_shown = match lesson.answer.as_str() {
+        losses if losses.starts_with("/losses/") => summary.lost as i64 == answer,
+        "/marks/processOffset/after" => says("happened.scan-to"),
+        "/counts/queueEntriesRebuilt" if answer == 0 => says("happened.no-entries"),
+        "/counts/queueEntriesRebuilt" => says("happened.queue-rebuilt"),
+        "/counts/queueEntriesCut" => says("happened.queue-truncated"),
+        "/counts/indexEntriesRebuilt" => says("happened.index-rebuilt"),
+        "/partitions/0/logEnd/after" => says("happened.truncated") || says("happened.ends"),
+        "/ledger/kept/messages" => {
+            let scans = (outcome.trace.steps.iter()).filter(|step| step.rule == "scan.accepted");
+            let counts = scans.filter_map(|step| step.facts.get("messages")?.as_number());
+            counts.sum::<i64>() == answer
+        }
+        "/positions/groups/0/next/skipped/messages" => group().never as i64 == answer,
+        "/positions/groups/0/diff" => group().waiting == answer,
+        other => panic!("{id}: no view is known to show {other}"),
+    };
+    assert!(
+        is_shown,
+        "{id}: not {answer}: {} {happened}",
+        summary.headline
+    );
 }
 
 /// A custom lesson may have one language, but the built-in ones need both.

@@ -10,6 +10,7 @@ mod capsule;
 mod capsule_schema;
 mod claims;
 mod cli;
+mod damage;
 mod designs;
 mod diagram;
 mod exports;

@@ -441,6 +441,30 @@ fn a_name_cannot_become_a_link_mention_or_control_sequence_in_an_unredacted_repo
     }
 }
 
+#[test]
+fn the_note_on_aliases_comes_first_and_no_alias_poses_as_a_checksum() {
+    let evidence = assessed("crash-crc-last-file");
+    for format in [Format::Html, Format::Markdown] {
+        let options = report_options(format, Language::English);
+        let text = report(evidence.clone(), &options);
+        let note = text.find("This report is redacted").unwrap();
+        assert!(!text[..note].contains("topic-") && !text.contains("number-"));
+        assert!(text.contains("stored (hidden), computed (hidden)"));
+        let with_names = ReportOptions {
+            with_names: true,
+            ..options
+        };
+        let text = report(evidence.clone(), &with_names).replace('`', "");
+        let (_, checksum) = text.split_once("CRC mismatch: stored ").unwrap();
+        assert!(
+            checksum
+                .bytes()
+                .take(8)
+                .all(|byte| byte.is_ascii_hexdigit())
+        );
+    }
+}
+
 /// The report must work from disk, offline and with scripts disabled.
 #[test]
 fn the_document_fetches_nothing_and_runs_nothing() {

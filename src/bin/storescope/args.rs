@@ -107,7 +107,15 @@ impl Args {
 
     /// Starts writing the result, to standard output or to the file that `-o` names.
     pub fn result_writer(&self, status: u8) -> ResultWriter<'_> {
-        ResultWriter::new(self.output_file.as_ref(), status)
+        let is_data = self.json
+            || self.csv
+            || self.excel
+            || self.sh
+            || matches!(
+                self.command,
+                Command::Dump | Command::Export | Command::Report
+            );
+        ResultWriter::new(self.output_file.as_ref(), status).for_text(!is_data)
     }
 
     /// Prints a complete result and returns the exit status.

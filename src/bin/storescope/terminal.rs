@@ -9,6 +9,7 @@ use std::io::{self, BufWriter, StdoutLock, Write};
 use std::process::{self, ExitCode};
 use std::sync::Mutex;
 use storescope::language::escape::escape_control;
+use storescope::language::numbers::with_plain_spaces;
 
 /// The exit status if the arguments are wrong, or something could not be read or written.
 pub const EXIT_FAILED: u8 = 3;
@@ -43,6 +44,8 @@ pub struct ResultWriter<'f> {
     out: io::Result<BufWriter<OutputDestination<'f>>>,
     /// The exit status if the reader closes the pipe early.
     status: u8,
+    /// True if the lines are for reading and searching, and false if they are data that must stay exact.
+    is_text: bool,
 }
 
 impl<'f> ResultWriter<'f> {
@@ -57,12 +60,22 @@ impl<'f> ResultWriter<'f> {
         Self {
             out: sink.map(BufWriter::new),
             status,
+            is_text: false,
         }
+    }
+
+    /// Says whether the result is text for people, in which numbers get plain spaces.
+    pub fn for_text(self, is_text: bool) -> Self {
+        Self { is_text, ..self }
     }
 
     /// Writes one line, with its control characters escaped.
     pub fn write_line(&mut self, line: &str) {
-        self.write(format_args!("{}\n", escape_control(line)));
+        let line = match self.is_text {
+            true => with_plain_spaces(line),
+            false => line.into(),
+        };
+        self.write(format_args!("{}\n", escape_control(&line)));
     }
 
     /// Writes a byte order mark, which tells a spreadsheet that the text is UTF-8.
@@ -132,7 +145,7 @@ pub fn print_error(message: &str) {
 
 /// Prints a line on standard error. A write error is ignored, because it cannot be reported anywhere.
 pub fn print_stderr_line(line: &str) {
-    let _ = writeln!(io::stderr(), "{}", escape_control(line));
+    let _ = writeln!(io::stderr(), "{}", escape_control(&with_plain_spaces(line)));
 }
 
 /// Queues a note for [`print_notes`], unless the same note is already queued.

@@ -1,6 +1,7 @@
 //! Salvages records from a Kafka log directory: exports them, detects earlier truncations, and copies missing batches from a replica.
 
 mod export;
+mod inspect;
 mod log_copy;
 mod repaired_copy;
 mod skipped;
@@ -16,6 +17,7 @@ use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::properties::properties;
 use crate::facts;
 use crate::recovery::history::{MAX_LISTED, PARTITION_LOGGED};
+use crate::recovery::result::damage::RecordInspection;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Facts, Finding, Progress, Severity, server_log};
 use crate::store::{ReadError, Store, StorePath};
@@ -42,6 +44,10 @@ impl Salvager for KafkaSalvager {
         request: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError> {
         truncation::earlier_truncation_findings(store, request)
+    }
+
+    fn inspect_record(&self, bytes: &[u8]) -> RecordInspection {
+        inspect::inspect_record(bytes)
     }
 
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding> {

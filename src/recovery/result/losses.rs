@@ -396,6 +396,18 @@ impl LossCount {
         self.readable.saturating_sub(self.readable_other)
     }
 
+    /// Returns the number of lost user messages that some group has not consumed. It is `None` unless a lost message is known to be
+    /// consumed, because the store may otherwise simply lack committed offsets.
+    pub fn unconsumed(self) -> Option<u64> {
+        (self.consumed > 0).then(|| self.lost_user_messages().saturating_sub(self.consumed))
+    }
+
+    /// Returns the number of lost user messages that no other replica sends again.
+    pub fn permanently_lost_user_messages(self) -> u64 {
+        self.lost_user_messages()
+            .saturating_sub(self.refetched_user_messages())
+    }
+
     /// Returns the number of lost user messages that another replica sends again.
     pub fn refetched_user_messages(self) -> u64 {
         self.refetched.saturating_sub(self.refetched_other)

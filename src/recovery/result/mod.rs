@@ -8,6 +8,7 @@
 //! | [`advice`] | The recommended action. |
 //! | [`amount`] | Quantities of bytes and messages. |
 //! | [`effects`] | What a startup does to applications, apart from losses. |
+//! | [`damage`] | What happened to the bytes of a damaged record. |
 //! | [`losses`] | Lost messages and their counts. |
 //! | [`partition`] | What recovery does to each partition. |
 //! | [`preview`] | An early result for a store of any size. |
@@ -24,6 +25,7 @@ pub(crate) mod advice_reason;
 pub mod amount;
 pub mod basis;
 pub mod check_report;
+pub mod damage;
 pub mod difference;
 pub mod effects;
 pub mod losses;

@@ -2,6 +2,7 @@
 
 use super::advice::AdvisedAction;
 use super::basis::Basis;
+use super::damage::NamedDamage;
 use super::effects::StartupSideEffects;
 use super::losses::{Loss, LossCount};
 use crate::recovery::edit::Edit;
@@ -63,6 +64,9 @@ pub struct Plan {
     /// The findings about truncations that earlier startups made. Only the plan without repairs has them.
     #[serde(default)]
     pub history: Vec<Finding>,
+    /// The kind of damage at the first rejected records and lost messages. Only the plan without repairs has it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub damage: Vec<NamedDamage>,
     /// The premises of the assessment. Only the plan without repairs has them; see [`Basis::of`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub basis: Option<Basis>,
@@ -175,13 +179,11 @@ impl ExpectedPlanResult {
     /// a lower bound if there are [`StartupSideEffects::uncounted_losses`].
     pub fn user_lost(&self) -> Option<u64> {
         let hidden = self.effects.map_or(0, |effects| effects.unlisted_losses());
-        let lost = |losses: LossCount| {
-            losses
-                .lost_user_messages()
-                .saturating_sub(losses.refetched_user_messages())
-        };
-        self.losses
-            .map(|losses| lost(losses).saturating_add(hidden))
+        Some(
+            self.losses?
+                .permanently_lost_user_messages()
+                .saturating_add(hidden),
+        )
     }
 
     /// Returns the number of lost messages, including internal and aborted ones, that no other replica sends again.

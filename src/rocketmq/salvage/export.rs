@@ -265,6 +265,7 @@ impl Exporter<'_> {
             (&mut summary.undecided, form.is_open),
             (&mut summary.still_compressed, message.is_still_compressed),
             (&mut summary.refetched, is_refetched == Some(true)),
+            (&mut summary.rescued, form.has_destroyed_copy),
         ] {
             *count = count.saturating_add(applies.into());
         }

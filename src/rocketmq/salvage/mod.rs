@@ -1,6 +1,7 @@
 //! Gets messages back from a RocketMQ store: by export, after a restart, and from a replica.
 
 mod export;
+mod inspect;
 mod log_copy;
 mod progress;
 mod staged;
@@ -15,6 +16,7 @@ use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogC
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::facts;
 use crate::recovery::history::{LOGGED, MAX_LISTED};
+use crate::recovery::result::damage::RecordInspection;
 use crate::recovery::{Fact, Finding, Progress, Severity, server_log};
 use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::BTreeMap;
@@ -51,6 +53,10 @@ impl Salvager for RocketMqSalvager {
             &truncation,
         )?);
         Ok(findings)
+    }
+
+    fn inspect_record(&self, bytes: &[u8]) -> RecordInspection {
+        inspect::inspect_record(bytes)
     }
 
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding> {

@@ -148,10 +148,10 @@ pub fn tone(value: &Value) -> Tone {
 /// Formats a field's value. For a checksum mismatch, calls `differs` with the stored and the computed checksum.
 pub fn format_value(value: &Value, differs: &impl Fn(&str, &str) -> String) -> String {
     match value {
-        Value::Int(number) => numbers::grouped(*number),
+        Value::Int(number) => numbers::offset(*number),
         Value::Hex(bits) => format!("{bits:08x}"),
         // Brokers write 0 or −1 for "no time".
-        Value::Time(none @ (0 | -1)) => numbers::grouped(*none),
+        Value::Time(none @ (0 | -1)) => numbers::offset(*none),
         Value::Time(ms) => numbers::time(*ms),
         Value::Text(text) => text.clone(),
         Value::Bytes(len) => numbers::bytes(crate::decode::num::long_of(*len)),

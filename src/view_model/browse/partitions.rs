@@ -189,8 +189,8 @@ pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> Part
 
 fn segment_bar(scale: &Scale, (from, to): (i64, i64), tone: Tone, name: &str) -> Bar {
     let (x, width) = scale.pixel_extent(from, to, 2.0);
-    let from = numbers::grouped(from);
-    let to = numbers::grouped(to);
+    let from = numbers::offset(from);
+    let to = numbers::offset(to);
     Bar {
         x,
         width,

@@ -34,7 +34,7 @@ pub fn compared_value(differs: &ComparedVerdictField, language: Language) -> Com
             let shown = |offset: &Option<i64>| match *offset {
                 Some(UNUSED_MARK) => "–".to_owned(),
                 Some(time) if mark.is_time() => language.time(time),
-                Some(offset) => numbers::grouped(offset),
+                Some(offset) => numbers::offset(offset),
                 None => language.text("differs.none").to_owned(),
             };
             ComparedValue {

@@ -311,13 +311,13 @@ pub(crate) fn lay_out_store_map(
             .filter(|(offset, _)| process_offset(now).is_none() && scale.contains(*offset))
             .map(|(offset, step)| {
                 (
-                    marker_line(&scale, offset, PROCESS_OFFSET, numbers::grouped(offset)),
+                    marker_line(&scale, offset, PROCESS_OFFSET, numbers::offset(offset)),
                     step,
                 )
             }),
         process_offset: process_offset(now)
             .filter(|offset| scale.contains(*offset))
-            .map(|offset| marker_line(&scale, offset, PROCESS_OFFSET, numbers::grouped(offset))),
+            .map(|offset| marker_line(&scale, offset, PROCESS_OFFSET, numbers::offset(offset))),
         times: checkpoint_markers(&rising, now, &scale),
         spot: options.chosen.in_log.and_then(spot_of),
         lane,

@@ -7,7 +7,11 @@ use crate::language::{Language, Sentence};
 /// Says how many messages were exported, and what to know before sending them again.
 pub fn sentences(summary: &ExportSummary, language: Language) -> Vec<Sentence> {
     let caveats = [
-        ("exported.destroyed", summary.destroyed),
+        ("exported.rescued", summary.rescued),
+        (
+            "exported.destroyed",
+            summary.destroyed.saturating_sub(summary.rescued),
+        ),
         ("exported.undecoded", summary.undecoded),
         ("exported.damaged", summary.damaged_ranges),
         ("exported.undecided", summary.undecided),

@@ -53,7 +53,7 @@ pub fn describe_losses_in_unlisted_hours(
 
 /// Lists the lost offsets of each queue or partition: `0: 11–15; 3: 7 … 90`. Dots mean that only some offsets in the range are lost.
 pub fn format_lost_offsets(topic: &LostTopic, max_queues: usize, language: Language) -> String {
-    let number = numbers::grouped;
+    let number = numbers::offset;
     let one = |(queue, offsets): (&i32, &LostOffsets)| {
         let (first, last) = (offsets.first, offsets.last);
         let all = last.abs_diff(first).saturating_add(1) == offsets.lost;
@@ -193,6 +193,7 @@ fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Langua
         others = others,
         consumed = count.consumed,
         refetched = count.refetched_user_messages(),
+        rest = count.permanently_lost_user_messages(),
     };
     let intact = match readable {
         0 => "losses.readable-none",

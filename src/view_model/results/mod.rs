@@ -12,6 +12,7 @@
 //! | [`startup_time`] | How long startup takes. |
 //! | [`preview`] | The preview that is shown while the log is scanned. |
 //! | [`verdict`] | Whether the broker starts, and what is truncated or lost. |
+//! | [`reconcile`] | How a view's own figures relate to the summary's. |
 //! | [`overview`] | Data that needs a pass over all steps or files. |
 
 pub mod amounts;
@@ -21,5 +22,6 @@ pub mod losses;
 pub mod overview;
 pub mod plans;
 pub mod preview;
+pub mod reconcile;
 pub mod startup_time;
 pub mod verdict;

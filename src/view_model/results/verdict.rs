@@ -430,10 +430,20 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
     let bytes = |id, key, value: i64, tone| tile(id, key, value, numbers::bytes(value), tone);
     let entries =
         |id, key, value: u64, tone| tile(id, key, long(value), numbers::grouped(long(value)), tone);
-    let lost = outcome
-        .losses
-        .map(|losses| entries("lost", "tile.lost", losses.lost_user_messages(), Tone::Lost));
-    let mut tiles: Vec<StatTile> = lost.into_iter().collect();
+    let mut tiles = Vec::new();
+    if let Some(losses) = outcome.losses {
+        let lost = losses.permanently_lost_user_messages();
+        tiles.push(entries("lost", "tile.lost", lost, Tone::Lost));
+        let refetched = losses.refetched_user_messages();
+        if refetched > 0 {
+            tiles.push(entries(
+                "refetched",
+                "tile.refetched",
+                refetched,
+                Tone::Warn,
+            ));
+        }
+    }
     tiles.extend([
         bytes(
             "verified",

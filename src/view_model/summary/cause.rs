@@ -3,7 +3,7 @@
 //! To explain losses, this module takes the most frequent kind of loss, picks the first lost message of that kind, and looks for the
 //! recovery step or finding that accounts for that message.
 
-use super::{SummaryContext, join_sentences};
+use super::SummaryContext;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Sentence, TextStyle, sentence};
@@ -13,6 +13,7 @@ use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
+use crate::recovery::result::damage::DamageKind;
 use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use crate::recovery::result::outcome::{EndKind, FileFate};
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
@@ -233,11 +234,14 @@ fn explain_lost_message(
             context.sentence(key, position.as_ref()?),
         ))
     };
+    let at_damage = |key| Some(name_damage(context, loss.place.as_ref()).then(at_loss(key)?));
     match loss.fate {
         LossFate::Cut => explain_truncated_message(context, loss).or_else(|| at_loss("cause.cut")),
-        LossFate::Gone => explain_missing_message(context, loss).or_else(|| at_loss("cause.gone")),
+        LossFate::Gone => {
+            explain_missing_message(context, loss).or_else(|| at_damage("cause.gone"))
+        }
         LossFate::Damaged => {
-            explain_missing_file(context, loss).or_else(|| at_loss("cause.damaged"))
+            explain_missing_file(context, loss).or_else(|| at_damage("cause.damaged"))
         }
         LossFate::Undelivered => at_loss("cause.undelivered"),
         LossFate::Cleaned => None,
@@ -408,10 +412,9 @@ fn explain_metadata_truncation(context: &SummaryContext<'_>) -> Option<ProblemEx
     let damage =
         steps.find(|step| step.kind == StepKind::Reject && step.place.as_ref().is_some_and(in_dir));
     let facts = rejected_record_facts(context.outcome, damage?)?;
-    Some(ProblemExplanation::from_finding(
-        matched,
-        context.sentence("cause.metadata", &facts),
-    ))
+    let cause =
+        ProblemExplanation::from_finding(matched, context.sentence("cause.metadata", &facts));
+    Some(name_damage(context, damage?.place.as_ref()).then(cause))
 }
 
 /// Returns the step at which the scan of a commit log meets damage, if recovery truncates anything there.
@@ -448,7 +451,20 @@ fn explain_truncation(
         0 => context.text("cause.truncates"),
         _ => context.sentence("cause.truncates-more", &facts! { n = others }),
     };
-    join_sentences([what, then]).map(ProblemExplanation::from)
+    Some(name_damage(context, step.place.as_ref()).then(what.then(then).into()))
+}
+
+/// Says what happened to the bytes at the location of a step or a loss. The explanation is empty if that is not known.
+fn name_damage(context: &SummaryContext<'_>, place: Option<&Location>) -> ProblemExplanation {
+    let mut known = context.unrepaired.iter().flat_map(|plan| &plan.damage);
+    let named = known.find(|named| Some(&named.place) == place);
+    let sentence = named.map(|named| match named.kind {
+        DamageKind::FlippedBit => context.text("damage.flipped-bit"),
+        DamageKind::CorruptByte => context.text("damage.corrupt-byte"),
+        DamageKind::TornWrite => context.text("damage.torn-write"),
+        DamageKind::Zeros(bytes) => context.count_sentence("damage.zeros", bytes),
+    });
+    sentence.unwrap_or_default().into()
 }
 
 /// Explains a problem other than lost messages or a truncation. The explanation comes from a finding, or else from the advised repair.

@@ -31,9 +31,19 @@ pub fn what_happened(outcome: &Outcome, language: Language) -> Option<Sentence> 
     Some(shutdown.then(recovery_work(outcome, language)))
 }
 
-fn shutdown(outcome: &Outcome, language: Language) -> Option<Sentence> {
+/// Returns true if the broker treats its last shutdown as a crash.
+pub(crate) fn is_crash(outcome: &Outcome) -> bool {
+    shutdown_key(outcome) == Some("happened.crash")
+}
+
+fn shutdown_key(outcome: &Outcome) -> Option<&'static str> {
     let (_, key) = (outcome.trace.steps.iter())
         .find_map(|step| SHUTDOWN_RULES.iter().find(|(rule, _)| step.rule == *rule))?;
+    Some(key)
+}
+
+fn shutdown(outcome: &Outcome, language: Language) -> Option<Sentence> {
+    let key = shutdown_key(outcome)?;
     let mut findings = outcome.findings.iter();
     let is_assumed = findings.any(|finding| MARKER_OMITTED.contains(&finding.id.as_str()));
     let key = format!("{key}{}", if is_assumed { ".assumed" } else { "" });

@@ -2,6 +2,7 @@
 
 mod basis;
 mod cause;
+mod drawback;
 mod fix;
 pub mod happened;
 mod headline;
@@ -44,6 +45,8 @@ pub struct Summary {
     pub conditions: Vec<Sentence>,
     /// One row for each plan, best first. It is empty if the only plan is to start the store as it is.
     pub options: Vec<PlanComparisonRow>,
+    /// The number of user messages that applications lose if the store is started unchanged.
+    pub lost: u64,
     /// Labelled counts, such as lost or redelivered messages, for starting the store unchanged. Counts of zero are left out.
     pub numbers: Vec<(Sentence, u64)>,
     /// The warnings, the most severe first. The first warning of each kind comes before all repetitions.
@@ -62,6 +65,8 @@ pub struct PlanComparisonRow {
     pub lost: Option<u64>,
     pub redelivered: Option<u64>,
     pub is_advised: bool,
+    /// Why this plan ranks lower, if its number of lost messages does not show that.
+    pub drawback: Option<Sentence>,
 }
 
 impl PlanComparisonRow {
@@ -71,6 +76,16 @@ impl PlanComparisonRow {
             true => language.sentence("option.advised", &facts! { label = self.label.to_string() }),
             false => self.label.clone(),
         }
+    }
+
+    /// Returns the marked label, followed by the plan's drawback.
+    pub fn explained_label(&self, language: Language) -> Sentence {
+        let label = self.marked_label(language);
+        let Some(drawback) = &self.drawback else {
+            return label;
+        };
+        let facts = facts! { label = label.to_string(), drawback = drawback.to_string() };
+        language.sentence("option.drawback", &facts)
     }
 }
 
@@ -137,6 +152,7 @@ pub fn summary(
         is_fix_export,
         conditions,
         options,
+        lost: context.lost_user_message_count(),
         numbers: options::impact_counts(&context),
         warnings: warnings::warnings(&context, hazards, explained),
         cause: cause.map(|cause| cause.sentence),
@@ -250,10 +266,7 @@ impl<'r> SummaryContext<'r> {
     /// Counts the user messages that are permanently lost if the store is started unchanged.
     fn lost_user_message_count(&self) -> u64 {
         let effects = self.unrepaired.and_then(|plan| plan.expect.effects);
-        let lost = self
-            .losses
-            .lost_user_messages()
-            .saturating_sub(self.losses.refetched_user_messages());
+        let lost = self.losses.permanently_lost_user_messages();
         lost.saturating_add(effects.unwrap_or_default().unlisted_losses())
     }
 }

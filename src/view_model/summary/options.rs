@@ -1,5 +1,6 @@
 //! The tables of a summary: the plans side by side, and the numbers for starting the store as it is.
 
+use super::drawback::drawback;
 use super::{PlanComparisonRow, SummaryContext};
 use crate::facts;
 use crate::language::Sentence;
@@ -31,6 +32,7 @@ pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComp
             is_advised: index == 0
                 && context.advised_plan().is_some()
                 && (!plan.is_unrepaired() || context.action == AdvisedAction::Start),
+            drawback: drawback(context, plan),
         }
     };
     context.plans.iter().enumerate().map(row).collect()
@@ -69,15 +71,20 @@ pub(super) fn impact_counts(context: &SummaryContext<'_>) -> Vec<(Sentence, u64)
     let effects = effects.unwrap_or_default();
     let is_lossy = losses.lost_user_messages() > losses.refetched_user_messages();
     let if_lossy = |count| if is_lossy { count } else { 0 };
-    // Show the number of unconsumed lost messages only if some lost message is known to be consumed. Otherwise the store may simply lack
-    // committed offsets, and the number would mislead.
-    let unconsumed = match losses.consumed {
+    // The headline also counts messages that the list of losses cannot show, so name both parts.
+    let listed = match effects.unlisted_losses() {
         0 => 0,
-        consumed => losses.lost_user_messages().saturating_sub(consumed),
+        _ => losses.permanently_lost_user_messages(),
     };
     let internal = losses.lost().saturating_sub(losses.lost_user_messages());
     let counts = [
-        ("number.unconsumed", if_lossy(unconsumed)),
+        ("number.listed", listed),
+        ("number.hidden", effects.committed_hidden),
+        ("number.uncounted", effects.uncounted_losses),
+        (
+            "number.unconsumed",
+            if_lossy(losses.unconsumed().unwrap_or(0)),
+        ),
         ("number.consumed", if_lossy(losses.consumed)),
         (
             "number.intact",

@@ -110,7 +110,7 @@ impl SummaryScreen {
         let count = |count: Option<u64>| count.map_or("–".to_owned(), format_count);
         let options = self.summary.options.iter().take(MAX_OPTIONS);
         let rows = options.map(|option| {
-            let label = option.marked_label(self.language);
+            let label = option.explained_label(self.language);
             [
                 label.to_string(),
                 count(option.lost),

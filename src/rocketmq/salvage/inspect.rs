@@ -1,0 +1,41 @@
+//! Inspects one damaged commit log record.
+
+use crate::decode::Cursor;
+use crate::decode::crc::{IEEE, rocketmq_crc32};
+use crate::decode::num::{u32_bits, usize_of};
+use crate::recovery::result::damage::{DamageKind, RecordInspection};
+use crate::rocketmq::format::message::{self, MessageVersion};
+
+/// RocketMQ clears this bit of every checksum.
+const TOP_BIT: u32 = 1 << 31;
+const AFTER_MAGIC: usize = 8;
+
+/// Inspects the record at the start of `bytes`.
+pub(super) fn inspect_record(bytes: &[u8]) -> RecordInspection {
+    let mut cursor = Cursor::whole(bytes);
+    let frame = match message::parse_size_and_magic(&mut cursor, &mut ()) {
+        Ok(frame) if MessageVersion::is_message(frame.magic) => frame,
+        _ => return RecordInspection::default(),
+    };
+    let kind = match message::parse_header_and_body(&mut cursor, None, true, &mut ()) {
+        Ok(head) if !head.body.is_empty() => {
+            let difference = u32_bits(head.body_crc) ^ rocketmq_crc32(head.body);
+            let explain = |bits| DamageKind::from_checksum_difference(IEEE, bits, head.body.len());
+            let variants = [difference, difference ^ TOP_BIT].into_iter();
+            variants
+                .filter(|_| difference != 0)
+                .filter_map(explain)
+                .min()
+        }
+        _ => None,
+    };
+    // If another message begins within the claimed size, the size field is corrupt.
+    let is_plausible = |size: &u64| {
+        let claimed = bytes.get(AFTER_MAGIC..usize_of(*size).min(bytes.len()));
+        claimed.is_some_and(|claimed| message::find_magic(claimed).is_none())
+    };
+    RecordInspection {
+        size: u64::try_from(frame.total_size).ok().filter(is_plausible),
+        kind,
+    }
+}

@@ -1,0 +1,63 @@
+//! Relates a view's own figures to those of the summary. Where two figures differ for a reason, the view names both.
+
+use super::verdict::StatTile;
+use crate::contents::consumer_offsets::ConsumerOffsets;
+use crate::decode::num::long_of;
+use crate::facts;
+use crate::language::{Language, Sentence, numbers};
+use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
+use crate::view_model::Tone;
+
+fn unrepaired(plans: &[Plan]) -> Option<&ExpectedPlanResult> {
+    let plan = plans.iter().find(|plan| plan.is_unrepaired())?;
+    Some(&plan.expect)
+}
+
+/// Returns the number of messages that the summary counts as lost although no row of the losses stands for them, if there are any.
+fn unlisted_losses(plans: &[Plan]) -> Option<u64> {
+    Some(unrepaired(plans)?.effects?.unlisted_losses()).filter(|count| *count > 0)
+}
+
+/// Says that the summary counts more lost messages than the list of losses can show.
+pub fn describe_unlisted_losses(plans: &[Plan], language: Language) -> Option<Sentence> {
+    let facts = facts! { n = unlisted_losses(plans)?, total = unrepaired(plans)?.user_lost()? };
+    Some(language.sentence("reconcile.unlisted", &facts))
+}
+
+/// Returns the tile that completes the timeline's count of lost messages to the summary's.
+pub fn unlisted_losses_tile(plans: &[Plan], language: Language) -> Option<StatTile> {
+    let value = long_of(unlisted_losses(plans)?);
+    Some(StatTile {
+        id: "unlisted",
+        label: language.text("tile.unlisted"),
+        value,
+        shown: numbers::grouped(value),
+        exact: numbers::grouped(value),
+        tone: Tone::Lost,
+    })
+}
+
+/// Names the lost and the redelivered messages that the summary counts, but that the committed offsets of the groups do not show.
+pub fn describe_consumer_totals(
+    offsets: &ConsumerOffsets,
+    plans: &[Plan],
+    language: Language,
+) -> Sentence {
+    let Some(expect) = unrepaired(plans) else {
+        return Sentence::default();
+    };
+    let mut parts = Vec::new();
+    if let Some(lost) = expect.user_lost().filter(|lost| *lost > 0) {
+        parts.push(language.sentence("reconcile.lost", &facts! { n = lost }));
+        let unconsumed = expect.losses.and_then(|losses| losses.unconsumed());
+        parts.extend(
+            unconsumed.map(|n| language.sentence("reconcile.unconsumed", &facts! { n = n })),
+        );
+    }
+    let (total, by_group) = (expect.delivered_twice, offsets.delivered_twice());
+    if let Some(total) = total.filter(|total| *total > by_group) {
+        let facts = facts! { total = total, n = total.saturating_sub(by_group) };
+        parts.push(language.sentence("reconcile.redelivered", &facts));
+    }
+    parts.into_iter().fold(Sentence::default(), Sentence::then)
+}
