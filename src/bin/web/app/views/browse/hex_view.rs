@@ -403,7 +403,7 @@ impl HexView {
             .collect();
         html! {
             <div class="row">
-                <span class="at" title={numbers::grouped(i64::try_from(row.offset).unwrap_or(i64::MAX))}>{ format!("{:08x}", row.offset) }</span>
+                <span class="at" title={numbers::offset(i64::try_from(row.offset).unwrap_or(i64::MAX))}>{ format!("{:08x}", row.offset) }</span>
                 <span class="hexes">{ runs }</span>
                 <span class="ascii">{ &row.text }</span>
             </div>

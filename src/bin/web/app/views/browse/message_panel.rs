@@ -187,7 +187,7 @@ fn render_hex_dump(part: &PayloadPart, bytes: &[u8], id: &str) -> Html {
         <div class="hex wide" id={id.to_owned()} tabindex="0">
             { for rows.iter().map(|row| html! {
                 <div class="row">
-                    <span class="at" title={numbers::grouped(i64::try_from(row.offset).unwrap_or(i64::MAX))}>{ format!("{:08x}", row.offset) }</span>
+                    <span class="at" title={numbers::offset(i64::try_from(row.offset).unwrap_or(i64::MAX))}>{ format!("{:08x}", row.offset) }</span>
                     <span class="hexes">{ for row.runs.iter().map(|run| html! { <span class="run">{ &run.hex }</span> }) }</span>
                     <span class="ascii">{ &row.text }</span>
                 </div>

@@ -229,13 +229,13 @@ fn selected_partition(props: &ViewProps) -> Option<&PartitionFate> {
     })
 }
 
-/// Formats an offset as `4 096`, or as `4 096 → 4 000` if recovery changes it.
+/// Formats an offset as `4096`, or as `4096 → 4000` if recovery changes it.
 fn format_before_after(moved: BeforeAfter) -> String {
     match (moved.before, moved.after) {
         (Some(before), Some(after)) if before != after => {
-            format!("{} → {}", numbers::grouped(before), numbers::grouped(after))
+            format!("{} → {}", numbers::offset(before), numbers::offset(after))
         }
-        (_, Some(at)) | (Some(at), None) => numbers::grouped(at),
+        (_, Some(at)) | (Some(at), None) => numbers::offset(at),
         (None, None) => "–".to_owned(),
     }
 }

@@ -33,7 +33,7 @@ pub fn render_message_link(
     html! {
         <p class="to-message">
             <button class="small" data-message={target.log_offset.to_string()} onclick={move |_| go.emit(Box::new(to.clone()))}>
-                { &target.label }<span class="quiet">{ format!(" @ {}", numbers::grouped(at)) }</span>
+                { &target.label }<span class="quiet">{ format!(" @ {}", numbers::offset(at)) }</span>
             </button>
             if cut { <span class="badge fate-cut">{ props.language.text("row.fate.cut") }</span> }
         </p>
@@ -59,7 +59,7 @@ pub fn render_key_lookup(
             <ol class="found-list">{ for found.found.iter().map(|one| html! {
                 <li data-has-key={one.has_key.to_string()}>
                     if let Some(target) = &one.target { { render_message_link(target, props, go.clone()) } }
-                    else { <code>{ numbers::grouped(one.log_offset) }</code> }
+                    else { <code>{ numbers::offset(one.log_offset) }</code> }
                     <span class={classes!((!one.has_key).then_some("quiet"))}>{ render_reason("found", &one.why, language) }</span>
                 </li>
             }) }</ol>
@@ -91,7 +91,7 @@ fn render_hash_chain(file: &IndexFileSearch, language: Language) -> Html {
                     </tr></thead>
                     <tbody>{ for file.chain.iter().map(|link| html! {
                         <tr class={classes!(link.taken.then_some("taken"))}>
-                            <td class="number">{ numbers::grouped(link.entry.number) }</td>
+                            <td class="number">{ numbers::offset(link.entry.number) }</td>
                             <td>{ language.time(link.time_ms) }</td>
                             <td>{ link.entry.target.as_ref().map(|target| target.label.clone()).unwrap_or_default() }</td>
                             <td>{ render_reason("chain", &link.why, language) }</td>
@@ -121,7 +121,7 @@ pub fn render_pull_result(
             }
             <ol class="found-list">{ for pull.units.iter().map(|unit| html! {
                 <li data-taken={unit.taken.to_string()}>
-                    <span class="no">{ format!("#{} × 20 = {}", unit.entry.number, numbers::grouped(unit.entry.number.saturating_mul(20))) }</span>
+                    <span class="no">{ format!("#{} × 20 = {}", unit.entry.number, numbers::offset(unit.entry.number.saturating_mul(20))) }</span>
                     if let Some(target) = &unit.entry.target { { render_message_link(target, props, go.clone()) } }
                     <span class={classes!((!unit.taken).then_some("quiet"))}>{ render_reason("pulled", &unit.why, language) }</span>
                 </li>

@@ -14,6 +14,7 @@ use storescope::language::{Language, numbers};
 use storescope::view_model::results::consumer_offsets::{
     self, ConsumerFindingGroup, ConsumerOffsetDrawing,
 };
+use storescope::view_model::results::reconcile::describe_consumer_totals;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -51,6 +52,8 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
             let other_node = |ours| {
                 html! { <NodeComparison {ours} options={props.loaded.request.clone()} shown={props.loaded.source.clone()} {language} /> }
             };
+            let plans = props.repair_plans().unwrap_or_default();
+            let totals = describe_consumer_totals(offsets, plans, language);
             let set = filter.clone();
             let oninput = move |event: InputEvent| {
                 set.set(event.target_unchecked_into::<HtmlInputElement>().value());
@@ -58,6 +61,7 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
             html! {
                 <>
                 if has_nodes { { other_node(ours.clone()) } }
+                if !totals.is_empty() { <p class="say" id="positions-totals">{ sentence::render_sentence(&totals) }</p> }
                 { render_group_summary(offsets, language) }
                 { render_findings_by_kind(offsets, props) }
                 <div class="toolbar">
@@ -172,7 +176,7 @@ fn render_group_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
         let ends = ends.get(&(group.topic.as_str(), group.queue_id));
         let why = &group.next.why;
         let next = language.sentence(&format!("next.{}", why.id), &why.facts);
-        let number = |value: Option<i64>| value.map_or_else(|| "–".to_owned(), numbers::grouped);
+        let number = |value: Option<i64>| value.map_or_else(|| "–".to_owned(), numbers::offset);
         html! {
             <tr class={consumer_offsets::resumes_off_committed_offset(group).then_some("moved")} data-group={group.group.clone()} data-next={group.next.offset.map(|offset| offset.to_string())}>
                 <th scope="row"><code>{ &group.group }</code></th>
@@ -248,7 +252,7 @@ fn render_log_queue_index_ends(offsets: &Offsets, language: Language) -> Html {
                 <td><svg class="ruler" viewBox="0 0 1000 20" preserveAspectRatio="none" aria-hidden="true">
                     <rect class="fill-blank" x="0" y="6" width={place.to_string()} height="8" />
                 </svg></td>
-                <td class="number">{ numbers::grouped(end) }</td>
+                <td class="number">{ numbers::offset(end) }</td>
             </tr>
         }
     };
@@ -268,8 +272,8 @@ fn render_queue_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
         html! {
             <tr data-queue={format!("{}/{}", ends.topic, ends.queue_id)}>
                 <th scope="row"><code>{ format!("{}/{}", ends.topic, ends.queue_id) }</code></th>
-                <td class="number">{ numbers::grouped(ends.min_offset) }</td>
-                <td class="number">{ numbers::grouped(ends.max_offset) }</td>
+                <td class="number">{ numbers::offset(ends.min_offset) }</td>
+                <td class="number">{ numbers::offset(ends.max_offset) }</td>
                 <td>
                     { ends.last_update.map(|at| language.time(at)) }
                     { for consumer_offsets::queue_details(ends, language).iter().map(|remark| html! { <p class="quiet">{ sentence::render_sentence(remark) }</p> }) }

@@ -61,13 +61,13 @@ fn render_node_pair(pair: &NodePairComparison, language: Language) -> Html {
             </>
         }
     };
-    let number = |value: Option<i64>| value.map_or_else(|| "–".to_owned(), numbers::grouped);
+    let number = |value: Option<i64>| value.map_or_else(|| "–".to_owned(), numbers::offset);
     let queue = |queue: &QueuePair| {
         html! {
             <tr>
                 <th scope="row"><code>{ format!("{}/{}", queue.topic, queue.queue_id) }</code></th>
-                <td class="number">{ numbers::grouped(queue.left.max_offset) }</td>
-                <td class="number">{ numbers::grouped(queue.right.max_offset) }</td>
+                <td class="number">{ numbers::offset(queue.left.max_offset) }</td>
+                <td class="number">{ numbers::offset(queue.right.max_offset) }</td>
             </tr>
         }
     };

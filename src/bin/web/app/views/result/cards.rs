@@ -59,7 +59,8 @@ fn render_startup_options_card(view: &ViewProps, summary: &Summary) -> Html {
                 <thead><tr><td></td><th scope="col">{ text("diagram.lost") }</th><th scope="col">{ text("result.redelivered") }</th></tr></thead>
                 <tbody>{ for shown.map(|(_, option)| html! {
                     <tr class={classes!(option.is_advised.then_some("advised"))}>
-                        <th scope="row">{ sentence::render_sentence(&option.label) }</th>
+                        <th scope="row">{ sentence::render_sentence(&option.label) }
+                            if let Some(drawback) = &option.drawback { <small class="quiet">{ format!(" · {drawback}") }</small> }</th>
                         <td class={classes!((option.lost > Some(0) && !option.is_advised).then_some("tone-lost"))}>{ format_count(option.lost, view) }</td>
                         <td>{ format_count(option.redelivered, view) }</td>
                     </tr>

@@ -23,6 +23,7 @@ use storescope::view_model::browse::message_filter;
 use storescope::view_model::common::scroll::RowCache;
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::results::losses;
+use storescope::view_model::results::reconcile::describe_unlisted_losses;
 use web_sys::{HtmlInputElement, Url};
 use yew::prelude::*;
 
@@ -394,7 +395,7 @@ impl LossesView {
             <tr key={self.cached_rows.key(number)} class={classes!(is_on.then_some("on"))} aria-rowindex={index} aria-selected={is_on.to_string()}
                 data-fate={loss.fate.as_str()} data-loss={losses::message_label(loss)} onclick={ctx.link().callback(move |_| Msg::Choose(number))}>
                 <td class="c-topic" title={loss.topic.clone()}>{ &loss.topic }</td>
-                <td class="c-queue">{ loss.slot.queue_number() }<span class="quiet">{ " # " }</span>{ numbers::grouped(loss.slot.offset()) }</td>
+                <td class="c-queue">{ loss.slot.queue_number() }<span class="quiet">{ " # " }</span>{ numbers::offset(loss.slot.offset()) }</td>
                 <td class="c-fate"><span class={classes!("badge", format!("loss-{}", loss.fate.as_str()))}>{ losses::loss_kind_label(loss.fate, language) }</span></td>
                 <td class="c-readable">{ language.text(readable_key) }</td>
                 <td class="c-time">{ time.trim_end_matches(" UTC") }</td>
@@ -426,7 +427,9 @@ fn render_other_startup_side_effects(view: &ViewProps) -> Html {
     let items = costs.map(|hazard| {
         html! { <li data-finding={hazard.id.clone()}>{ render_with_glossary_tooltips(&language.finding(hazard), &terms) }</li> }
     });
-    html! { <ul id="besides" class="say">{ for items }</ul> }
+    let unlisted = describe_unlisted_losses(view.repair_plans().unwrap_or_default(), language);
+    let unlisted = unlisted.map(|note| html! { <li>{ sentence::render_sentence(&note) }</li> });
+    html! { <ul id="besides" class="say">{ for unlisted }{ for items }</ul> }
 }
 
 /// Renders a button that toggles these terms in the filter.

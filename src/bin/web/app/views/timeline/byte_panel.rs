@@ -159,7 +159,7 @@ fn render_fields(
                     std::iter::once(field).chain(bytes).collect::<Vec<_>>()
                 });
                 let class = classes!(chosen.then_some("on"), (byte_rows::tone(&row.value) == Tone::Lost).then_some("wrong"));
-                let place = format!("{} + {}", numbers::grouped(i64::try_from(row.start).unwrap_or(i64::MAX)), row.len);
+                let place = format!("{} + {}", numbers::offset(i64::try_from(row.start).unwrap_or(i64::MAX)), row.len);
                 html! {
                     <tr {class} data-field={row.name.clone()}>
                         <th scope="row"><button class={classes!("plain", format!("f{}", at % 6))} aria-pressed={chosen.to_string()} title={place}

@@ -13,6 +13,7 @@ use storescope::recovery::{Finding, Severity};
 use storescope::view_model::compare::release_chips;
 use storescope::view_model::layout::timeline;
 use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope::view_model::results::reconcile::unlisted_losses_tile;
 use storescope::view_model::results::verdict::{ReasonChip, StatTile, Verdict};
 use storescope::view_model::summary::happened::what_happened;
 use yew::prelude::*;
@@ -32,10 +33,11 @@ pub fn render_verdict_details(
         .fold(Sentence::default(), Sentence::then);
     let happened = what_happened(outcome, language)
         .unwrap_or_else(|| Sentence::plain(language.text("result.diagram")));
+    let unlisted = unlisted_losses_tile(view.repair_plans().unwrap_or_default(), language);
     html! {
         <section class="card verdict" id="grounds" aria-labelledby="happened">
             <h2 id="happened">{ render_with_glossary_tooltips(&happened, &view.broker_glossary()) }</h2>
-            <div class="tiles">{ for verdict.tiles.iter().map(render_statistic_tile) }</div>
+            <div class="tiles">{ for verdict.tiles.iter().chain(&unlisted).map(render_statistic_tile) }</div>
             <p><b>{ language.text("verdict.why") }</b>{ " " }{ render_with_glossary_tooltips(&because, &view.broker_glossary()) }</p>
             <div class="chips">
                 { for verdict.chips.iter().map(|chip| render_verdict_reason_chip(chip, link)) }

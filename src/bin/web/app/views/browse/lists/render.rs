@@ -163,7 +163,7 @@ impl QueueOrIndexView {
         html! {
             <tr key={self.cached_rows.key(number)} {class} aria-rowindex={index} aria-selected={on.to_string()} {onclick} data-number={row.number.to_string()}
                 data-wrong={row.wrong.as_ref().map(|why| why.id.clone())}>
-                <td class="c-number">{ numbers::grouped(row.number) }</td>
+                <td class="c-number">{ numbers::offset(row.number) }</td>
                 <td class="c-note" title={title}>{ note }</td>
                 { for row.fields.rows.iter().map(|field| html! {
                     <td class={column_class(&field.name)}>{ byte_rows::format_value(&field.value, &|stored, computed| format!("{stored} {computed}")) }</td>

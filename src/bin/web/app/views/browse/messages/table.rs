@@ -60,7 +60,7 @@ const MESSAGE_COLUMNS: &[Column<Message>] = &[
         head: "messages.queue",
         width: 116,
         cell: |message, _, _| {
-            let offset = numbers::grouped(message.queue_offset);
+            let offset = numbers::offset(message.queue_offset);
             html! { <>{ message.queue }<span class="quiet">{ " # " }</span>{ offset }</> }.into()
         },
     },
@@ -228,11 +228,11 @@ impl MessagesView {
         );
         let place = format!("{} @ {}", row.place.file, row.place.offset);
         let offset = match (&row.what, row.log_offset) {
-            (RowContent::Record(record), _) => numbers::grouped(record.offset),
-            (RowContent::Message(_), Some(offset)) => numbers::grouped(offset),
+            (RowContent::Record(record), _) => numbers::offset(record.offset),
+            (RowContent::Message(_), Some(offset)) => numbers::offset(offset),
             // Show the offset of an end-of-log row only for RocketMQ. For Kafka the value is a position in the diagram, not a partition
             // offset.
-            (RowContent::End(_), Some(offset)) if !has_records => numbers::grouped(offset),
+            (RowContent::End(_), Some(offset)) if !has_records => numbers::offset(offset),
             _ => place.clone(),
         };
         let cells = match &row.what {
@@ -269,7 +269,7 @@ fn batch_cell(batch: &Batch, language: Language) -> Cell {
     let (base, position) = (batch.base_offset, long_of(batch.position));
     let says = html! {
         <>
-        { numbers::grouped(base) }<span class="quiet">{ " @ " }</span>{ numbers::grouped(position) }
+        { numbers::offset(base) }<span class="quiet">{ " @ " }</span>{ numbers::offset(position) }
         if codec != "none" { <span class="quiet">{ format!(" {codec}") }</span> }
         </>
     };

@@ -54,7 +54,7 @@ pub fn render_nearby_records_strip(
             boxes.iter().filter_map(show).collect()
         }
     };
-    let around = fetched.map(|fetched| numbers::grouped(focused_record_start(fetched)));
+    let around = fetched.map(|fetched| numbers::offset(focused_record_start(fetched)));
     html! {
         <div class="zoom" id="zoom">
             <svg width={shown.width.to_string()} height="58" role="group" aria-label={language.text("zoom.head")}>

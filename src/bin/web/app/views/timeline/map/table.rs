@@ -77,7 +77,7 @@ fn render_offset_row(line: &MarkLine, language: Language) -> Html {
     let is_time = line.name.ends_with("Timestamp");
     let value = match line.value {
         Some(time) if is_time => language.time(time),
-        Some(value) => numbers::grouped(value),
+        Some(value) => numbers::offset(value),
         None => language.text("table.not-known").to_owned(),
     };
     html! {
@@ -110,7 +110,7 @@ fn FileRow(RowProps { line, language }: &RowProps<FileLine>) -> Html {
             data-wrote={line.wrote.to_string()} data-deleted={line.deleted.to_string()} data-created={line.created.to_string()}
             data-fate={line.fate.map(map_table::fate_id)}>
             <th scope="row">{ &line.path }</th><td>{ &line.lane }</td>
-            <td class="number">{ numbers::grouped(line.start) }</td><td class="number">{ number(line.size) }</td>
+            <td class="number">{ numbers::offset(line.start) }</td><td class="number">{ number(line.size) }</td>
             <td class="number">{ number(line.wrote) }</td><td>{ fate }</td>
         </tr>
     }
@@ -129,7 +129,7 @@ fn QueueOrIndexRow(RowProps { line, language }: &RowProps<LaneLine>) -> Html {
         language.text("table.not-known").to_owned()
     };
     let offset = if line.known {
-        numbers::grouped(line.log_offset)
+        numbers::offset(line.log_offset)
     } else {
         String::new()
     };
