@@ -37,8 +37,8 @@ impl Log {
             "The log has one corrupt byte. The ",
         );
         starts(
-            self.cause(|log| log[1024..2048].fill(0)),
-            "The log has 1 KiB of zeros. ",
+            self.cause(|log| log[512..1024].fill(0)),
+            "The log has 512 B of zeros. ",
         );
         // Other damage gets no name, and neither does a size that only claims an incomplete record.
         for range in [payload - 5..payload, record + 1..record + 2] {

@@ -116,7 +116,7 @@ lessons! {
     lesson_queues_ahead "07-queues-ahead" "rmq-29-pool-lost" |case| BrokerResult::of(case).missing();
     lesson_index "08-index" "rmq-21-index-destroyed" |case| BrokerResult::of(case).indexed();
     lesson_hole "09-hole" "lesson-hole" |case| sent() - BrokerResult::of(case).read();
-    lesson_clean_flag "10-clean-flag" "lesson-clean-flag" |case| BrokerResult::of(case).missing();
+    lesson_clean_flag "10-clean-flag" "lesson-clean-flag" |case| BrokerResult::of(case).missing() + CORRUPT;
     lesson_kafka_clean_flag "11-kafka-clean-flag" "clean-corrupt-tail" kafka_log_end;
     lesson_kafka_recovery_point "12-kafka-recovery-point" "crc-flip-below-rp" kafka_log_end;
     lesson_kafka_later_segments "13-kafka-later-segments" "crc-flip-first-batch" kafka_log_end;
@@ -135,6 +135,8 @@ const READ: i64 = 10;
 const WATCHED: i64 = 120;
 /// The number of messages in `lesson-page-lost` that the broker keeps without the end of their properties.
 const TORN: i64 = 1;
+/// The number of messages in `lesson-clean-flag` that the broker serves with a corrupt body.
+const CORRUPT: i64 = 1;
 
 /// Opens a lesson as the page does: without a version, and with the lesson file next to the store.
 fn opened(id: &str) -> (OpenedStore, Lesson) {

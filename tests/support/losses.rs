@@ -34,8 +34,9 @@ fn assert_verdict_count(outcome: &Outcome, lost: i64) {
     let last = outcome.map.at(&outcome.trace, u32::MAX);
     let verdict = verdict(outcome, &last, Language::English);
     let headline = verdict.headline.to_string();
-    let tile = verdict.tiles.iter().find(|tile| tile.id == "lost");
-    assert_eq!(tile.map(|tile| tile.value), Some(lost), "{headline}");
+    let tile = |id| Some(verdict.tiles.iter().find(|tile| tile.id == id)?.value);
+    let refetched = tile("refetched").unwrap_or(0);
+    assert_eq!(tile("lost"), Some(lost - refetched), "{headline}");
     let said = format!("The broker will start. {}\u{a0}", numbers::grouped(lost));
     let is_said = headline.starts_with(&said);
     assert!(lost == 0 || is_said, "{lost} are lost: {headline}");

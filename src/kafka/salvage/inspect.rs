@@ -2,7 +2,7 @@
 
 use crate::decode::crc::{CASTAGNOLI, IEEE};
 use crate::decode::num::usize_of;
-use crate::kafka::format::batch::{self, BatchHeader, LOG_OVERHEAD};
+use crate::kafka::format::batch::{self, BatchHeader, HEADER_TO_MAGIC, LOG_OVERHEAD};
 use crate::kafka::format::legacy::LegacyMessage;
 use crate::recovery::result::damage::{DamageKind, RecordInspection};
 
@@ -20,10 +20,11 @@ pub(super) fn inspect_record(bytes: &[u8]) -> RecordInspection {
     match bytes.get(..usize_of(size)) {
         Some(batch) => RecordInspection {
             size: Some(size),
-            kind: explain_checksum(&header, batch),
+            kind: checksum_difference(&header, batch).and_then(|(polynomial, difference, len)| {
+                DamageKind::from_checksum_difference(polynomial, difference, len)
+            }),
         },
-        // If the next batch begins within the claimed size, the length field is corrupt and the batch is not incomplete.
-        None if contains_next_batch(&header, bytes) => RecordInspection::default(),
+        None if has_corrupt_length(&header, bytes) => RecordInspection::default(),
         None => RecordInspection {
             size: Some(size),
             kind: None,
@@ -31,7 +32,8 @@ pub(super) fn inspect_record(bytes: &[u8]) -> RecordInspection {
     }
 }
 
-fn explain_checksum(header: &BatchHeader, bytes: &[u8]) -> Option<DamageKind> {
+/// Returns the checksum's polynomial, the XOR of the stored and the computed checksum, and the number of bytes that it covers.
+fn checksum_difference(header: &BatchHeader, bytes: &[u8]) -> Option<(u32, u32, usize)> {
     let (polynomial, difference, from) = match (header.magic(), header.crc(), header.legacy_crc()) {
         (Ok(2), Ok(stored), _) => (
             CASTAGNOLI,
@@ -44,16 +46,29 @@ fn explain_checksum(header: &BatchHeader, bytes: &[u8]) -> Option<DamageKind> {
         }
         _ => return None,
     };
-    DamageKind::from_checksum_difference(polynomial, difference, bytes.len().checked_sub(from)?)
+    Some((polynomial, difference, bytes.len().checked_sub(from)?))
 }
 
-fn contains_next_batch(header: &BatchHeader, bytes: &[u8]) -> bool {
-    let last = match (header.magic(), header.offset(), header.last_offset_delta()) {
-        (Ok(2), Ok(base), Ok(delta)) => base.saturating_add(delta.into()),
-        (Ok(0 | 1), Ok(offset), _) => offset,
-        _ => return false,
+/// Returns true if the batch is intact when it ends with `bytes`, or if another batch begins within `bytes`.
+fn has_corrupt_length(header: &BatchHeader, bytes: &[u8]) -> bool {
+    /// The offsets of two consecutive batches differ by less than this, unless compaction has removed that many.
+    const MAX_OFFSET_STEP: i64 = 1 << 16;
+    if checksum_difference(header, bytes).is_some_and(|(_, difference, _)| difference == 0) {
+        return true;
+    }
+    let (Ok(offset), Ok(magic)) = (header.offset(), header.magic()) else {
+        return false;
     };
-    let next = last.saturating_add(1).to_be_bytes();
+    let later = offset.saturating_add(1)..offset.saturating_add(MAX_OFFSET_STEP);
     let rest = bytes.get(batch::HEADER..).unwrap_or_default();
-    rest.windows(next.len()).any(|window| window == next)
+    let mut headers = rest
+        .windows(usize_of(HEADER_TO_MAGIC))
+        .map(BatchHeader::new);
+    headers.any(|next| {
+        next.offset().is_ok_and(|offset| later.contains(&offset))
+            && next.magic().is_ok_and(|other| other == magic)
+            && next.length().is_ok_and(|length| {
+                length > 0 && usize_of(length.unsigned_abs().into()) < bytes.len()
+            })
+    })
 }
