@@ -4,7 +4,7 @@ use super::ReportContext;
 use super::document::{Block, Column};
 use super::markup::escape_html;
 use crate::language::escape::is_control_or_bidi;
-use crate::language::{Sentence, TextStyle, numbers};
+use crate::language::{Sentence, TextSpan, TextStyle, numbers};
 
 /// Returns the report as Markdown. The first page is visible, and each section of the appendix is folded.
 pub(super) fn render(report: &ReportContext<'_>) -> String {
@@ -171,16 +171,25 @@ fn code_span(text: &str) -> String {
     format!("`{}`", text.chars().map(shown).collect::<String>())
 }
 
+/// Spans that differ only in their tooltips are joined, because `**a****b**` is not valid emphasis.
 fn render_sentence(sentence: &Sentence) -> String {
-    sentence
-        .0
-        .iter()
-        .map(|span| match span.look {
-            TextStyle::Plain => render_text(&span.text),
-            TextStyle::Strong => format!("**{}**", render_text(&span.text)),
-            TextStyle::Mono => code_span(&span.text),
-        })
-        .collect()
+    let runs = sentence.0.chunk_by(|one, next| one.look == next.look);
+    let render = |run: &[TextSpan]| {
+        let text: String = run.iter().map(|span| span.text.as_str()).collect();
+        match run.first().map(|span| span.look) {
+            Some(TextStyle::Strong) => render_strong(&text),
+            Some(TextStyle::Mono) => code_span(&text),
+            _ => render_text(&text),
+        }
+    };
+    runs.map(render).collect()
+}
+
+/// Markdown does not end emphasis between a punctuation mark and a letter, so a Chinese full stop goes after the emphasis.
+fn render_strong(text: &str) -> String {
+    let words = text.trim_end_matches('。');
+    let stop = text.strip_prefix(words).unwrap_or_default();
+    format!("**{}**{stop}", render_text(words))
 }
 
 #[cfg(test)]
