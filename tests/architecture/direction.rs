@@ -40,7 +40,7 @@ fn code_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
 }
 
 /// Asserts that none of `words` occurs in the code under `folders`, except in the files of `except`.
-fn assert_absent(folders: &[&str], except: &[&str], words: &[&str]) {
+pub fn assert_absent(folders: &[&str], except: &[&str], words: &[&str]) {
     let mut found = Vec::new();
     for (name, text) in folders.iter().flat_map(|folder| sources(folder)) {
         if except.iter().any(|part| name.starts_with(part)) {

@@ -14,3 +14,4 @@ mod third_party_broker;
 mod toy;
 mod unsupported;
 mod version;
+mod writes;

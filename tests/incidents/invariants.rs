@@ -121,6 +121,15 @@ fn export_accounts_for_losses(_: &Scratch, analysis: &Analysis) -> Verdict {
     Ok(true)
 }
 
+/// This rule changes the store and reverts it, so it comes last.
+#[cfg(target_os = "linux")]
+fn every_way_to_repair_agrees(store: &Scratch, analysis: &Analysis) -> Verdict {
+    if action(analysis) != AdvisedAction::Repair {
+        return Ok(false);
+    }
+    crate::repair::all_ways_agree(store, analysis).map(|()| true)
+}
+
 /// One test applies all rules, so that each store is unpacked and analysed once.
 #[test]
 fn status_repair_export_and_figures_hold_for_every_store() {
@@ -129,6 +138,8 @@ fn status_repair_export_and_figures_hold_for_every_store() {
         repair_keeps_its_promise,
         export_accounts_for_losses,
         figures_agree,
+        #[cfg(target_os = "linux")]
+        every_way_to_repair_agrees,
     ];
     let archives = fs::read_dir(cases().join("incidents")).unwrap();
     let names: Vec<String> = archives

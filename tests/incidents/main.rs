@@ -25,6 +25,8 @@ mod live_advice;
 #[cfg(unix)]
 mod reads;
 mod released;
+#[cfg(target_os = "linux")]
+mod repair;
 #[cfg(unix)]
 mod replica_identity;
 #[cfg(unix)]

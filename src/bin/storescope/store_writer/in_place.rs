@@ -159,7 +159,7 @@ fn ensure_same_store(root: &Path, undo: &UndoFile) -> Result<()> {
 fn foreign_change_error(undo: &UndoFile, difference: &str) -> super::Error {
     format!(
         "{} does not fit this store: {difference}; it was written for {}, and cannot be used for another store or after a broker has \
-         changed the files",
+         changed the files; a new repair needs a new undo file",
         undo.path().display(),
         undo.manifest.root
     )

@@ -29,7 +29,7 @@ mod listing;
 mod lock;
 mod path;
 mod preflight;
-#[cfg(all(test, unix))]
+#[cfg(all(test, target_os = "linux"))]
 mod tests;
 mod transition;
 mod undo_file;

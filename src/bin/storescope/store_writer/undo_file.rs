@@ -151,7 +151,7 @@ impl Contents<'_> {
     }
 }
 
-fn add_entry<W: Write>(
+pub(super) fn add_entry<W: Write>(
     zip: &mut ZipArchiveWriter<W>,
     name: &str,
     content: impl FnOnce(&mut dyn Write) -> io::Result<()>,

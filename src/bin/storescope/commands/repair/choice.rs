@@ -10,6 +10,9 @@ use storescope::recovery::result::basis::{Basis, Subject};
 use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::view_model::advice;
 
+/// The findings about a held lock. The files of a running broker show nothing about its next startup.
+const LOCK_FINDINGS: [&str; 2] = ["lock-held", "k-lock-held"];
+
 /// The plan that `--plan` names, or else the advised one.
 pub struct Choice<'a> {
     pub plan: &'a Plan,
@@ -29,6 +32,11 @@ impl<'a> Choice<'a> {
     pub fn make(args: &Args, analysis: &'a Analysis) -> Result<Self> {
         let outcome = with_read_progress(|progress| analysis.outcome(progress));
         let outcome = outcome.map_err(|error| error.to_string())?;
+        let cause = outcome.end.rule.as_ref().map(ToString::to_string);
+        if cause.is_some_and(|id| LOCK_FINDINGS.contains(&id.as_str())) {
+            let why = "a broker or another repair holds the lock of this store; stop it, and run the command again";
+            return Err(why.to_owned().into());
+        }
         let plans = analysis
             .plans(&mut drop)
             .map_err(|error| error.to_string())?;

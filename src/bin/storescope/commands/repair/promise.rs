@@ -123,7 +123,8 @@ impl Promise {
         let lost = as_it_is.and_then(|plan| plan.expect.user_lost());
         // A plan other than the best one may leave damage that the best one repairs.
         let is_incomplete = match AdvisedAction::of(&outcome, Some(plans)) {
-            AdvisedAction::Repair | AdvisedAction::Unknown => self.number == 1,
+            AdvisedAction::Repair => self.number == 1,
+            AdvisedAction::Unknown => true,
             AdvisedAction::Start | AdvisedAction::Configure | AdvisedAction::Restore => false,
         };
         let is_blocked = outcome.end.beside;

@@ -1,0 +1,82 @@
+//! A disk that fails at a chosen operation, and records all of them.
+
+use super::super::disk::{Disk, HostDisk, Operation};
+use std::io;
+use std::path::{Path, PathBuf};
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Fault {
+    /// The process is killed: half of a write arrives, and nothing after it.
+    Kill,
+    /// The disk is full: half of a write arrives, and the program continues.
+    NoSpace,
+    /// The power fails before the next sync, and the operation never reaches the disk although later ones do.
+    LostWrite,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Kind {
+    /// The content or the attributes of the path change.
+    Content,
+    /// The folder of the path gets or loses an entry.
+    Entry,
+    Sync,
+}
+
+#[derive(Default)]
+pub struct FaultyDisk {
+    host: HostDisk,
+    /// The number of the operation that fails, counted from 0.
+    fault: Option<(usize, Fault)>,
+    is_dead: bool,
+    is_power_failing: bool,
+    pub log: Vec<(PathBuf, Kind)>,
+    pub written_bytes: Vec<(PathBuf, usize)>,
+}
+
+impl FaultyDisk {
+    pub fn failing_at(number: usize, fault: Fault) -> Self {
+        Self {
+            fault: Some((number, fault)),
+            ..Self::default()
+        }
+    }
+}
+
+impl Disk for FaultyDisk {
+    fn perform(&mut self, path: &Path, operation: Operation<'_>) -> io::Result<()> {
+        let fault = self.fault.filter(|(number, _)| *number == self.log.len());
+        let kind = match operation {
+            Operation::Sync => Kind::Sync,
+            Operation::Write(..)
+            | Operation::SetLength(_)
+            | Operation::PunchHole(_)
+            | Operation::SetAttributes(_) => Kind::Content,
+            _ => Kind::Entry,
+        };
+        self.log.push((path.to_owned(), kind));
+        self.is_dead |= self.is_power_failing && kind == Kind::Sync;
+        match (fault, &operation) {
+            _ if self.is_dead => return Err(io::Error::other("the process has ended")),
+            (Some((_, Fault::LostWrite)), Operation::Write(..) | Operation::PunchHole(_)) => {
+                self.is_power_failing = true;
+                return Ok(());
+            }
+            (Some((_, fault)), _) => {
+                if let Operation::Write(offset, bytes) = operation {
+                    let half = Operation::Write(offset, &bytes[..bytes.len() / 2]);
+                    self.host.perform(path, half)?;
+                }
+                self.is_dead = fault != Fault::NoSpace;
+                return Err(rustix::io::Errno::NOSPC.into());
+            }
+            (None, Operation::Write(_, bytes)) => {
+                self.written_bytes.push((path.to_owned(), bytes.len()))
+            }
+            // Thousands of real syncs would take minutes. The log shows whether they are in the right places.
+            (None, Operation::Sync) => return path.metadata().map(drop),
+            (None, _) => {}
+        }
+        self.host.perform(path, operation)
+    }
+}

@@ -1,0 +1,265 @@
+//! Whatever operation fails, the store can be completed or reverted exactly.
+
+use super::super::UndoFile;
+use super::super::copy::{Original, write_repaired_copy};
+use super::super::in_place::{complete, revert};
+use super::super::{Listing, Step};
+use super::faults::{Fault, FaultyDisk, Kind};
+use super::fixture::{Fixture, Node, Snapshot, path, repaired_files};
+use rayon::prelude::*;
+use std::fs::{self, File};
+use std::os::unix::fs::FileExt;
+use std::path::Path;
+
+fn healthy() -> FaultyDisk {
+    FaultyDisk::default()
+}
+
+/// The result of an undisturbed repair and revert.
+struct Reference {
+    original: Snapshot,
+    repaired: Snapshot,
+    repair: FaultyDisk,
+    revert: FaultyDisk,
+}
+
+fn reference() -> Reference {
+    let store = Fixture::new();
+    let (mut repairing, mut reverting) = (healthy(), healthy());
+    let original = Snapshot::of(store.root());
+    let undo = store.repair(&mut repairing).unwrap();
+    let repaired = Snapshot::of(store.root());
+    assert!(repaired.files() == repaired_files());
+    revert(&mut reverting, store.root(), &undo).unwrap();
+    Snapshot::of(store.root()).assert_equals(&original, "reverted");
+    Reference {
+        original,
+        repaired: repaired.without_times_and_holes(),
+        repair: repairing,
+        revert: reverting,
+    }
+}
+
+/// Returns each operation number with each fault. Only a change of content can be lost without the ones after it.
+fn faults(disk: &FaultyDisk) -> Vec<(usize, Fault)> {
+    assert!(disk.log.len() > 50);
+    let of_operation = |(number, (_, kind)): (usize, &(_, Kind))| {
+        let lost = (*kind == Kind::Content).then_some(Fault::LostWrite);
+        [Fault::Kill, Fault::NoSpace]
+            .into_iter()
+            .chain(lost)
+            .map(move |fault| (number, fault))
+    };
+    disk.log.iter().enumerate().flat_map(of_operation).collect()
+}
+
+/// Interrupts something at each operation, and then once completes the repair and once reverts it.
+fn assert_recoverable(
+    reference: &Reference,
+    faults: &[(usize, Fault)],
+    interrupt: impl Fn(&Fixture, &mut FaultyDisk) + Sync,
+) {
+    faults.par_iter().for_each(|&(number, fault)| {
+        for completes in [true, false] {
+            let context = format!("{fault:?} at {number}, completes: {completes}");
+            let store = Fixture::new();
+            interrupt(&store, &mut FaultyDisk::failing_at(number, fault));
+            if !store.undo.exists() {
+                assert_untouched_and_repairable(store, reference, &context);
+                break;
+            }
+            let undo = UndoFile::open(&store.undo).unwrap();
+            if completes {
+                complete(&mut healthy(), store.root(), &undo).expect(&context);
+                let repaired = Snapshot::of(store.root()).without_times_and_holes();
+                repaired.assert_equals(&reference.repaired, &context);
+            }
+            revert(&mut healthy(), store.root(), &undo).expect(&context);
+            Snapshot::of(store.root()).assert_equals(&reference.original, &context);
+        }
+    });
+}
+
+/// Before the undo file exists, a kill can leave only an empty lock file, as a killed broker does.
+fn assert_untouched_and_repairable(mut store: Fixture, reference: &Reference, context: &str) {
+    let mut found = Snapshot::of(store.root());
+    let leftover = found.0.remove(Path::new("b/lock"));
+    assert!(leftover.is_none_or(|node| matches!(node, Node::File(.., bytes) if bytes.is_empty())));
+    found
+        .0
+        .insert("b".into(), reference.original.0[Path::new("b")].clone());
+    found.assert_equals(&reference.original, context);
+
+    store.analysed = Listing::read(store.root(), &store.location.directories).unwrap();
+    store.repair(&mut healthy()).expect(context);
+    let mut files = Snapshot::of(store.root()).files();
+    files.remove(Path::new("b/lock"));
+    assert!(files == repaired_files(), "{context}");
+    assert_eq!(
+        fs::read_dir(store.undo.parent().unwrap()).unwrap().count(),
+        2,
+        "{context}"
+    );
+}
+
+#[test]
+fn an_interrupted_repair_can_be_completed_or_reverted() {
+    let reference = reference();
+    assert_recoverable(&reference, &faults(&reference.repair), |store, disk| {
+        let error = store.repair(disk).err().unwrap();
+        if !error.is_store_changed {
+            let mut files = Snapshot::of(store.root()).files();
+            files.remove(Path::new("b/lock"));
+            assert!(files == reference.original.files(), "{error}");
+        }
+    });
+}
+
+#[test]
+fn an_interrupted_revert_can_be_completed_or_reverted() {
+    let reference = reference();
+    assert_recoverable(&reference, &faults(&reference.revert), |store, disk| {
+        let undo = store.repair(&mut healthy()).unwrap();
+        revert(disk, store.root(), &undo).unwrap_err();
+    });
+}
+
+#[test]
+fn an_interrupted_copy_leaves_no_store_that_a_broker_could_start_on() {
+    let copy = |store: &Fixture, disk: &mut FaultyDisk| {
+        let original = Original::OnDisk(&store.location, &store.analysed);
+        let destination = store.undo.with_file_name("copy");
+        let result = write_repaired_copy(disk, &original, &store.steps, &destination, &mut drop);
+        (destination, result)
+    };
+    let (store, mut disk) = (Fixture::new(), healthy());
+    let original = Snapshot::of(store.root());
+    let (destination, result) = copy(&store, &mut disk);
+    result.unwrap();
+    let expected = Snapshot::of(&destination);
+    // The copy follows links, so the folder that `b/index` leads to keeps its file.
+    let mut files = repaired_files();
+    files.insert("b/other-disk/0".into(), vec![13; 5]);
+    assert!(expected.files() == files);
+    let untouched = Path::new("a/untouched");
+    assert!(expected.0[untouched] == original.0[untouched]);
+    let expected = expected.without_times_and_holes();
+
+    let mut faults = faults(&disk);
+    faults.retain(|(_, fault)| *fault != Fault::LostWrite);
+    faults.par_iter().for_each(|&(number, fault)| {
+        let (store, context) = (Fixture::new(), format!("{fault:?} at {number}"));
+        let (destination, result) = copy(&store, &mut FaultyDisk::failing_at(number, fault));
+        Snapshot::of(store.root()).assert_equals(&original, &context);
+        if let Err(error) = result {
+            // Only the last few operations move the finished directories into place.
+            if destination.join("a").exists() || destination.join("b").exists() {
+                assert!(
+                    error.to_string().contains("incomplete"),
+                    "{context}: {error}"
+                );
+                fs::remove_dir_all(&destination).unwrap();
+            }
+            copy(&store, &mut healthy()).1.expect(&context);
+        }
+        let copied = Snapshot::of(&destination).without_times_and_holes();
+        copied.assert_equals(&expected, &context);
+    });
+}
+
+#[test]
+fn the_undo_file_is_synced_first_and_every_change_afterwards() {
+    let (store, mut disk) = (Fixture::new(), healthy());
+    store.repair(&mut disk).unwrap();
+    // The temporary lock file and the time of its folder need not survive a power failure.
+    let lock = store.root().join("b/lock");
+    let first = disk
+        .log
+        .iter()
+        .position(|(path, _)| !path.starts_with(store.root()));
+    let last = disk.log.iter().rposition(|(path, _)| *path == lock);
+    let log = &disk.log[first.unwrap()..last.unwrap()];
+    let (of_undo, of_store) = log.split_at(
+        log.iter()
+            .position(|(path, _)| path.starts_with(store.root()))
+            .unwrap(),
+    );
+
+    let temporary = store.undo.with_added_extension("storescope-unfinished");
+    let folder = store.undo.parent().unwrap().to_owned();
+    let published = [
+        (temporary.clone(), Kind::Sync),
+        (temporary, Kind::Entry),
+        (folder, Kind::Sync),
+    ];
+    assert!(of_undo.ends_with(&published), "{of_undo:?}");
+    for (number, (path, kind)) in of_store.iter().enumerate() {
+        let changed = if *kind == Kind::Entry {
+            path.parent().unwrap()
+        } else {
+            path
+        };
+        let is_synced = of_store[number..].contains(&(changed.to_owned(), Kind::Sync));
+        assert!(
+            is_synced || !changed.is_dir() && *kind == Kind::Entry,
+            "{path:?}"
+        );
+    }
+}
+
+#[test]
+fn new_files_belong_to_the_owner_of_their_neighbours_and_changed_files_keep_their_time() {
+    let store = Fixture::new();
+    let before = Snapshot::of(store.root());
+    store.repair(&mut healthy()).unwrap();
+    let after = Snapshot::of(store.root());
+    let attributes = |snapshot: &Snapshot, path: &str| match snapshot.0[Path::new(path)] {
+        Node::File(attributes, ..) | Node::Folder(attributes) => attributes,
+        Node::Link(_) => panic!("{path} is a link"),
+    };
+    assert_eq!(attributes(&after, "a/log"), attributes(&before, "a/log"));
+    for (new, like) in [
+        ("a/checkpoint", "a/log"),
+        ("a/queues/v/0", "a/log"),
+        ("a/queues/v", "a"),
+    ] {
+        assert_eq!(
+            attributes(&after, new).without_time(),
+            attributes(&before, like).without_time()
+        );
+    }
+    assert!(matches!(after.0[Path::new("b/index")], Node::Link(_)));
+}
+
+#[test]
+fn repairing_one_page_of_a_huge_file_writes_one_page() {
+    let (mut store, mut disk) = (Fixture::new(), healthy());
+    let file = File::create(store.root().join("a/huge")).unwrap();
+    file.set_len(20 << 30).unwrap();
+    file.write_all_at(&[1; 1 << 16], 10 << 30).unwrap();
+    store.analysed = Listing::read(store.root(), &store.location.directories).unwrap();
+    store.steps = vec![Step::Write(
+        path("a/huge"),
+        (10 << 30) + 8192,
+        vec![2; 4096],
+    )];
+    store.repair(&mut disk).unwrap();
+    disk.written_bytes
+        .retain(|(path, _)| path.starts_with(store.root()));
+    assert_eq!(disk.written_bytes, [(store.root().join("a/huge"), 4096)]);
+    assert!(store.undo.metadata().unwrap().len() < 32 << 10);
+}
+
+#[test]
+fn an_undo_file_of_version_1_can_be_applied_and_reverted() {
+    let recorded = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/undo/version-1.zip");
+    let store = Fixture::new();
+    let (original, undo) = (
+        Snapshot::of(store.root()),
+        UndoFile::open(&recorded).unwrap(),
+    );
+    complete(&mut healthy(), store.root(), &undo).unwrap();
+    assert!(Snapshot::of(store.root()).files() == repaired_files());
+    revert(&mut healthy(), store.root(), &undo).unwrap();
+    Snapshot::of(store.root()).assert_equals(&original, "reverted");
+}

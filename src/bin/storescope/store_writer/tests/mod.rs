@@ -1,0 +1,6 @@
+//! Interrupts and fails every operation of a repair in turn, on a small store that has every kind of change.
+
+mod faults;
+mod fixture;
+mod interruptions;
+mod refusals;
