@@ -90,6 +90,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("brokers/archives", "by_content"),
             ("store/archive/zip", "crc decode_to_end"),
             ("store/cache/file", "end_of_data"),
+            ("store/cache/scan_memory", "append"),
             ("store/cache/scans", "read_exact_at"),
             ("store/cache/tail", "end_of_data_expecting_zeros read_exact_at"),
             ("store/stripes/threads", "read_exact_at"),
@@ -121,6 +122,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
         "A failure is the answer to a question, such as whether a file is intact, or becomes the function's own error.",
         &[
+            ("kafka/format/record", "next_fields"),
             ("kafka/open/ids", "is_listed"),
             ("kafka/repairs/mod", "topic_id"),
         ],

@@ -18,10 +18,10 @@ mod invariants;
 mod kafka_production;
 #[cfg(unix)]
 mod live;
-#[cfg(target_os = "linux")]
-mod passes;
 #[cfg(unix)]
 mod live_advice;
+#[cfg(target_os = "linux")]
+mod passes;
 #[cfg(unix)]
 mod reads;
 mod released;
