@@ -22,6 +22,9 @@ pub struct LossFilter {
     pub fate: Option<LossFate>,
     /// Selects only messages that are intact in the input files.
     pub readable: bool,
+    /// Selects only the user messages if it is true, and only the internal and aborted records if it is false.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub user: Option<bool>,
 }
 
 impl LossFilter {
@@ -48,7 +51,8 @@ impl LossFilter {
         let fate = self
             .fate
             .map_or(loss.fate.is_loss(), |fate| fate == loss.fate);
-        fate && (loss.readable || !self.readable) && self.message.matches_loss(loss)
+        let kind = self.user.is_none_or(|user| user == loss.is_user_message());
+        fate && kind && (loss.readable || !self.readable) && self.message.matches_loss(loss)
     }
 }
 

@@ -45,3 +45,5 @@ mod settings;
 mod snapshots;
 #[cfg(unix)]
 mod startup;
+#[cfg(unix)]
+mod timeline;

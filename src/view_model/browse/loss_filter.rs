@@ -3,7 +3,7 @@
 use super::message_filter::{self, FilterFields};
 use crate::contents::loss_table::LossFilter;
 use crate::language::numbers;
-use crate::recovery::result::losses::LossFate;
+use crate::recovery::result::losses::{LossCount, LossFate};
 
 /// The field names that the filter accepts, in the order in which the help lists them.
 pub const LOSS_FIELDS: FilterFields = &[
@@ -24,6 +24,8 @@ pub fn parse(text: &str) -> ParsedLossFilter {
     for word in message_filter::split_terms(text) {
         match word.split_once(':') {
             Some(("is", "readable")) => parsed.filter.readable = true,
+            Some(("is", "user")) => parsed.filter.user = Some(true),
+            Some(("is", "internal")) => parsed.filter.user = Some(false),
             Some(("fate", name)) if parse_fate(name).is_some() => {
                 parsed.filter.fate = parse_fate(name)
             }
@@ -35,6 +37,15 @@ pub fn parse(text: &str) -> ParsedLossFilter {
     let message = message_filter::parse(&of_messages.join(" "), LOSS_FIELDS);
     parsed.filter.message = message.filter;
     parsed.unknown.extend(message.unknown);
+    parsed
+}
+
+/// Parses the filter of the Losses view. If user messages and other records are both lost, the view lists the user messages until the
+/// filter asks for the others.
+pub fn parse_for_view(text: &str, count: &LossCount) -> ParsedLossFilter {
+    let mut parsed = parse(text);
+    let is_mixed = (1..count.lost()).contains(&count.lost_user_messages());
+    parsed.filter.user = parsed.filter.user.or(is_mixed.then_some(true));
     parsed
 }
 
@@ -61,9 +72,12 @@ pub fn has_terms(text: &str, terms: &[String]) -> bool {
 }
 
 /// Adds terms to the filter `text`, or removes them if `text` already contains them all. An added term replaces any other term for the same
-/// field.
+/// field, except that `is:` terms combine.
 pub fn toggle_terms(text: &str, terms: &[String]) -> String {
-    let name = |word: &str| word.split_once(':').map(|(name, _)| name.to_owned());
+    let name = |word: &str| match word.split_once(':')? {
+        ("is", _) => Some(word.to_owned()),
+        (name, _) => Some(name.to_owned()),
+    };
     let others = message_filter::split_terms(text)
         .into_iter()
         .filter(|there| {
@@ -96,6 +110,26 @@ mod tests {
         assert!(parsed.filter.readable && parsed.filter.message.topic.is_some());
         assert_eq!(parsed.filter.message.any.len(), 1);
         assert_eq!(parsed.unknown, ["fate:lost"]);
+    }
+
+    #[test]
+    fn the_view_opens_on_the_user_messages_if_there_are_any() {
+        let user = |text, cut, internal| {
+            let count = LossCount {
+                cut,
+                internal,
+                ..LossCount::default()
+            };
+            parse_for_view(text, &count).filter.user
+        };
+        assert_eq!(user("", 5, 2), Some(true));
+        assert_eq!(user("is:internal", 5, 2), Some(false));
+        assert_eq!([user("", 5, 0), user("", 2, 2)], [None, None]);
+        let readable = ["is:readable".to_owned()];
+        assert_eq!(
+            toggle_terms("is:internal", &readable),
+            "is:internal is:readable"
+        );
     }
 
     #[test]

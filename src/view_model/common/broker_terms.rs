@@ -4,6 +4,11 @@ use crate::language::Language;
 use crate::recovery::Outcome;
 use crate::recovery::result::outcome::BrokerUsed;
 
+/// Returns true for a topic or partition that the broker keeps for itself, including RocketMQ's retry topics. Views fold these.
+pub fn is_internal_topic(name: &str) -> bool {
+    crate::recovery::replay::lane::is_internal_topic(name)
+}
+
 /// Returns the variant of a text key for the outcome's broker, or the key itself if there is no variant.
 pub fn broker_specific_text_key(outcome: &Outcome, key: &str, language: Language) -> String {
     key_for_broker(&outcome.broker, key, language)

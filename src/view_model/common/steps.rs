@@ -102,8 +102,13 @@ pub struct StepGroup {
 /// Finds the sequences of repetitive recovery steps that the list collapses into one row each, in order and without overlap. The step
 /// `deciding`, which decides the verdict, is never part of a group.
 pub fn find_repetitive_step_groups(trace: &Trace, deciding: u32) -> Vec<StepGroup> {
+    find_groups_among(&trace.steps, deciding)
+}
+
+/// Finds the groups of repetitive steps in a part of a trace.
+pub(crate) fn find_groups_among(steps: &[Step], deciding: u32) -> Vec<StepGroup> {
     let mut output = Vec::new();
-    let mut rest = trace.steps.as_slice();
+    let mut rest = steps;
     while let Some(first) = rest.first() {
         let len = leading_step_group_length(rest, deciding);
         if len >= MIN_GROUP_STEPS {

@@ -101,6 +101,24 @@ impl DiagramData {
         }
     }
 
+    /// Returns the number of user messages that each topic loses, as the diagram shows it. The user's own topics come first, and those that
+    /// lose nothing are left out.
+    pub fn user_losses_by_topic(&self, outcome: &Outcome) -> Vec<(&str, u64)> {
+        let mut topics: BTreeMap<&str, u64> = BTreeMap::new();
+        for (name, row) in self.losses.rows.iter().filter(|(_, row)| row.user > 0) {
+            let partition = name
+                .rsplit_once('-')
+                .filter(|_| outcome.broker.has_records());
+            let lost = topics
+                .entry(partition.map_or(name, |(topic, _)| topic))
+                .or_default();
+            *lost = lost.saturating_add(row.user);
+        }
+        let mut topics: Vec<_> = topics.into_iter().collect();
+        topics.sort_by_key(|(topic, lost)| (is_internal_topic(topic), Reverse(*lost)));
+        topics
+    }
+
     /// Returns a linear scale for the zoomed range `window`. Without a window, returns a scale for the entire log, with axis breaks.
     pub fn scale(&self, layout: &TimelineLayout, window: Option<(i64, i64)>, width: f64) -> Scale {
         match window {

@@ -14,6 +14,7 @@ use crate::facts;
 use crate::language::numbers;
 use crate::recovery::result::amount::BeforeAfter;
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
+use crate::view_model::browse::partitions::deciding_step;
 use crate::view_model::common::broker_terms::broker_text;
 use crate::view_model::common::scale::Scale;
 
@@ -386,10 +387,14 @@ fn partition_row(
         scale: partition.scale(&spans, area.scale.width),
         ..*area
     };
-    if step.is_some_and(|step| !partition.is_reached_by(step)) {
-        spans
-            .iter_mut()
-            .for_each(|span| span.paint = Paint::NotReached);
+    if let Some(step) = step {
+        let deciding = (partition.fate).and_then(|fate| deciding_step(input.outcome, fate));
+        let is_undecided = deciding.is_some_and(|deciding| step < deciding);
+        for span in &mut spans {
+            if !partition.is_reached_by(step) || is_undecided && span.paint.is_loss() {
+                span.paint = Paint::NotReached;
+            }
+        }
     }
     spans.sort_by_key(|span| span.paint.is_loss());
     let (band, y) = (track.band, track.band.baseline());
@@ -430,7 +435,7 @@ fn partition_row(
     elements.extend(
         partition
             .log_end_offset()
-            .map(|end| text("mono", track.right() + 8.0, y, end.to_string())),
+            .map(|end| text("mono log-end", track.right() + 8.0, y, end.to_string())),
     );
     elements
 }

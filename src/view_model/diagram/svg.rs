@@ -145,7 +145,7 @@ pub(super) fn centred_text(
 }
 
 /// Estimates the width of a label in pixels. The estimate tends to be too wide rather than too narrow.
-pub(super) fn text_width(text: &str) -> f64 {
+pub fn text_width(text: &str) -> f64 {
     text.chars().map(letter_width).sum()
 }
 
@@ -157,7 +157,7 @@ fn letter_width(letter: char) -> f64 {
 }
 
 /// Shortens a name to `width` pixels by leaving out its middle, so that both the topic and the queue number remain.
-pub(super) fn shorten_to_width(name: &str, width: f64) -> String {
+pub fn shorten_to_width(name: &str, width: f64) -> String {
     const TAIL_LETTERS: usize = 4;
     if text_width(name) <= width {
         return name.to_owned();

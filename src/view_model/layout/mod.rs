@@ -10,6 +10,8 @@
 //! | [`phase_strip`] | The progress strip above the map. |
 //! | [`replay`] | Computes the map at any step. |
 //! | [`selection`] | The selected step and keyboard navigation. |
+//! | [`partition_steps`] | The groups and phases of a recovery with many partitions. |
+//! | [`animation`] | The frames of the playback. |
 //! | [`step_changes`] | What a step changed on the map. |
 //! | [`log_bars`] | The row of the log. |
 //! | [`lanes`] | The rows of queues and index files. |
@@ -18,12 +20,14 @@
 //! | [`readout`] | The texts of the crosshair and of a selected range. |
 //! | [`map_table`] | The map as a table of exact numbers. |
 
+pub mod animation;
 pub mod close_up;
 pub mod lane_filter;
 pub mod lanes;
 pub mod log_bars;
 pub mod magnifier;
 pub mod map_table;
+pub mod partition_steps;
 pub mod phase_strip;
 pub mod readout;
 pub mod replay;

@@ -1,8 +1,8 @@
 //! Lays out the progress bar (strip) above the store diagram. The bar has one section for each phase of startup, and phases with more steps
 //! are wider.
 
-use crate::recovery::Trace;
 use crate::recovery::replay::rule::Phase;
+use crate::recovery::{Step, Trace};
 use crate::view_model::common::scale::{to_float, to_int};
 use serde::{Deserialize, Serialize};
 
@@ -27,12 +27,18 @@ const MAX_STRIP_WIDTH: f64 = 8192.0;
 
 /// Returns the sections in the order of the steps, without positions. A phase that is entered twice gets two sections.
 pub fn phases(trace: &Trace) -> Vec<PhaseSection> {
+    phases_by(trace, |step| step.phase)
+}
+
+/// Returns the sections as [`phases`] does, but lets `phase_of` choose the phase of each step.
+pub(super) fn phases_by(trace: &Trace, phase_of: impl Fn(&Step) -> Phase) -> Vec<PhaseSection> {
     let mut all_sections: Vec<PhaseSection> = Vec::new();
     for step in &trace.steps {
+        let phase = phase_of(step);
         match all_sections.last_mut() {
-            Some(last) if last.phase == step.phase => last.last = step.number,
+            Some(last) if last.phase == phase => last.last = step.number,
             _ => all_sections.push(PhaseSection {
-                phase: step.phase,
+                phase,
                 x: 0.0,
                 width: 0.0,
                 first: step.number,
@@ -122,7 +128,6 @@ pub use self::{PhaseSection as Section, lay_out_sections as sections, step_x as 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::Step;
     use crate::view_model::fixture;
 
     #[test]

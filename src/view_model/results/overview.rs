@@ -2,8 +2,9 @@
 
 use super::verdict::VerdictData;
 use crate::recovery::Outcome;
-use crate::view_model::common::steps::{self, StepGroup};
-use crate::view_model::layout::phase_strip::{self, PhaseSection};
+use crate::view_model::common::steps::StepGroup;
+use crate::view_model::layout::partition_steps;
+use crate::view_model::layout::phase_strip::PhaseSection;
 use crate::view_model::layout::timeline::TimelineLayout;
 use serde::{Deserialize, Serialize};
 
@@ -23,8 +24,8 @@ impl Overview {
         let basis = VerdictData::new(outcome, &last);
         Self {
             ground: TimelineLayout::new(outcome, &last),
-            runs: steps::find_repetitive_step_groups(&outcome.trace, basis.deciding),
-            phases: phase_strip::phases(&outcome.trace),
+            runs: partition_steps::step_groups(outcome, basis.deciding),
+            phases: partition_steps::startup_phases(outcome),
             basis,
         }
     }

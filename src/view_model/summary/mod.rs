@@ -2,6 +2,7 @@
 
 mod basis;
 mod cause;
+mod consequence;
 mod drawback;
 mod fix;
 pub mod happened;
@@ -12,6 +13,7 @@ mod warnings;
 
 pub use basis::stated_premises;
 pub(crate) use cause::UNREACHABLE_FINDINGS;
+pub use consequence::consequence;
 pub use fix::plan_conditions;
 
 use super::Tone;

@@ -211,9 +211,26 @@ impl LoadedStore {
         matches!(self.source, StoreSource::Own(_)) && self.opened.capsule.is_none()
     }
 
-    /// Returns false for an exported analysis that omits the files. Nothing can then be repaired or exported.
+    /// Returns false for an exported analysis that omits the files. Nothing can then be repaired, exported or simulated again.
     pub fn has_file_contents(&self) -> bool {
         (self.opened.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole)
+    }
+
+    /// Returns false for a redacted capsule, which has no bytes of the store at all.
+    pub fn has_any_bytes(&self) -> bool {
+        (self.opened.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole || capsule.with_names)
+    }
+
+    /// Returns true if a view applies to this store. For example, an edited copy has no view of repair plans.
+    pub fn has_view(&self, view: View) -> bool {
+        match view {
+            View::Partitions => !self.outcome.partitions.is_empty(),
+            View::Lesson => self.opened.lesson.is_some(),
+            View::Plans => self.request.has_no_store_edits(),
+            View::Messages | View::Queues | View::Index | View::Bytes => self.has_any_bytes(),
+            View::Lab => self.has_file_contents(),
+            _ => true,
+        }
     }
 
     /// Returns the view that opens first. A sample with a lesson opens at its quiz question, so that the result is not given away.
@@ -225,17 +242,16 @@ impl LoadedStore {
         }
     }
 
-    /// Returns the views of a page section that apply to this store. For example, an edited copy has no view of repair plans.
+    /// Returns the views of a page section that apply to this store.
     pub fn available_views_in_section(
         &self,
         section: sections::PageSection,
     ) -> impl Iterator<Item = View> {
-        section.views().iter().copied().filter(|view| match view {
-            View::Partitions => !self.outcome.partitions.is_empty(),
-            View::Lesson => self.opened.lesson.is_some(),
-            View::Plans => self.request.has_no_store_edits(),
-            _ => true,
-        })
+        section
+            .views()
+            .iter()
+            .copied()
+            .filter(|view| self.has_view(*view))
     }
 
     /// Returns the view to show: the requested one, or the timeline if the requested view does not apply to this store.

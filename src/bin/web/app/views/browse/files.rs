@@ -211,6 +211,9 @@ fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
             });
         })
     };
+    if !loaded.has_file_contents() {
+        return html! {};
+    }
     let n = props.files.len();
     let key = if n == 1 {
         "files.without.one"

@@ -44,12 +44,14 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
         .and_then(|release| Some((release, background.by_release.get(release)?)));
     html! {
         <div class="view releases-view" id="releases-view" data-beside={chosen.clone()}>
-            <p class="say">{ sentence::render_sentence(&lead) }</p>
-            <div class="toolbar">
-                { render_release_selector(chosen.as_deref(), &props.view) }
-                { render_run_progress(props) }
-                { render_run_all_button(props) }
-            </div>
+            if props.view.loaded.has_file_contents() {
+                <p class="say">{ sentence::render_sentence(&lead) }</p>
+                <div class="toolbar">
+                    { render_release_selector(chosen.as_deref(), &props.view) }
+                    { render_run_progress(props) }
+                    { render_run_all_button(props) }
+                </div>
+            }
             { render_release_groups(chosen.as_deref(), props) }
             { match known {
                 Some((release, Ok(comparison))) => render_side_by_side(&current_release_label(&props.view), &ComparedRecovery {
@@ -77,7 +79,8 @@ fn requested_release(view: &ViewProps) -> Option<String> {
     let is_of_family = requested
         .split_once('-')
         .is_some_and(|(own, _)| own == family);
-    (is_of_family && requested != current_release(view)).then(|| requested.to_owned())
+    (is_of_family && view.loaded.has_file_contents() && requested != current_release(view))
+        .then(|| requested.to_owned())
 }
 
 /// Returns the full name of the shown release.

@@ -6,7 +6,7 @@ use storescope::recovery::Step;
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side::{self, DivergentStep, RecoveryComparison};
 use storescope::view_model::navigation::route::{Navigation, Route};
-use storescope::view_model::results::verdict;
+use storescope::view_model::summary::consequence;
 use yew::prelude::*;
 
 /// The right column: its label, its comparison with the shown recovery, and the route that opens it, if there is one.
@@ -34,8 +34,7 @@ pub fn render_side_by_side(left: &str, other: &ComparedRecovery<'_>, view: &View
     } else {
         language.plain("beside.differs", &facts! { n = n })
     };
-    let amounts = loaded.basis.amounts;
-    let headline = verdict::headline(&loaded.outcome, &amounts, language);
+    let headline = consequence(&loaded.outcome, language);
     let mut group = "";
     html! {
         <>
@@ -47,7 +46,7 @@ pub fn render_side_by_side(left: &str, other: &ComparedRecovery<'_>, view: &View
             <tbody>
                 <tr data-line="verdict">
                     <th scope="row">{ language.text("beside.verdict") }</th>
-                    <td>{ sentence::render_sentence(&headline) }</td><td>{ sentence::render_sentence(&comparison.headline(language)) }</td>
+                    <td>{ sentence::render_sentence(&headline) }</td><td>{ sentence::render_sentence(&consequence(&comparison.outcome, language)) }</td>
                 </tr>
                 { for lines.iter().map(|line| {
                     let is_new = std::mem::replace(&mut group, line.group) != line.group;

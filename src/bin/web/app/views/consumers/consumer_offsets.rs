@@ -4,13 +4,14 @@ use super::other_node::NodeComparison;
 use crate::app::input;
 use crate::app::views::result::check;
 use crate::app::views::{ViewProps, sentence};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use storescope::contents::consumer_offsets::{
     ConsumerOffsets as Offsets, GroupProgress, QueueEnds,
 };
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, numbers};
+use storescope::view_model::common::broker_terms::is_internal_topic;
 use storescope::view_model::results::consumer_offsets::{
     self, ConsumerFindingGroup, ConsumerOffsetDrawing,
 };
@@ -68,7 +69,7 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
                     <label>{ language.text("positions.filter") }
                         <input id="positions-filter" value={(*filter).clone()} spellcheck="false" {oninput} /></label>
                 </div>
-                { render_group_table(offsets, &filter, language) }
+                { render_group_tables(offsets, &filter, language) }
                 { render_log_queue_index_ends(offsets, language) }
                 { render_queue_table(offsets, &filter, language) }
                 { render_offset_files(offsets, language) }
@@ -85,11 +86,25 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
     }
 }
 
+/// Returns the groups that consume one of the user's topics. The others are the broker's own.
+fn user_groups(offsets: &Offsets) -> BTreeSet<&str> {
+    let of_users = offsets
+        .groups
+        .iter()
+        .filter(|row| !is_internal_topic(&row.topic));
+    of_users.map(|row| row.group.as_str()).collect()
+}
+
 /// Renders a table with the totals of each consumer group. If every group has only one queue, the table would repeat
 /// the main table and is omitted.
 fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
-    let all = consumer_offsets::totals_by_group(offsets);
+    let mut all = consumer_offsets::totals_by_group(offsets);
     if all.len() == offsets.groups.len() {
+        return html! {};
+    }
+    let user_groups = user_groups(offsets);
+    all.retain(|totals| user_groups.contains(totals.group));
+    if all.is_empty() {
         return html! {};
     }
     let (groups, hidden) = first_matching_rows(&all, |_| true);
@@ -115,9 +130,21 @@ fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
     }
 }
 
-/// Renders the first finding of each kind, with the others of that kind collapsed under it.
+/// Renders the first finding of each kind, with the others of that kind collapsed under it. The user's groups come first.
 fn render_findings_by_kind(offsets: &Offsets, props: &ViewProps) -> Html {
-    let (incidents, others) = consumer_offsets::incidents(offsets, props.language);
+    let (mut incidents, others) = consumer_offsets::incidents(offsets, props.language);
+    let user_groups = user_groups(offsets);
+    for incident in &mut incidents {
+        incident.findings.sort_by_cached_key(|finding| {
+            let fact = |name| finding.facts.get(name).map(ToString::to_string);
+            let is_internal =
+                fact("group").is_some_and(|group| !user_groups.contains(group.as_str()));
+            (
+                is_internal,
+                fact("queue").is_some_and(|queue| is_internal_topic(&queue)),
+            )
+        });
+    }
     let incident = |incident: ConsumerFindingGroup<'_>| {
         let (first, more) = incident.findings.split_first()?;
         let n = facts! { n = more.len() };
@@ -154,24 +181,47 @@ fn render_omitted_row_count(hidden: usize, language: Language) -> Html {
     }
 }
 
-fn render_group_table(offsets: &Offsets, filter: &str, language: Language) -> Html {
+/// Renders the offsets in the user's topics, and folds those in retry and internal topics below them.
+fn render_group_tables(offsets: &Offsets, filter: &str, language: Language) -> Html {
     if offsets.groups.is_empty() {
         return html! { <p class="say"><b>{ language.text("positions.none") }</b></p> };
     }
+    let matching = (offsets.groups.iter())
+        .filter(|row| row.group.contains(filter) || row.topic.contains(filter));
+    let (internal, user): (Vec<_>, Vec<_>) =
+        matching.partition(|row| is_internal_topic(&row.topic));
+    html! {
+        <>
+        { render_legend(language) }
+        { render_group_table("positions-groups", &user, offsets, language) }
+        if !internal.is_empty() {
+            <details open={user.is_empty()}>
+                <summary>{ language.plain("positions.internal", &facts! { n = internal.len() }) }</summary>
+                { render_group_table("positions-internal", &internal, offsets, language) }
+            </details>
+        }
+        </>
+    }
+}
+
+fn render_group_table(
+    id: &'static str,
+    groups: &[&GroupProgress],
+    offsets: &Offsets,
+    language: Language,
+) -> Html {
     let ends: BTreeMap<(&str, i32), &QueueEnds> = offsets
         .topics
         .iter()
         .map(|ends| ((ends.topic.as_str(), ends.queue_id), ends))
         .collect();
     // Groups whose offset is affected by recovery come first.
-    let (moved, others): (Vec<_>, Vec<_>) = offsets
-        .groups
+    let (moved, others): (Vec<_>, Vec<_>) = groups
         .iter()
+        .copied()
         .partition(|group| consumer_offsets::resumes_off_committed_offset(group));
     let sorted = [moved, others].concat();
-    let (rows, hidden) = first_matching_rows(&sorted, |row| {
-        row.group.contains(filter) || row.topic.contains(filter)
-    });
+    let (rows, hidden) = first_matching_rows(&sorted, |_| true);
     let row = |group: &&GroupProgress| {
         let ends = ends.get(&(group.topic.as_str(), group.queue_id));
         let why = &group.next.why;
@@ -194,8 +244,8 @@ fn render_group_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
     };
     html! {
         <>
-        { render_legend(language) }
-        <table class="list" id="positions-groups" data-rows={offsets.groups.len().to_string()}>
+        <div class="wide-table" tabindex="0" role="region" aria-label={language.text("nav.positions")}>
+        <table class="list group-offsets" {id} data-rows={groups.len().to_string()}>
             <thead><tr>
                 { for COLUMNS.map(|(column, class)| html! {
                     <th scope="col" {class}>{ language.find(&format!("positions.{column}")).unwrap_or_default() }</th>
@@ -203,6 +253,7 @@ fn render_group_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
             </tr></thead>
             <tbody>{ for rows.into_iter().map(row) }</tbody>
         </table>
+        </div>
         { render_omitted_row_count(hidden, language) }
         </>
     }
@@ -267,8 +318,10 @@ fn render_log_queue_index_ends(offsets: &Offsets, language: Language) -> Html {
 }
 
 fn render_queue_table(offsets: &Offsets, filter: &str, language: Language) -> Html {
-    let (rows, hidden) = first_matching_rows(&offsets.topics, |row| row.topic.contains(filter));
-    let row = |ends: &QueueEnds| {
+    let mut queues: Vec<&QueueEnds> = offsets.topics.iter().collect();
+    queues.sort_by_key(|ends| is_internal_topic(&ends.topic));
+    let (rows, hidden) = first_matching_rows(&queues, |row| row.topic.contains(filter));
+    let row = |ends: &&QueueEnds| {
         html! {
             <tr data-queue={format!("{}/{}", ends.topic, ends.queue_id)}>
                 <th scope="row"><code>{ format!("{}/{}", ends.topic, ends.queue_id) }</code></th>

@@ -25,7 +25,8 @@ use storescope::view_model::layout::log_bars::short_name;
 use storescope::view_model::layout::timeline;
 use storescope::view_model::navigation::lab::{self, SuggestedLabAction};
 use storescope::view_model::navigation::route::{Navigation, Route, View};
-use storescope::view_model::results::{plans, verdict};
+use storescope::view_model::results::plans;
+use storescope::view_model::summary::consequence;
 use storescope::what_if::WhatIf;
 use web_sys::{Element, HtmlElement, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -286,14 +287,13 @@ impl DamageSimulatorView {
             loaded, language, ..
         } = props;
         let language = *language;
-        let amounts = loaded.basis.amounts;
-        let headline = verdict::headline(&loaded.outcome, &amounts, language);
+        let headline = consequence(&loaded.outcome, language);
         let before = self.before.as_ref().map(|before| {
             let rows = lab::main_differences(before, language);
             let row = |row: &ComparedValue| html! { <li><span>{ &row.label }</span>{ " " }<s>{ &row.left }</s>{ " → " }<b>{ &row.right }</b></li> };
             html! {
                 <>
-                <p id="lab-before"><b>{ language.text("lab.as-it-was") }</b>{ " " }{ sentence::render_sentence(&before.headline(language)) }</p>
+                <p id="lab-before"><b>{ language.text("lab.as-it-was") }</b>{ " " }{ sentence::render_sentence(&consequence(&before.outcome, language)) }</p>
                 if rows.is_empty() { <p class="quiet" id="lab-same">{ language.text("lab.same") }</p> }
                 else { <ul id="lab-differs" data-differs={rows.len().to_string()}>{ for rows.iter().map(row) }</ul> }
                 </>

@@ -10,9 +10,9 @@ use storescope::language::Sentence;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::basis::Basis;
 use storescope::view_model::Tone;
+use storescope::view_model::common::broker_terms::broker_specific_text_key;
 use storescope::view_model::compare::release_chips;
 use storescope::view_model::navigation::route::{Navigation, View};
-use storescope::view_model::results::verdict;
 use storescope::view_model::summary::{self, Summary};
 use yew::prelude::*;
 
@@ -43,15 +43,31 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
     let line = |id: &'static str, label: &'static str, text: Option<&Sentence>| {
         text.map(|text| html! { <p {id}><b>{ language.text(label) }</b>{ " " }{ sentence::render_sentence(text) }</p> })
     };
+    let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
+    // What a crash may have kept from the disk qualifies the advice to start. Beside any other advice it is background.
+    let unflushed = basis
+        .unflushed_after
+        .filter(|_| summary.action != AdvisedAction::Start)
+        .map(|time| {
+            let key = broker_specific_text_key(&view.loaded.outcome, "basis.unflushed", language);
+            language.sentence(&key, &facts! { time = time })
+        });
+    let (background, conditions): (Vec<_>, Vec<_>) =
+        (summary.conditions.iter()).partition(|condition| Some(*condition) == unflushed.as_ref());
     let details = html! {
         <>
-            if let Some(branches) = &summary.branches { <p id="branches">{ sentence::render_sentence(branches) }</p> }
-            { render_replicas_prompt(view) }
+            <div class="branches">
+                if let Some(branches) = &summary.branches { <p id="branches">{ sentence::render_sentence(branches) }</p> }
+                { render_replicas_prompt(view, &basis) }
+            </div>
             { line("cause", "banner.cause", summary.cause.as_ref()) }
             { line("fix", "banner.fix", summary.fix.as_ref()) }
-            { for summary.conditions.iter().map(|condition| html! { <p class="condition">{ sentence::render_sentence(condition) }</p> }) }
+            { for conditions.into_iter().map(|condition| html! { <p class="condition">{ sentence::render_sentence(condition) }</p> }) }
             { render_release_prompt(view) }
-            <p id="basis" class="quiet"><b>{ language.text("banner.basis") }</b>{ " " }{ sentence::render_sentence(&summary.basis) }</p>
+            <details id="basis">
+                <summary>{ language.text("banner.assumptions") }</summary>
+                { for [&summary.basis].into_iter().chain(background).map(|line| html! { <p>{ sentence::render_sentence(line) }</p> }) }
+            </details>
         </>
     };
     // Omit the button for the best repair plan if the analysis is incomplete, because no plan is recommended then.
@@ -95,7 +111,7 @@ fn render_banner_without_advice(view: &ViewProps) -> Html {
     } = view;
     let headline = match loaded.request.has_no_store_edits() {
         true => Sentence::plain(language.text("advice.working")),
-        false => verdict::headline(&loaded.outcome, &loaded.basis.amounts, *language),
+        false => summary::consequence(&loaded.outcome, *language),
     };
     html! {
         <section class={banner_classes(Tone::Plain)} aria-labelledby="verdict">
@@ -134,13 +150,9 @@ fn render_plan_button(view: &ViewProps) -> Html {
 }
 
 /// Offers to say whether the node has replicas, if the answer decides the action or has already been given. This is the page's `--replicas`.
-fn render_replicas_prompt(view: &ViewProps) -> Html {
+fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
     let chosen = view.route.asked.replicas;
-    if chosen.is_none()
-        && !Basis::of(&view.loaded.outcome, view.repair_plans())
-            .role
-            .is_decisive
-    {
+    if chosen.is_none() && !basis.role.is_decisive || !view.loaded.has_file_contents() {
         return html! {};
     }
     let button = |id: &'static str, label: &'static str, copies: u32| {

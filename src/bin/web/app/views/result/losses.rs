@@ -1,6 +1,7 @@
 //! The Losses view lists every message that consumers will not receive, with the reason and whether it can still be read.
 //! The list can be downloaded, unredacted, for resending the messages.
 
+use super::lost_topics::{render_filter_toggle, render_losses_by_topic};
 use crate::app::query;
 use crate::app::views::widgets::download;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
@@ -19,7 +20,6 @@ use storescope::recovery::result::outcome::LARGE_LOG_BYTES;
 use storescope::report::loss_export::ExportFormat;
 use storescope::store::ReadError;
 use storescope::view_model::browse::loss_filter::{self, ParsedLossFilter};
-use storescope::view_model::browse::message_filter;
 use storescope::view_model::common::scroll::RowCache;
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::results::losses;
@@ -72,9 +72,6 @@ pub struct LossesView {
 /// A row count that fills any screen, assumed until the real total is known.
 const ASSUMED_ROWS: u64 = 10_000;
 
-/// The maximum number of hours that are listed separately for a topic.
-const MAX_HOURS: usize = 12;
-
 const COLUMNS: [(&str, &str); 7] = [
     ("c-topic", "messages.topic"),
     ("c-queue", "messages.queue"),
@@ -111,7 +108,9 @@ impl Component for LossesView {
 
     fn changed(&mut self, ctx: &Context<Self>, old: &ViewProps) -> bool {
         let now = ctx.props();
-        if now.route.filter(View::Losses) != old.route.filter(View::Losses) {
+        if now.route.filter(View::Losses) != old.route.filter(View::Losses)
+            || now.loaded.outcome.losses != old.loaded.outcome.losses
+        {
             self.apply_filter(ctx);
         }
         true
@@ -186,7 +185,7 @@ impl Component for LossesView {
             <div class="view losses-view" id="losses-view" data-lost={count.lost().to_string()}>
                 <p class="say" id="losses-sum">{ sentence::render_sentence(&losses::describe_totals(Some(count), &loaded.outcome.broker, *language)) }</p>
                 { render_other_startup_side_effects(ctx.props()) }
-                { self.render_losses_by_topic(ctx) }
+                { render_losses_by_topic(ctx.props(), &self.topics, self.lists_user_messages(ctx)) }
                 { self.render_toolbar(ctx) }
                 if let Some(error) = &self.read_error { <p class="say problem-inline" role="alert">{ describe_read_error(error, *language) }</p> }
                 { self.render_table(ctx) }
@@ -233,7 +232,9 @@ impl LossesView {
     }
 
     fn apply_filter(&mut self, ctx: &Context<Self>) {
-        self.parsed = loss_filter::parse(ctx.props().route.filter(View::Losses));
+        let ViewProps { loaded, route, .. } = ctx.props();
+        let count = loaded.outcome.losses.unwrap_or_default();
+        self.parsed = loss_filter::parse_for_view(route.filter(View::Losses), &count);
         self.search = self.search.wrapping_add(1);
         self.at = None;
         self.cached_rows = RowCache::default();
@@ -241,6 +242,12 @@ impl LossesView {
             let count = self.scroll.visible_rows(ASSUMED_ROWS).count;
             self.request_rows(ctx, 0, count);
         }
+    }
+
+    /// Returns false if the table lists only internal and aborted records.
+    fn lists_user_messages(&self, ctx: &Context<Self>) -> bool {
+        let count = ctx.props().loaded.outcome.losses.unwrap_or_default();
+        self.parsed.filter.user != Some(false) && count.lost_user_messages() > 0
     }
 
     fn filter(&self) -> Box<LossFilter> {
@@ -274,7 +281,8 @@ impl LossesView {
             let input: HtmlInputElement = event.target_unchecked_into();
             Msg::Filter(input.value())
         });
-        let only = |word: String, label: &str| render_filter_toggle(&[word], label, ctx);
+        let only =
+            |word: String, label: &str| render_filter_toggle(&[word], html! { label }, ctx.props());
         let count = ctx.props().loaded.outcome.losses.unwrap_or_default();
         let fates = LossFate::ALL
             .into_iter()
@@ -296,37 +304,6 @@ impl LossesView {
         }
     }
 
-    /// Renders the losses by topic and by hour. Each number is a button that filters the list.
-    fn render_losses_by_topic(&self, ctx: &Context<Self>) -> Html {
-        let language = ctx.props().language;
-        let one = |topic: &LostTopic| {
-            let word = message_filter::format_term("topic", &topic.topic);
-            let hours = topic.hours.iter().take(MAX_HOURS);
-            let hours = hours.map(|(hour, lost)| {
-                let time = numbers::time(*hour);
-                let label = format!("{} · {lost}", time.get(..16).unwrap_or(&time));
-                render_filter_toggle(&[word.clone(), loss_filter::hour_term(*hour)], &label, ctx)
-            });
-            let counted = facts! { lost = topic.lost, readable = topic.readable };
-            let rest = losses::describe_losses_in_unlisted_hours(topic, MAX_HOURS, language);
-            html! {
-                <tr>
-                    <th scope="row">{ render_filter_toggle(std::slice::from_ref(&word), &topic.topic, ctx) }</th>
-                    <td class="number">{ language.plain("losses.of-topic", &counted) }</td>
-                    <td>
-                        { for hours }
-                        if let Some(rest) = rest { <span class="quiet">{ rest }</span> }
-                    </td>
-                </tr>
-            }
-        };
-        html! {
-            <div class="lost-topics" tabindex="0" role="region" aria-label={language.text("losses.topics")}>
-                <table class="list" id="lost-topics"><tbody>{ for self.topics.iter().map(one) }</tbody></table>
-            </div>
-        }
-    }
-
     /// Renders the download button. It asks for confirmation first, because the file contains real topics and keys.
     fn render_download_button(&self, ctx: &Context<Self>) -> Html {
         let (link, language) = (ctx.link(), ctx.props().language);
@@ -344,7 +321,7 @@ impl LossesView {
             },
             other => html! {
                 <>
-                <button id="losses-export" class="small" disabled={self.total == 0} onclick={to(DownloadState::Confirming)}>{ language.text("losses.export") }</button>
+                <button id="losses-export" class="small" disabled={self.total == 0 || !self.lists_user_messages(ctx)} onclick={to(DownloadState::Confirming)}>{ language.text("losses.export") }</button>
                 if *other == DownloadState::Saved { <span class="quiet" role="status">{ language.text("losses.exported") }</span> }
                 if let DownloadState::Failed(why) = other { <span class="problem-inline" role="alert">{ why }</span> }
                 </>
@@ -427,19 +404,18 @@ fn render_other_startup_side_effects(view: &ViewProps) -> Html {
     let items = costs.map(|hazard| {
         html! { <li data-finding={hazard.id.clone()}>{ render_with_glossary_tooltips(&language.finding(hazard), &terms) }</li> }
     });
+    let items: Vec<Html> = items.collect();
     let unlisted = describe_unlisted_losses(view.repair_plans().unwrap_or_default(), language);
-    let unlisted = unlisted.map(|note| html! { <li>{ sentence::render_sentence(&note) }</li> });
-    html! { <ul id="besides" class="say">{ for unlisted }{ for items }</ul> }
-}
-
-/// Renders a button that toggles these terms in the filter.
-fn render_filter_toggle(words: &[String], label: &str, ctx: &Context<LossesView>) -> Html {
-    let text = ctx.props().route.filter(View::Losses);
-    let next = loss_filter::toggle_terms(text, words);
-    let is_on = loss_filter::has_terms(text, words);
     html! {
-        <button class="small" aria-pressed={is_on.to_string()} data-only={words.join(" ")}
-            onclick={ctx.link().callback(move |_| Msg::Filter(next.clone()))}>{ label }</button>
+        <>
+        { for unlisted.map(|note| html! { <p class="say">{ sentence::render_sentence(&note) }</p> }) }
+        if !items.is_empty() {
+            <details id="besides" class="say">
+                <summary>{ language.plain("losses.side-effects", &facts! { n = items.len() }) }</summary>
+                <ul>{ for items }</ul>
+            </details>
+        }
+        </>
     }
 }
 

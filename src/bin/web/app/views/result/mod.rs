@@ -4,6 +4,7 @@ pub mod banner;
 mod cards;
 pub mod check;
 pub mod losses;
+mod lost_topics;
 mod manual_edits;
 pub mod plans;
 mod replicas;

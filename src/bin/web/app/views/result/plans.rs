@@ -8,6 +8,7 @@ use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::{ViewProps, sentence};
 use storescope::facts;
 use storescope::language::Sentence;
+use storescope::recovery::Fact;
 use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::report::script::{FILE, Script};
 use storescope::view_model::navigation::route::{Navigation, View};
@@ -173,13 +174,19 @@ impl PlanCard<'_> {
                     <ul class="to-do">{ for plan_text::instructions(plan, language).iter().map(|line| html! { <li>{ render_with_glossary_tooltips(line, &terms) }</li> }) }</ul>
                 }
                 <p>{ render_with_glossary_tooltips(&join_sentences(&reasons), &terms) }</p>
-                if !costs.is_empty() { <p class="quiet">{ render_with_glossary_tooltips(&join_sentences(&costs), &terms) }</p> }
+                if !costs.is_empty() {
+                    <details open={is_best || self.number == 0}>
+                        <summary>{ language.text("plans.costs") }</summary>
+                        <ul class="costs">{ for costs.iter().map(|cost| html! { <li>{ render_with_glossary_tooltips(cost, &terms) }</li> }) }</ul>
+                    </details>
+                }
                 if !plan.log.is_empty() {
                     <details>
                         <summary>{ language.text("plans.expect-log") }</summary>
                         <ul class="log">{ for plan.log.iter().map(|line| html! { <li><code>{ &line.text }</code></li> }) }</ul>
                     </details>
                 }
+                if is_best && self.number == 0 { { render_repair_command(&props.view) } }
                 if !plan.needs_a_backup() && !plan.is_unrepaired() && props.view.loaded.has_file_contents() {
                     <div class="row">{ self.render_timeline_button(&props.view) }{ self.render_script_button(open_script, props) }{ self.render_archive_button(props) }</div>
                     if **open_script == Some(self.number) { { self.render_script(props) } }
@@ -273,6 +280,18 @@ impl PlanCard<'_> {
             None => html! { <p class="quiet">{ language.text("beside.stopped") }</p> },
         }
     }
+}
+
+/// Renders the command that applies the advised plan on the broker's host, with the options that the user has chosen on the page.
+fn render_repair_command(view: &ViewProps) -> Html {
+    let request = &view.loaded.request;
+    let broker = (request.release.iter()).map(|release| format!(" --broker {release}"));
+    let replicas = (request.replicas.iter()).map(|copies| format!(" --replicas {copies}"));
+    let options: String = broker.chain(replicas).collect();
+    let usage = view
+        .language
+        .sentence("plans.repair", &facts! { options = Fact::word(options) });
+    html! { <p id="repair-command">{ sentence::render_sentence(&usage) }</p> }
 }
 
 fn render_script_usage(view: &ViewProps) -> Html {

@@ -43,7 +43,7 @@ pub fn render_header(
                 { render_version_picker(loaded, route, language, link) }
                 <button id="export" aria-haspopup="dialog" onclick={link.callback(|_| AppMsg::SetDialog(Some(Dialog::Export)))}>{ text("export.open") }</button>
                 <button id="open-other" onclick={home} title={text("action.open.title")}>{ text("action.open") }</button>
-                { render_menu(switches, language, link) }
+                { render_menu(loaded, switches, language, link) }
             } else {
                 <div class="grow"></div>
                 { switches }
@@ -103,7 +103,12 @@ fn render_version_picker(
     }
 }
 
-fn render_menu(switches: Html, language: Language, link: &Scope<App>) -> Html {
+fn render_menu(
+    loaded: &LoadedStore,
+    switches: Html,
+    language: Language,
+    link: &Scope<App>,
+) -> Html {
     let item = |id: &'static str, label: &'static str, key: &'static str, dialog: Dialog| {
         html! { <button {id} onclick={link.callback(move |_| AppMsg::SetDialog(Some(dialog)))}>{ language.text(label) }if !key.is_empty() { <kbd>{ key }</kbd> }</button> }
     };
@@ -112,7 +117,7 @@ fn render_menu(switches: Html, language: Language, link: &Scope<App>) -> Html {
             <summary id="menu" class="button" aria-label={language.text("header.menu")} title={language.text("header.menu")}>{ "⋯" }</summary>
             <div class="card" onclick={|_| close_menu()}>
                 { item("inventory-open", "inventory.open", "", Dialog::Files) }
-                { item("settings-open", "settings.open", "s", Dialog::Settings) }
+                if loaded.has_file_contents() { { item("settings-open", "settings.open", "s", Dialog::Settings) } }
                 { item("palette-open", "header.palette", "Ctrl K", Dialog::Palette) }
                 { item("keys", "action.keys", "?", Dialog::Help) }
                 <div class="switches">{ switches }</div>

@@ -144,6 +144,7 @@ impl Component for OpenStoreScreen {
                 .then(|| {
                     let link = ctx.link().clone();
                     let is_unmodified = ctx.props().view.loaded.request.has_no_store_edits();
+                    let has_files = ctx.props().view.loaded.has_file_contents();
                     let is_small = BackgroundSimulationQueue::should_auto_compare_releases(
                         &ctx.props().view.loaded,
                     );
@@ -155,7 +156,7 @@ impl Component for OpenStoreScreen {
                         if is_unmodified {
                             link.send_message(Msg::Background(BackgroundRunMsg::Plans));
                         }
-                        if is_small {
+                        if is_small && has_files {
                             link.send_message(Msg::Background(BackgroundRunMsg::All));
                         }
                     })
@@ -401,7 +402,7 @@ fn action_for_key(event: &KeyboardEvent, props: &OpenStoreScreenProps) -> Option
         _ if props.dialog.is_some() => None,
         "c" => Some(Msg::Copy(clipboard::value_to_copy())),
         "C" => Some(Msg::Copy(clipboard::row_to_copy())),
-        "s" => Some(Msg::Toggle(Dialog::Settings)),
+        "s" if props.view.loaded.has_file_contents() => Some(Msg::Toggle(Dialog::Settings)),
         digit => {
             let section = PageSection::ALL.get(digit.parse::<usize>().ok()?.checked_sub(1)?)?;
             props

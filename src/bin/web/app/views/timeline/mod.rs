@@ -225,7 +225,7 @@ impl Component for TimelineView {
                 | TimelineMsg::Message(_)
                 | TimelineMsg::ByMessage { .. }
         ) {
-            self.playback.stop();
+            self.playback.stop(loaded);
             // When the user selects a step, switch the side panel from the sample's description to the explanation of that step.
             if self.panel == SidePanel::Story {
                 self.panel = SidePanel::Rule;
@@ -234,7 +234,7 @@ impl Component for TimelineView {
         match msg {
             TimelineMsg::Select(step) => return self.select_step(ctx, step),
             TimelineMsg::Watch(step) => {
-                self.playback.stop();
+                self.playback.stop(loaded);
                 return self.select_step(ctx, step);
             }
             TimelineMsg::Move(to) => return self.move_selection(ctx, to),
@@ -263,24 +263,27 @@ impl Component for TimelineView {
                 self.window = steps::extend_rendered_rows(&self.window, by, self.rows.len());
             }
             TimelineMsg::CatchUp => self.reveal_selected_step(),
-            TimelineMsg::Play if self.playback.is_playing() => self.playback.stop(),
+            TimelineMsg::Play if self.playback.is_playing() => self.playback.stop(loaded),
             TimelineMsg::Play => {
-                if self
-                    .playback
-                    .next_frame_navigation(loaded, &self.rows)
-                    .is_none()
-                {
+                if self.playback.is_at_end(loaded) {
                     self.move_selection(ctx, StepMove::First);
                 }
                 self.schedule_tick(ctx);
             }
-            TimelineMsg::Tick => match self.playback.next_frame_navigation(loaded, &self.rows) {
+            TimelineMsg::Tick => match self.playback.advance(loaded, &self.rows) {
+                // The frames of one step all have the same route.
+                Some(Navigation::Step(step))
+                    if step == self.playback.selected && self.playback.inside.is_none() =>
+                {
+                    self.sync_with_route(ctx);
+                    self.schedule_tick(ctx);
+                }
                 Some(go) => {
                     ctx.props().go.emit(go);
                     self.schedule_tick(ctx);
                     return false;
                 }
-                None => self.playback.stop(),
+                None => self.playback.stop(loaded),
             },
             TimelineMsg::Speed(speed) => self.playback.speed = speed.min(SPEEDS.len() - 1),
             TimelineMsg::Faster(faster) => {
@@ -382,6 +385,7 @@ impl Component for TimelineView {
                 ctx.props().request_offsets.emit(());
                 self.update_consumer_resume_offsets(ctx);
             }
+            TimelineMsg::Show(SidePanel::Bytes) if !loaded.has_any_bytes() => return false,
             TimelineMsg::Show(panel) => self.show_panel(ctx, panel),
             TimelineMsg::Record(place) => {
                 self.field = None;
@@ -463,6 +467,7 @@ impl Component for TimelineView {
             window,
             self.width,
         );
+        let has_bytes = shown.loaded.has_any_bytes();
         let dragging = self.drag.is_some().then_some("dragging");
         let links = || {
             place.map_or_else(Html::default, |place| {
@@ -493,7 +498,7 @@ impl Component for TimelineView {
                                     if self.is_laid_out() { <Probe view={ctx.props().clone()} area={self.map_area.clone()} {scale} /> }
                                 </div>
                                 { for self.unmodified.as_ref().map(|plain| plain.render(&shown, window)) }
-                                { render_nearby_records_strip(&shown, self.records.as_ref(), picked, &link.callback(TimelineMsg::Record)) }
+                                if has_bytes { { render_nearby_records_strip(&shown, self.records.as_ref(), picked, &link.callback(TimelineMsg::Record)) } }
                                 { render_step_legend(language) }
                             </div>
                         </div>
@@ -516,7 +521,7 @@ impl Component for TimelineView {
                                 { self.render_tab(SidePanel::Story, "story.label", "tab-story", language, link) }
                             }
                             { self.render_tab(SidePanel::Rule, "why.head", "tab-why", language, link) }
-                            { self.render_tab(SidePanel::Bytes, "bytes.bytes", "tab-bytes", language, link) }
+                            if has_bytes { { self.render_tab(SidePanel::Bytes, "bytes.bytes", "tab-bytes", language, link) } }
                         </div>
                         <div role="tabpanel" id="side-panel">
                             { match self.panel {

@@ -1,14 +1,16 @@
 //! Tracks the playback position in the recovery and the state of the store at that position, and advances the position during playback.
 //!
 //! Inside a step that reads many messages, playback can stop at any message. These stops are called sub-steps. A worker computes them on
-//! demand, and until they arrive, the store is shown as it was before the step.
+//! demand, and until they arrive, the store is shown as it was before the step. Any other scan, truncation or rebuild is played in
+//! interpolated frames, at which playback cannot stop.
 
 use crate::app::state::LoadedStore;
 use gloo::timers::callback::Timeout;
+use std::collections::VecDeque;
 use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::recovery::replay::sub_steps::{RunOfMessages, SubStepRange, SubSteps};
 use storescope::view_model::common::steps::{self, StepRow};
-use storescope::view_model::layout::selection::{self, StepMove};
+use storescope::view_model::layout::animation::{self, Frame, GROWTH_MS};
 use storescope::view_model::navigation::route::Navigation;
 
 /// The state of the timeline's player.
@@ -21,6 +23,8 @@ pub struct Playback {
     sub_steps: SubStepRequestState,
     pub speed: usize,
     playing: Option<Timeout>,
+    /// The frame that is shown, and those that remain of its row in the list of steps.
+    frames: VecDeque<Frame>,
 }
 
 /// The state of the request for the sub-steps (the states after single messages) in one range of the log.
@@ -40,8 +44,8 @@ pub const SPEEDS: [(f64, &str); 5] = [
     (4.0, "4×"),
     (8.0, "8×"),
 ];
-const STEP_MS: f64 = 800.0;
-const SUB_STEP_MS: f64 = 70.0;
+/// How long the end of a step is shown after its messages, in milliseconds at normal speed.
+const STEP_MS: u32 = 900;
 /// The approximate number of frames in which one step's messages are played.
 const FRAMES_PER_STEP: usize = 24;
 /// Playback goes through a step message by message only for stores up to this size, because computing those states repeats the recovery.
@@ -60,6 +64,7 @@ impl Playback {
             sub_steps: SubStepRequestState::Nothing,
             speed: 1,
             playing: None,
+            frames: VecDeque::new(),
         }
     }
 
@@ -86,7 +91,13 @@ impl Playback {
             self.request_sub_steps(run.stretch, ask);
             self.now = self.state_at_offset(loaded, offset, &run);
         } else {
-            self.now = after(step);
+            let frame = self.frames.front().filter(|frame| frame.step == step);
+            self.now = match frame.and_then(|frame| frame.share) {
+                Some(share) => {
+                    animation::state_during(&loaded.outcome, &loaded.replay, step, share)
+                }
+                None => after(step),
+            };
         }
     }
 
@@ -241,63 +252,86 @@ impl Playback {
         self.playing.is_some()
     }
 
-    /// Stops playback.
-    pub fn stop(&mut self) {
+    /// Stops playback, and completes the step if an interpolated frame of it is shown.
+    pub fn stop(&mut self, loaded: &LoadedStore) {
         self.playing = None;
+        if std::mem::take(&mut self.frames)
+            .front()
+            .is_some_and(|frame| frame.share.is_some())
+        {
+            self.now = loaded.replay.at(&loaded.outcome.trace, self.selected);
+        }
     }
 
     /// Calls `tick` when the next frame is due.
     pub fn schedule_frame(&mut self, tick: impl FnOnce() + 'static) {
-        let pause = if self.inside.is_some() {
-            SUB_STEP_MS
-        } else {
-            STEP_MS
-        };
+        let pause = f64::from(
+            self.frames
+                .front()
+                .map_or(GROWTH_MS, |frame| frame.duration_ms),
+        );
         let speed = SPEEDS.get(self.speed).map_or(1.0, |(speed, _)| *speed);
         self.playing = Some(Timeout::new((pause / speed) as u32, tick));
     }
 
-    /// Returns the navigation for the next frame, or `None` at the end.
-    pub fn next_frame_navigation(
-        &self,
-        loaded: &LoadedStore,
-        rows: &[StepRow],
-    ) -> Option<Navigation> {
-        if let (Some(offset), Some(run)) = (self.inside, self.messages_in_selected_step(loaded)) {
-            let Some(sub_steps) = self.loaded_sub_steps(run.stretch) else {
-                // Stay at this position while the per-message states are loading. If loading failed, skip to the end of the step.
-                return matches!(self.sub_steps, SubStepRequestState::Waiting(_))
-                    .then_some(Navigation::Inside(self.selected, offset))
-                    .or(Some(Navigation::Step(self.selected)));
-            };
-            let stride = (sub_steps.moments.len() / FRAMES_PER_STEP).max(1);
-            let next = sub_steps.at(offset).map_or(0, |at| at + stride);
-            return Some(match sub_steps.moments.get(next) {
-                Some(sub_step) if next + 1 < sub_steps.moments.len() => {
-                    Navigation::Inside(self.selected, sub_step.log_offset)
-                }
-                _ => Navigation::Step(self.selected),
-            });
+    /// Returns true if there is nothing left to play.
+    pub fn is_at_end(&self, loaded: &LoadedStore) -> bool {
+        self.inside.is_none() && self.selected >= loaded.step_count()
+    }
+
+    /// Moves on to the next frame, and returns the navigation to it. Returns `None` at the end.
+    pub fn advance(&mut self, loaded: &LoadedStore, rows: &[StepRow]) -> Option<Navigation> {
+        // The frames are outdated if the user has gone elsewhere, for example with the browser's back button.
+        if self
+            .frames
+            .pop_front()
+            .is_some_and(|shown| shown.step != self.selected)
+        {
+            self.frames.clear();
         }
-        let trace = &loaded.outcome.trace;
-        let step = selection::step_after_move(trace, rows, self.selected, StepMove::Next)?;
-        let row = steps::row_index_of(rows, step).and_then(|at| rows.get(at));
-        let is_single_step = matches!(row, Some(StepRow::Step { .. }));
-        let run = messages_read_in_step(loaded, step).filter(|run| {
-            is_single_step
-                && run.messages >= MIN_MESSAGES_TO_ENTER
-                && loaded.opened.bytes <= MAX_AUTO_SUB_STEP_BYTES
-        });
-        Some(match run {
-            Some(run) => Navigation::Inside(step, run.stretch.from),
-            None => Navigation::Step(step),
-        })
+        if let (Some(offset), Some(run)) = (self.inside, self.messages_in_selected_step(loaded)) {
+            if let Some(next) = self.next_offset_inside(&run, offset) {
+                return Some(Navigation::Inside(self.selected, next));
+            }
+            self.frames = [Frame {
+                step: self.selected,
+                share: None,
+                duration_ms: STEP_MS,
+            }]
+            .into();
+        } else if self.frames.is_empty() {
+            let frames = animation::frames_after(&loaded.outcome, rows, self.selected);
+            let step = frames.last()?.step;
+            let run = messages_read_in_step(loaded, step).filter(|run| {
+                step == self.selected + 1
+                    && run.messages >= MIN_MESSAGES_TO_ENTER
+                    && loaded.opened.bytes <= MAX_AUTO_SUB_STEP_BYTES
+            });
+            if let Some(run) = run {
+                return Some(Navigation::Inside(step, run.stretch.from));
+            }
+            self.frames = frames.into();
+        }
+        Some(Navigation::Step(self.frames.front()?.step))
+    }
+
+    /// Returns the log offset of the next frame inside the selected step, or `None` if the step ends with that frame.
+    fn next_offset_inside(&self, run: &RunOfMessages, offset: i64) -> Option<i64> {
+        let Some(sub_steps) = self.loaded_sub_steps(run.stretch) else {
+            // Stay at this position while the per-message states are loading. If loading failed, skip to the end of the step.
+            return matches!(self.sub_steps, SubStepRequestState::Waiting(_)).then_some(offset);
+        };
+        let stride = (sub_steps.moments.len() / FRAMES_PER_STEP).max(1);
+        let next = sub_steps.at(offset).map_or(0, |at| at + stride);
+        let sub_step = sub_steps.moments.get(next)?;
+        (next + 1 < sub_steps.moments.len()).then_some(sub_step.log_offset)
     }
 }
 
 fn messages_read_in_step(loaded: &LoadedStore, step: u32) -> Option<RunOfMessages> {
     let step = steps::step(&loaded.outcome.trace, step)?;
-    RunOfMessages::of(step).filter(|run| run.messages > 1)
+    // The states after single messages come from running the recovery again, which needs the files.
+    RunOfMessages::of(step).filter(|run| run.messages > 1 && loaded.has_file_contents())
 }
 
 /// Estimates how many of the step's messages come before an offset.

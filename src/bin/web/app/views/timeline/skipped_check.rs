@@ -10,6 +10,7 @@ use storescope::recovery::result::check_report::CheckReport;
 use storescope::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES};
 use storescope::recovery::{Facts, Severity};
 use storescope::view_model::navigation::route::{Navigation, View};
+use storescope::view_model::summary::consequence;
 use storescope::what_if::{OutcomeSummary, WhatIf};
 use yew::prelude::*;
 
@@ -91,7 +92,7 @@ impl SkippedValidationCard {
                 </div>
                 <p class="quiet" id="no-file-checksum">{ sentence::render_sentence(&language.sentence("self-check.no-file-checksum", &Facts::new())) }</p>
                 if self.is_what_if_requested { { self.render_what_if_table(props) } }
-                else { <p><button class="small" id="what-if-no-flag" onclick={link.reform(|_| SkippedValidationMsg::WhatIf)}>{ language.text("self-check.what-if") }</button></p> }
+                else if props.loaded.has_file_contents() { <p><button class="small" id="what-if-no-flag" onclick={link.reform(|_| SkippedValidationMsg::WhatIf)}>{ language.text("self-check.what-if") }</button></p> }
             </section>
         }
     }
@@ -170,7 +171,7 @@ fn startup_verdict(props: &ViewProps) -> Sentence {
     } = props;
     let outcome = &loaded.outcome;
     if outcome.end.kind != EndKind::Started {
-        return loaded.basis.verdict(outcome, *language).headline;
+        return consequence(outcome, *language);
     }
     let facts = facts! { bytes = outcome.ledger.unread.bytes };
     language.sentence("self-check.start.says", &facts)

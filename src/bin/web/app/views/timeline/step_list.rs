@@ -9,6 +9,7 @@ use std::ops::Range;
 use storescope::facts;
 use storescope::language::{Language, Sentence};
 use storescope::view_model::common::steps::{self, StepRow};
+use storescope::view_model::layout::partition_steps;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -30,8 +31,9 @@ pub fn render_step_list(
             StepRow::Step { number } => (number.to_string(), number),
             StepRow::Group { first, last, .. } => (format!("{first}-{last}"), first),
         };
+        let current = row.contains_step(shown.selected).then_some(shown.selected);
         html! {
-            <StepRowView {key} row={row.clone()} current={row.contains_step(shown.selected)} later={first > shown.selected}
+            <StepRowView {key} row={row.clone()} {current} later={first > shown.selected}
                 loaded={loaded.clone()} {language} link={link.clone()} />
         }
     };
@@ -58,7 +60,8 @@ pub fn render_step_list(
 #[derive(Properties)]
 struct StepRowProps {
     row: StepRow,
-    current: bool,
+    /// The selected step, if this row represents it.
+    current: Option<u32>,
     later: bool,
     loaded: PtrEqRc<LoadedStore>,
     language: Language,
@@ -94,7 +97,7 @@ impl StepRowProps {
         );
         Some(html! {
             <li {class}>
-                <button data-step={number.to_string()} data-rule={step.rule.to_string()} aria-current={self.current.then_some("step")}
+                <button data-step={number.to_string()} data-rule={step.rule.to_string()} aria-current={self.current.map(|_| "step")}
                     tabindex={self.tabindex()} onclick={self.link.callback(move |_| TimelineMsg::Select(number))}>
                     { self.render_label(number.to_string(), &steps::sentence(step, self.language)) }
                 </button>
@@ -104,8 +107,18 @@ impl StepRowProps {
 
     fn render_group(&self, first: u32, open: bool) -> Option<Html> {
         let run = steps::group_containing(&self.loaded.runs, first)?;
-        let description = steps::group_sentence(&self.loaded.outcome.trace, run, self.language);
+        let outcome = &self.loaded.outcome;
+        let description = partition_steps::group_sentence(outcome, run, self.language);
         let last = run.last;
+        // A link or the strip can select any step of a closed group, and the panel below the list then explains that step.
+        let within = (self.current.filter(|step| *step != last))
+            .and_then(|step| steps::step(&outcome.trace, step))
+            .map(|step| {
+                self.render_label(
+                    step.number.to_string(),
+                    &steps::sentence(step, self.language),
+                )
+            });
         let fold = self
             .link
             .callback(move |_: MouseEvent| TimelineMsg::Fold { first });
@@ -119,8 +132,8 @@ impl StepRowProps {
         let label = self.language.text(label);
         Some(html! {
             <li class={classes!(self.row_classes(), "group", open.then_some("open"))}>
-                <button data-first={first.to_string()} data-last={last.to_string()} aria-current={self.current.then_some("step")}
-                    tabindex={self.tabindex()} onclick={choose}>{ self.render_label(format!("{first}–{last}"), &description) }</button>
+                <button data-first={first.to_string()} data-last={last.to_string()} aria-current={self.current.map(|_| "step")}
+                    tabindex={self.tabindex()} onclick={choose}>{ self.render_label(format!("{first}–{last}"), &description) }{ within }</button>
                 <button class="fold plain" aria-expanded={open.to_string()} aria-label={label} title={label} onclick={fold}>{ icons::chevron() }</button>
             </li>
         })
@@ -129,13 +142,13 @@ impl StepRowProps {
     fn row_classes(&self) -> Classes {
         classes!(
             "step",
-            self.current.then_some("current"),
+            self.current.map(|_| "current"),
             self.later.then_some("later")
         )
     }
 
     fn tabindex(&self) -> &'static str {
-        if self.current { "0" } else { "-1" }
+        if self.current.is_some() { "0" } else { "-1" }
     }
 
     fn render_label(&self, number: String, sentence: &Sentence) -> Html {

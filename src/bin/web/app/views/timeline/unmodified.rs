@@ -6,14 +6,13 @@ use crate::app::views::{StepRenderContext, ViewProps, sentence};
 use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::recovery::result::difference::{OutcomeDifference, difference};
 use storescope::view_model::layout::selection;
-use storescope::view_model::results::verdict;
+use storescope::view_model::summary::consequence;
 use yew::prelude::*;
 
 /// The recovery of the unmodified store, at the step that corresponds to the selected one.
 pub struct UnmodifiedRecovery {
     loaded: PtrEqRc<LoadedStore>,
     difference: OutcomeDifference,
-    amounts: verdict::Amounts,
     step: u32,
     now: StoreStateAtStep,
 }
@@ -24,7 +23,6 @@ impl UnmodifiedRecovery {
         let loaded = props.unmodified.clone()?;
         Some(Self {
             difference: difference(&loaded.outcome, &props.loaded.outcome),
-            amounts: loaded.basis.amounts,
             step: 0,
             now: StoreStateAtStep::default(),
             loaded,
@@ -54,7 +52,7 @@ impl UnmodifiedRecovery {
             ..LogDiagramOptions::compact("map-as-it-is")
         };
         let place = selection::step_location(&loaded.outcome, self.step);
-        let headline = verdict::headline(&loaded.outcome, &self.amounts, language);
+        let headline = consequence(&loaded.outcome, language);
         html! {
             <section class="as-it-is" id="as-it-is" data-step={self.step.to_string()} aria-labelledby="as-it-is-head">
                 <h2 id="as-it-is-head">{ language.text("start.as-it-is") }</h2>

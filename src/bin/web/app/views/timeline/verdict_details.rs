@@ -15,6 +15,7 @@ use storescope::view_model::layout::timeline;
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use storescope::view_model::results::reconcile::unlisted_losses_tile;
 use storescope::view_model::results::verdict::{ReasonChip, StatTile, Verdict};
+use storescope::view_model::summary::consequence;
 use storescope::view_model::summary::happened::what_happened;
 use yew::prelude::*;
 
@@ -28,8 +29,8 @@ pub fn render_verdict_details(
     let language = shown.language;
     let outcome = &shown.loaded.outcome;
     // The banner has the verdict. This card adds only why a startup fails.
-    let failure = (outcome.end.kind != EndKind::Started).then_some(&verdict.headline);
-    let because = (failure.into_iter().chain(&verdict.because).cloned())
+    let failure = (outcome.end.kind != EndKind::Started).then(|| consequence(outcome, language));
+    let because = (failure.into_iter().chain(verdict.because.iter().cloned()))
         .fold(Sentence::default(), Sentence::then);
     let happened = what_happened(outcome, language)
         .unwrap_or_else(|| Sentence::plain(language.text("result.diagram")));
@@ -89,7 +90,7 @@ fn render_release_chips(view: &ViewProps) -> Html {
         background,
         ..
     } = view;
-    if !recovery_reached_verdict(loaded) {
+    if !recovery_reached_verdict(loaded) || !loaded.has_file_contents() {
         return html! {};
     }
     let click_handler = |to: Route| {

@@ -52,7 +52,7 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
     }
     let label = language.text("header.release");
     html! {
-        <select ref={node} id={props.id} aria-label={label} title={label} onchange={props.choose.reform(|event| selected_release(&event))}>
+        <select ref={node} id={props.id} aria-label={label} title={label} disabled={!loaded.has_file_contents()} onchange={props.choose.reform(|event| selected_release(&event))}>
             <option value="">{ default_option_label(loaded, *language) }</option>
             { for releases.iter().map(|release| html! {
                 <option value={release.clone()}>{ release_label(loaded, release, *language) }</option>

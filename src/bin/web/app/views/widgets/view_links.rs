@@ -30,7 +30,7 @@ pub fn render_show_in_view_buttons(place: &Location, props: &ViewProps) -> Html 
     let always = [Some(View::Files), file_exists.then_some(View::Bytes)];
     let views = content_views.iter().copied().filter(|_| file_exists);
     let views = views.chain(always.into_iter().flatten());
-    let other = views.filter(|view| *view != route.view);
+    let other = views.filter(|view| *view != route.view && loaded.has_view(*view));
     html! {
         <div class="doors">
             <span class="quiet">{ language.text("doors.show-in") }</span>

@@ -9,6 +9,7 @@ use storescope::capsule::describe_read_error;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::Location;
+use storescope::view_model::diagram::svg::shorten_to_width;
 use storescope::view_model::layout::magnifier::{self, RecordBox, ScanState};
 use storescope::view_model::layout::timeline;
 use yew::prelude::*;
@@ -21,7 +22,7 @@ pub fn render_nearby_records_strip(
     choose: &Callback<Location>,
 ) -> Html {
     let language = shown.language;
-    let say = |text: String| html! { <text class="count" x={(NAME_COLUMN_WIDTH + 12.0).to_string()} y="34">{ text }</text> };
+    let say = |text: String| html! { <text class="count" x={(NAME_COLUMN_WIDTH + 12.0).to_string()} y="34"><title>{ text.clone() }</title>{ shorten_to_width(&text, shown.width - NAME_COLUMN_WIDTH - 24.0) }</text> };
     let content = match fetched
         .and_then(|fetched| Some((fetched.around, fetched.records.as_ref()?)))
     {

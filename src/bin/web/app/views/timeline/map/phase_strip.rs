@@ -8,6 +8,7 @@ use storescope::language::Language;
 use storescope::recovery::replay::rule::Phase;
 use storescope::view_model::common::glossary::Glossary;
 use storescope::view_model::common::steps;
+use storescope::view_model::diagram::svg::text_width;
 use storescope::view_model::layout::phase_strip;
 use storescope::view_model::layout::selection::StepMove;
 use wasm_bindgen::JsCast;
@@ -83,7 +84,7 @@ pub fn render_startup_phase_slider(shown: &StepRenderContext<'_>, link: &Timelin
             data-own-keys="true" {onpointerdown} {onpointermove} {onkeydown}>
             <svg width={shown.width.to_string()} height="34" aria-hidden="true">
                 <text class="name" x="0" y="14">{ language.text("strip.steps") }</text>
-                // Kafka repeats its phases for each partition, so most bars are too narrow for a label.
+                // A bar may be too narrow for its label, and one bar covers all phases of Kafka's partitions.
                 <text id="phase" x="0" y="28">{ phase }</text>
                 <PhaseBars {sections} {language} terms={shown.broker_glossary()} />
                 <path class="position-line" d={format!("M{x:.1} 3V30")} />
@@ -107,7 +108,7 @@ fn PhaseBars(props: &PhaseBarsProps) -> Html {
         let label = props
             .language
             .text(steps::phase_key("phase", section.phase));
-        let fits = section.width > label.chars().count() as f64 * 6.4 + 10.0;
+        let fits = section.width > text_width(label) * 0.9 + 8.0;
         html! {
             <g class={classes!("section", phase_class(section.phase))} data-term={props.terms.in_label(label)}>
                 <title>{ label }</title>

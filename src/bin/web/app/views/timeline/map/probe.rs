@@ -235,7 +235,7 @@ impl Probe {
         if self.counts.as_ref().map(|counts| counts.range) != view.route.range {
             self.counts = view.route.range.map(RangeCounts::new);
         }
-        if self.is_waiting {
+        if self.is_waiting || !view.loaded.has_any_bytes() {
             return;
         }
         let (link, budget) = (ctx.link().clone(), SEARCH_BUDGET);

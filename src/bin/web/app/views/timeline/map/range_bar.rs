@@ -74,9 +74,11 @@ pub fn render_range_bar(view: &ViewProps, range: (i64, i64), counts: Option<&Ran
             data-kept={count(0)} data-truncated={count(1)} data-damaged={count(2)}>
             <div aria-live="polite">
                 <p>{ sentence::render_sentence(&language.sentence("range.head", &head)) }</p>
-                <p>{ sentence::render_sentence(&says) }</p>
+                if view.loaded.has_any_bytes() { <p>{ sentence::render_sentence(&says) }</p> }
             </div>
-            { button("range-messages", "range.messages", route.in_filtered(View::Messages, readout::filter_text(range))) }
+            if view.loaded.has_view(View::Messages) {
+                { button("range-messages", "range.messages", route.in_filtered(View::Messages, readout::filter_text(range))) }
+            }
             { button("range-zoom", "range.zoom", Route { zoom: Some(range), ..route.clone() }) }
             { button("range-clear", "range.clear", Route { range: None, ..route.clone() }) }
         </div>

@@ -1,0 +1,147 @@
+//! Plans the playback of a recovery. Most of the time goes to the steps that scan, truncate or rebuild, whose bars grow frame by frame.
+
+use super::replay::ReplayCache;
+use crate::decode::num::{long_len, long_of, pos_of};
+use crate::recovery::replay::map::{LaneKind, StoreStateAtStep};
+use crate::recovery::replay::rule::StepKind;
+use crate::recovery::replay::trace::{LaneEnd, LaneMove};
+use crate::recovery::{Change, Outcome, Step};
+use crate::view_model::common::scale::{to_float, to_int};
+use crate::view_model::common::steps::{self, StepRow};
+
+/// How long a frame is shown while a bar grows, in milliseconds at normal speed.
+pub const GROWTH_MS: u32 = 70;
+const ROUTINE_MS: u32 = 250;
+/// How long the result of a scan, a truncation, a rebuild or a failed check is shown.
+const RESULT_MS: u32 = 900;
+const MAX_FRAMES_PER_ROW: usize = 30;
+/// The rows of a long list share this many frames, so that the playback of thousands of truncations still ends.
+const FRAME_BUDGET: usize = 2000;
+
+/// One frame of the playback.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Frame {
+    pub step: u32,
+    /// The share of the step that is done, or `None` if the step is complete.
+    pub share: Option<f64>,
+    pub duration_ms: u32,
+}
+
+/// Returns the frames from the step `selected` to the end of the next row of the list. There are none after the last step.
+pub fn frames_after(outcome: &Outcome, rows: &[StepRow], selected: u32) -> Vec<Frame> {
+    let row = steps::row_index_of(rows, selected.saturating_add(1)).and_then(|at| rows.get(at));
+    let Some(last) = row.map(StepRow::selected_step) else {
+        return Vec::new();
+    };
+    let own = outcome.trace.between(selected, last);
+    let growing: Vec<u32> = (own.iter().filter(|step| grows(outcome, step)))
+        .map(|step| step.number)
+        .collect();
+    let count = FRAME_BUDGET
+        .checked_div(rows.len())
+        .unwrap_or(0)
+        .clamp(1, MAX_FRAMES_PER_ROW);
+    let frame = |number: usize| {
+        let done = number.saturating_mul(growing.len());
+        let share = to_float(long_len(done.checked_rem(count)?)) / to_float(long_len(count));
+        Some(Frame {
+            step: *growing.get(done.checked_div(count)?)?,
+            share: Some(share),
+            duration_ms: GROWTH_MS,
+        })
+    };
+    let has_failure = (own.iter()).any(|step| {
+        matches!(
+            step.kind,
+            StepKind::Reject | StepKind::Refuse | StepKind::Hang
+        )
+    });
+    let end = Frame {
+        step: last,
+        share: None,
+        duration_ms: match has_failure || !growing.is_empty() {
+            true => RESULT_MS,
+            false => ROUTINE_MS,
+        },
+    };
+    (1..count).filter_map(frame).chain([end]).collect()
+}
+
+/// Returns true if the step scans the log, truncates data in it, or truncates or rebuilds entries.
+fn grows(outcome: &Outcome, step: &Step) -> bool {
+    step.changes.iter().any(|change| match change {
+        Change::Verified { .. } => true,
+        Change::Lane { how, .. } => *how != LaneMove::Read,
+        Change::Wrote { file, from, to } => {
+            truncated_data_end(outcome, *file, *from, *to).is_some()
+        }
+        _ => false,
+    })
+}
+
+/// Returns the position in a log file at which the data ends that a truncation from `from` to `to` removes. Returns `None` if it removes
+/// only unused space.
+fn truncated_data_end(outcome: &Outcome, file: usize, from: u64, to: u64) -> Option<u64> {
+    let map = &outcome.map;
+    let file = map.files.get(file)?;
+    map.lanes
+        .get(file.lane)
+        .filter(|lane| lane.kind == LaneKind::Log)?;
+    let before =
+        (map.dirty).partition_point(|(start, _)| *start < file.start.saturating_add(long_of(from)));
+    let (_, end) = map.dirty.get(before.checked_sub(1)?)?;
+    Some(pos_of(end.saturating_sub(file.start)).min(from)).filter(|end| *end > to)
+}
+
+/// Returns the state of the store when a share of a step is done. The state is interpolated, so it must only be shown in motion.
+pub fn state_during(
+    outcome: &Outcome,
+    replay: &ReplayCache,
+    step: u32,
+    share: f64,
+) -> StoreStateAtStep {
+    let between =
+        |from: i64, to: i64| from.saturating_add(to_int(to_float(to.saturating_sub(from)) * share));
+    let mut now = replay.at(&outcome.trace, step.saturating_sub(1));
+    for change in steps::step(&outcome.trace, step)
+        .iter()
+        .flat_map(|step| &step.changes)
+    {
+        let partial = match *change {
+            Change::Verified { from, to, messages } => Change::Verified {
+                from,
+                to: between(from, to),
+                messages: pos_of(between(0, long_of(messages))),
+            },
+            Change::Lane {
+                lane,
+                from,
+                to,
+                how,
+            } if how != LaneMove::Read => {
+                let to = LaneEnd {
+                    entries: between(from.entries, to.entries),
+                    log_offset: between(from.log_offset, to.log_offset),
+                };
+                Change::Lane {
+                    lane,
+                    from,
+                    to,
+                    how,
+                }
+            }
+            Change::Wrote { file, from, to } => match truncated_data_end(outcome, file, from, to) {
+                Some(end) => {
+                    let to = pos_of(between(long_of(end), long_of(to)));
+                    Change::Wrote { file, from, to }
+                }
+                None => continue,
+            },
+            // The other changes may refer to the rows and files that these add.
+            Change::NewLane { .. } | Change::Created { .. } => change.clone(),
+            _ => continue,
+        };
+        now.apply(&partial);
+    }
+    now
+}

@@ -1,0 +1,161 @@
+//! Arranges the steps of a broker that loads one partition after another. Every partition goes through the same few phases, so the list of
+//! steps and the strip of phases would otherwise repeat them hundreds of times.
+
+use super::phase_strip::{self, PhaseSection};
+use crate::facts;
+use crate::language::{Language, Sentence};
+use crate::recovery::replay::lane::is_internal_topic;
+use crate::recovery::replay::rule::{Phase, StepKind};
+use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
+use crate::recovery::{Change, Fact, Outcome, Step};
+use crate::view_model::browse::partitions;
+use crate::view_model::common::steps::{self, StepGroup};
+
+/// The steps of fewer partitions than this are easier to read one by one.
+const MIN_PARTITIONS_TO_FOLD: usize = 4;
+const MIN_SEGMENTS_TO_FOLD: usize = 4;
+/// The strip has room for the labels of this many truncations. Those of the less affected partitions count as part of the verification.
+const MAX_TRUNCATION_SECTIONS: usize = 3;
+
+/// Returns the groups of steps that the list collapses, in order and without overlap. Consecutive partitions with the same result become
+/// one group. The most affected partition and the one with the step `deciding` keep their steps.
+pub fn step_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
+    let mut groups = Vec::new();
+    let mut done = 0;
+    for folded in partition_groups(outcome, deciding) {
+        let before = outcome.trace.between(done, folded.first.saturating_sub(1));
+        groups.extend(groups_within(before, deciding));
+        groups.push(folded);
+        done = folded.last;
+    }
+    let rest = outcome.trace.between(done, u32::MAX);
+    groups.extend(groups_within(rest, deciding));
+    groups
+}
+
+fn partition_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
+    if outcome.partitions.len() < MIN_PARTITIONS_TO_FOLD {
+        return Vec::new();
+    }
+    let foldable = |(rank, partition): (usize, &PartitionFate)| {
+        let (first, last) = partition.steps?;
+        let is_notable = match partition.verdict {
+            PartitionVerdict::Cut | PartitionVerdict::Rebuilt => rank == 0,
+            PartitionVerdict::Kept | PartitionVerdict::NotRead | PartitionVerdict::ToDelete => {
+                false
+            }
+            PartitionVerdict::Fails | PartitionVerdict::Offline | PartitionVerdict::NotLoaded => {
+                true
+            }
+        };
+        let kind = (partition.verdict, is_internal_topic(&partition.name));
+        (!is_notable && !(first..=last).contains(&deciding)).then_some((first, last, kind))
+    };
+    let ranked = outcome.partitions.iter().enumerate();
+    let mut spans: Vec<_> = ranked.filter_map(foldable).collect();
+    spans.sort_unstable();
+    spans.dedup_by(|(first, last, kind), (_, end, earlier_kind)| {
+        let is_joined = *first <= *end || (kind == earlier_kind && *first == end.saturating_add(1));
+        if is_joined {
+            *end = (*end).max(*last);
+        }
+        is_joined
+    });
+    let spans = spans.into_iter().filter(|(first, last, _)| first < last);
+    spans
+        .map(|(first, last, _)| mixed_group(first, last))
+        .collect()
+}
+
+fn mixed_group(first: u32, last: u32) -> StepGroup {
+    StepGroup {
+        first,
+        last,
+        is_one_rule: false,
+    }
+}
+
+/// Collapses the verification of many intact segments, and any other repetitive steps.
+fn groups_within(steps: &[Step], deciding: u32) -> Vec<StepGroup> {
+    let is_routine = |step: &Step| is_segment_routine(step) && step.number != deciding;
+    let runs = steps.chunk_by(|step, next| is_routine(step) == is_routine(next));
+    runs.flat_map(|run| match (run.first(), run.last()) {
+        (Some(first), Some(last))
+            if is_routine(first) && count_scans(run) >= MIN_SEGMENTS_TO_FOLD =>
+        {
+            vec![mixed_group(first.number, last.number)]
+        }
+        _ => steps::find_groups_among(run, deciding),
+    })
+    .collect()
+}
+
+/// Returns true for the steps that recovery repeats for every intact segment.
+fn is_segment_routine(step: &Step) -> bool {
+    matches!(step.phase, Phase::Check | Phase::Producers)
+        && matches!(
+            step.kind,
+            StepKind::Notice | StepKind::Accept | StepKind::Rebuild
+        )
+}
+
+fn count_scans(steps: &[Step]) -> usize {
+    let scans = |step: &&Step| {
+        (step.changes.iter()).any(|change| matches!(change, Change::Verified { .. }))
+    };
+    steps.iter().filter(scans).count()
+}
+
+/// Describes a group from [`step_groups`].
+pub fn group_sentence(outcome: &Outcome, group: &StepGroup, language: Language) -> Sentence {
+    let is_member = |partition: &&PartitionFate| {
+        (partition.steps).is_some_and(|(first, last)| group.first <= first && last <= group.last)
+    };
+    let members: Vec<&PartitionFate> = outcome.partitions.iter().filter(is_member).collect();
+    if let Some(worst) = members.first() {
+        let what = match (members.len(), is_internal_topic(&worst.name)) {
+            (1, _) => worst.name.clone(),
+            (n, true) => language.plain("run.partitions.internal", &facts! { n = n }),
+            (n, false) => language.plain("run.partitions.user", &facts! { n = n }),
+        };
+        let key = format!("run.partitions.{}", worst.verdict.as_str());
+        if language.find(&key).is_some() {
+            return language.sentence(&key, &facts! { what = Fact::word(what) });
+        }
+    }
+    let own = outcome
+        .trace
+        .between(group.first.saturating_sub(1), group.last);
+    match own.iter().all(is_segment_routine).then(|| count_scans(own)) {
+        Some(n @ MIN_SEGMENTS_TO_FOLD..) => language.sentence("run.segments", &facts! { n = n }),
+        _ => steps::group_sentence(&outcome.trace, group, language),
+    }
+}
+
+/// Returns the phases of the startup as a whole. All partitions together are one phase, which only the worst truncations interrupt.
+pub fn startup_phases(outcome: &Outcome) -> Vec<PhaseSection> {
+    let all = &outcome.partitions;
+    let mut spans: Vec<(u32, u32)> = all.iter().filter_map(|one| one.steps).collect();
+    spans.sort_unstable();
+    let truncation = |partition: &PartitionFate| {
+        Some(partitions::deciding_step(outcome, partition)?..=partition.steps?.1)
+    };
+    let truncated = all
+        .iter()
+        .filter(|one| one.verdict == PartitionVerdict::Cut);
+    let truncations: Vec<_> = truncated
+        .take(MAX_TRUNCATION_SECTIONS)
+        .filter_map(truncation)
+        .collect();
+    let is_scanned = all.iter().any(|one| one.walked_bytes > 0);
+    phase_strip::phases_by(&outcome.trace, |step| {
+        let begun = spans.partition_point(|(first, _)| *first <= step.number);
+        let latest = begun.checked_sub(1).and_then(|at| spans.get(at));
+        match latest {
+            _ if truncations.iter().any(|steps| steps.contains(&step.number)) => Phase::Truncate,
+            Some((_, last)) if step.number <= *last && is_scanned => Phase::Check,
+            Some((_, last)) if step.number <= *last => Phase::Load,
+            _ => step.phase,
+        }
+    })
+}
