@@ -23,13 +23,15 @@ const VIEWS: [&str; 13] = [
 ];
 const THEMES: [&str; 2] = ["light", "dark"];
 
-/// Returns the serious violations on the current page, one line for each element.
-fn audit(browser: &Browser) -> Result<Vec<String>> {
+/// Returns the serious violations on the current page, one line for each element. With `only_colours`, it checks only the rules that a
+/// theme can break.
+fn audit(browser: &Browser, only_colours: bool) -> Result<Vec<String>> {
     let violations = browser.js(
-        "return axe.run(document).then(({ violations }) => violations
+        "const runOnly = arguments[0] ? ['color-contrast', 'link-in-text-block'] : undefined;
+         return axe.run(document, { runOnly, resultTypes: ['violations'] }).then(({ violations }) => violations
             .filter(({ id, impact }) => ['serious', 'critical'].includes(impact) || id == 'page-has-heading-one')
             .flatMap(({ id, nodes }) => nodes.map(({ target, failureSummary }) => `${id}: ${target} ${failureSummary}`)))",
-        &json!([]),
+        &json!([only_colours]),
     )?;
     Ok(serde_json::from_value(violations)?)
 }
@@ -61,10 +63,10 @@ fn set_theme(browser: &Browser, theme: &str) -> Result<()> {
 fn audit_all(browser: &Browser, view: &str, violations: &mut Vec<String>) -> Result<()> {
     for (width, height) in SCREENS {
         browser.set_viewport(width, height)?;
+        wait_until_settled(browser)?;
         for theme in THEMES {
             set_theme(browser, theme)?;
-            wait_until_settled(browser)?;
-            let here = audit(browser)?.into_iter();
+            let here = audit(browser, theme != THEMES[0])?.into_iter();
             violations.extend(here.map(|line| format!("{view}, {width} px, {theme}: {line}")));
         }
     }

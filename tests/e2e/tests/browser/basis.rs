@@ -44,6 +44,7 @@ fn a_dropped_store_gets_the_advice_and_basis_of_the_command_line() -> Result<()>
             expected["advice"]["action"],
             "{name}"
         );
+        browser.click("#basis summary")?;
         assert!(
             browser.text("#basis")?.contains("free space not checked"),
             "{name}"
@@ -68,6 +69,7 @@ fn a_button_settles_the_role_and_the_link_keeps_it() -> Result<()> {
     browser.click("#only-copy")?;
     browser.wait_data("#advice", "action", "repair")?;
     assert!(browser.hash()?.contains("replicas=1"));
+    browser.click("#basis summary")?;
     assert!(browser.text("#basis")?.contains("no replicas"));
     Ok(())
 }

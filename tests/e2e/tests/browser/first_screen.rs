@@ -1,5 +1,7 @@
 //! Tests what is visible without scrolling.
 
+use crate::stores;
+use crate::texts::{assert_text, has_text};
 use e2e::{Browser, Page, Result};
 use serde_json::json;
 
@@ -11,6 +13,88 @@ pub fn is_in_viewport(browser: &Browser, css: &str) -> Result<bool> {
         &json!([css]),
     )?;
     Ok(seen == true)
+}
+
+/// Stores of the default size that complete brokers wrote.
+const DEFAULT_STORES: [&str; 10] = [
+    "rocketmq-4.4.0-clean-shutdown",
+    "rocketmq-4.9.7-killed",
+    "rocketmq-5.3.3-killed",
+    "rocketmq-controller-master-page",
+    "rocketmq-restarted-after-zeroed-page",
+    "kafka-healthy",
+    "kafka-killed",
+    "kafka-replica-1-intact",
+    "kafka-replica-3-page-zeroed",
+    "kafka-torn-tails",
+];
+
+/// Asserts that the Summary says, without scrolling, what to do, what happened, where the log ends and what is rebuilt.
+pub fn assert_answers_at_a_glance(browser: &Browser, store: &str) -> Result<()> {
+    browser.advice()?;
+    let outcome = browser.outcome()?;
+    let (log_end, offset) = match outcome["partitions"].as_array() {
+        Some(partitions) => {
+            let name = browser.data("#result-map .queue", "row")?;
+            let first = partitions
+                .iter()
+                .find(|partition| partition["name"] == name);
+            (
+                "#result-map .queue .log-end",
+                &first.ok_or(name)?["logEnd"]["after"],
+            )
+        }
+        None => (
+            "#result-map .process-offset text",
+            &outcome["marks"]["processOffset"]["after"],
+        ),
+    };
+    for part in ["#verdict", "#advice", "#happened", log_end] {
+        assert!(
+            is_in_viewport(browser, part)?,
+            "{store}: {part} is not on the first screen"
+        );
+    }
+    let shown = browser.js(
+        "return document.querySelector(arguments[0]).textContent",
+        &json!([log_end]),
+    )?;
+    let last_word = shown.as_str().and_then(|text| text.split(' ').next_back());
+    assert_eq!(last_word, Some(offset.to_string().as_str()), "{store}");
+    let needs_fix = browser.data("#advice", "action")? != "start";
+    assert!(!needs_fix || browser.exists("#fix")?, "{store}");
+
+    let happened = browser.text("#happened")?;
+    let says = |key| has_text(&happened, key, &[]);
+    assert!(
+        says("happened.crash") != says("happened.clean"),
+        "{store}: {happened}"
+    );
+    let counts = &outcome["counts"];
+    for (key, count) in [
+        ("happened.queue-rebuilt", &counts["queueEntriesRebuilt"]),
+        ("happened.index-rebuilt", &counts["indexEntriesRebuilt"]),
+        ("happened.queue-truncated", &counts["queueEntriesCut"]),
+    ] {
+        if count.as_u64().ok_or(key)? > 0 {
+            assert_text(&happened, key, &[("n", &count.to_string())]);
+        }
+    }
+    assert!(happened.contains(" entr"), "{store}: {happened}");
+    Ok(())
+}
+
+#[test]
+fn the_first_screen_of_ten_default_stores_answers_without_scrolling() -> Result<()> {
+    let browser = Browser::at_full_speed()?;
+    browser.set_viewport(1280, 720)?;
+    browser.goto(Page::shared()?.url())?;
+    browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
+    for name in DEFAULT_STORES {
+        stores::drop_archive(&browser, name)?;
+        assert_answers_at_a_glance(&browser, name)?;
+    }
+    Ok(())
 }
 
 /// Selects the application's samples. The small landing program shows the same ones until shortly after the application has loaded.

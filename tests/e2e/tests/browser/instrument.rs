@@ -47,8 +47,14 @@ fn listed_messages(browser: &Browser) -> Result<i64> {
 }
 
 #[test]
-fn the_timeline_has_one_verdict_and_its_first_track_is_at_the_top() -> Result<()> {
+fn the_tracks_are_at_the_top_and_answer_the_keyboard_and_the_overview() -> Result<()> {
     let browser = open("flipped-byte")?;
+    assert_one_verdict_and_the_first_track_at_the_top(&browser)?;
+    assert_the_keyboard_moves_the_crosshair_and_selects_a_range(&browser)?;
+    assert_the_overview_shows_and_moves_the_zoomed_range(&browser)
+}
+
+fn assert_one_verdict_and_the_first_track_at_the_top(browser: &Browser) -> Result<()> {
     let script = "return document.querySelector('#map .log .file').getBoundingClientRect().top";
     let top = browser.js(script, &json!([]))?;
     assert!(top.as_f64() < Some(200.0), "{top}");
@@ -122,42 +128,38 @@ fn a_drag_selects_a_range_whose_counts_are_those_of_its_messages() -> Result<()>
     Ok(())
 }
 
-#[test]
-fn the_overview_shows_and_moves_the_zoomed_range() -> Result<()> {
-    let browser = open("flipped-byte")?;
+fn assert_the_overview_shows_and_moves_the_zoomed_range(browser: &Browser) -> Result<()> {
     assert!(!browser.exists("#overview-window")?);
-    drag(&browser, "#overview", 0.3, 0.3)?;
-    let from = number(&browser, "#window", "from")?;
-    let length = number(&browser, "#window", "to")? - from;
-    drag(&browser, "#overview", 0.3, 0.7)?;
+    drag(browser, "#overview", 0.3, 0.3)?;
+    let from = number(browser, "#window", "from")?;
+    let length = number(browser, "#window", "to")? - from;
+    drag(browser, "#overview", 0.3, 0.7)?;
     let middle = "const box = css => document.querySelector(css).getBoundingClientRect(), frame = box('#overview-window');
         return Math.round(100 * (frame.left + frame.width / 2 - box('#probe').left) / box('#probe').width)";
     browser.wait_for("the frame under the pointer", |browser| {
         Ok(browser.js(middle, &json!([]))? == 70)
     })?;
-    let moved = number(&browser, "#window", "from")?;
+    let moved = number(browser, "#window", "from")?;
     assert!(moved > from);
-    assert_eq!(number(&browser, "#window", "to")? - moved, length);
+    assert_eq!(number(browser, "#window", "to")? - moved, length);
     Ok(())
 }
 
-#[test]
-fn the_keyboard_moves_the_crosshair_and_selects_a_range() -> Result<()> {
-    let browser = open("flipped-byte")?;
+fn assert_the_keyboard_moves_the_crosshair_and_selects_a_range(browser: &Browser) -> Result<()> {
     let step = browser.data("#position", "step")?;
     browser.js("document.querySelector('#probe').focus()", &json!([]))?;
     browser.press("ArrowRight")?;
-    let from = number(&browser, "#readout", "offset")?;
+    let from = number(browser, "#readout", "offset")?;
     browser.press("Shift+End")?;
-    assert_eq!(number(&browser, "#range", "from")?, from);
+    assert_eq!(number(browser, "#range", "from")?, from);
     let ledger = &browser.outcome()?["ledger"];
     let truncated =
         ["cutReadable", "cutUnreadable"].map(|part| ledger[part]["messages"].as_i64().unwrap_or(0));
     assert_eq!(
-        number(&browser, "#range", "truncated")?,
+        number(browser, "#range", "truncated")?,
         truncated.iter().sum::<i64>()
     );
-    assert_eq!(number(&browser, "#range", "damaged")?, 1);
+    assert_eq!(number(browser, "#range", "damaged")?, 1);
     assert_eq!(browser.data("#position", "step")?, step);
     browser.press("Escape")?;
     browser.wait_for("no range", |browser| Ok(!browser.exists("#range")?))
@@ -186,4 +188,35 @@ fn a_search_finds_a_message_after_a_damaged_range() -> Result<()> {
     browser.fill(".view input[type=search]", unique_key)?;
     browser.wait_for("the search", |browser| Ok(!browser.exists(gap)?))?;
     browser.wait_data("#messages tr[data-offset]", "offset", &offset.to_string())
+}
+
+#[test]
+fn a_default_kafka_directory_has_labelled_phases_and_a_scan_that_grows() -> Result<()> {
+    let browser = Browser::at_sample("default-kafka", "&view=recovery")?;
+    browser.set_viewport(1280, 720)?;
+    browser.wait_for("a label on every phase", |browser| {
+        let phases = browser.count("#strip .section")?;
+        Ok(phases > 3 && browser.count("#strip .section text")? == phases)
+    })?;
+    assert!(browser.count("#steps .step")? < 30);
+
+    // The step before the damage scans the intact part of the partition.
+    let scan = number(&browser, "#position", "step")? - 1;
+    let script = "const step = arguments[0], counter = () => document.querySelector('[data-counter=verified]').dataset.value;
+        window.verified = new Set();
+        new MutationObserver(() => document.querySelector('#position').dataset.step == step && verified.add(counter()))
+            .observe(document.querySelector('.recovery'), { subtree: true, attributes: true })";
+    for step in [scan, scan - 1] {
+        browser.press("k")?;
+        browser.wait_data("#position", "step", &step.to_string())?;
+    }
+    browser.js(script, &json!([scan]))?;
+    browser.fill("#speed", "3")?;
+    browser.click("#play")?;
+    browser.wait_for("the end of the scan", |browser| {
+        Ok(number(browser, "#position", "step")? > scan)
+    })?;
+    let states = browser.js("return verified.size", &json!([]))?;
+    assert!(states.as_u64() > Some(5), "{states}");
+    Ok(())
 }

@@ -7,35 +7,80 @@ use std::path::Path;
 
 const PROBLEMS: &str = include_str!("layout.js");
 
-fn assert_fits(browser: &Browser) -> Result<()> {
-    let views = [
-        ("result", "#result-map"),
-        ("recovery", "#map"),
-        ("messages", "#messages tr[data-offset]"),
-    ];
-    for language in ["the first language", "the second language"] {
-        for (view, content) in views {
-            browser.show(view)?;
-            browser.wait_for(content, |browser| browser.exists(content))?;
-            for width in [390, 1920, 1280] {
-                browser.set_viewport(width, 720)?;
-                // The diagrams follow the new width one frame later.
-                browser.wait_for(
-                    &format!("{view} in {language} to fit {width} pixels"),
-                    |browser| match browser.js(PROBLEMS, &json!([]))? {
-                        none if none == json!([]) => Ok(true),
-                        problems => Err(problems.to_string().into()),
-                    },
-                )?;
-            }
-        }
-        let before = browser.text("#export")?;
-        browser.click_in_menu("#language")?;
-        browser.wait_for("another language", |browser| {
-            Ok(browser.text("#export")? != before)
-        })?;
+/// Each view, and an element that appears once the view has its data.
+const VIEWS: [(&str, &str); 13] = [
+    ("result", "#result-map"),
+    ("losses", "#losses tr[data-loss]"),
+    ("plans", "#plans .plan"),
+    ("check", "#check-view[data-findings]"),
+    ("recovery", "#zoom .record"),
+    ("files", "#files tbody tr"),
+    ("messages", "#messages tr[data-offset]"),
+    ("queues", ".grid tr[aria-selected]"),
+    ("index", ".lane-list"),
+    ("bytes", "#byte-view .hex"),
+    ("positions", "#positions-filter"),
+    ("lab", "#lab-map"),
+    ("releases", "#beside-verdict"),
+];
+
+fn assert_fits_every_width(browser: &Browser, content: &str) -> Result<()> {
+    browser.wait_for(content, |browser| browser.exists(content))?;
+    for width in [390, 1920, 1280] {
+        browser.set_viewport(width, 720)?;
+        // The diagrams follow the new width one frame later.
+        browser.wait_for(
+            &format!("{content} to fit {width} pixels"),
+            |browser| match browser.js(PROBLEMS, &json!([]))? {
+                none if none == json!([]) => Ok(true),
+                problems => Err(problems.to_string().into()),
+            },
+        )?;
     }
     Ok(())
+}
+
+fn in_both_languages(browser: &Browser, check: impl Fn() -> Result<()>) -> Result<()> {
+    check()?;
+    browser.js(
+        "document.querySelector('#app #language').click()",
+        &json!([]),
+    )?;
+    browser.wait_for("Chinese", |browser| browser.exists("html[lang^=zh]"))?;
+    check()
+}
+
+fn assert_every_view_fits(browser: &Browser, more_views: &[(&str, &str)]) -> Result<()> {
+    browser.advice()?;
+    in_both_languages(browser, || {
+        for (view, content) in VIEWS.iter().chain(more_views) {
+            browser.show(view)?;
+            if browser.exists("#bytes-file")? {
+                let first = "return document.querySelector('#bytes-file option:enabled').value";
+                let file = browser.js(first, &json!([]))?;
+                browser.fill("#bytes-file", file.as_str().ok_or("there is no file")?)?;
+            }
+            assert_fits_every_width(browser, content)?;
+            if browser.hash()?.contains("&place=") {
+                // The other views would open their side panels for the chosen file.
+                let forget = "location.hash = location.hash.replace(/&place=[^&]*/, '')";
+                browser.js(forget, &json!([]))?;
+                browser.wait_for("no file", |browser| browser.exists("#bytes-file"))?;
+            }
+        }
+        for button in ["#export", "#inventory-open", "#settings-open", "#keys"] {
+            browser.js(
+                "document.querySelector(arguments[0]).click()",
+                &json!([button]),
+            )?;
+            assert_fits_every_width(browser, "[role=dialog]")?;
+            browser.press("Escape")?;
+            browser.wait_for("the dialog to close", |browser| {
+                Ok(!browser.exists("[role=dialog]")?)
+            })?;
+        }
+        Ok(())
+    })
 }
 
 #[test]
@@ -48,13 +93,34 @@ fn a_rocketmq_store_with_a_long_name_fits_every_width() -> Result<()> {
     browser.goto(Page::shared()?.url())?;
     browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
     browser.drop_store(&store.0)?;
-    browser.advice()?;
-    assert_fits(&browser)
+    assert_every_view_fits(&browser, &[])
 }
 
 #[test]
 fn a_kafka_directory_fits_every_width() -> Result<()> {
     let browser = Browser::at_sample("kafka-partitions", "")?;
-    browser.advice()?;
-    assert_fits(&browser)
+    assert_every_view_fits(
+        &browser,
+        &[("partitions", "#partitions tr[data-partition]")],
+    )
+}
+
+#[test]
+fn the_start_page_a_lesson_and_the_two_designs_fit_every_width() -> Result<()> {
+    let browser = Browser::start()?;
+    browser.goto(Page::shared()?.url())?;
+    browser.wait_for("the application", |browser| {
+        Ok(browser.exists("#app .sample")? && !browser.exists("#first")?)
+    })?;
+    in_both_languages(&browser, || {
+        for (fragment, content) in [
+            ("sample=05-one-bit&view=lesson", "#lesson .choice"),
+            ("designs=flipped", "#designs td a"),
+            ("", "#app .sample"),
+        ] {
+            browser.js("location.hash = arguments[0]", &json!([fragment]))?;
+            assert_fits_every_width(&browser, content)?;
+        }
+        Ok(())
+    })
 }

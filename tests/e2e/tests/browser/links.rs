@@ -87,7 +87,7 @@ fn a_capsule_opens_from_a_link_from_the_host_and_in_a_comparison() -> Result<()>
         browser.exists("#other-start #beside-verdict")
     })?;
     let comparison = intact.text("#other-start #beside-verdict")?;
-    assert_text(&comparison, "losses.lost", &[("lost", "1")]);
+    assert_text(&comparison, "consequence.loses", &[("n", "1")]);
     assert_eq!(intact.console_errors()?, [""; 0]);
     Ok(())
 }

@@ -12,6 +12,7 @@ mod kafka_archive;
 mod accessibility;
 mod basis;
 mod boot;
+mod capsule_buttons;
 mod client;
 mod consumer_offsets;
 mod designs;

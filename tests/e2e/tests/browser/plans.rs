@@ -24,6 +24,8 @@ fn the_best_plan_can_be_opened_exported_and_played_next_to_the_plain_recovery() 
     let best = "#plans .plan.best";
     assert_eq!(browser.data(best, "lost")?, "1");
     let unrepaired = browser.data("#plans .plan[data-remedies='']", "lost")?;
+    let command = browser.text(&format!("{best} #repair-command code"))?;
+    assert_eq!(command, "storescope repair STORE");
     assert!(unrepaired.parse::<u64>()? > 100, "{unrepaired}");
 
     browser.js(

@@ -28,27 +28,19 @@ fn open_page() -> Result<Browser> {
     Ok(browser)
 }
 
-/// Drops a store, waits for its verdict, opens the timeline, and returns the page's outcome.
-fn drop_store(browser: &Browser, target: &str, store: &TempDir) -> Result<Value> {
-    let before = outcome_text(browser)?;
-    let drop_it = |browser: &Browser| {
-        let is_first = browser.exists(target)?;
-        browser.drop_paths(if is_first { target } else { "body" }, &[&store.0])
-    };
-    browser.open_until(drop_it, |browser| {
-        let now = outcome_text(browser)?;
-        Ok(!now.is_empty() && now != before && browser.exists("#verdict")?)
-    })?;
-    browser.show("recovery")?;
-    browser.outcome()
+/// Drops a store and waits until the page shows it, in place of any other.
+fn drop_and_wait(browser: &Browser, store: &TempDir) -> Result<()> {
+    browser.open_until(
+        |browser| browser.drop_paths("body", &[&store.0]),
+        |browser| Ok(browser.exists("#verdict")? && browser.text(".crumb")? == store.name()),
+    )
 }
 
-fn outcome_text(browser: &Browser) -> Result<String> {
-    let text = browser.js(
-        "return window.storescope?.outcomeJson?.() ?? ''",
-        &json!([]),
-    )?;
-    Ok(text.as_str().unwrap_or("").to_owned())
+/// Drops a store, opens the timeline, and returns the page's outcome.
+fn drop_store(browser: &Browser, store: &TempDir) -> Result<Value> {
+    drop_and_wait(browser, store)?;
+    browser.show("recovery")?;
+    browser.outcome()
 }
 
 fn data_number(browser: &Browser, css: &str) -> Result<i64> {
@@ -152,7 +144,7 @@ fn a_crashed_store_shows_what_the_real_broker_truncated_lost_and_rebuilt() -> Re
     let store = case.store();
     let real = RealBrokerState::new(&case);
     let browser = open_page()?;
-    drop_store(&browser, "#drop", &on_disk("crash", &store)?)?;
+    drop_store(&browser, &on_disk("crash", &store)?)?;
 
     assert_eq!(
         data_number(&browser, "#process-offset")?,
@@ -198,7 +190,7 @@ fn lost_queues_show_the_units_that_the_real_broker_rebuilds() -> Result<()> {
     let case = case_named("crash-cq-deleted-all-rescan");
     let real = RealBrokerState::new(&case);
     let browser = open_page()?;
-    drop_store(&browser, "#drop", &on_disk("queues", &case.store())?)?;
+    drop_store(&browser, &on_disk("queues", &case.store())?)?;
     let blank = json!([0, i32::MAX, 0]);
     let rebuilt = real
         .units
@@ -222,7 +214,7 @@ fn lost_queues_show_the_units_that_the_real_broker_rebuilds() -> Result<()> {
 fn a_failed_startup_is_shown_as_a_verdict() -> Result<()> {
     let browser = open_page()?;
     let store = on_disk("refused", &case_named("crash-last-file-empty").store())?;
-    let outcome = drop_store(&browser, "#drop", &store)?;
+    let outcome = drop_store(&browser, &store)?;
     assert_eq!(outcome["end"]["kind"], "refused");
     let verdict = browser.text("#grounds")?;
     assert_text(&verdict, "end.load.log-length", &[("found", "0")]);
@@ -240,11 +232,9 @@ fn twenty_stores_give_the_outcome_of_the_command_line_byte_for_byte() -> Result<
         .collect();
     assert!(fresh.len() >= 20, "{} stores", fresh.len());
     let browser = open_page()?;
-    let mut target = "#drop";
     for case in fresh.iter().rev().take(20) {
         let store = on_disk(&case.name, &case.store())?;
-        drop_store(&browser, target, &store)?;
-        target = "body";
+        drop_and_wait(&browser, &store)?;
         let ours = browser.outcome_json()?;
         let line = Command::new(&storescope)
             .arg("recover")
@@ -355,7 +345,7 @@ fn read_map_table(browser: &Browser) -> Result<Replay> {
 fn the_map_table_matches_a_replay_of_the_trace_at_every_step() -> Result<()> {
     let browser = open_page()?;
     let store = on_disk("steps", &case_named("crash-crc-last-file").store())?;
-    let outcome = drop_store(&browser, "#drop", &store)?;
+    let outcome = drop_store(&browser, &store)?;
     let steps = outcome["trace"].as_array().unwrap().len() as u64;
     let at = |browser: &Browser| -> Result<u64> {
         let script = "return Number(document.querySelector('#map-table').dataset.step)";
@@ -462,7 +452,7 @@ fn a_long_list_of_steps_follows_a_jump() -> Result<()> {
     let queue = |id| (format!("consumequeue/Many/{id}/{:020}", 0), units.clone());
     store.files.extend((0..200).map(queue));
     let (browser, store) = (open_page()?, on_disk("long-list", &store)?);
-    let outcome = drop_store(&browser, "#drop", &store)?;
+    let outcome = drop_store(&browser, &store)?;
     let last = outcome["trace"].as_array().unwrap().len();
     let unfold = "document.querySelectorAll('#steps .fold').forEach(fold => fold.click())";
     browser.js(unfold, &json!([]))?;

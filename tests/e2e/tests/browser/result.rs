@@ -1,6 +1,6 @@
 //! The Result screen on stores of the default size, in a window of 1280 by 720 pixels.
 
-use crate::first_screen::is_in_viewport;
+use crate::first_screen::{assert_answers_at_a_glance, is_in_viewport};
 use crate::stores;
 use crate::texts::{assert_text, has_text};
 use e2e::{Browser, Page, Result, command_line};
@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Command;
 
-/// About 90 of the words say what happened, what the advice assumes and what the files cannot show.
-const MAX_WORDS: u64 = 310;
+/// About 50 of the words say what happened, and what to do if the node has replicas.
+const MAX_WORDS: u64 = 275;
 const MAX_CONTROLS: u64 = 25;
 
 /// Measures what is on the screen. Numbers count as words, and so do the labels of the diagram.
@@ -49,6 +49,7 @@ fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
             "{part} is not on the first screen"
         );
     }
+    assert_answers_at_a_glance(browser, file)?;
     let cause = browser.text("#cause")?;
     assert!(cause.contains(file), "{cause}");
     assert!(browser.exists("#advice.verdict-lost")?);
@@ -87,6 +88,36 @@ fn assert_same_action_as_the_command_line(browser: &Browser, store: &Path) -> Re
     Ok(())
 }
 
+/// Losses and Consumers open on the user's topics, and each number of the summary is that of the rows that it selects.
+fn assert_internal_topics_are_folded(browser: &Browser) -> Result<()> {
+    let digits = |css: &str| -> Result<String> {
+        Ok(browser
+            .text(css)?
+            .chars()
+            .filter(char::is_ascii_digit)
+            .collect())
+    };
+    browser.show("losses")?;
+    browser.wait_data("#losses", "rows", &digits("[data-view=losses]")?)?;
+    for only in ["topic:Orders", "is:internal"] {
+        let button = format!("#lost-topics [data-only='{only}']");
+        let count = digits(&button)?;
+        browser.click(&button)?;
+        browser.wait_data("#losses", "rows", &count)?;
+        browser.fill("#losses-filter", "")?;
+    }
+    browser.show("positions")?;
+    browser.wait_for("the folded offsets", |browser| {
+        browser.exists("details:not([open]) #positions-internal")
+    })?;
+    let rows = browser.text("#positions-groups")?;
+    assert!(
+        rows.contains("Orders/") && !rows.contains("%RETRY%"),
+        "{rows}"
+    );
+    Ok(())
+}
+
 #[test]
 fn a_young_rocketmq_store_shows_its_data_and_leads_to_the_command() -> Result<()> {
     let store = stores::incident("rocketmq-5.3.3-page-zeroed")?;
@@ -117,6 +148,8 @@ fn a_young_rocketmq_store_shows_its_data_and_leads_to_the_command() -> Result<()
     browser.wait_for("the data to fill the timeline", |browser| {
         Ok(browser.js(verified, &json!([]))? == true)
     })?;
+
+    assert_internal_topics_are_folded(&browser)?;
 
     browser.show("result")?;
     browser.click("#to-plans")?;

@@ -1,19 +1,32 @@
 //! Stores with files of the default sizes. The files are sparse, so they use little disk space.
 
-use e2e::{Result, TempDir};
+use e2e::{Browser, Result, TempDir};
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 const GIB: u64 = 1 << 30;
 
 /// Extracts a real broker's store from `tests/cases/incidents`.
 pub fn incident(name: &str) -> Result<TempDir> {
-    let cases = Path::new(env!("CARGO_MANIFEST_DIR")).join("../cases/incidents");
-    let archive = File::open(cases.join(format!("{name}.tar.zst")))?;
+    let archive = File::open(archive_path(name))?;
     let store = TempDir::new(name, |_| {})?;
     tar::Archive::new(ruzstd::decoding::StreamingDecoder::new(archive)?).unpack(&store.0)?;
     Ok(store)
+}
+
+/// Drops the archive of a real broker's store, and waits until the page shows it in place of any other. An archive knows its holes, whereas
+/// the browser would read gigabytes of zeros from the extracted files.
+pub fn drop_archive(browser: &Browser, name: &str) -> Result<()> {
+    let archive = archive_path(name).canonicalize()?;
+    browser.open_until(
+        |browser| browser.drop_paths("body", &[&archive]),
+        |browser| Ok(browser.text(".crumb")?.starts_with(name)),
+    )
+}
+
+fn archive_path(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../cases/incidents/{name}.tar.zst"))
 }
 
 /// Returns a RocketMQ message without properties, for queue 0 of its topic.
