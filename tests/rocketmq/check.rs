@@ -516,6 +516,7 @@ fn every_kind_of_finding_has_a_test() {
                 "owners-unsaved",
                 "parts-missing",
                 "possibly-linked",
+                "queues-missing",
                 "retention-blocked",
                 "setting-escape",
                 "setting-invalid",
