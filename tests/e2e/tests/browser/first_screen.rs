@@ -20,7 +20,7 @@ const DEFAULT_STORES: [&str; 10] = [
     "rocketmq-4.4.0-clean-shutdown",
     "rocketmq-4.9.7-killed",
     "rocketmq-5.3.3-killed",
-    "rocketmq-controller-master-page",
+    "rocketmq-5.3.3-shared-ids",
     "rocketmq-restarted-after-zeroed-page",
     "kafka-healthy",
     "kafka-killed",
