@@ -55,18 +55,16 @@ fn assert_every_view_fits(browser: &Browser, more_views: &[(&str, &str)]) -> Res
     in_both_languages(browser, || {
         for (view, content) in VIEWS.iter().chain(more_views) {
             browser.show(view)?;
-            if browser.exists("#bytes-file")? {
+            // A location that an earlier view has chosen would open this view's side panel.
+            let forget = "location.hash = location.hash.replace(/&place=[^&]*/, '')";
+            browser.js(forget, &json!([]))?;
+            if *view == "bytes" {
+                browser.wait_for("the files", |browser| browser.exists("#bytes-file"))?;
                 let first = "return document.querySelector('#bytes-file option:enabled').value";
                 let file = browser.js(first, &json!([]))?;
                 browser.fill("#bytes-file", file.as_str().ok_or("there is no file")?)?;
             }
             assert_fits_every_width(browser, content)?;
-            if browser.hash()?.contains("&place=") {
-                // The other views would open their side panels for the chosen file.
-                let forget = "location.hash = location.hash.replace(/&place=[^&]*/, '')";
-                browser.js(forget, &json!([]))?;
-                browser.wait_for("no file", |browser| browser.exists("#bytes-file"))?;
-            }
         }
         for button in ["#export", "#inventory-open", "#settings-open", "#keys"] {
             browser.js(
