@@ -49,7 +49,11 @@ fn delayed_messages_that_are_due_or_wait_for_earlier_ones_are_not_early() {
 fn rebuilding_the_queues_keeps_those_that_retention_has_emptied() {
     let mut store = recent("rocketmq-idle-queue-expired", "4.9.7");
     fs::remove_file(path(&store, "abort")).unwrap();
-    // A file of the wrong size stops startup. This queue cannot be kept, so the plan must count its 19 offsets.
+    // A file of the wrong size stops startup. This queue cannot be kept, and no committed offset shows its end, so the plan must count
+    // its 19 offsets.
+    let offsets = path(&store, "config/consumerOffset.json");
+    let committed = fs::read_to_string(&offsets).unwrap();
+    fs::write(&offsets, committed.replace("2:15,3:19", "2:15,3:0")).unwrap();
     let file = path(&store, "consumequeue/Seq/3/00000000000000000000");
     fs::write(&file, &fs::read(&file).unwrap()[..4000]).unwrap();
     let best = local_plans(&store).remove(0);
