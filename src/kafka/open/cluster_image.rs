@@ -20,6 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct ClusterImage {
     /// The topics, by topic id.
     topics: BTreeMap<String, Topic>,
+    topic_names: BTreeSet<String>,
     /// The config overrides of each topic, by topic name.
     pub configs: ConfigsByResource,
     /// The dynamic broker configs, by node id. The empty key holds the cluster-wide defaults.
@@ -40,8 +41,8 @@ pub struct ClusterImage {
     pub(crate) registered: BTreeMap<i64, i64>,
     /// The first producer id that no broker has been given.
     pub(crate) next_producer_id: i64,
-    /// True if a record refers to something, such as a topic, that no earlier record created. A controller fails when it replays that
-    /// record.
+    /// True if a record refers to something, such as a topic, that no earlier record created, or creates a topic whose name is in use.
+    /// A controller fails when it replays that record.
     pub(crate) has_dangling_record: bool,
     /// The number of destroyed metadata records that an earlier storescope repair replaced with filler records.
     pub(crate) replaced_records: u64,
@@ -202,12 +203,16 @@ impl ClusterImage {
         match record.name {
             "TopicRecord" => {
                 let name = text("name").unwrap_or_default().to_owned();
+                self.has_dangling_record |= !self.topic_names.insert(name.clone());
                 let partitions = BTreeMap::new();
                 self.topics
                     .insert(topic_id_field(members), Topic { name, partitions });
             }
             "RemoveTopicRecord" => match self.topics.remove(&topic_id_field(members)) {
-                Some(topic) => drop(self.configs.remove(&topic.name)),
+                Some(topic) => {
+                    self.topic_names.remove(&topic.name);
+                    self.configs.remove(&topic.name);
+                }
                 None => self.has_dangling_record = true,
             },
             "PartitionRecord" | "PartitionChangeRecord" => {
@@ -405,6 +410,28 @@ impl MetadataReplay {
             }
             (_, Some(open)) => open.push(record),
             _ => self.image.apply_record(&record),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A repair that replaces a destroyed `RemoveTopicRecord` with a filler would leave the second case behind.
+    #[test]
+    fn a_topic_can_be_created_again_only_after_it_was_removed() {
+        let create = |id| [&[1, 2, 0, 6][..], b"again", &[id; 16], &[0]].concat();
+        let remove = |id| [&[1, 9, 0][..], &[id; 16], &[0]].concat();
+        for (records, fails) in [
+            (vec![create(1), remove(1), create(2)], false),
+            (vec![create(1), create(2)], true),
+        ] {
+            let mut image = ClusterImage::default();
+            for record in records {
+                image.apply_record(&metadata_record::read(&record).unwrap());
+            }
+            assert_eq!(image.has_dangling_record, fails);
         }
     }
 }

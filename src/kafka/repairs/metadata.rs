@@ -5,7 +5,7 @@
 //! - An idle controller writes only `NoOpRecord`s, each in a batch of 72 bytes. A range of exactly that density held nothing else.
 //! - Otherwise the range gets records for the topics whose folders the metadata no longer knows, and `NoOpRecord`s for the rest.
 //!
-//! The repair is offered only if no remaining record refers to a lost one, because the controller fails on replaying such a record.
+//! The repair is offered only if no remaining record depends on a lost one, because the controller fails on replaying such a record.
 
 use super::filler::{MissingBatchRange, encode_batch_padded_to_size};
 use super::segments;
