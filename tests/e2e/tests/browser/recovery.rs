@@ -217,8 +217,9 @@ fn a_failed_startup_is_shown_as_a_verdict() -> Result<()> {
     let outcome = drop_store(&browser, &store)?;
     assert_eq!(outcome["end"]["kind"], "refused");
     let verdict = browser.text("#grounds")?;
-    assert_text(&verdict, "end.load.log-length", &[("found", "0")]);
-    assert!(verdict.contains("0000000000000081920"), "{verdict}");
+    assert_text(&verdict, "consequence.fails", &[]);
+    let reason = "0000000000000081920 has 0 bytes, but mappedFileSizeCommitLog";
+    assert!(verdict.replace('\u{a0}', " ").contains(reason), "{verdict}");
     Ok(())
 }
 
