@@ -21,7 +21,7 @@ const DEFAULT_STORES: [&str; 10] = [
     "rocketmq-4.9.7-killed",
     "rocketmq-5.3.3-killed",
     "rocketmq-5.3.3-shared-ids",
-    "rocketmq-restarted-after-zeroed-page",
+    "rocketmq-5.3.3-page-zeroed",
     "kafka-healthy",
     "kafka-killed",
     "kafka-replica-1-intact",
