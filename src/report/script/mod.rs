@@ -10,6 +10,7 @@ use crate::decode::num::u64_of;
 use crate::evidence::inputs::{InputFile, checksum_files};
 use crate::facts;
 use crate::language::escape::{escape_control, is_control_or_bidi};
+use crate::language::numbers::with_plain_spaces;
 use crate::language::{Language, Sentence};
 use crate::recovery::edit::Edit;
 use crate::recovery::replay::reserved_names;
@@ -113,7 +114,7 @@ fn render(
         plans::describe_caveats_and_side_effects(plan, language),
     ];
     for sentence in to_do.iter().chain(head.iter().flatten()) {
-        let _ = writeln!(text, "# {}", escape_control(&sentence.to_string()));
+        let _ = writeln!(text, "# {}", terminal_text(sentence));
     }
     append_prelude(&mut text, location, layout);
     let call = |text: &mut String, function: &str, is_copied: bool| {
@@ -238,11 +239,7 @@ fn append_startup_instructions(
     language: Language,
 ) {
     let say = |text: &mut String, sentence: Sentence| {
-        let _ = writeln!(
-            text,
-            "say {}",
-            shell_quote(&escape_control(&sentence.to_string()))
-        );
+        let _ = writeln!(text, "say {}", shell_quote(&terminal_text(&sentence)));
     };
     say(text, language.sentence("script.settings", &facts! {}));
     let folder_of = |index: usize| {
@@ -343,6 +340,11 @@ fn append_byte_write_commands(text: &mut String, path: &StorePath, offset: u64, 
         let _ = writeln!(text, "printf '{bytes}' | put {file} {at}");
         at = at.saturating_add(u64_of(part.len()));
     }
+}
+
+/// Returns a sentence as one line that can be searched in a terminal.
+fn terminal_text(sentence: &Sentence) -> String {
+    escape_control(&with_plain_spaces(&sentence.to_string())).into_owned()
 }
 
 /// Quotes a text as one shell word. Every shell reads back the exact text, and the word contains no control characters.
