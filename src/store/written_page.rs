@@ -39,8 +39,8 @@ pub(super) struct RecentlyDecompressedPages(RefCell<VecDeque<(Rc<Page>, Vec<u8>)
 
 /// Enough pages for the path of a binary search through the largest index.
 const MAX_RECENT_PAGES: usize = 12;
-/// The size of the largest index entry. Longer reads are sequential, and do not return to a page.
-const MAX_ENTRY_BYTES: usize = 12;
+/// The size of the largest index or queue entry. Longer reads are sequential, and do not return to a page.
+const MAX_ENTRY_BYTES: usize = 20;
 
 impl RecentlyDecompressedPages {
     /// Fills `buf` from position `at` of a page. Returns `None` if the page is too short.
