@@ -210,13 +210,10 @@ fn names_with_control_characters_are_escaped_and_still_found() {
 #[test]
 fn a_non_utf8_name_prevents_a_script_and_is_reported() {
     let store = OnDisk::of("crash-crc-first-file-rescan");
-    let hint = |store: &OnDisk| {
-        let done = storescope(&["plan", store.path()]);
-        String::from_utf8(done.stdout).unwrap().contains("--sh")
-    };
-    assert!(hint(&store));
     fs::write(store.0.join(OsStr::from_bytes(b"notes-\xff")), "x").unwrap();
-    assert!(!hint(&store));
+    // The hint names only `repair`, which can handle such a name.
+    let hint = String::from_utf8(storescope(&["plan", store.path()]).stdout).unwrap();
+    assert!(hint.contains("repair") && !hint.contains("--sh"), "{hint}");
     let done = storescope(&["plan", store.path(), "--sh"]);
     let said = String::from_utf8(done.stderr).unwrap();
     assert!(said.contains("notes-\\xff is not in UTF-8"), "{said}");
