@@ -7,6 +7,7 @@ use crate::facts;
 use crate::language::{Sentence, numbers};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::outcome::EndKind;
+use crate::recovery::versions::release::VersionSource;
 use crate::recovery::{Fact, Facts};
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::results::{consumer_offsets, plans, reconcile};
@@ -65,7 +66,7 @@ pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Docume
 fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
     let broker = &report.outcome.broker;
     let mut release = format!("{} {}", broker.family, broker.release);
-    if broker.found != "asked" {
+    if broker.version_source() != VersionSource::Given {
         release = report
             .language
             .plain("report.assumed", &facts! { release = release });

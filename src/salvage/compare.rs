@@ -12,7 +12,7 @@ use crate::contents::replicas::{
 use crate::contents::rows::Explanation;
 use crate::facts;
 use crate::recovery::result::outcome::EndKind;
-use crate::recovery::{Fact, Progress};
+use crate::recovery::{Fact, Outcome, Progress};
 use crate::store::{ReadError, Store};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -49,50 +49,7 @@ pub fn compare(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison, Explanation> {
     let mut comparison = ReplicaComparison::default();
-    let mut logs: Vec<(LogCopies, BTreeMap<String, i64>)> = Vec::new();
-    let mut first_family = None;
-    for Node {
-        name,
-        store,
-        request,
-    } in nodes
-    {
-        let started = brokers::recover(store, request, false, progress);
-        let started = started.map_err(|bad| {
-            Explanation::new(
-                "unread",
-                facts! { path = Fact::path(name), why = bad.to_string() },
-            )
-        })?;
-        let (broker, end) = (&started.outcome.broker, &started.outcome.end);
-        if end.kind == EndKind::Unreadable {
-            return Err(Explanation::new(
-                "no-store",
-                facts! { path = Fact::path(name) },
-            ));
-        }
-        let family = first_family.get_or_insert_with(|| broker.family.clone());
-        if *family != broker.family {
-            return Err(Explanation::new(
-                "other-broker",
-                facts! { left = Fact::word(family.clone()), right = Fact::word(broker.family.clone()) },
-            ));
-        }
-        for earlier in nodes.iter().take(logs.len()) {
-            ensure_same_group([(&earlier.name, &earlier.store), (name, store)])?;
-        }
-        let salvager = salvager_for(store, request).map_err(unread)?;
-        let ends = end.gets_ready().then(|| salvager.log_ends(&started));
-        comparison.has_partitions = broker.has_records();
-        comparison.nodes.push(ComparedNode {
-            name: name.clone(),
-            starts: ends.is_some(),
-        });
-        logs.push((
-            salvager.log_copies(store, request).map_err(unread)?,
-            ends.unwrap_or_default(),
-        ));
-    }
+    let logs = start_nodes(nodes, &mut comparison, progress)?;
     let names: BTreeSet<&String> = logs.iter().flat_map(|(copies, _)| copies.keys()).collect();
     let mut read = Progress {
         bytes: 0,
@@ -108,16 +65,7 @@ pub fn compare(
     let mut has_shared_log = false;
     let mut tallies = Vec::new();
     for name in names {
-        let replicas = logs.iter().zip(&comparison.nodes).enumerate().filter_map(
-            |(index, ((copies, ends), node))| {
-                let kept_end = node.starts.then(|| ends.get(name).copied().unwrap_or(0));
-                Some((
-                    ReplicaStats::new(index, copies.get(name)?.info(), kept_end),
-                    &**copies.get(name)?,
-                ))
-            },
-        );
-        let replicas: Vec<_> = replicas.collect();
+        let replicas = copies_of_log(name, &logs, &comparison.nodes);
         has_shared_log |= replicas.len() > 1;
         // A topic that was deleted and created again while a node was down has the same name there, but it is another log.
         let ids: BTreeSet<&str> = replicas.iter().filter_map(|(_, copy)| copy.id()).collect();
@@ -149,10 +97,71 @@ pub fn compare(
         .iter()
         .filter_map(|(name, tally)| tally.to_compared_log(name, &worse_copies))
         .collect();
-    match has_shared_log {
-        true => Ok(comparison),
-        false => Err(Explanation::new("nothing-shared", facts! {})),
+    if !has_shared_log {
+        return Err(Explanation::new("nothing-shared", facts! {}));
     }
+    Ok(comparison)
+}
+
+/// The logs of one node, and the end offset of each after startup.
+type NodeLogs = (LogCopies, BTreeMap<String, i64>);
+
+/// Simulates the startup of each node, adds the node to `comparison` and returns its logs. It fails if the nodes cannot be replicas.
+fn start_nodes(
+    nodes: &[Node],
+    comparison: &mut ReplicaComparison,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Vec<NodeLogs>, Explanation> {
+    let mut logs = Vec::new();
+    let mut first_family = None;
+    for node in nodes {
+        let path = Fact::path(&node.name);
+        let started = match brokers::recover(&node.store, &node.request, false, progress) {
+            Ok(started) => started,
+            Err(error) => {
+                let facts = facts! { path = path, why = error.to_string() };
+                return Err(Explanation::new("unread", facts));
+            }
+        };
+        let Outcome { broker, end, .. } = &started.outcome;
+        if end.kind == EndKind::Unreadable {
+            return Err(Explanation::new("no-store", facts! { path = path }));
+        }
+        let family = first_family.get_or_insert_with(|| broker.family.clone());
+        if *family != broker.family {
+            let facts = facts! { left = Fact::word(family.clone()), right = Fact::word(broker.family.clone()) };
+            return Err(Explanation::new("other-broker", facts));
+        }
+        for earlier in nodes.iter().take(logs.len()) {
+            ensure_same_group([(&earlier.name, &earlier.store), (&node.name, &node.store)])?;
+        }
+        let salvager = salvager_for(&node.store, &node.request).map_err(unread)?;
+        let ends = end.gets_ready().then(|| salvager.log_ends(&started));
+        comparison.has_partitions = broker.has_records();
+        comparison.nodes.push(ComparedNode {
+            name: node.name.clone(),
+            starts: ends.is_some(),
+        });
+        let copies = salvager.log_copies(&node.store, &node.request);
+        logs.push((copies.map_err(unread)?, ends.unwrap_or_default()));
+    }
+    Ok(logs)
+}
+
+/// Returns every node's copy of the log `name`, with empty statistics.
+fn copies_of_log<'l>(
+    name: &str,
+    logs: &'l [NodeLogs],
+    nodes: &[ComparedNode],
+) -> Vec<(ReplicaStats, &'l dyn LogCopy)> {
+    let mut replicas = Vec::new();
+    for (index, ((copies, ends), node)) in logs.iter().zip(nodes).enumerate() {
+        if let Some(copy) = copies.get(name) {
+            let kept_end = node.starts.then(|| ends.get(name).copied().unwrap_or(0));
+            replicas.push((ReplicaStats::new(index, copy.info(), kept_end), &**copy));
+        }
+    }
+    replicas
 }
 
 /// Returns true if the name of their group, or a message that they share, connects all nodes that have messages.

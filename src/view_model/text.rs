@@ -13,6 +13,7 @@ use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::check_report::CheckReport;
+use crate::recovery::versions::release::VersionSource;
 use crate::recovery::{Fact, Finding, Outcome, Severity};
 
 /// Stores the English text in the outcome's result and findings, so that a reader of the JSON output does not have to look up text keys.
@@ -131,7 +132,7 @@ pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     let verdict = verdict(outcome, &final_store_state(outcome), language);
     let mut lines = verdict_lines(outcome, language);
     let mut line = |words: String| lines.push(words);
-    if outcome.broker.found != "asked" {
+    if outcome.broker.version_source() != VersionSource::Given {
         let release = format!("{} {}", outcome.broker.family, outcome.broker.release);
         line(language.plain("candidates.assumed", &facts! { release = release }));
     }

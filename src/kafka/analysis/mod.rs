@@ -64,7 +64,7 @@ use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity, Trace};
 use crate::store::find::end_of_data;
-use crate::store::{Store, StorePath};
+use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -95,141 +95,50 @@ pub fn recover_without(
         Ok(()) if opens_metadata => broker.open_metadata_log(),
         listed => listed.map_err(BrokerException::from),
     };
-    let has_image = opened.is_ok()
-        && policy.metadata_topic == Some(layout::METADATA_TOPIC)
-        && store.is_dir(&StorePath::new(layout::METADATA_DIR));
-    // An unreadable metadata log is treated as absent.
-    let image = has_image.then(|| ClusterImage::read(&broker.disk.to_store()).ok().flatten());
-    let image = image.flatten();
-    let is_truncated = opens_metadata && metadata::is_metadata_log_truncated(&broker);
-    let replicas = match is_truncated
-        || image
-            .as_ref()
-            .is_some_and(|image| image.first_hole.is_some())
-    {
-        true => NodeReplicationState::read(store, request),
-        false => NodeReplicationState::from_image(store, request, image.as_ref()),
-    };
-    // The node fetches truncated metadata from the other controllers before it loads its partitions.
-    let refetches_metadata = is_truncated && replicas.has_other_controllers;
-    let refetched =
-        refetches_metadata.then(|| ClusterImage::read_past_damage(store).ok().flatten());
-    match refetched.flatten().as_ref().or(image.as_ref()) {
-        Some(image) => {
-            let broker_configs = image.of_broker(read_node_id(store));
-            chosen
-                .options
-                .apply_cluster_configs(&broker_configs, &image.configs, request);
-        }
-        None => chosen
-            .options
-            .mark_topics_compacted(retention::compacted_topics(store)),
-    }
+    let metadata = ClusterMetadata::read(&broker, store, request, opens_metadata, opened.is_ok());
+    metadata.apply_topic_settings(store, request, &mut chosen.options);
     broker.options = &chosen.options;
     let loaded = opened.and_then(|()| broker.load_logs());
     let mut stages = vec![Stage {
         name: StageName::Load,
         after: broker.disk.clone(),
     }];
-    let end = classify_startup_result(&loaded, broker.offline.as_ref());
-    let (sums, end) =
-        match ledger::compute_recovery_byte_totals(&broker, end.kind == EndKind::Started) {
-            Ok(sums) => (sums, end),
-            Err(error) => (
-                Default::default(),
-                classify_startup_result(&Err(error.into()), None),
-            ),
-        };
-    let torn_snapshot = match image.as_ref().filter(|_| opens_metadata) {
-        Some(image) => metadata::torn_snapshot_finding(store, request, image, &release),
-        None => Ok(None),
-    };
-    let (torn_snapshot, end) = match torn_snapshot {
-        Ok(finding) => (finding, end),
-        Err(error) => (None, classify_startup_result(&Err(error.into()), None)),
-    };
-    // A node that exits while it loads its metadata sets no partition aside.
-    let exits_early = torn_snapshot.as_ref().is_some_and(Finding::blocks_startup);
-    let strays = stray::find_stray_partitions(
-        &broker,
-        request,
-        image
-            .as_ref()
-            .filter(|_| !refetches_metadata && !exits_early),
-    );
+    let mut end = classify_startup_result(&loaded, broker.offline.as_ref());
+    let sums = ledger::compute_recovery_byte_totals(&broker, end.kind == EndKind::Started);
+    let sums = value_or_end_unreadable(sums, &mut end);
+    let torn_snapshot = metadata.torn_snapshot_finding(store, request, &release);
+    let torn_snapshot = value_or_end_unreadable(torn_snapshot, &mut end);
+    let image = metadata.image_for_strays(torn_snapshot.as_ref());
+    let strays = stray::find_stray_partitions(&broker, request, image);
     let partitions = broker.partition_fates(&sums);
     let marks = broker.partition_offset_summary();
     let files = broker.file_fates(&end);
-    let mut findings = broker.ignored_and_unvalidated_input_findings(&chosen.ignored, &end);
-    findings.extend(match opens_metadata {
-        true => image
+    let memory = Rc::new(consumer::LoadedBroker {
+        replaced_metadata: metadata
+            .image
             .as_ref()
-            .and_then(|image| metadata::metadata_gap_finding(image, torn_snapshot.is_some())),
-        false => metadata::metadata_log_not_simulated_finding(store),
+            .map_or(0, |image| image.replaced_records),
+        ..consumer::LoadedBroker::new(&broker, |dir| strays.contains_key(dir), &metadata.replicas)
     });
+
+    let is_started = end.kind == EndKind::Started;
+    let mut findings = broker.ignored_and_unvalidated_input_findings(&chosen.ignored, &end);
+    findings.extend(metadata.coverage_finding(store, torn_snapshot.is_some()));
     findings.extend(torn_snapshot);
     findings.extend(metadata::truncation_finding(&partitions));
     findings.extend(log_below_recovery_point_finding(&partitions));
-    if end.kind == EndKind::Started {
+    if is_started {
         findings.extend(stray::stray_findings(&broker, &strays));
     }
-    findings.extend(partial::missing_file_findings(&broker));
-    findings.extend(missing_directories_finding(store, request, image.as_ref()));
-    findings.extend(absent_partitions_finding(&broker));
-    findings.extend(expired_producers_finding(&broker));
-    findings.extend(held_lock_finding(store));
-    findings.extend(windows::windows_finding(store, request));
-    findings.extend(broker.corrupt_late_checkpoint_findings(request, &release));
-    findings.extend(preflight::startup_blocking_setting_findings(
-        store, request, &release,
-    ));
-    findings.extend(preflight::provided_setting_findings(request));
-    findings.extend(ids::finding(store, request));
-    findings.extend(
-        image
-            .as_ref()
-            .and_then(|image| metadata::unsupported_version_finding(image, &release)),
-    );
-    findings.extend(unknown_topic_findings(store, request));
-    findings.extend(bootstrap::finding(store, &release));
-    let log_starts = broker.observations.log_starts.offsets.as_ref();
-    findings.extend(full_disk::half_written_file_findings(store, log_starts));
-    let memory = Rc::new(consumer::LoadedBroker {
-        replaced_metadata: image.as_ref().map_or(0, |image| image.replaced_records),
-        ..consumer::LoadedBroker::new(&broker, |dir| strays.contains_key(dir), &replicas)
-    });
-    if end.kind == EndKind::Started {
-        findings.extend(stray::earlier_stray_partitions_finding(&memory.partitions));
-        if memory
-            .partitions
-            .iter()
-            .any(|log| log.oldest_open_transaction().is_some())
-        {
-            // Errors are ignored here: an unreadable coordinator log does not affect startup, and the scan for lost records reports it.
-            let hanging = hanging::hanging_transaction_findings(
-                store,
-                &broker.disk.to_store(),
-                &memory.partitions,
-                &partitions,
-            );
-            findings.extend(hanging.unwrap_or_default());
-        }
+    findings.extend(input_findings(&broker, store, request, &release, &metadata));
+    if is_started {
+        findings.extend(serving_findings(&broker, store, &memory, &partitions));
     }
     findings.sort_by_key(|finding| finding.severity);
+
     let mut state = with_state.then(|| broker.state_json(&end));
-    if end.kind == EndKind::Started {
-        let closed = broker.shut_down();
-        stages.push(Stage {
-            name: StageName::Shutdown,
-            after: broker.disk.clone(),
-        });
-        if let (Some(serde_json::Value::Object(state)), Some(loaded)) = (&mut state, stages.first())
-        {
-            state.insert(
-                "afterClose".to_owned(),
-                broker.state_after_shutdown_json(&loaded.after, &closed),
-            );
-        }
+    if is_started {
+        broker.record_shutdown(&mut stages, state.as_mut());
     }
     let mut map = broker.map.take_store_map();
     map.dirty = sums.dirty;
@@ -255,6 +164,157 @@ pub fn recover_without(
         stages,
         memory,
     })
+}
+
+/// Returns the value, or its default after replacing `end` with the read error.
+fn value_or_end_unreadable<T: Default>(result: Result<T, ReadError>, end: &mut StartupEnd) -> T {
+    result.unwrap_or_else(|error| {
+        *end = classify_startup_result(&Err(error.into()), None);
+        T::default()
+    })
+}
+
+/// What a node knows about its cluster when it begins to load its partitions.
+struct ClusterMetadata {
+    /// True if the recovery of the metadata log is simulated.
+    is_simulated: bool,
+    /// The content of the recovered metadata log. An unreadable log is treated as absent.
+    image: Option<ClusterImage>,
+    replicas: NodeReplicationState,
+    /// True if the node fetches truncated metadata from the other controllers before it loads its partitions.
+    is_refetched: bool,
+}
+
+impl ClusterMetadata {
+    /// Reads the metadata log as `broker` has recovered it. `is_open` is false if that recovery failed.
+    fn read(
+        broker: &StartupContext<'_>,
+        store: &Store,
+        request: &RecoveryOptions,
+        is_simulated: bool,
+        is_open: bool,
+    ) -> Self {
+        let has_image = is_open
+            && broker.policy.metadata_topic == Some(layout::METADATA_TOPIC)
+            && store.is_dir(&StorePath::new(layout::METADATA_DIR));
+        let image = has_image.then(|| ClusterImage::read(&broker.disk.to_store()).ok().flatten());
+        let image = image.flatten();
+        let is_truncated = is_simulated && metadata::is_metadata_log_truncated(broker);
+        let has_hole = image
+            .as_ref()
+            .is_some_and(|image| image.first_hole.is_some());
+        let replicas = if is_truncated || has_hole {
+            NodeReplicationState::read(store, request)
+        } else {
+            NodeReplicationState::from_image(store, request, image.as_ref())
+        };
+        Self {
+            is_simulated,
+            image,
+            is_refetched: is_truncated && replicas.has_other_controllers,
+            replicas,
+        }
+    }
+
+    /// Adds the settings that the cluster stores to `settings`. Without metadata, the files show which topics are compacted.
+    fn apply_topic_settings(
+        &self,
+        store: &Store,
+        request: &RecoveryOptions,
+        settings: &mut options::Options,
+    ) {
+        let refetched = self
+            .is_refetched
+            .then(|| ClusterImage::read_past_damage(store).ok().flatten());
+        match refetched.flatten().as_ref().or(self.image.as_ref()) {
+            Some(image) => {
+                let broker_configs = image.of_broker(read_node_id(store));
+                settings.apply_cluster_configs(&broker_configs, &image.configs, request);
+            }
+            None => settings.mark_topics_compacted(retention::compacted_topics(store)),
+        }
+    }
+
+    fn torn_snapshot_finding(
+        &self,
+        store: &Store,
+        request: &RecoveryOptions,
+        release: &Release,
+    ) -> Result<Option<Finding>, ReadError> {
+        match &self.image {
+            Some(image) if self.is_simulated => {
+                metadata::torn_snapshot_finding(store, request, image, release)
+            }
+            _ => Ok(None),
+        }
+    }
+
+    /// Returns the metadata by which the node sets stray partitions aside. A node that exits while it loads its metadata sets none aside.
+    fn image_for_strays(&self, torn_snapshot: Option<&Finding>) -> Option<&ClusterImage> {
+        if self.is_refetched || torn_snapshot.is_some_and(Finding::blocks_startup) {
+            return None;
+        }
+        self.image.as_ref()
+    }
+
+    /// Reports a metadata log that is not simulated, or that has a gap.
+    fn coverage_finding(&self, store: &Store, has_torn_snapshot: bool) -> Option<Finding> {
+        if !self.is_simulated {
+            return metadata::metadata_log_not_simulated_finding(store);
+        }
+        metadata::metadata_gap_finding(self.image.as_ref()?, has_torn_snapshot)
+    }
+}
+
+/// Returns the findings about the files, the settings and the host. They apply whether or not the broker starts.
+fn input_findings(
+    broker: &StartupContext<'_>,
+    store: &Store,
+    request: &RecoveryOptions,
+    release: &Release,
+    metadata: &ClusterMetadata,
+) -> Vec<Finding> {
+    let image = metadata.image.as_ref();
+    let mut findings = Vec::new();
+    findings.extend(partial::missing_file_findings(broker));
+    findings.extend(missing_directories_finding(store, request, image));
+    findings.extend(absent_partitions_finding(broker));
+    findings.extend(expired_producers_finding(broker));
+    findings.extend(held_lock_finding(store));
+    findings.extend(windows::windows_finding(store, request));
+    findings.extend(broker.corrupt_late_checkpoint_findings(request, release));
+    findings.extend(preflight::startup_blocking_setting_findings(
+        store, request, release,
+    ));
+    findings.extend(preflight::provided_setting_findings(request));
+    findings.extend(ids::finding(store, request));
+    findings.extend(image.and_then(|image| metadata::unsupported_version_finding(image, release)));
+    findings.extend(unknown_topic_findings(store, request));
+    findings.extend(bootstrap::finding(store, release));
+    let log_starts = broker.observations.log_starts.offsets.as_ref();
+    findings.extend(full_disk::half_written_file_findings(store, log_starts));
+    findings
+}
+
+/// Returns the findings about data that a started broker does not serve: earlier stray partitions and hanging transactions.
+fn serving_findings(
+    broker: &StartupContext<'_>,
+    store: &Store,
+    loaded: &consumer::LoadedBroker,
+    partitions: &[PartitionFate],
+) -> Vec<Finding> {
+    let logs = &loaded.partitions;
+    let mut findings = Vec::from_iter(stray::earlier_stray_partitions_finding(logs));
+    if logs
+        .iter()
+        .any(|log| log.oldest_open_transaction().is_some())
+    {
+        // Errors are ignored here: an unreadable coordinator log does not affect startup, and the scan for lost records reports it.
+        let recovered = broker.disk.to_store();
+        let hanging = hanging::hanging_transaction_findings(store, &recovered, logs, partitions);
+        findings.extend(hanging.unwrap_or_default());
+    }
+    findings
 }
 
 /// Previews a startup by simulating only the steps that do not read segments.
@@ -326,6 +386,21 @@ fn classify_startup_result(
 }
 
 impl StartupContext<'_> {
+    /// Simulates a clean shutdown. It adds the resulting files to `stages`, and the changes since loading to `state`.
+    fn record_shutdown(&mut self, stages: &mut Vec<Stage>, state: Option<&mut serde_json::Value>) {
+        let closed = self.shut_down();
+        stages.push(Stage {
+            name: StageName::Shutdown,
+            after: self.disk.clone(),
+        });
+        if let Some(serde_json::Value::Object(state)) = state
+            && let Some(loaded) = stages.first()
+        {
+            let after_close = self.state_after_shutdown_json(&loaded.after, &closed);
+            state.insert("afterClose".to_owned(), after_close);
+        }
+    }
+
     /// Returns the log start offset, recovery point and log end offset of every partition. Each key is prefixed with the partition's name,
     /// unless there is only one partition.
     fn partition_offset_summary(&self) -> BTreeMap<Mark, BeforeAfter> {

@@ -170,6 +170,55 @@ pub enum WrapperDecodingMode {
     Checked,
 }
 
+impl WrapperDecodingMode {
+    /// Returns true if inner messages are decoded one at a time, so that those before an error are kept.
+    fn is_lazy(self) -> bool {
+        matches!(self, Self::OneByOne | Self::OneByOneInV0)
+    }
+
+    /// Returns true if every inner message must have the wrapper's magic.
+    fn requires_one_magic(self) -> bool {
+        matches!(self, Self::OfOneMagic | Self::OneByOneInV0)
+    }
+
+    /// Returns true if a gzip stream that ends early is an error. Otherwise it counts as complete.
+    fn rejects_truncated_stream(self) -> bool {
+        matches!(
+            self,
+            Self::AsTheyStand | Self::Relative { up_to_cuts: false } | Self::Checked
+        )
+    }
+
+    fn snappy_header_check(self) -> SnappyHeaderCheck {
+        match self {
+            Self::AsTheyStand | Self::OneByOne => SnappyHeaderCheck::MagicAndVersion,
+            Self::OneByOneInV0 => SnappyHeaderCheck::FirstByte,
+            _ => SnappyHeaderCheck::Magic,
+        }
+    }
+
+    /// Returns the error for a malformed wrapper. Only releases that validate wrappers report it as corruption.
+    fn malformed_wrapper_error(self, why: &'static str) -> RecordError {
+        match self {
+            Self::Checked => RecordError::Invalid(why),
+            _ => RecordError::Throws(why),
+        }
+    }
+
+    /// Returns the error that the release reports if decompression stopped for the reason `why`, or `None` if it does not notice.
+    fn stream_error(self, why: &'static str) -> Option<RecordError> {
+        if why == GZIP_TRUNCATED && !self.rejects_truncated_stream() {
+            return None;
+        }
+        Some(match (self, RecordError::from_decompression(why)) {
+            (Self::OfOneMagic | Self::OfAnyMagic, RecordError::Throws(why)) => {
+                RecordError::Invalid(why)
+            }
+            (_, error) => error,
+        })
+    }
+}
+
 /// Decodes a top-level message into records: the message itself or, for a wrapper, its inner messages.
 pub fn records(
     message: LegacyMessage<'_>,
@@ -291,151 +340,139 @@ impl OwnedMessage {
     }
 }
 
+/// Decompresses a wrapper, and returns its inner messages with their absolute offsets. `offset` is the wrapper's own.
 fn decompress_inner_messages(
-    message: LegacyMessage<'_>,
+    wrapper: LegacyMessage<'_>,
     offset: i64,
     codec: Codec,
-    inner: WrapperDecodingMode,
-    largest: i32,
+    mode: WrapperDecodingMode,
+    max_size: i32,
 ) -> Result<InnerMessages, RecordError> {
-    let magic = message.magic().unwrap_or(0);
+    let magic = wrapper.magic().unwrap_or(0);
     let checks = CodecChecks {
         lz4_header: magic != 0,
-        snappy: match inner {
-            WrapperDecodingMode::AsTheyStand | WrapperDecodingMode::OneByOne => {
-                SnappyHeaderCheck::MagicAndVersion
-            }
-            WrapperDecodingMode::OneByOneInV0 => SnappyHeaderCheck::FirstByte,
-            _ => SnappyHeaderCheck::Magic,
-        },
+        snappy: mode.snappy_header_check(),
         ..CodecChecks::NEWEST
     };
-    let inner = match inner {
+    let stream = decompress_stream(codec, compressed_value(wrapper, codec, mode)?, checks);
+    let mode = match mode {
         WrapperDecodingMode::OneByOneInV0 if magic != 0 => WrapperDecodingMode::OfOneMagic,
-        _ => inner,
+        _ => mode,
     };
-    let is_lazy = matches!(
-        inner,
-        WrapperDecodingMode::OneByOne | WrapperDecodingMode::OneByOneInV0
-    );
-    if inner == WrapperDecodingMode::Checked && !(0..=1).contains(&magic) {
+    let stream_error = stream.fault.and_then(|why| mode.stream_error(why));
+    // Kafka 0.8 decompresses everything first. Later releases meet a broken stream only after the messages before it.
+    if let (WrapperDecodingMode::AsTheyStand, Some(error)) = (mode, stream_error) {
+        return Err(error);
+    }
+    let mut inner = split_inner_messages(&stream.bytes, wrapper.magic(), mode, max_size)?;
+    if let Some(error) = inner.fault.or(stream_error) {
+        return InnerMessages::partial_if_lazy(inner.messages, error, mode.is_lazy());
+    }
+    let last = inner.messages.last().map(|(last, _)| *last);
+    let base = inner_offset_base(mode, magic, offset, last)?;
+    for (offset, _) in &mut inner.messages {
+        *offset = base.wrapping_add(*offset);
+    }
+    Ok(inner)
+}
+
+/// Returns the compressed bytes of a wrapper, after the checks that the release makes before it decompresses them.
+fn compressed_value(
+    wrapper: LegacyMessage<'_>,
+    codec: Codec,
+    mode: WrapperDecodingMode,
+) -> Result<&[u8], RecordError> {
+    let is_checked = mode == WrapperDecodingMode::Checked;
+    if is_checked && !matches!(wrapper.magic().unwrap_or(0), 0 | 1) {
         return Err(RecordError::Invalid("a wrapper of an unknown magic"));
     }
-    if codec == Codec::Zstd && inner == WrapperDecodingMode::Checked {
-        return Err(RecordError::Invalid("zstd in a v0 or v1 message"));
-    }
     if codec == Codec::Zstd {
-        return Err(RecordError::Throws("unknown compression type"));
-    }
-    let value = message
-        .value()
-        .ok_or(RecordError::Throws(
-            "a value extends past the end of the message",
-        ))?
-        .ok_or(if inner == WrapperDecodingMode::Checked {
-            RecordError::Invalid("a wrapper without a value")
+        return Err(if is_checked {
+            RecordError::Invalid("zstd in a v0 or v1 message")
         } else {
-            RecordError::Throws("a wrapper without a value")
-        })?;
-    let decompressed = decompress_stream(codec, value, checks);
-    if let (Some(why), WrapperDecodingMode::AsTheyStand) = (decompressed.fault, inner) {
-        return Err(RecordError::from_decompression(why));
+            RecordError::Throws("unknown compression type")
+        });
     }
-    let mut messages: Vec<(i64, OwnedMessage)> = Vec::new();
-    let mut rest = decompressed.bytes.as_slice();
-    while let Some((head, after)) = rest.split_first_chunk::<12>() {
-        let [a, b, c, d, e, f, g, h, s @ ..] = *head;
-        let inner_offset = i64::from_be_bytes([a, b, c, d, e, f, g, h]);
-        let size = i32::from_be_bytes(s);
+    match wrapper.value() {
+        None => Err(RecordError::Throws(
+            "a value extends past the end of the message",
+        )),
+        Some(None) => Err(mode.malformed_wrapper_error("a wrapper without a value")),
+        Some(Some(value)) => Ok(value),
+    }
+}
+
+/// Splits a decompressed message set into messages with their stored offsets. An incomplete last message is ignored.
+fn split_inner_messages(
+    mut rest: &[u8],
+    wrapper_magic: Option<i8>,
+    mode: WrapperDecodingMode,
+    max_size: i32,
+) -> Result<InnerMessages, RecordError> {
+    let mut messages = Vec::new();
+    while let Some((offset, after_offset)) = rest.split_first_chunk()
+        && let Some((size, after_size)) = after_offset.split_first_chunk()
+    {
+        let size = i32::from_be_bytes(*size);
         if size < MIN_MESSAGE_SIZE {
             let fault = RecordError::Invalid("an inner message below the minimum size");
-            return InnerMessages::partial_if_lazy(messages, fault, is_lazy);
+            return InnerMessages::partial_if_lazy(messages, fault, mode.is_lazy());
         }
         if messages.len() == record::MAX_RECORDS {
             return Err(RecordError::TooLarge);
         }
-        if inner != WrapperDecodingMode::AsTheyStand && size > largest {
+        if mode != WrapperDecodingMode::AsTheyStand && size > max_size {
             return Err(RecordError::Invalid("an inner message larger than allowed"));
         }
-        let Some(bytes) = usize::try_from(size)
-            .ok()
-            .and_then(|size| after.get(..size))
-        else {
+        let length = num::usize_of(num::pos_of(size.into()));
+        let Some((bytes, after_message)) = after_size.split_at_checked(length) else {
             break;
         };
-        let decoded = OwnedMessage(bytes.to_vec());
-        let checks_magic = matches!(
-            inner,
-            WrapperDecodingMode::OfOneMagic | WrapperDecodingMode::OneByOneInV0
-        );
-        if checks_magic && decoded.as_message().magic() != message.magic() {
+        if mode.requires_one_magic() && LegacyMessage::new(bytes).magic() != wrapper_magic {
             let fault = RecordError::Throws("an inner message of another magic");
-            return InnerMessages::partial_if_lazy(messages, fault, is_lazy);
+            return InnerMessages::partial_if_lazy(messages, fault, mode.is_lazy());
         }
-        messages.push((inner_offset, decoded));
-        rest = after.get(bytes.len()..).unwrap_or(&[]);
-    }
-    let rejects_truncation = matches!(
-        inner,
-        WrapperDecodingMode::AsTheyStand
-            | WrapperDecodingMode::Relative { up_to_cuts: false }
-            | WrapperDecodingMode::Checked
-    );
-    let why = decompressed
-        .fault
-        .filter(|why| rejects_truncation || *why != GZIP_TRUNCATED);
-    let fault = why.map(RecordError::from_decompression);
-    match (inner, fault) {
-        (WrapperDecodingMode::OneByOne | WrapperDecodingMode::OneByOneInV0, _)
-        | (WrapperDecodingMode::AsTheyStand, None) => {
-            return Ok(InnerMessages { messages, fault });
-        }
-        (
-            WrapperDecodingMode::OfOneMagic | WrapperDecodingMode::OfAnyMagic,
-            Some(RecordError::Throws(why)),
-        ) => {
-            return Err(RecordError::Invalid(why));
-        }
-        (_, Some(fault)) => return Err(fault),
-        (_, None) => {}
-    }
-    let Some(last) = messages.last().map(|(last, _)| *last) else {
-        if matches!(
-            inner,
-            WrapperDecodingMode::OfOneMagic | WrapperDecodingMode::OfAnyMagic
-        ) {
-            return Ok(InnerMessages::default());
-        }
-        return Err(if inner == WrapperDecodingMode::Checked {
-            RecordError::Invalid("no inner messages")
-        } else {
-            RecordError::Throws("no inner messages")
-        });
-    };
-    let is_relative = !matches!(inner, WrapperDecodingMode::Checked);
-    if is_relative && magic > 0 {
-        let base = offset.wrapping_sub(last);
-        let counts = !matches!(inner, WrapperDecodingMode::Relative { .. }) || base >= 0;
-        for (offset, _) in messages.iter_mut().filter(|_| counts) {
-            *offset = base.wrapping_add(*offset);
-        }
-    }
-    if inner == WrapperDecodingMode::Checked && magic == 1 {
-        let base = match offset {
-            0 => 0,
-            _ if offset < last => {
-                return Err(RecordError::Invalid("a wrapper's offset is too low"));
-            }
-            _ => offset.wrapping_sub(last),
-        };
-        for (offset, _) in &mut messages {
-            *offset = base.wrapping_add(*offset);
-        }
+        messages.push((i64::from_be_bytes(*offset), OwnedMessage(bytes.to_vec())));
+        rest = after_message;
     }
     Ok(InnerMessages {
         messages,
         fault: None,
     })
+}
+
+/// Returns the number to add to the stored offsets of inner messages. In v1 they are relative, and the wrapper has the absolute offset of
+/// the last one. `last` is the stored offset of the last inner message, if there is any.
+fn inner_offset_base(
+    mode: WrapperDecodingMode,
+    magic: i8,
+    wrapper_offset: i64,
+    last: Option<i64>,
+) -> Result<i64, RecordError> {
+    use WrapperDecodingMode::{
+        AsTheyStand, Checked, OfAnyMagic, OfOneMagic, OneByOne, OneByOneInV0, Relative,
+    };
+    let Some(last) = last else {
+        return match mode {
+            Relative { .. } | Checked => Err(mode.malformed_wrapper_error("no inner messages")),
+            _ => Ok(0),
+        };
+    };
+    if magic <= 0 {
+        return Ok(0);
+    }
+    let base = wrapper_offset.wrapping_sub(last);
+    match mode {
+        AsTheyStand | OneByOne | OneByOneInV0 => Ok(0),
+        OfOneMagic | OfAnyMagic => Ok(base),
+        Relative { .. } => Ok(base.max(0)),
+        // Some clients leave the wrapper's offset at 0.
+        Checked if wrapper_offset == 0 => Ok(0),
+        Checked if wrapper_offset < last => {
+            Err(RecordError::Invalid("a wrapper's offset is too low"))
+        }
+        Checked => Ok(base),
+    }
 }
 
 fn inner_messages_to_records(

@@ -10,6 +10,7 @@ use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::release::{Release, SupportedRelease};
 use crate::kafka::startup::batches::{BatchReader, read_small_file};
 use crate::recovery::Location;
+use crate::recovery::versions::release::VersionSource;
 use crate::recovery::versions::release::{
     DetectedVersion, ReleaseRuleSet as _, VersionBound, VersionHint,
 };
@@ -53,7 +54,7 @@ pub fn detect_release(store: &Store) -> Result<DetectedVersion<SupportedRelease>
         && detected.candidates.contains(&release.known)
     {
         detected.release = Release {
-            found: "narrowed",
+            found: VersionSource::Inferred.as_str(),
             ..release
         };
     }

@@ -10,7 +10,7 @@ use crate::facts;
 use crate::kafka::format::batch::{CONTROL, NO_SEQUENCE, TRANSACTIONAL};
 use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout;
-use crate::kafka::format::record::end_marker;
+use crate::kafka::format::record::{Record, end_marker};
 use crate::kafka::format::snapshot::{self, SnapshotEntry, SnapshotError};
 use crate::kafka::release::{ProducerHashTableKind, ProducerQuirks};
 use crate::kafka::rules;
@@ -149,107 +149,131 @@ impl ProducerAppendInfo {
         batch: &LocatedBatchHeader,
         path: &StorePath,
     ) -> StartupResult<Option<CompletedTxn>> {
-        let header = &batch.header;
-        let attributes = batch.field(path, header.attributes())?;
-        let epoch = batch.field(path, header.producer_epoch())?;
-        let old = broker.policy.producer_quirks;
-        if attributes & CONTROL != 0 && broker.is_rule_enabled(&rules::CHECK_CONTROL) {
-            let read = batches.records(batch)?;
-            let record = match (read.records.first(), read.fault) {
-                (Some(record), _) => record,
-                (None, Some(fault)) => {
-                    return Err(exception_for_record_error(fault, path, batch.position));
-                }
-                (None, None) if old.empty_marker_throws => {
-                    let why = "a control batch without records";
-                    return Err(fatal_exception_at(path, batch.position, why));
-                }
-                (None, None) => return Ok(None),
-            };
-            let marker = end_marker(record)
-                .map_err(|fault| exception_for_record_error(fault, path, batch.position))?;
-            let is_fenced =
-                epoch < self.entry.epoch || marker.coordinator_epoch < self.entry.coordinator_epoch;
-            if broker.rule_applies(&rules::MARKER_FENCED, is_fenced) {
-                let facts = facts! {
-                    path = path,
-                    offset = batch.offset,
-                    producer = self.producer_id,
-                    epoch = i64::from(epoch),
-                    latest = i64::from(self.entry.epoch),
-                };
-                return Err(BrokerException::Fatal(ExceptionDetails {
-                    rule: &rules::MARKER_FENCED,
-                    place: Some(Location::before(path, batch.position, batch.size)),
-                    facts,
-                }));
-            }
-            let mut began = self.entry.txn_first_offset;
-            if began.is_none() && broker.policy.ends_empty_transactions {
-                self.started.push(batch.offset);
-                began = Some(batch.offset);
-            }
-            let completed = began.map(|first_offset| CompletedTxn {
-                producer_id: self.producer_id,
-                first_offset,
-                last_offset: batch.offset,
-                aborts: marker.aborts,
-            });
-            let last = self.entry.batches.back();
-            let last = last.filter(|_| epoch == self.entry.epoch);
-            let last_sequence = last.map_or(NO_SEQUENCE, |last| last.last_sequence);
-            self.entry.set_epoch(epoch);
-            if old.keeps_one_batch {
-                self.entry.set_only_batch(BatchMeta {
-                    last_sequence,
-                    last_offset: batch.offset,
-                    offset_delta: 0,
-                    timestamp: record.timestamp,
-                });
-            }
-            self.entry.coordinator_epoch = marker.coordinator_epoch;
-            self.entry.txn_first_offset = None;
-            self.entry.last_timestamp = record.timestamp;
-            return Ok(completed);
+        let attributes = batch.field(path, batch.header.attributes())?;
+        let epoch = batch.field(path, batch.header.producer_epoch())?;
+        let quirks = broker.policy.producer_quirks;
+        if !broker.rule_applies(&rules::CHECK_CONTROL, attributes & CONTROL != 0) {
+            let is_transactional = attributes & TRANSACTIONAL != 0;
+            self.append_data(quirks, batch, path, epoch, is_transactional)?;
+            return Ok(None);
         }
+        let decoded = batches.records(batch)?;
+        match (decoded.records.first(), decoded.fault) {
+            (Some(record), _) => self.append_marker(broker, batch, path, epoch, record),
+            (None, Some(fault)) => Err(exception_for_record_error(fault, path, batch.position)),
+            (None, None) if quirks.empty_marker_throws => {
+                let why = "a control batch without records";
+                Err(fatal_exception_at(path, batch.position, why))
+            }
+            (None, None) => Ok(None),
+        }
+    }
+
+    /// Applies a commit or abort marker, and returns the transaction that it completes (`appendEndTxnMarker`).
+    fn append_marker(
+        &mut self,
+        broker: &StartupContext<'_>,
+        batch: &LocatedBatchHeader,
+        path: &StorePath,
+        epoch: i16,
+        record: &Record,
+    ) -> StartupResult<Option<CompletedTxn>> {
+        let marker = end_marker(record)
+            .map_err(|fault| exception_for_record_error(fault, path, batch.position))?;
+        let is_fenced =
+            epoch < self.entry.epoch || marker.coordinator_epoch < self.entry.coordinator_epoch;
+        if broker.rule_applies(&rules::MARKER_FENCED, is_fenced) {
+            return Err(self.fenced_exception(batch, path, epoch));
+        }
+        let mut first_offset = self.entry.txn_first_offset.take();
+        if first_offset.is_none() && broker.policy.ends_empty_transactions {
+            self.started.push(batch.offset);
+            first_offset = Some(batch.offset);
+        }
+        self.entry.set_epoch(epoch);
+        if broker.policy.producer_quirks.keeps_one_batch {
+            let last = self.entry.batches.back();
+            self.entry.set_only_batch(BatchMeta {
+                last_sequence: last.map_or(NO_SEQUENCE, |last| last.last_sequence),
+                last_offset: batch.offset,
+                offset_delta: 0,
+                timestamp: record.timestamp,
+            });
+        }
+        self.entry.coordinator_epoch = marker.coordinator_epoch;
+        self.entry.last_timestamp = record.timestamp;
+        Ok(first_offset.map(|first_offset| CompletedTxn {
+            producer_id: self.producer_id,
+            first_offset,
+            last_offset: batch.offset,
+            aborts: marker.aborts,
+        }))
+    }
+
+    fn fenced_exception(
+        &self,
+        batch: &LocatedBatchHeader,
+        path: &StorePath,
+        epoch: i16,
+    ) -> BrokerException {
+        BrokerException::Fatal(ExceptionDetails {
+            rule: &rules::MARKER_FENCED,
+            place: Some(Location::before(path, batch.position, batch.size)),
+            facts: facts! {
+                path = path,
+                offset = batch.offset,
+                producer = self.producer_id,
+                epoch = i64::from(epoch),
+                latest = i64::from(self.entry.epoch),
+            },
+        })
+    }
+
+    /// Applies a batch of records, which opens a transaction if it is the first transactional one (`appendDataBatch`).
+    fn append_data(
+        &mut self,
+        quirks: ProducerQuirks,
+        batch: &LocatedBatchHeader,
+        path: &StorePath,
+        epoch: i16,
+        is_transactional: bool,
+    ) -> StartupResult {
         let last_offset = batch.last_offset(path)?;
         let timestamp = batch.max_timestamp(path)?;
         self.entry.set_epoch(epoch);
-        let last_sequence = batch.field(path, header.last_sequence())?;
-        let (mut first_offset, mut offset_delta) = (
-            batch.offset,
-            java_int(last_offset.wrapping_sub(batch.offset)),
-        );
-        if old.counts_sequences {
-            let base_sequence = batch.field(path, header.base_sequence())?;
-            offset_delta = last_sequence.wrapping_sub(base_sequence);
-            first_offset = last_offset.wrapping_sub(i64::from(offset_delta));
-        }
+        let last_sequence = batch.field(path, batch.header.last_sequence())?;
+        let (first_offset, offset_delta) = if quirks.counts_sequences {
+            let base_sequence = batch.field(path, batch.header.base_sequence())?;
+            let delta = last_sequence.wrapping_sub(base_sequence);
+            (last_offset.wrapping_sub(i64::from(delta)), delta)
+        } else {
+            (
+                batch.offset,
+                java_int(last_offset.wrapping_sub(batch.offset)),
+            )
+        };
         let added = BatchMeta {
             last_sequence,
             last_offset,
             offset_delta,
             timestamp,
         };
-        match old.keeps_one_batch {
-            true => self.entry.set_only_batch(added),
-            false => self.entry.push_batch(added),
+        if quirks.keeps_one_batch {
+            self.entry.set_only_batch(added);
+        } else {
+            self.entry.push_batch(added);
         }
         self.entry.last_timestamp = timestamp;
-        let is_transactional = attributes & TRANSACTIONAL != 0;
-        match self.entry.txn_first_offset {
-            Some(_) if !is_transactional => Err(fatal_exception_at(
-                path,
-                batch.position,
-                "a batch outside of its producer's open transaction",
-            )),
-            None if is_transactional => {
-                self.entry.txn_first_offset = Some(first_offset);
-                self.started.push(first_offset);
-                Ok(None)
-            }
-            _ => Ok(None),
+        let is_open = self.entry.txn_first_offset.is_some();
+        if is_open && !is_transactional {
+            let why = "a batch outside of its producer's open transaction";
+            return Err(fatal_exception_at(path, batch.position, why));
         }
+        if !is_open && is_transactional {
+            self.entry.txn_first_offset = Some(first_offset);
+            self.started.push(first_offset);
+        }
+        Ok(())
     }
 }
 

@@ -10,6 +10,7 @@ use crate::recovery::replay::map::StoreMap;
 use crate::recovery::replay::rule::RuleCitation;
 use crate::recovery::replay::trace::{Mark, RuleId, Step, Trace};
 use crate::recovery::retention::{RetentionForecast, ScheduledDeletion};
+use crate::recovery::versions::release::VersionSource;
 use crate::recovery::versions::release::{Release, ReleaseRuleSet};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, StorePath};
@@ -219,7 +220,7 @@ impl BrokerUsed {
         Self {
             family: family.name.to_owned(),
             release: release.to_owned(),
-            found: "assumed".to_owned(),
+            found: VersionSource::Assumed.as_str().to_owned(),
             rules_of: None,
             is_proved: true,
             releases: vec![release.to_owned()],
@@ -232,6 +233,11 @@ impl BrokerUsed {
     /// Returns true if the broker stores records in partitions, as Kafka does.
     pub fn has_records(&self) -> bool {
         self.log == LogEntryKind::Records
+    }
+
+    /// Returns how the version was chosen.
+    pub(crate) fn version_source(&self) -> VersionSource {
+        VersionSource::from_name(&self.found)
     }
 
     /// If this release was never tested, returns the tested release whose recovery behaviour was simulated instead.

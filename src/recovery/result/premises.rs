@@ -6,6 +6,7 @@ use super::plan::Plan;
 use crate::facts;
 use crate::recovery::finding::{Finding, Severity};
 use crate::recovery::replay::fact::Fact;
+use crate::recovery::versions::release::VersionSource;
 
 /// The ids of the limiting findings that mean that files are missing from the input or cannot be read. The other limiting findings concern
 /// features that are not simulated.
@@ -46,10 +47,10 @@ fn incomplete_files() -> Premise {
 
 /// Returns how the simulated version is known.
 pub(crate) fn version(broker: &BrokerUsed) -> Premise {
-    let (state, id) = match broker.found.as_str() {
-        "asked" => (PremiseState::Given, "version.given"),
-        "narrowed" => (PremiseState::Inferred, "version.inferred"),
-        _ => (PremiseState::Unknown, "version.assumed"),
+    let (state, id) = match broker.version_source() {
+        VersionSource::Given => (PremiseState::Given, "version.given"),
+        VersionSource::Inferred => (PremiseState::Inferred, "version.inferred"),
+        VersionSource::Assumed => (PremiseState::Unknown, "version.assumed"),
     };
     let release = Fact::word(format!("{} {}", broker.family, broker.release));
     Premise::with_facts(state, id, facts! { release = release })

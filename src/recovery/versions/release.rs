@@ -102,6 +102,36 @@ pub struct Release<K> {
     pub known: K,
 }
 
+/// How the simulated version was chosen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum VersionSource {
+    /// The user named it.
+    Given,
+    /// The files exclude some releases.
+    Inferred,
+    /// The files give no hint.
+    Assumed,
+}
+
+impl VersionSource {
+    /// Returns the name that [`Release::found`] and the JSON output use.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Given => "asked",
+            Self::Inferred => "narrowed",
+            Self::Assumed => "assumed",
+        }
+    }
+
+    /// Reverses [`Self::as_str`]. An unknown name counts as an assumption.
+    pub fn from_name(name: &str) -> Self {
+        let known = [Self::Given, Self::Inferred]
+            .into_iter()
+            .find(|source| source.as_str() == name);
+        known.unwrap_or(Self::Assumed)
+    }
+}
+
 /// The error for a requested broker version that storescope cannot simulate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadRelease {
@@ -113,7 +143,7 @@ impl<K: ReleaseRuleSet> Release<K> {
     pub fn assumed() -> Self {
         Self {
             asked: K::NEWEST.name().to_owned(),
-            found: "assumed",
+            found: VersionSource::Assumed.as_str(),
             known: K::NEWEST,
         }
     }
@@ -158,7 +188,7 @@ impl<K: ReleaseRuleSet> Release<K> {
         };
         Ok(Self {
             asked: number.to_owned(),
-            found: "asked",
+            found: VersionSource::Given.as_str(),
             known: *K::PROVED.iter().rev().find(below).ok_or_else(bad)?,
         })
     }
@@ -245,9 +275,9 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
         let release = Release {
             asked: known.name().to_owned(),
             found: if findings.is_empty() {
-                "assumed"
+                VersionSource::Assumed.as_str()
             } else {
-                "narrowed"
+                VersionSource::Inferred.as_str()
             },
             known,
         };

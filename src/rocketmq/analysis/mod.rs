@@ -35,6 +35,7 @@ use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::num::pos_of;
 use crate::facts;
+use crate::recovery::replay::map::StoreMap;
 use crate::recovery::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
 use crate::recovery::result::outcome::{
     BrokerUsed, EntryCounts, Outcome, Stage, StageName, StartupEnd,
@@ -66,22 +67,12 @@ pub fn simulate_startup(
     broker.store_log = SimulatedBrokerLog::new(chosen.options.release, with_state);
 
     let mut stages = Vec::new();
-    let loaded = broker
-        .ensure_log_is_supported()
-        .and_then(|()| broker.read_config())
-        .and_then(|()| broker.load())
-        .and_then(|()| broker.prepare_load_snapshot());
-    let mut after_load = loaded.is_ok();
-    let ended = loaded
-        .and_then(|()| broker.start_after_load(&mut stages))
-        .err();
-    // If either `load()` or `start()` fails, the broker serves nothing, so there is no recovered store.
-    if matches!(ended, Some(StartupError::Refused { .. })) {
-        after_load = false;
-        stages.clear();
-    }
-    let without_peers = preflight::missing_dledger_peers_finding(store, request)
-        .filter(|_| chosen.options.dledger_commit_log);
+    let (after_load, ended) = broker.load_and_start(&mut stages);
+    let without_peers = if chosen.options.dledger_commit_log {
+        preflight::missing_dledger_peers_finding(store, request)
+    } else {
+        None
+    };
     let end = match (&without_peers, ended) {
         (Some(finding), _) => StartupEnd::refused_by(finding),
         (None, None) => StartupEnd::started(),
@@ -96,26 +87,13 @@ pub fn simulate_startup(
     };
     // Ignore a read error in the index files, so that the result of the startup is still reported.
     let index_lost = index_lost::count_lost_entries(&broker).unwrap_or_default();
-    let counts = EntryCounts {
-        queue_entries_rebuilt: broker.queues.rebuilt_count(),
-        queue_entries_cut: broker.queues.truncated_count(),
-        index_entries_rebuilt: broker.index.rebuilt_count(),
-        index_entries_lost: index_lost.entries,
-    };
+    let counts = broker.entry_counts(index_lost.entries);
     let mut findings = ignored_setting_and_file_findings(store, &layout, &chosen.ignored);
     findings.append(&mut chosen.findings);
     findings.extend(auxiliary::findings(store, &layout, &chosen.options));
     findings.extend(preflight::findings(store, request, &release));
     findings.extend(without_peers);
-    if broker.supported_dledger_dir().is_some() {
-        findings.retain(|finding| finding.id != "beside-dledger");
-        // Warn about 5.2: it is simulated like 5.3.0, but the real 5.2 recovers a DLedger log differently after a crash.
-        let is_5_2 = release.is_since("5.2.0") && !release.is_since("5.3.0");
-        if is_5_2 && broker.observations.last_exit_ok == Some(false) {
-            findings
-                .push(Finding::new("dledger-5-2", Severity::Warning, None, facts! {}).limiting());
-        }
-    }
+    broker.adjust_findings_for_dledger(&release, &mut findings);
     findings.append(&mut broker.observations.findings);
     if after_load {
         let hazards = hazards::find_hazards(
@@ -131,21 +109,15 @@ pub fn simulate_startup(
     findings.extend(partial::missing_older_file_findings(&broker));
     let files = broker.file_fates(&layout, &end, &classified.dirty);
     let state = with_state.then(|| broker.state_tree(&end));
-    let mut map = std::mem::take(&mut broker.map.before);
-    map.dirty = classified.dirty;
-    map.clock.sort_unstable();
-    map.clock.dedup_by_key(|(offset, _)| *offset);
+    let map = broker.take_store_map();
+    let dispatched_bytes = broker.bytes_dispatched_after_load();
     let marks = broker.observations.marks();
     broker
         .recorder
         .append_log_to_last_step(broker.store_log.take());
     let (trace, rules) = broker.recorder.finish();
-    let observed = &broker.observations;
-    let dispatched = observed.reput_from_at_start.zip(observed.reput_from);
     let memory = BrokerStateAfterStartup {
-        dispatched_bytes: dispatched.map_or(0, |(from, to)| {
-            pos_of(to.saturating_sub(from.max(broker.log.min_offset())))
-        }),
+        dispatched_bytes,
         reput_from: broker.observations.reput_from,
         timer_queue: broker.observations.timer_queue,
         undelivered: BTreeSet::new(),
@@ -163,7 +135,10 @@ pub fn simulate_startup(
             counts,
             files: files.into(),
             findings,
-            map,
+            map: StoreMap {
+                dirty: classified.dirty,
+                ..map
+            },
             trace,
             rules,
             state,
@@ -242,52 +217,42 @@ fn ignored_setting_and_file_findings(
     layout: &Layout,
     ignored: &[String],
 ) -> Vec<Finding> {
-    let mut findings = Vec::new();
-    for key in ignored {
-        let id = if options::UNSIMULATED_SETTINGS.contains(&key.as_str()) {
-            "setting-not-followed"
-        } else {
-            "setting-ignored"
-        };
-        let severity = if id == "setting-ignored" {
-            Severity::Info
-        } else {
-            Severity::Warning
-        };
-        let finding = Finding::new(
-            id,
-            severity,
-            None,
-            facts! { key = Fact::one_of(&options::UNSIMULATED_SETTINGS, key) },
-        );
-        findings.push(if severity == Severity::Warning {
-            finding.limiting()
-        } else {
-            finding
-        });
+    let settings = ignored.iter().map(|key| ignored_setting_finding(key));
+    let files = layout
+        .files()
+        .filter_map(|(path, role)| unknown_or_empty_file_finding(store, path, role));
+    settings.chain(files).collect()
+}
+
+/// Returns the finding for a setting that the simulation ignores. It limits the result if the setting affects the real recovery.
+fn ignored_setting_finding(key: &str) -> Finding {
+    let facts = facts! { key = Fact::one_of(&options::UNSIMULATED_SETTINGS, key) };
+    if options::UNSIMULATED_SETTINGS.contains(&key) {
+        Finding::new("setting-not-followed", Severity::Warning, None, facts).limiting()
+    } else {
+        Finding::new("setting-ignored", Severity::Info, None, facts)
     }
-    for (path, role) in layout.files() {
-        let size = store.get(path).map_or(0, |file| file.size());
-        if *role == FileRole::Other {
-            findings.push(Finding::new(
-                "file-unknown",
-                Severity::Info,
-                Some(Location::whole(path, size)),
-                facts! { path = path },
-            ));
-        } else if size == 0
-            && !matches!(role, FileRole::Abort | FileRole::Lock | FileRole::Beside(_))
-            && !may_be_empty_in_rocksdb(path)
-        {
-            findings.push(Finding::new(
-                "zero-length",
-                Severity::Warning,
-                Some(Location::whole(path, 0)),
-                facts! { path = path },
-            ));
-        }
-    }
-    findings
+}
+
+fn unknown_or_empty_file_finding(
+    store: &Store,
+    path: &StorePath,
+    role: &FileRole,
+) -> Option<Finding> {
+    let size = store.get(path).map_or(0, |file| file.size());
+    let (id, severity) = match role {
+        FileRole::Other => ("file-unknown", Severity::Info),
+        FileRole::Abort | FileRole::Lock | FileRole::Beside(_) => return None,
+        _ if size == 0 && !may_be_empty_in_rocksdb(path) => ("zero-length", Severity::Warning),
+        _ => return None,
+    };
+    let place = Location::whole(path, size);
+    Some(Finding::new(
+        id,
+        severity,
+        Some(place),
+        facts! { path = path },
+    ))
 }
 
 /// Returns true for the lock file, the write-ahead logs and the text logs of a RocksDB database in `config/`.
@@ -299,6 +264,67 @@ fn may_be_empty_in_rocksdb(path: &StorePath) -> bool {
 }
 
 impl StartupContext<'_> {
+    /// Runs `load()` and `start()`. Returns whether there is a recovered store, and the error that ended startup.
+    fn load_and_start(&mut self, stages: &mut Vec<Stage>) -> (bool, Option<StartupError>) {
+        let loaded = self
+            .ensure_log_is_supported()
+            .and_then(|()| self.read_config())
+            .and_then(|()| self.load())
+            .and_then(|()| self.prepare_load_snapshot());
+        if let Err(error) = loaded {
+            return (false, Some(error));
+        }
+        let error = self.start_after_load(stages).err();
+        // If `start()` fails, the broker serves nothing, so there is no recovered store.
+        let is_refused = matches!(error, Some(StartupError::Refused { .. }));
+        if is_refused {
+            stages.clear();
+        }
+        (!is_refused, error)
+    }
+
+    fn entry_counts(&self, index_entries_lost: u64) -> EntryCounts {
+        EntryCounts {
+            queue_entries_rebuilt: self.queues.rebuilt_count(),
+            queue_entries_cut: self.queues.truncated_count(),
+            index_entries_rebuilt: self.index.rebuilt_count(),
+            index_entries_lost,
+        }
+    }
+
+    /// If a DLedger log was simulated, removes the finding that says otherwise.
+    fn adjust_findings_for_dledger(&self, release: &Release, findings: &mut Vec<Finding>) {
+        if self.supported_dledger_dir().is_none() {
+            return;
+        }
+        findings.retain(|finding| finding.id != "beside-dledger");
+        // Warn about 5.2: it is simulated like 5.3.0, but the real 5.2 recovers a DLedger log differently after a crash.
+        let is_5_2 = release.is_since("5.2.0") && !release.is_since("5.3.0");
+        if is_5_2 && self.observations.last_exit_ok == Some(false) {
+            findings
+                .push(Finding::new("dledger-5-2", Severity::Warning, None, facts! {}).limiting());
+        }
+    }
+
+    /// Takes the map of the files, with one store time per log offset, in order of offset.
+    fn take_store_map(&mut self) -> StoreMap {
+        let mut map = std::mem::take(&mut self.map.before);
+        map.clock.sort_unstable();
+        map.clock.dedup_by_key(|(offset, _)| *offset);
+        map
+    }
+
+    /// Returns the number of log bytes that the dispatcher reads between `load()` and the end of startup.
+    fn bytes_dispatched_after_load(&self) -> u64 {
+        let range = self
+            .observations
+            .reput_from_at_start
+            .zip(self.observations.reput_from);
+        range.map_or(0, |(from, to)| {
+            pos_of(to.saturating_sub(from.max(self.log.min_offset())))
+        })
+    }
+
     /// Writes the in-memory index to its files and records the state, so that the snapshot after `load()` is complete.
     fn prepare_load_snapshot(&mut self) -> StartupResult {
         self.observations.timer_queue = self.timer_queue_range();

@@ -111,61 +111,79 @@ struct ChainQuery<'c> {
     remaining: usize,
 }
 
+impl ChainQuery<'_> {
+    /// Returns why an entry with the store time `time_ms` does not match the query, or `None` if it matches.
+    fn reason_to_reject(
+        &self,
+        entry: &index_file::IndexEntry,
+        time_ms: i64,
+    ) -> Option<&'static str> {
+        if entry.time_diff < 0 {
+            Some("time-negative")
+        } else if i64::from(entry.key_hash) != self.hash {
+            Some("other-hash")
+        } else if time_ms < self.query.from_ms || time_ms > self.query.to_ms {
+            Some("outside")
+        } else {
+            None
+        }
+    }
+
+    /// Returns why the broker stops after the entry `number`, or `None` if it continues with the previous entry.
+    fn reason_to_stop(
+        &self,
+        header: &index_file::IndexHeader,
+        number: i32,
+        entry: &index_file::IndexEntry,
+        time_ms: i64,
+    ) -> Option<&'static str> {
+        if entry.time_diff < 0 {
+            Some("time-negative")
+        } else if entry.prev_index <= 0 {
+            Some("chain-end")
+        } else if entry.prev_index > header.index_count {
+            Some("prev-beyond")
+        } else if entry.prev_index == number {
+            Some("prev-self")
+        } else if time_ms < self.query.from_ms {
+            Some("before-window")
+        } else {
+            None
+        }
+    }
+}
+
 /// Follows a hash chain from its slot to older entries, and returns the matching log offsets (`selectPhyOffset`).
 fn follow_hash_chain(
-    file_result: &mut IndexFileSearch,
+    search: &mut IndexFileSearch,
     header: &index_file::IndexHeader,
     mut window: ReadWindow<'_>,
     log: &mut MessageReader<'_>,
     chain: &ChainQuery<'_>,
 ) -> Result<Vec<i64>, ReadError> {
-    let path = file_result.file.clone();
-    let error = |error: ReadError| error.in_file(path.as_str());
-    let number = java_rem(chain.hash, i64::from(chain.options.max_hash_slot_num));
-    let at = index_file::HEADER.saturating_add(pos_of(number).saturating_mul(index_file::SLOT));
-    let bytes = window
-        .bytes_at(at, usize_of(index_file::SLOT))
-        .map_err(error)?;
-    let Ok(value) = Cursor::whole(bytes).i32() else {
-        file_result.ended = Some(Explanation::new("short", facts! {}));
-        return Ok(Vec::new());
-    };
-    file_result.slot = Some(HashSlot {
-        number,
-        place: Location::before(&path, at, index_file::SLOT).in_snapshot(chain.image),
-        value: i64::from(value),
-    });
-    if value <= 0 || header.index_count <= 1 {
-        file_result.ended = Some(Explanation::new("slot-empty", facts! {}));
-        return Ok(Vec::new());
-    }
-    if value > header.index_count {
-        file_result.ended = Some(Explanation::new(
-            "slot-beyond",
-            facts! { entry = value, count = header.index_count },
-        ));
-        return Ok(Vec::new());
-    }
     let mut offsets = Vec::new();
-    let mut next = value;
+    let Some(mut number) = read_hash_slot(search, header, &mut window, chain)? else {
+        return Ok(offsets);
+    };
     // A cyclic chain would make the broker loop forever. Here the loop is limited to the number of entries.
+    let mut end = "circle";
     for _ in 0..header.index_count {
         if offsets.len() >= chain.remaining {
-            file_result.ended = Some(Explanation::new("enough", facts! {}));
-            return Ok(offsets);
+            end = "enough";
+            break;
         }
-        let at = index_file::entry_at(chain.options.max_hash_slot_num, i64::from(next));
+        let at = index_file::entry_at(chain.options.max_hash_slot_num, i64::from(number));
         let bytes = window
             .bytes_at(at, usize_of(index_file::ENTRY))
-            .map_err(error)?;
+            .map_err(|error| error.in_file(search.file.as_str()))?;
         let Ok(entry) = index_file::parse_entry(&mut Cursor::whole(bytes), &mut ()) else {
-            file_result.ended = Some(Explanation::new("short", facts! {}));
-            return Ok(offsets);
+            end = "short";
+            break;
         };
-        let place = Location::before(&path, at, index_file::ENTRY).in_snapshot(chain.image);
+        let place = Location::before(&search.file, at, index_file::ENTRY).in_snapshot(chain.image);
         let row = entries::index_row(
             &mut Cursor::whole(bytes),
-            i64::from(next),
+            i64::from(number),
             &place,
             log,
             chain.recovered,
@@ -173,45 +191,58 @@ fn follow_hash_chain(
         let time_ms = header
             .begin_timestamp
             .wrapping_add(i64::from(entry.time_diff).wrapping_mul(1000));
-        let why = if entry.time_diff < 0 {
-            "time-negative"
-        } else if i64::from(entry.key_hash) != chain.hash {
-            "other-hash"
-        } else if time_ms < chain.query.from_ms || time_ms > chain.query.to_ms {
-            "outside"
-        } else {
-            "taken"
-        };
-        if why == "taken" {
+        let rejection = chain.reason_to_reject(&entry, time_ms);
+        if rejection.is_none() {
             offsets.push(entry.phy_offset);
         }
-        file_result.chain.push(HashChainEntry {
+        search.chain.push(HashChainEntry {
             entry: row,
             time_ms,
-            taken: why == "taken",
-            why: Explanation::new(why, facts! {}),
+            taken: rejection.is_none(),
+            why: Explanation::new(rejection.unwrap_or("taken"), facts! {}),
         });
-        let end = if entry.time_diff < 0 {
-            Some("time-negative")
-        } else if entry.prev_index <= 0 {
-            Some("chain-end")
-        } else if entry.prev_index > header.index_count {
-            Some("prev-beyond")
-        } else if entry.prev_index == next {
-            Some("prev-self")
-        } else if time_ms < chain.query.from_ms {
-            Some("before-window")
-        } else {
-            None
-        };
-        if let Some(end) = end {
-            file_result.ended = Some(Explanation::new(end, facts! {}));
-            return Ok(offsets);
+        if let Some(reason) = chain.reason_to_stop(header, number, &entry, time_ms) {
+            end = reason;
+            break;
         }
-        next = entry.prev_index;
+        number = entry.prev_index;
     }
-    file_result.ended = Some(Explanation::new("circle", facts! {}));
+    search.ended = Some(Explanation::new(end, facts! {}));
     Ok(offsets)
+}
+
+/// Reads the key's hash slot into `search`, and returns the number of the newest entry in its chain. If there is no chain to follow,
+/// `search` says why.
+fn read_hash_slot(
+    search: &mut IndexFileSearch,
+    header: &index_file::IndexHeader,
+    window: &mut ReadWindow<'_>,
+    chain: &ChainQuery<'_>,
+) -> Result<Option<i32>, ReadError> {
+    let number = java_rem(chain.hash, i64::from(chain.options.max_hash_slot_num));
+    let at = index_file::HEADER.saturating_add(pos_of(number).saturating_mul(index_file::SLOT));
+    let bytes = window
+        .bytes_at(at, usize_of(index_file::SLOT))
+        .map_err(|error| error.in_file(search.file.as_str()))?;
+    let Ok(newest) = Cursor::whole(bytes).i32() else {
+        search.ended = Some(Explanation::new("short", facts! {}));
+        return Ok(None);
+    };
+    search.slot = Some(HashSlot {
+        number,
+        place: Location::before(&search.file, at, index_file::SLOT).in_snapshot(chain.image),
+        value: i64::from(newest),
+    });
+    if newest <= 0 || header.index_count <= 1 {
+        search.ended = Some(Explanation::new("slot-empty", facts! {}));
+        return Ok(None);
+    }
+    if newest > header.index_count {
+        let facts = facts! { entry = newest, count = header.index_count };
+        search.ended = Some(Explanation::new("slot-beyond", facts));
+        return Ok(None);
+    }
+    Ok(Some(newest))
 }
 
 /// Reads the message that the broker returns for an offset, and checks its key. The broker compares only key hashes, and leaves it to the

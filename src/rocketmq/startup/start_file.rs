@@ -5,17 +5,29 @@
 //! [`CrashRecoveryScanStart`]), but the search always goes backwards from the last file.
 
 use super::common::store_log::{format_timestamp, lines};
-use super::record::check_message::{NeedMore, RecordCheckResult, check_message};
+use super::record::check_message::{
+    NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
+};
 use super::recover::RecoveryMode;
 use super::{StartupContext, StartupResult};
 use crate::decode::Cursor;
 use crate::decode::num::{u32_bits, usize_of};
 use crate::facts;
-use crate::recovery::{Fact, Location};
+use crate::recovery::{Fact, Location, Rule};
 use crate::rocketmq::format::message;
 use crate::rocketmq::release::{CleanShutdownScanStart, CrashRecoveryScanStart};
 use crate::rocketmq::rules;
+use crate::store::overlay::FileNo;
 use crate::store::{ReadWindow, StorePath};
+
+/// The fields of a log file's first message that decide whether the scan can start at that file.
+struct FirstMessage<'p> {
+    path: &'p StorePath,
+    physical_offset: i64,
+    store_timestamp: i64,
+    /// The position of the store time in the file, which depends on the size of the producer's address.
+    store_timestamp_at: u64,
+}
 
 impl StartupContext<'_> {
     /// Returns the index of the first commit log file to scan.
@@ -168,16 +180,59 @@ impl StartupContext<'_> {
         at: usize,
         mode: RecoveryMode,
     ) -> StartupResult<bool> {
-        let Some(file) = self.log.files.get(at) else {
+        let Some(file) = self.log.files.get(at).cloned() else {
             return Ok(false);
         };
-        let (log_path, from) = (self.disk.path(file.file), file.from);
-        let size = self.disk.size(file.file);
-        let check = super::record::check_message::RecordCheckOptions {
+        let path = self.disk.path(file.file);
+        let request = match self.validate_first_record(file.file)? {
+            RecordCheckResult::Message(request) => request,
+            RecordCheckResult::Bad(bad) => {
+                self.print_reject(&path, 0, &bad.reject);
+                let front = Location::before(&path, 0, 8);
+                let facts = facts! { path = &path, reason = bad.reject.rule().id };
+                self.record_step(&rules::START_FIRST_BAD, Some(front), facts, Vec::new());
+                return Ok(!self.is_rule_enabled(&rules::START_FIRST_BAD));
+            }
+            // The file begins with end-of-file padding, so it has no store time and the scan cannot start there.
+            RecordCheckResult::Blank => {
+                self.record_missing_store_time(&path, 0);
+                return Ok(!self.is_rule_enabled(&rules::START_NO_TIME));
+            }
+        };
+        if self.rule_applies(&rules::START_NO_TIME, request.store_timestamp == 0) {
+            self.record_missing_store_time(&path, 0);
+            return Ok(false);
+        }
+        self.map
+            .before
+            .clock
+            .push((file.from, request.store_timestamp));
+        let first = FirstMessage {
+            path: &path,
+            physical_offset: request.commit_log_offset,
+            store_timestamp: request.store_timestamp,
+            store_timestamp_at: message::store_timestamp_at(request.sys_flag),
+        };
+        if self.needs_earlier_file(&first, mode)?
+            || !self.is_rule_enabled(&rules::START_OFFSET_MATCHED)
+        {
+            return Ok(false);
+        }
+        self.print_start_file(at, mode);
+        let place = Location::before(&path, message::PHYSICAL_OFFSET_AT, 8);
+        let facts = facts! { path = &path, offset = first.physical_offset };
+        self.record_step(&rules::START_OFFSET_MATCHED, Some(place), facts, Vec::new());
+        Ok(true)
+    }
+
+    /// Validates the record at the front of a log file, and grows the broker's copy buffer as that read would.
+    fn validate_first_record(&mut self, file: FileNo) -> StartupResult<RecordCheckResult> {
+        let size = self.disk.size(file);
+        let check = RecordCheckOptions {
             dup_info: self.options.duplication_enable,
             ..self.record_validation_options(self.options.check_crc_on_recover, true)
         };
-        let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
+        let mut window = ReadWindow::for_point_reads(self.disk.reader(file));
         let mut want = 4096;
         let checked = loop {
             let bytes = window.bytes_at(0, want)?;
@@ -191,119 +246,137 @@ impl StartupContext<'_> {
             RecordCheckResult::Bad(bad) if bad.stopped_at > 8 => self.buffer.grow_for(bad.claimed),
             _ => {}
         }
-        let front = Location::before(&log_path, 0, 8);
-        let request = match checked {
-            RecordCheckResult::Message(request) => request,
-            RecordCheckResult::Bad(bad) => {
-                self.print_reject(&log_path, 0, &bad.reject);
-                let facts = facts! { path = &log_path, reason = bad.reject.rule().id };
-                self.record_step(&rules::START_FIRST_BAD, Some(front), facts, Vec::new());
-                return Ok(!self.is_rule_enabled(&rules::START_FIRST_BAD));
-            }
-            // The file begins with end-of-file padding, so it has no store time and the scan cannot start there.
-            RecordCheckResult::Blank => {
-                self.record_step(
-                    &rules::START_NO_TIME,
-                    Some(front),
-                    facts! { path = &log_path },
-                    Vec::new(),
-                );
-                return Ok(!self.is_rule_enabled(&rules::START_NO_TIME));
-            }
-        };
-        if self.rule_applies(&rules::START_NO_TIME, request.store_timestamp == 0) {
-            self.record_step(
-                &rules::START_NO_TIME,
-                Some(front),
-                facts! { path = &log_path },
-                Vec::new(),
-            );
-            return Ok(false);
+        Ok(checked)
+    }
+
+    fn record_missing_store_time(&mut self, path: &StorePath, position: u64) {
+        let place = Location::before(path, position, 8);
+        let facts = facts! { path = path };
+        self.record_step(&rules::START_NO_TIME, Some(place), facts, Vec::new());
+    }
+
+    /// Returns true if the queues, their RocksDB copy or the index may lack messages from before `first`.
+    fn needs_earlier_file(
+        &mut self,
+        first: &FirstMessage<'_>,
+        mode: RecoveryMode,
+    ) -> StartupResult<bool> {
+        if self.queues_need_earlier_file(first, mode) {
+            return Ok(true);
         }
-        self.map.before.clock.push((from, request.store_timestamp));
-        let time_at = message::store_timestamp_at(request.sys_flag);
-        let time = Location::before(&log_path, time_at, 8);
-        let (offset, stored_at) = (request.commit_log_offset, request.store_timestamp);
-        let logics_offset = self.checkpoint.logics_physical_offset;
-        let by_time = self.options.release.policy().match_test
-            == CrashRecoveryScanStart::StoreTimeOfGoodMessage;
+        // 5.5 checks the RocksDB copy of the queues before the index, and 5.4 after it. The order matters, because each file that the copy
+        // rejects counts towards `combineCQMaxExtraSearchCommitLogFiles`.
+        Ok(if self.matches_start_file_by_time() {
+            self.index_needs_earlier_file(first, mode)
+                || self.rocksdb_copy_needs_earlier_file(first.path, first.physical_offset)?
+        } else {
+            self.rocksdb_copy_needs_earlier_file(first.path, first.physical_offset)?
+                || self.index_needs_earlier_file(first, mode)
+        })
+    }
+
+    fn matches_start_file_by_time(&self) -> bool {
+        self.options.release.policy().match_test == CrashRecoveryScanStart::StoreTimeOfGoodMessage
+    }
+
+    fn queues_need_earlier_file(&mut self, first: &FirstMessage<'_>, mode: RecoveryMode) -> bool {
         if self.rocksdb.is_some() {
-            if self.starts_after_rocksdb_queues(&log_path, offset) {
-                return Ok(false);
+            return self.starts_after_rocksdb_queues(first.path, first.physical_offset);
+        }
+        let limit = match mode {
+            RecoveryMode::Normal => self.observations.queues_max,
+            RecoveryMode::Abnormal if self.matches_start_file_by_time() => {
+                let limit = self.checkpoint.min_timestamp();
+                return self.is_stored_after(&rules::START_NEWER, first, limit);
             }
-        } else if mode == RecoveryMode::Abnormal && by_time {
-            let limit = self.checkpoint.min_timestamp();
-            if self.rule_applies(&rules::START_NEWER, stored_at > limit) {
-                let facts = facts! { path = &log_path, storeTimestamp = stored_at, limit = limit };
-                self.record_step(&rules::START_NEWER, Some(time), facts, Vec::new());
-                return Ok(false);
-            }
-        } else if mode == RecoveryMode::Abnormal && logics_offset <= 0 {
             // The checkpoint has no `logicsPhysicalOffset`, so an older release wrote it. The broker falls back to `logicsMsgTimestamp`,
             // without the three-second margin that older releases subtract.
-            let limit = self.checkpoint.logics_msg_timestamp;
-            if self.rule_applies(&rules::START_LOGICS_NEWER, stored_at > limit) {
-                let facts = facts! { path = &log_path, storeTimestamp = stored_at, limit = limit };
-                self.record_step(&rules::START_LOGICS_NEWER, Some(time), facts, Vec::new());
-                return Ok(false);
+            RecoveryMode::Abnormal if self.checkpoint.logics_physical_offset <= 0 => {
+                let limit = self.checkpoint.logics_msg_timestamp;
+                return self.is_stored_after(&rules::START_LOGICS_NEWER, first, limit);
             }
-        } else {
-            let limit = match mode {
-                RecoveryMode::Normal => self.observations.queues_max,
-                RecoveryMode::Abnormal => logics_offset,
-            };
-            if self.rule_applies(&rules::START_OFFSET_BEHIND, offset > limit) {
-                let place = Location::before(&log_path, message::PHYSICAL_OFFSET_AT, 8);
-                let facts = facts! { path = &log_path, offset = offset, limit = limit };
-                self.record_step(&rules::START_OFFSET_BEHIND, Some(place), facts, Vec::new());
-                return Ok(false);
-            }
+            RecoveryMode::Abnormal => self.checkpoint.logics_physical_offset,
+        };
+        self.starts_after(
+            &rules::START_OFFSET_BEHIND,
+            first.path,
+            first.physical_offset,
+            limit,
+        )
+    }
+
+    fn index_needs_earlier_file(&mut self, first: &FirstMessage<'_>, mode: RecoveryMode) -> bool {
+        if !(self.options.message_index_enable && self.options.message_index_safe) {
+            return false;
         }
-        // 5.5 checks the RocksDB copy of the queues here, before the index; 5.4 checks it after the index. The order matters, because each
-        // file that the copy rejects counts towards `combineCQMaxExtraSearchCommitLogFiles`.
-        if !by_time && self.rocksdb_copy_needs_earlier_file(&log_path, offset)? {
-            return Ok(false);
-        }
-        let index_counts = self.options.message_index_enable && self.options.message_index_safe;
         let limit = self.checkpoint.index_msg_timestamp;
-        if index_counts && self.rule_applies(&rules::START_INDEX_NEWER, stored_at > limit) {
-            let facts = facts! { path = &log_path, storeTimestamp = stored_at, limit = limit };
-            self.record_step(&rules::START_INDEX_NEWER, Some(time), facts, Vec::new());
-            return Ok(false);
+        if self.is_stored_after(&rules::START_INDEX_NEWER, first, limit) {
+            return true;
         }
-        if index_counts {
-            let normally = if mode == RecoveryMode::Normal {
-                "true"
-            } else {
-                "false"
-            };
-            self.store_log.print(&lines::OLD_ENOUGH_FOR_INDEX, || {
-                facts! { time = stored_at, offset = offset, limit = limit, shown = normally }
-            });
+        let recovers_normally = match mode {
+            RecoveryMode::Normal => "true",
+            RecoveryMode::Abnormal => "false",
+        };
+        self.store_log.print(&lines::OLD_ENOUGH_FOR_INDEX, || {
+            facts! {
+                time = first.store_timestamp,
+                offset = first.physical_offset,
+                limit = limit,
+                shown = recovers_normally,
+            }
+        });
+        false
+    }
+
+    /// Returns true, and records a step of `rule`, if that rule rejects a file because its first message was stored after `limit`.
+    fn is_stored_after(
+        &mut self,
+        rule: &'static Rule,
+        first: &FirstMessage<'_>,
+        limit: i64,
+    ) -> bool {
+        let is_after = self.rule_applies(rule, first.store_timestamp > limit);
+        if is_after {
+            let place = Location::before(first.path, first.store_timestamp_at, 8);
+            let facts =
+                facts! { path = first.path, storeTimestamp = first.store_timestamp, limit = limit };
+            self.record_step(rule, Some(place), facts, Vec::new());
         }
-        if by_time && self.rocksdb_copy_needs_earlier_file(&log_path, offset)? {
-            return Ok(false);
+        is_after
+    }
+
+    /// Returns true, and records a step of `rule`, if that rule rejects a file because its first message has an offset after `limit`.
+    fn starts_after(
+        &mut self,
+        rule: &'static Rule,
+        path: &StorePath,
+        offset: i64,
+        limit: i64,
+    ) -> bool {
+        let is_after = self.rule_applies(rule, offset > limit);
+        if is_after {
+            let place = Location::before(path, message::PHYSICAL_OFFSET_AT, 8);
+            let facts = facts! { path = path, offset = offset, limit = limit };
+            self.record_step(rule, Some(place), facts, Vec::new());
         }
-        if !self.is_rule_enabled(&rules::START_OFFSET_MATCHED) {
-            return Ok(false);
-        }
-        self.print_start_file(at, mode);
-        let place = Location::before(&log_path, message::PHYSICAL_OFFSET_AT, 8);
-        let facts = facts! { path = &log_path, offset = offset };
-        self.record_step(&rules::START_OFFSET_MATCHED, Some(place), facts, Vec::new());
-        Ok(true)
+        is_after
+    }
+
+    /// Reads the `long` at `position` in a log file.
+    fn read_long_at(&self, file: FileNo, position: u64) -> StartupResult<i64> {
+        let mut bytes = [0; 8];
+        self.disk.reader(file).read_exact_at(position, &mut bytes)?;
+        Ok(i64::from_be_bytes(bytes))
     }
 
     /// Returns true if a file's first message has a physical offset past the end of the RocksDB queues.
     fn starts_after_rocksdb_queues(&mut self, path: &StorePath, offset: i64) -> bool {
-        let limit = self.observations.queues_max;
-        let is_after = self.rule_applies(&rules::ROCKSDB_BEHIND, offset > limit);
-        if is_after {
-            let place = Location::before(path, message::PHYSICAL_OFFSET_AT, 8);
-            let facts = facts! { path = path, offset = offset, limit = limit };
-            self.record_step(&rules::ROCKSDB_BEHIND, Some(place), facts, Vec::new());
-        }
-        is_after
+        self.starts_after(
+            &rules::ROCKSDB_BEHIND,
+            path,
+            offset,
+            self.observations.queues_max,
+        )
     }
 
     /// Returns true if a file's first message is old enough that everything before it was flushed (`isMappedFileMatchedRecover`, up to
@@ -343,12 +416,8 @@ impl StartupContext<'_> {
             return Ok(false);
         }
         if self.rocksdb.is_some() {
-            let mut offset = [0; 8];
             let offset_at = message::PHYSICAL_OFFSET_AT;
-            self.disk
-                .reader(file.file)
-                .read_exact_at(offset_at, &mut offset)?;
-            let offset = i64::from_be_bytes(offset);
+            let offset = self.read_long_at(file.file, offset_at)?;
             if self.starts_after_rocksdb_queues(&path, offset) {
                 return Ok(false);
             }
@@ -361,19 +430,10 @@ impl StartupContext<'_> {
         let v6_hosts = self.is_rule_enabled(&rules::CHECK_V6_HOSTS);
         let hosts = message::host_flags(int_at(message::SYS_FLAG_AT), v6_hosts);
         let time_at = message::store_timestamp_at(hosts);
-        let mut time = [0; 8];
-        self.disk
-            .reader(file.file)
-            .read_exact_at(time_at, &mut time)?;
-        let store_timestamp = i64::from_be_bytes(time);
+        let store_timestamp = self.read_long_at(file.file, time_at)?;
         let place = Location::before(&path, time_at, 8);
         if self.rule_applies(&rules::START_NO_TIME, store_timestamp == 0) {
-            self.record_step(
-                &rules::START_NO_TIME,
-                Some(place),
-                facts! { path = &path },
-                Vec::new(),
-            );
+            self.record_missing_store_time(&path, time_at);
             return Ok(false);
         }
         self.map.before.clock.push((from, store_timestamp));

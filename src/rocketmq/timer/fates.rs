@@ -101,139 +101,169 @@ struct PossiblyDeliveredMessage {
     dequeues: u64,
 }
 
-/// Predicts the delivery of every scheduled message. Messages due before `since` are assumed to be delivered.
-/// `written` is the store time of the last message, and `now` is the startup time.
+/// The times, in Unix milliseconds, that a message's due time is compared with.
+#[derive(Clone, Copy)]
+pub struct DeliveryTimes {
+    /// Messages due before this time are assumed to be delivered.
+    pub delivered_before: i64,
+    /// The store time of the last message.
+    pub last_write: i64,
+    pub startup: i64,
+}
+
+/// Predicts the delivery of every scheduled message.
 pub fn predict_message_deliveries(
     original: &Store,
     timer: &TimerStore,
     running: &RunningBroker<'_>,
     timer_log: &TimerLogContents,
     (reenqueued, dequeued): (&ReenqueuedMessages, &DequeuedMessages),
-    (since, written, now): (i64, i64, i64),
+    times: DeliveryTimes,
 ) -> Result<TimerDeliveryPrediction, ReadError> {
     let mut messages = MessageReader::new(running);
-    let unrecorded = find_messages_without_timer_record(timer, running, timer_log, since)?;
-    let recalls = collect_cancelled_keys(
+    let unrecorded =
+        find_messages_without_timer_record(timer, running, timer_log, times.delivered_before)?;
+    let cancelled = collect_cancelled_keys(
         &mut messages,
         timer_log,
         (reenqueued, dequeued),
         &unrecorded,
     )?;
-    let mut fates = TimerDeliveryPrediction::default();
-    let mut dequeues: BTreeMap<i64, (TimerEntry, u64)> = BTreeMap::new();
-    for timed in dequeued
-        .messages
-        .iter()
-        .filter(|timed| !timed.is_cancellation())
-    {
-        let (_, times) = dequeues.entry(timed.unit.offset).or_insert((*timed, 0));
-        *times = times.saturating_add(1);
-    }
-    let mut checks: Vec<PossiblyDeliveredMessage> = Vec::new();
-    // First, classify the messages that the timer dequeues from the wheel after startup.
-    for (timed, times) in dequeues.values() {
-        let is_doubtful = *times > 1 || timed.at <= written || !recalls.is_empty();
-        let is_there = match is_doubtful {
-            false => messages.location(timed.unit).is_some(),
-            true => match messages.read(timed.unit)? {
-                Some(message)
-                    if message
-                        .facts
-                        .is_recalled_by(&recalls.keys_cancelled_in_slot(timed)) =>
-                {
-                    false
-                }
-                Some(message) => {
-                    if *times > 1 || timed.at <= written {
-                        checks.extend(possibly_delivered_message(
-                            &messages,
-                            timed,
-                            message.facts,
-                            *times,
-                        ));
-                    }
-                    true
-                }
-                None => false,
-            },
-        };
-        // A message that was due before the broker's last write may already have been delivered. It is classified below, after the commit
-        // log has been searched for its delivered copy.
-        if is_there && timed.at >= now {
-            fates.waiting.add(timed.at);
-        } else if is_there && timed.at > written {
-            fates.late.add(timed.at);
-        }
-    }
-    // Then check the messages that the timer never dequeues. Each was delivered earlier, was recalled, or is lost.
-    let without = |timed: &&TimerEntry| {
-        !timed.is_cancellation() && !dequeues.contains_key(&timed.unit.offset)
+    let mut predictor = DeliveryPredictor {
+        messages,
+        cancelled,
+        times,
+        possibly_delivered: Vec::new(),
+        prediction: TimerDeliveryPrediction::default(),
     };
-    let missing = timer_log
-        .waiting
+    let dequeues = count_dequeues_by_offset(dequeued);
+    for (entry, count) in dequeues.values() {
+        predictor.add_dequeued(entry, *count)?;
+    }
+    // A record of the timer log takes precedence over an entry that was derived from the message, so it comes later.
+    let scheduled = unrecorded
         .iter()
-        .chain(&reenqueued.messages)
-        .filter(without);
-    let mut missing: BTreeMap<i64, TimerEntry> =
-        missing.map(|timed| (timed.unit.offset, *timed)).collect();
-    for timed in unrecorded {
-        if without(&&timed) {
-            missing.entry(timed.unit.offset).or_insert(timed);
-        }
+        .rev()
+        .chain(&timer_log.waiting)
+        .chain(&reenqueued.messages);
+    let never_dequeued: BTreeMap<i64, &TimerEntry> = scheduled
+        .filter(|entry| !entry.is_cancellation() && !dequeues.contains_key(&entry.unit.offset))
+        .map(|entry| (entry.unit.offset, entry))
+        .collect();
+    for entry in never_dequeued.values() {
+        predictor.add_never_dequeued(entry)?;
     }
-    for timed in missing.values() {
-        let Some(message) = messages.read(timed.unit)? else {
-            continue;
-        };
-        let is_recalled =
-            message.facts.recalls.is_some() || message.facts.is_recalled_by(&recalls.all);
-        if !is_recalled {
-            checks.extend(possibly_delivered_message(
-                &messages,
-                timed,
-                message.facts,
-                0,
-            ));
-        }
-    }
-    let delivered = find_delivered_copies(original, &checks, written)?;
-    let log_end = running.memory.log.max_offset();
-    for PossiblyDeliveredMessage { doubtful, dequeues } in checks {
-        let key = doubtful.facts.uniq_key.as_ref();
-        let copies = key.and_then(|key| delivered.get(key)).into_iter().flatten();
-        let copies: Vec<i64> = copies
-            .copied()
-            .filter(|copy| *copy > doubtful.offset)
-            .collect();
-        let kept = copies.iter().filter(|copy| **copy < log_end).count();
-        // A delivered copy that recovery truncates is reported separately, as a lost message.
-        if dequeues > 0 && copies.is_empty() && doubtful.due <= written && doubtful.due < now {
-            fates.late.add(doubtful.due);
-        }
-        if dequeues == 0 && copies.is_empty() {
-            fates.lost.push(doubtful);
-        } else if dequeues > 1 || (dequeues == 1 && kept > 0) {
-            fates.twice.push(doubtful);
-        }
-    }
-    Ok(fates)
+    predictor.finish(original, running.memory.log.max_offset())
 }
 
-fn possibly_delivered_message(
-    messages: &MessageReader<'_>,
-    timed: &TimerEntry,
-    facts: TimerProperties,
-    dequeues: u64,
-) -> Option<PossiblyDeliveredMessage> {
-    Some(PossiblyDeliveredMessage {
-        doubtful: AffectedMessage {
-            due: timed.at,
-            offset: timed.unit.offset,
-            place: messages.location(timed.unit)?,
-            facts,
-        },
-        dequeues,
-    })
+/// Returns how often the timer dequeues each message, by its commit log offset.
+fn count_dequeues_by_offset(dequeued: &DequeuedMessages) -> BTreeMap<i64, (TimerEntry, u64)> {
+    let mut dequeues = BTreeMap::new();
+    for entry in dequeued
+        .messages
+        .iter()
+        .filter(|entry| !entry.is_cancellation())
+    {
+        let (_, count) = dequeues.entry(entry.unit.offset).or_insert((*entry, 0u64));
+        *count = count.saturating_add(1);
+    }
+    dequeues
+}
+
+/// Classifies the scheduled messages. Those that may have been delivered are set aside, so that one search of the log serves them all.
+struct DeliveryPredictor<'r> {
+    messages: MessageReader<'r>,
+    cancelled: CancelledMessageKeys,
+    times: DeliveryTimes,
+    possibly_delivered: Vec<PossiblyDeliveredMessage>,
+    prediction: TimerDeliveryPrediction,
+}
+
+impl DeliveryPredictor<'_> {
+    /// Classifies a message that the timer dequeues from the wheel `count` times after startup.
+    fn add_dequeued(&mut self, entry: &TimerEntry, count: u64) -> Result<(), ReadError> {
+        let may_be_delivered_twice = count > 1 || entry.at <= self.times.last_write;
+        if may_be_delivered_twice || !self.cancelled.is_empty() {
+            let Some(message) = self.messages.read(entry.unit)? else {
+                return Ok(());
+            };
+            if message
+                .facts
+                .is_recalled_by(&self.cancelled.keys_cancelled_in_slot(entry))
+            {
+                return Ok(());
+            }
+            if may_be_delivered_twice {
+                self.set_aside(entry, message.facts, count);
+            }
+        } else if self.messages.location(entry.unit).is_none() {
+            return Ok(());
+        }
+        if entry.at >= self.times.startup {
+            self.prediction.waiting.add(entry.at);
+        } else if entry.at > self.times.last_write {
+            self.prediction.late.add(entry.at);
+        }
+        Ok(())
+    }
+
+    /// Classifies a message that the timer never dequeues. It was delivered earlier, was recalled, or is lost.
+    fn add_never_dequeued(&mut self, entry: &TimerEntry) -> Result<(), ReadError> {
+        if let Some(message) = self.messages.read(entry.unit)?
+            && message.facts.recalls.is_none()
+            && !message.facts.is_recalled_by(&self.cancelled.all)
+        {
+            self.set_aside(entry, message.facts, 0);
+        }
+        Ok(())
+    }
+
+    fn set_aside(&mut self, entry: &TimerEntry, facts: TimerProperties, dequeues: u64) {
+        if let Some(place) = self.messages.location(entry.unit) {
+            let doubtful = AffectedMessage {
+                due: entry.at,
+                offset: entry.unit.offset,
+                place,
+                facts,
+            };
+            self.possibly_delivered
+                .push(PossiblyDeliveredMessage { doubtful, dequeues });
+        }
+    }
+
+    /// Searches the log for delivered copies of the messages that were set aside, and classifies those messages.
+    fn finish(
+        mut self,
+        original: &Store,
+        log_end: i64,
+    ) -> Result<TimerDeliveryPrediction, ReadError> {
+        let DeliveryTimes {
+            last_write,
+            startup,
+            ..
+        } = self.times;
+        let copies_by_key = find_delivered_copies(original, &self.possibly_delivered, last_write)?;
+        for PossiblyDeliveredMessage { doubtful, dequeues } in self.possibly_delivered {
+            let key = doubtful.facts.uniq_key.as_ref();
+            let copies = key
+                .and_then(|key| copies_by_key.get(key))
+                .into_iter()
+                .flatten();
+            let first_copy = copies.filter(|copy| **copy > doubtful.offset).min();
+            let was_due = doubtful.due <= last_write && doubtful.due < startup;
+            if dequeues > 0 && first_copy.is_none() && was_due {
+                self.prediction.late.add(doubtful.due);
+            }
+            // A delivered copy that recovery truncates is reported separately, as a lost message.
+            let keeps_copy = first_copy.is_some_and(|copy| *copy < log_end);
+            if dequeues == 0 && first_copy.is_none() {
+                self.prediction.lost.push(doubtful);
+            } else if dequeues > 1 || (dequeues == 1 && keeps_copy) {
+                self.prediction.twice.push(doubtful);
+            }
+        }
+        Ok(self.prediction)
+    }
 }
 
 /// The keys of the messages that were cancelled.

@@ -148,7 +148,11 @@ fn recover_and_predict_deliveries(
         running,
         &timer_log,
         both,
-        (since, written, now),
+        fates::DeliveryTimes {
+            delivered_before: since,
+            last_write: written,
+            startup: now,
+        },
     )?;
     let findings = findings::findings(&timer, &fates, &reenqueued, dequeued.cycle_at, at);
     Ok(TimerOutcome {

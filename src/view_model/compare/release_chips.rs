@@ -5,6 +5,7 @@ use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::Outcome;
 use crate::recovery::result::difference::ComparedVerdictField;
+use crate::recovery::versions::release::VersionSource;
 use crate::view_model::Tone;
 
 /// A group of releases that recover identically, with the differences between their verdict and the one that is shown.
@@ -44,34 +45,41 @@ pub fn release_options(
     others: &[ReleaseDifferences<'_>],
     language: Language,
 ) -> Vec<ReleaseOption> {
-    let is_guessed = outcome.broker.found != "asked";
-    let own = release_groups
-        .iter()
-        .position(|release_group| is_simulated_with_any_release(outcome, release_group));
-    let allowed = own
-        .filter(|_| is_guessed)
-        .and_then(|own| release_groups.get(..=own));
-    let mut differs = false;
-    let mut choices = Vec::new();
-    for release_group in allowed.unwrap_or(&[]) {
+    if outcome.broker.version_source() == VersionSource::Given {
+        return Vec::new();
+    }
+    let is_simulated = |group: &Vec<String>| is_simulated_with_any_release(outcome, group);
+    let simulated = release_groups.iter().position(is_simulated);
+    let offered = simulated
+        .and_then(|newest| release_groups.get(..=newest))
+        .unwrap_or_default();
+    let differences = |group: &Vec<String>| {
         let other = others
             .iter()
-            .find(|other| other.releases == release_group.as_slice());
-        let what = other.and_then(|other| describe_main_difference(other.differs, language));
-        differs |=
-            other.is_some_and(|other| other.differs.iter().any(justifies_asking_for_release));
-        let same = if is_simulated_with_any_release(outcome, release_group) {
+            .find(|other| other.releases == group.as_slice());
+        other.map(|other| other.differs).unwrap_or_default()
+    };
+    if !offered
+        .iter()
+        .flat_map(differences)
+        .any(justifies_asking_for_release)
+    {
+        return Vec::new();
+    }
+    let option = |group: &Vec<String>| {
+        let no_difference = if is_simulated(group) {
             "ask.own"
         } else {
             "ask.same"
         };
-        choices.push(ReleaseOption {
-            release: release_group.first().cloned().unwrap_or_default(),
-            names: release_group.join(", "),
-            what: what.unwrap_or_else(|| language.text(same).to_owned()),
-        });
-    }
-    if differs { choices } else { Vec::new() }
+        ReleaseOption {
+            release: group.first().cloned().unwrap_or_default(),
+            names: group.join(", "),
+            what: describe_main_difference(differences(group), language)
+                .unwrap_or_else(|| language.text(no_difference).to_owned()),
+        }
+    };
+    offered.iter().map(option).collect()
 }
 
 /// Returns true if a difference justifies asking the user for the release. A difference only in how much of a healthy log is read is too

@@ -16,6 +16,7 @@ use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::numbers;
 use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
+use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::timeline::{
     self, ClockTick, MapSelection, Timeline, TimelineOptions,
 };
@@ -32,33 +33,18 @@ pub(super) fn draw_commit_log_result(
     width: f64,
 ) -> Diagram {
     let DiagramInput {
-        outcome,
         ground: layout,
         last,
         data,
         language,
+        ..
     } = *input;
     let rows = DiagramRow::visible_rows(data, folds, USER_ROWS);
     let left = names_width(input, &rows, width);
     let has_counts = data.losses.log.user > 0;
-    let scale = data.scale(
-        layout,
-        None,
-        width - left - if has_counts { COUNTS_WIDTH } else { 0.0 },
-    );
-    let options = TimelineOptions {
-        outcome,
-        ground: layout,
-        before: last,
-        now: last,
-        chosen: MapSelection::default(),
-        width: scale.width,
-        window: None,
-        queues: &[],
-        queue_rows: 0,
-        language,
-    };
-    let timeline = timeline::lay_out_store_map(&options, scale, data.losses.last_time);
+    let counts_width = if has_counts { COUNTS_WIDTH } else { 0.0 };
+    let scale = data.scale(layout, None, width - left - counts_width);
+    let timeline = final_timeline(input, scale);
     let log = RowGeometry {
         left,
         scale,
@@ -66,18 +52,7 @@ pub(super) fn draw_commit_log_result(
     };
     let spans = painted_log_ranges(input, &scale);
 
-    let mut elements = vec![frame::offset_axis(&timeline, &log, TICK_SPACING)];
-    elements.extend(frame::time_axis(
-        &timeline,
-        &first_and_last_time(input, &log),
-        &log,
-    ));
-    let name = row_name(timeline.words.log, left, LOG_BAND);
-    elements.push(
-        group("log", [name])
-            .with_children(log.labelled_bars(&spans, &|span| size_and_state_label(input, span))),
-    );
-    elements.extend(frame::draw_breaks(input, &log));
+    let mut elements = log_with_axes(input, &timeline, &log, &spans);
 
     let heading = VerticalExtent {
         y: LOG_BAND.bottom() + 8.0,
@@ -85,32 +60,17 @@ pub(super) fn draw_commit_log_result(
     };
     elements.push(row_name(timeline.words.queues, left, heading));
     if rows.is_empty() {
-        elements.push(text(
-            "count",
-            left,
-            heading.baseline(),
-            timeline.words.no_queues,
-        ));
+        let no_queues = timeline.words.no_queues;
+        elements.push(text("count", left, heading.baseline(), no_queues));
     }
     if has_counts {
-        elements.push(text_ending_at(
-            "count",
-            width,
-            heading.baseline(),
-            language.text("diagram.lost"),
-        ));
+        let lost = language.text("diagram.lost");
+        elements.push(text_ending_at("count", width, heading.baseline(), lost));
     }
     let mut y = heading.bottom() + 4.0;
     for row in &rows {
         let track = log.with_vertical_position(y, BAR_HEIGHT);
-        let element = group(
-            "queue",
-            [row.draw_label(input, folds, false, left, track.band)],
-        )
-        .with_attribute("data-row", row.name(input))
-        .with_children(row.topic_bars(input, last, &track, true))
-        .with_children(row.lost_count_label(width, track.band));
-        elements.push(element);
+        elements.push(topic_row(input, row, folds, &track, width));
         y += ROW_PITCH;
     }
     let index_track = log.with_vertical_position(y + 4.0, BAR_HEIGHT);
@@ -136,6 +96,55 @@ pub(super) fn draw_commit_log_result(
         label: language.plain("diagram.label", &facts),
         elements,
     }
+}
+
+/// Lays out the store as it is after the last step, without rows for single queues.
+fn final_timeline(input: &DiagramInput<'_>, scale: Scale) -> Timeline {
+    let options = TimelineOptions {
+        outcome: input.outcome,
+        ground: input.ground,
+        before: input.last,
+        now: input.last,
+        chosen: MapSelection::default(),
+        width: scale.width,
+        window: None,
+        queues: &[],
+        queue_rows: 0,
+        language: input.language,
+    };
+    timeline::lay_out_store_map(&options, scale, input.data.losses.last_time)
+}
+
+/// Draws the row of the commit log with its offset and time axes.
+fn log_with_axes(
+    input: &DiagramInput<'_>,
+    timeline: &Timeline,
+    log: &RowGeometry,
+    spans: &[PaintedRange],
+) -> Vec<Element> {
+    let mut elements = vec![frame::offset_axis(timeline, log, TICK_SPACING)];
+    let ticks = first_and_last_time(input, log);
+    elements.extend(frame::time_axis(timeline, &ticks, log));
+    let name = row_name(timeline.words.log, log.left, LOG_BAND);
+    let bars = log.labelled_bars(spans, &|span| size_and_state_label(input, span));
+    elements.push(group("log", [name]).with_children(bars));
+    elements.extend(frame::draw_breaks(input, log));
+    elements
+}
+
+/// Draws the name, the bars and the number of lost messages of a topic or a group of topics.
+fn topic_row(
+    input: &DiagramInput<'_>,
+    row: &DiagramRow<'_>,
+    folds: ExpandedRowGroups,
+    track: &RowGeometry,
+    width: f64,
+) -> Element {
+    let label = row.draw_label(input, folds, false, track.left, track.band);
+    group("queue", [label])
+        .with_attribute("data-row", row.name(input))
+        .with_children(row.topic_bars(input, input.last, track, true))
+        .with_children(row.lost_count_label(width, track.band))
 }
 
 /// Returns the store times of the first and last known message. Times between them could only be estimated.

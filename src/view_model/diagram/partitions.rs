@@ -237,52 +237,28 @@ pub fn draw(
         language,
         ..
     } = *input;
-    let mut rows = DiagramRow::visible_rows(
-        data,
-        folds,
-        if step.is_some() {
-            MAX_ROWS_AT_STEP
-        } else {
-            MAX_ROWS_IN_RESULT
-        },
-    );
-    let is_loading = |member: &TopicOrPartition| {
-        step.is_some_and(|step| PartitionWithLosses::new(input, member).is_loading_at(step))
-    };
-    let loading = data
-        .user
+    let rows = shown_rows(input, folds, step);
+    let partitions: Vec<PartitionWithLosses<'_>> = rows
         .iter()
-        .chain(&data.internal)
-        .find(|member| is_loading(member));
-    if let Some(member) = loading.filter(|_| {
-        !rows
-            .iter()
-            .filter_map(DiagramRow::single_member)
-            .any(is_loading)
-    }) {
-        let members = std::slice::from_ref(member);
-        rows.push(DiagramRow {
-            members,
-            fold: None,
-        });
-    }
-    let partitions = || {
-        rows.iter()
-            .filter_map(DiagramRow::single_member)
-            .map(|member| PartitionWithLosses::new(input, member))
-    };
-    let widest = |offset: &dyn Fn(&PartitionWithLosses<'_>) -> Option<i64>| {
-        let offsets = partitions().filter_map(|partition| offset(&partition));
-        offsets
-            .map(|offset| text_width(&offset.to_string()))
-            .fold(0.0, f64::max)
-    };
+        .filter_map(DiagramRow::single_member)
+        .map(|member| PartitionWithLosses::new(input, member))
+        .collect();
     let names = names_width(input, &rows, width);
-    let left = names + widest(&|partition| partition.log_start_offset()) + 8.0;
     let has_counts = data.user.iter().any(|member| member.lost > 0);
-    let end_width = widest(&|partition| partition.log_end_offset())
-        .max(text_width(language.text("diagram.column.log-end")));
-    let right = width - end_width - 10.0 - if has_counts { COUNTS_WIDTH } else { 0.0 };
+    let counts_width = if has_counts { COUNTS_WIDTH } else { 0.0 };
+    let start_width = widest_offset(
+        partitions
+            .iter()
+            .filter_map(PartitionWithLosses::log_start_offset),
+    );
+    let end_width = widest_offset(
+        partitions
+            .iter()
+            .filter_map(PartitionWithLosses::log_end_offset),
+    )
+    .max(text_width(language.text("diagram.column.log-end")));
+    let left = names + start_width + 8.0;
+    let right = width - end_width - 10.0 - counts_width;
     let area = RowGeometry {
         left,
         scale: Scale::new(0, 1, right - left),
@@ -293,32 +269,15 @@ pub fn draw(
     let mut y = HEADING.bottom() + 10.0;
     for row in &rows {
         let track = area.with_vertical_position(y, BAR_HEIGHT);
-        let class = if row.single_member().is_some_and(is_loading) {
-            "queue chosen"
-        } else {
-            "queue"
-        };
-        let bars = match row.single_member() {
-            Some(member) => partition_row(
-                input,
-                &PartitionWithLosses::new(input, member),
-                step,
-                &track,
-            ),
-            None => draw_collapsed_partitions(input, row, step, &track),
-        };
-        let element = group(
-            class,
-            [row.draw_label(input, folds, step.is_some(), names, track.band)],
-        )
-        .with_attribute("data-row", row.name(input))
-        .with_children(bars)
-        .with_children(row.lost_count_label(width, track.band));
-        elements.push(element);
+        let label = row.draw_label(input, folds, step.is_some(), names, track.band);
+        let element = row_with_bars(input, row, label, step, &track);
+        elements.push(element.with_children(row.lost_count_label(width, track.band)));
         y += PARTITION_ROW_PITCH;
     }
-    let first = partitions().next().filter(|_| step.is_none());
-    if let Some(close_up) = first.and_then(|first| draw_close_up(input, &first, &area, y - 4.0)) {
+    if step.is_none()
+        && let Some(first) = partitions.first()
+        && let Some(close_up) = draw_close_up(input, first, &area, y - 4.0)
+    {
         elements.push(close_up);
         y += CloseUp::HEIGHT;
     }
@@ -331,6 +290,60 @@ pub fn draw(
         ),
         elements,
     }
+}
+
+/// Returns the rows to draw. The partition that is loaded at `step` always gets a row of its own.
+fn shown_rows<'d>(
+    input: &DiagramInput<'d>,
+    folds: ExpandedRowGroups,
+    step: Option<u32>,
+) -> Vec<DiagramRow<'d>> {
+    let Some(step) = step else {
+        return DiagramRow::visible_rows(input.data, folds, MAX_ROWS_IN_RESULT);
+    };
+    let mut rows = DiagramRow::visible_rows(input.data, folds, MAX_ROWS_AT_STEP);
+    let is_loading =
+        |member: &TopicOrPartition| PartitionWithLosses::new(input, member).is_loading_at(step);
+    let is_shown = rows
+        .iter()
+        .filter_map(DiagramRow::single_member)
+        .any(is_loading);
+    let mut members = input.data.user.iter().chain(&input.data.internal);
+    if !is_shown && let Some(member) = members.find(|member| is_loading(member)) {
+        rows.push(DiagramRow {
+            members: std::slice::from_ref(member),
+            fold: None,
+        });
+    }
+    rows
+}
+
+fn widest_offset(offsets: impl Iterator<Item = i64>) -> f64 {
+    offsets
+        .map(|offset| text_width(&offset.to_string()))
+        .fold(0.0, f64::max)
+}
+
+/// Draws a row for one partition or for several collapsed ones. The partition that is loaded at `step` is highlighted.
+fn row_with_bars(
+    input: &DiagramInput<'_>,
+    row: &DiagramRow<'_>,
+    label: Element,
+    step: Option<u32>,
+    track: &RowGeometry,
+) -> Element {
+    let (class, bars) = match row.single_member() {
+        Some(member) => {
+            let partition = PartitionWithLosses::new(input, member);
+            let is_loading = step.is_some_and(|step| partition.is_loading_at(step));
+            let class = if is_loading { "queue chosen" } else { "queue" };
+            (class, partition_row(input, &partition, step, track))
+        }
+        None => ("queue", draw_collapsed_partitions(input, row, step, track)),
+    };
+    group(class, [label])
+        .with_attribute("data-row", row.name(input))
+        .with_children(bars)
 }
 
 /// Draws the column headings, and between them the legend for the markers of the recovery point and the high watermark.

@@ -9,6 +9,7 @@ use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::rule::Phase;
 use crate::recovery::result::outcome::{EndKind, EntryCounts};
 use crate::recovery::result::partial_log;
+use crate::recovery::versions::release::VersionSource;
 use crate::recovery::{Fact, Facts, Finding, Outcome, Severity};
 use crate::view_model::Tone;
 use crate::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
@@ -353,7 +354,7 @@ pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sen
 /// step that ends the scan or the startup.
 fn reason_chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> Vec<ReasonChip> {
     let mut output = Vec::new();
-    if outcome.broker.found != "asked" {
+    if outcome.broker.version_source() != VersionSource::Given {
         let broker = &outcome.broker;
         let facts = facts! { family = broker.family.clone(), release = broker.release.clone() };
         output.push(ReasonChip {

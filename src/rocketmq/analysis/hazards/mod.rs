@@ -20,6 +20,7 @@ use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::outcome::{EndKind, StartupEnd};
 use crate::recovery::versions::release::ReleaseRuleSet as _;
 use crate::recovery::{Fact, Facts, Finding, Location, Rule, Severity, Step, StepReference};
+use crate::rocketmq::format::consume_queue::UNIT_U64;
 use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::rules;
@@ -85,39 +86,53 @@ struct HazardCollector<'b, 's> {
 }
 
 impl HazardCollector<'_, '_> {
-    /// Adds a finding about silent harm, and links it to the recovery step that causes the harm. `causes` lists the recovery branches that
+    /// Returns a warning about silent harm, linked to the recovery step that causes the harm. `causes` lists the recovery branches that
     /// may be responsible. The link goes to the last step of the first listed branch that ran.
+    fn hazard(
+        &self,
+        id: &str,
+        causes: &[&'static Rule],
+        releases: Vec<SupportedRelease>,
+        affected: Option<&AffectedMessages>,
+        more_facts: Facts,
+    ) -> Finding {
+        let mut facts = affected.map(AffectedMessages::facts).unwrap_or_default();
+        facts.extend(more_facts);
+        facts.insert(
+            "releases".into(),
+            Fact::word(format_release_ranges(&releases)),
+        );
+        let places = affected.map_or_else(Vec::new, |affected| affected.places.clone());
+        let first_place = places.first().cloned();
+        let depends_on = causes.iter().find_map(|rule| {
+            Some(StepReference {
+                step: self.last_step_applying_rule(rule)?.number,
+                rule: rule.id.into(),
+            })
+        });
+        Finding {
+            hazard: Some(Hazard {
+                releases: release_names(&releases),
+                messages: affected.map(|affected| affected.messages),
+                places,
+                ..Hazard::default()
+            }),
+            depends_on,
+            ..Finding::new(id, Severity::Warning, first_place, facts)
+        }
+    }
+
+    /// Adds the finding that [`Self::hazard`] returns.
     fn add_hazard(
         &mut self,
         id: &str,
         causes: &[&'static Rule],
         releases: Vec<SupportedRelease>,
         affected: Option<&AffectedMessages>,
-        more: Facts,
+        more_facts: Facts,
     ) {
-        let mut facts = affected.map(AffectedMessages::facts).unwrap_or_default();
-        facts.extend(more);
-        facts.insert(
-            "releases".into(),
-            Fact::word(format_release_ranges(&releases)),
-        );
-        let places = affected.map(|affected| affected.places.clone());
-        let places = places.unwrap_or_default();
-        let mut finding = Finding::new(id, Severity::Warning, places.first().cloned(), facts);
-        finding.hazard = Some(Hazard {
-            releases: release_names(&releases),
-            messages: affected.map(|affected| affected.messages),
-            places,
-            ..Hazard::default()
-        });
-        let step = causes
-            .iter()
-            .find_map(|rule| Some((self.last_step_applying_rule(rule)?, *rule)));
-        finding.depends_on = step.map(|(step, rule)| StepReference {
-            step: step.number,
-            rule: rule.id.into(),
-        });
-        self.findings.push(finding);
+        self.findings
+            .push(self.hazard(id, causes, releases, affected, more_facts));
     }
 
     fn last_step_applying_rule(&self, rule: &Rule) -> Option<&Step> {
@@ -348,49 +363,37 @@ impl HazardCollector<'_, '_> {
             let releases =
                 releases_where(|release| causes.iter().any(|rule| rule.is_in(release.number())));
             let facts = facts! { messages = messages };
-            self.add_hazard("hazard-delivered-again", &causes, releases, None, facts);
-            if let Some(finding) = self.findings.last_mut() {
-                finding.place = Some(Location::whole(&layout::delay_offset_file(), 0));
-            }
+            self.findings.push(Finding {
+                place: Some(Location::whole(&layout::delay_offset_file(), 0)),
+                ..self.hazard("hazard-delivered-again", &causes, releases, None, facts)
+            });
         }
     }
 
     /// Reports queue entries that point to no message. They remain because the broker never checks the size field of the first entry in a
     /// queue's last file, and so keeps even an all-zero entry.
     fn report_phantom_entries(&mut self) -> Result<(), ReadError> {
-        let mut queues = RecoveredQueueReader::new(self.broker);
-        let (mut units, mut first) = (0u64, None);
-        for no in 0..self.broker.queues.len() {
-            let Some(unit) = queues.first_entry_of_last_file(no)? else {
-                continue;
-            };
-            if unit.size <= 0 {
-                units = units.saturating_add(1);
-                first = first.or_else(|| {
-                    let queue = self.broker.queues.get(no)?;
-                    let file = queue.files.files.last()?;
-                    let path = self.broker.disk.path(file.file);
-                    let place = Location::before(
-                        &path,
-                        0,
-                        crate::rocketmq::format::consume_queue::UNIT_U64,
-                    );
-                    Some((
-                        queue.key.label(),
-                        place.in_snapshot(StoreSnapshotPoint::AfterReput),
-                    ))
-                });
+        let mut reader = RecoveredQueueReader::new(self.broker);
+        let mut affected = Vec::new();
+        for queue_index in 0..self.broker.queues.len() {
+            if let Some(entry) = reader.first_entry_of_last_file(queue_index)?
+                && entry.size <= 0
+                && let Some(queue) = self.broker.queues.get(queue_index)
+                && let Some(file) = queue.files.files.last()
+            {
+                affected.push((queue, file));
             }
         }
-        let Some((queue, place)) = first else {
+        let Some((queue, file)) = affected.first() else {
             return Ok(());
         };
-        let facts = facts! { units = units, queue = Fact::queue(queue) };
+        let place = Location::before(&self.broker.disk.path(file.file), 0, UNIT_U64);
+        let facts = facts! { units = affected.len(), queue = Fact::queue(queue.key.label()) };
         let causes = [&rules::LOGIC_FIRST_KEPT, &rules::QUEUE_CUT];
-        self.add_hazard("hazard-phantom", &causes, all_releases(), None, facts);
-        if let Some(finding) = self.findings.last_mut() {
-            finding.place = Some(place);
-        }
+        self.findings.push(Finding {
+            place: Some(place.in_snapshot(StoreSnapshotPoint::AfterReput)),
+            ..self.hazard("hazard-phantom", &causes, all_releases(), None, facts)
+        });
         Ok(())
     }
 
@@ -409,10 +412,10 @@ impl HazardCollector<'_, '_> {
             last = last,
         };
         let causes = [&rules::INDEX_DESTROYED];
-        self.add_hazard("hazard-index-lost", &causes, all_releases(), None, facts);
-        if let Some(finding) = self.findings.last_mut() {
-            finding.place = places.into_iter().next();
-        }
+        self.findings.push(Finding {
+            place: places.into_iter().next(),
+            ..self.hazard("hazard-index-lost", &causes, all_releases(), None, facts)
+        });
     }
 
     /// Reports queues whose minimum offset the broker fails to correct, because all entries of their first file point to deleted log files.
@@ -426,16 +429,11 @@ impl HazardCollector<'_, '_> {
             facts.insert("queue".into(), queue.clone());
         }
         let rule = &rules::MIN_OFFSET_NONE;
-        self.add_hazard(
-            "hazard-min-offset",
-            &[rule],
-            releases_with_rule(rule),
-            None,
-            facts,
-        );
-        if let Some(finding) = self.findings.last_mut() {
-            finding.severity = Severity::Info;
-        }
+        let releases = releases_with_rule(rule);
+        self.findings.push(Finding {
+            severity: Severity::Info,
+            ..self.hazard("hazard-min-offset", &[rule], releases, None, facts)
+        });
     }
 }
 

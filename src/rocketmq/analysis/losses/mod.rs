@@ -84,7 +84,7 @@ pub(crate) struct QueueDefects {
 
 /// Passes each lost message to `visit`, like [`losses`], and returns all defects of the queues.
 pub(crate) fn scan_losses(
-    original: &Store,
+    input: &Store,
     started: &RecoveryResult,
     options: &Options,
     visit: &mut dyn FnMut(Loss),
@@ -93,63 +93,31 @@ pub(crate) fn scan_losses(
     let Some(last) = started.stages.last() else {
         return Ok(QueueDefects::default());
     };
-    let input = original;
-    let mut ready = last.after.to_store();
-    let renamed = file_names::misnamed_file_rename_edits(original)?;
-    let mut original = edit::apply(original, &renamed)?;
     let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
+    let renames = file_names::misnamed_file_rename_edits(input)?;
+    let original = &normalized_input(input, &renames, memory, options)?;
+
     let rocksdb_files = memory.map_or_else(Vec::new, |memory| {
         memory.rocksdb_queues_as_files(&last.after)
     });
-    if memory.is_some_and(|memory| memory.in_rocksdb) {
-        for (path, units) in rocksdb_queues::virtual_queue_files(input, options)? {
-            original.insert(path, units);
-        }
-    }
-    for (path, units, _) in &rocksdb_files {
-        ready.insert(path.clone(), units.clone());
-    }
-    let original = &original;
-    // The scan runs on a copy in which misnamed log files are renamed. Report each loss under the file's original name.
-    let visit = &mut |mut loss: Loss| {
-        if let Some(place) = &mut loss.place {
-            let named = renamed.iter().find_map(|edit| match edit {
-                Edit::Rename { path, to } if *to == place.file => Some(path),
-                _ => None,
-            });
-            place.file = named.unwrap_or(&place.file).clone();
-        }
-        // An entry in RocksDB has no file location.
-        let is_unit = loss.evidence == LossEvidence::Unit;
-        loss.place
-            .take_if(|place| is_unit && input.get(&place.file).is_none());
-        visit(loss);
-    };
+    let mut ready = last.after.to_store();
     let mut written = write_position_by_file(&started.outcome);
-    written.extend(
-        rocksdb_files
-            .iter()
-            .map(|(path, _, written)| (path, *written)),
-    );
-    // A file that the broker has not loaded has no write position, and does not extend the log.
-    let log_end = records::commit_log_files(&ready)
-        .iter()
-        .filter_map(|(start, path)| Some(start.saturating_add(long_of(*written.get(path)?))))
-        .fold(0, i64::max);
-    let mut queues = open_queues_before_and_after(original, &ready, &written, log_end)?;
-    let log_start = records::commit_log_files(original)
-        .first()
-        .map_or(0, |(start, _)| *start);
-    let skips_old_files = records::commit_log_files(&ready)
-        .iter()
-        .any(|(start, path)| *start < log_start && input.get(path).is_none());
-    if skips_old_files {
-        queues.forget_entries_before(log_start)?;
+    for (path, entries, write_position) in &rocksdb_files {
+        ready.insert(path.clone(), entries.clone());
+        written.insert(path, *write_position);
     }
+
+    let log = compared_log_range(input, original, &ready, &written);
+    let mut queues = open_queues_before_and_after(original, &ready, &written, log.end)?;
+    if log.skips_old_files {
+        queues.forget_entries_before(log.start)?;
+    }
+    let visit = &mut |loss| visit(with_input_location(loss, input, &renames));
+
     let mut finder = LossFinder {
-        log_start,
-        skips_old_files,
-        log_end,
+        log_start: log.start,
+        skips_old_files: log.skips_old_files,
+        log_end: log.end,
         corrupt: CorruptRanges::default(),
         served: RecoveredLog::new(original, &ready),
         special_queues: RocksDbAndBatchQueues::detect(&Layout::of(original), options),
@@ -163,42 +131,72 @@ pub(crate) fn scan_losses(
             visit,
         ),
     };
-    let (mut files_end, mut read) = (0, 0u64);
-    let of = started.outcome.ledger.total.bytes;
-    records::scan_log(original, RecordDetail::Fields, &mut |item| {
-        match item {
-            ScanItem::Corrupt(range) => {
-                files_end = range.start;
-                finder.corrupt.add(range);
-            }
-            ScanItem::Record(record) => {
-                finder.read_transaction_decisions(original, &record)?;
-                finder.report_record_if_lost(original, &mut queues, &record)?;
-                read = read.saturating_add(record.place.length);
-                if read % PROGRESS_INTERVAL_BYTES < record.place.length {
-                    progress(Progress {
-                        bytes: read.min(of),
-                        of,
-                    });
-                }
-            }
-        }
-        Ok(())
-    })?;
-    for loss in std::mem::take(&mut finder.unidentified_tail) {
-        finder.report_loss_without_record(loss);
-    }
-    finder.kinds.report_remaining_pending_losses();
-    let furthest = queues.furthest();
-    for no in 0..queues.len() {
-        let known_log_end = furthest.excluding(no).max(files_end);
-        if let Some(queue) = queues.get(no) {
-            finder.report_missing_records(queue, known_log_end)?;
-            let begins = memory.and_then(|memory| memory.min_offset_of(&queue.key));
-            finder.count_defective_entries(queue, begins)?;
-        }
-    }
+    let log_bytes = started.outcome.ledger.total.bytes;
+    let data_end = finder.scan_records(original, &mut queues, log_bytes, progress)?;
+    finder.scan_queues(&mut queues, data_end, memory)?;
     Ok(finder.defects)
+}
+
+/// Returns the input in the form that the scan reads: misnamed log files are renamed, and queues in RocksDB appear as files.
+fn normalized_input(
+    input: &Store,
+    renames: &[Edit],
+    memory: Option<&BrokerStateAfterStartup>,
+    options: &Options,
+) -> Result<Store, ReadError> {
+    let mut store = edit::apply(input, renames)?;
+    if memory.is_some_and(|memory| memory.in_rocksdb) {
+        for (path, entries) in rocksdb_queues::virtual_queue_files(input, options)? {
+            store.insert(path, entries);
+        }
+    }
+    Ok(store)
+}
+
+/// Translates the location of a loss from the [`normalized_input`] back to the input.
+fn with_input_location(mut loss: Loss, input: &Store, renames: &[Edit]) -> Loss {
+    if let Some(place) = &mut loss.place {
+        let input_name = renames.iter().find_map(|edit| match edit {
+            Edit::Rename { path, to } if *to == place.file => Some(path),
+            _ => None,
+        });
+        place.file = input_name.unwrap_or(&place.file).clone();
+        // An entry in RocksDB has no file location.
+        if loss.evidence == LossEvidence::Unit && input.get(&place.file).is_none() {
+            loss.place = None;
+        }
+    }
+    loss
+}
+
+/// The part of the log in which losses are searched for. [`LossFinder`] describes the fields.
+struct ComparedLogRange {
+    start: i64,
+    end: i64,
+    skips_old_files: bool,
+}
+
+fn compared_log_range(
+    input: &Store,
+    original: &Store,
+    ready: &Store,
+    written: &BTreeMap<&StorePath, u64>,
+) -> ComparedLogRange {
+    let start = records::commit_log_files(original)
+        .first()
+        .map_or(0, |(start, _)| *start);
+    let ready_files = records::commit_log_files(ready);
+    // A file that the broker has not loaded has no write position, and does not extend the log.
+    let file_ends = ready_files
+        .iter()
+        .filter_map(|(from, path)| Some(from.saturating_add(long_of(*written.get(path)?))));
+    ComparedLogRange {
+        start,
+        end: file_ends.fold(0, i64::max),
+        skips_old_files: ready_files
+            .iter()
+            .any(|(from, path)| *from < start && input.get(path).is_none()),
+    }
 }
 
 /// An intact record whose stored queue or queue offset contradicts the queue entries or the neighbouring records. Rebuilding the queues
@@ -336,6 +334,64 @@ struct LossFinder<'a, 's> {
 }
 
 impl<'s> LossFinder<'_, 's> {
+    /// Reads the log, and reports the lost messages that still have a record. Returns the offset at which the last corrupt or unwritten
+    /// range begins.
+    fn scan_records(
+        &mut self,
+        original: &Store,
+        queues: &mut RecordQueueResolver<'s>,
+        log_bytes: u64,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<i64, ReadError> {
+        let mut data_end = 0;
+        let mut read = 0u64;
+        records::scan_log(original, RecordDetail::Fields, &mut |item| {
+            match item {
+                ScanItem::Corrupt(range) => {
+                    data_end = range.start;
+                    self.corrupt.add(range);
+                }
+                ScanItem::Record(record) => {
+                    self.read_transaction_decisions(original, &record)?;
+                    self.report_record_if_lost(original, queues, &record)?;
+                    read = read.saturating_add(record.place.length);
+                    if read % PROGRESS_INTERVAL_BYTES < record.place.length {
+                        progress(Progress {
+                            bytes: read.min(log_bytes),
+                            of: log_bytes,
+                        });
+                    }
+                }
+            }
+            Ok(())
+        })?;
+        for loss in std::mem::take(&mut self.unidentified_tail) {
+            self.report_loss_without_record(loss);
+        }
+        self.kinds.report_remaining_pending_losses();
+        Ok(data_end)
+    }
+
+    /// Reports the lost messages that only a queue shows, and counts the defective entries. The log's data reaches at least `data_end`.
+    fn scan_queues(
+        &mut self,
+        queues: &mut RecordQueueResolver<'s>,
+        data_end: i64,
+        memory: Option<&BrokerStateAfterStartup>,
+    ) -> Result<(), ReadError> {
+        let furthest = queues.furthest();
+        for queue_index in 0..queues.len() {
+            let known_log_end = furthest.excluding(queue_index).max(data_end);
+            if let Some(queue) = queues.get(queue_index) {
+                self.report_missing_records(queue, known_log_end)?;
+                let min_offset = memory.and_then(|memory| memory.min_offset_of(&queue.key));
+                self.count_defective_entries(queue, min_offset)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Assigns a record to its queue, and reports it unless the recovered broker serves it unchanged.
     fn report_record_if_lost(
         &mut self,
         original: &Store,
@@ -381,45 +437,50 @@ impl<'s> LossFinder<'_, 's> {
             && (has_identity || is_followed_by_filler(original, record)?)
             && self.served.has_original_body(record)?
         {
-            if let Some(number) =
-                number.filter(|_| record.has_valid_lengths && record.has_valid_ports)
-            {
-                queue.verify_entry(number, record.size)?;
-            }
-            // Consumers commit positions in the input queue. A message therefore counts as shifted only if its position in the recovered
-            // queue differs both from its queue offset and from its position in the input queue.
-            if number.is_some_and(|number| number != offset)
-                && queue.original.number_of(record.offset)? != number
-            {
-                let shifted = match topics::is_internal(&queue.key.topic) {
-                    true => &mut self.defects.internal_shifted,
-                    false => &mut self.defects.shifted,
-                };
-                *shifted = shifted.saturating_add(1);
+            if let Some(number) = number {
+                self.note_served_record(queue, record, offset, number)?;
             }
             return Ok(());
         }
-        let properties = DispatchProperties::parse(record.properties);
-        let text = |bytes: &[u8]| message::decode_text(bytes).into_owned();
+        let fate = if !is_before_end {
+            LossFate::Cut
+        } else if !is_reached {
+            LossFate::Unreachable
+        } else if !is_delivered {
+            LossFate::Undelivered
+        } else {
+            LossFate::Damaged
+        };
         let loss = Loss {
-            fate: match (is_before_end, is_reached) {
-                (false, _) => LossFate::Cut,
-                (true, false) => LossFate::Unreachable,
-                (true, true) if !is_delivered => LossFate::Undelivered,
-                (true, true) => LossFate::Damaged,
-            },
-            evidence: LossEvidence::Record,
+            fate,
             readable: record.has_valid_lengths && record.has_intact_body && has_identity,
-            physical_offset: Some(record.offset),
-            size: Some(pos_of(record.size)),
-            store_timestamp: record.store_timestamp,
-            keys: properties.keys_as_given().map(text),
-            tag: properties.tags().map(text),
-            uniq_key: properties.uniq_key().map(text),
-            place: Some(record.place.clone()),
-            ..loss_without_details(&queue.key, offset)
+            ..loss_of_record(&queue.key, offset, record)
         };
         self.kinds.add(loss, Some(record));
+        Ok(())
+    }
+
+    /// Notes that the recovered queue serves the message with the queue offset `offset` as its entry `number`.
+    fn note_served_record(
+        &mut self,
+        queue: &mut QueueBeforeAndAfterRecovery<'s>,
+        record: &Record<'_>,
+        offset: i64,
+        number: i64,
+    ) -> Result<(), ReadError> {
+        if record.has_valid_lengths && record.has_valid_ports {
+            queue.verify_entry(number, record.size)?;
+        }
+        // Consumers commit positions in the input queue. A message therefore counts as shifted only if its position in the recovered
+        // queue differs both from its queue offset and from its position in the input queue.
+        if number != offset && queue.original.number_of(record.offset)? != Some(number) {
+            let shifted = if topics::is_internal(&queue.key.topic) {
+                &mut self.defects.internal_shifted
+            } else {
+                &mut self.defects.shifted
+            };
+            *shifted = shifted.saturating_add(1);
+        }
         Ok(())
     }
 
@@ -673,6 +734,23 @@ fn is_followed_by_filler(original: &Store, record: &Record<'_>) -> Result<bool, 
     let next = records::read_record_at(&mut window, file, start, record.end());
     let next = next.map_err(|error| error.in_file(file.as_str()))?;
     Ok(next.is_some_and(|next| message::is_repair_filler(next.stored.sys_flag)))
+}
+
+/// Creates the loss of a message whose record is in the log. The caller sets its fate.
+fn loss_of_record(queue: &QueueKey, queue_offset: i64, record: &Record<'_>) -> Loss {
+    let properties = DispatchProperties::parse(record.properties);
+    let text = |bytes: &[u8]| message::decode_text(bytes).into_owned();
+    Loss {
+        evidence: LossEvidence::Record,
+        physical_offset: Some(record.offset),
+        size: Some(pos_of(record.size)),
+        store_timestamp: record.store_timestamp,
+        keys: properties.keys_as_given().map(text),
+        tag: properties.tags().map(text),
+        uniq_key: properties.uniq_key().map(text),
+        place: Some(record.place.clone()),
+        ..loss_without_details(queue, queue_offset)
+    }
 }
 
 /// Creates the loss of a message of which only the queue and the queue offset are known.

@@ -5,7 +5,7 @@ use crate::decode::num::{java_div, long_of, pos_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::{Fact, Location, Severity};
+use crate::recovery::{Fact, Severity};
 use crate::rocketmq::check::{CheckContext, log};
 use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
 use crate::rocketmq::format::{layout, message};
@@ -13,95 +13,138 @@ use crate::rocketmq::startup::record::check_message::{
     BrokerCopyBufferSize, NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
 };
 use crate::store::{ReadError, ReadWindow};
+use std::ops::Range;
 
 /// The maximum number of entries that are classified in one queue. Any further ones are only counted.
 const MAX_CLASSIFIED_ENTRIES: u64 = 1000;
+
+/// The state that the search for unmatched entries carries from one queue file to the next.
+struct UnmatchedScan {
+    /// The offsets that the commit log covers.
+    log: Range<i64>,
+    queue_count: usize,
+    /// The last entry that can point to a message.
+    previous: Option<Unit>,
+    classified: u64,
+    /// The entries after the first [`MAX_CLASSIFIED_ENTRIES`].
+    unclassified: EntryTally,
+}
+
+/// A number of queue entries, and the queue offset of the first.
+#[derive(Default)]
+struct EntryTally {
+    first: Option<i64>,
+    count: u64,
+}
+
+impl EntryTally {
+    fn add(&mut self, first: i64, count: u64) {
+        self.first.get_or_insert(first);
+        self.count = self.count.saturating_add(count);
+    }
+}
 
 impl CheckedQueue<'_> {
     /// Reports every entry of the queue that matched no message.
     pub(super) fn check_unmatched_entries(
         &mut self,
         context: &mut CheckContext<'_>,
-        log: std::ops::Range<i64>,
+        log: Range<i64>,
         queue_count: usize,
         notes: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         self.matched.sort_unstable();
-        let files: Vec<(i64, u64)> = self
-            .files
-            .iter()
-            .map(|file| (file.start, file.data.size()))
-            .collect();
+        let files = self.files.iter().map(|file| (file.start, file.data.size()));
+        let files: Vec<(i64, u64)> = files.collect();
         let written = self.end_of_written_entries()?;
-        let mut classified = 0u64;
-        let mut expired: Option<(Location, u64)> = None;
-        let mut unclassified: Option<(i64, i64)> = None;
-        let mut before: Option<Unit> = None;
+        let mut scan = UnmatchedScan {
+            log,
+            queue_count,
+            previous: None,
+            classified: 0,
+            unclassified: EntryTally::default(),
+        };
         for (start, size) in files {
             let first = java_div(start, long_of(UNIT_U64));
             let end = first.saturating_add(long_of(size / UNIT_U64)).min(written);
-            let mut number = first;
-            while number < end {
-                if let Some(to) = self.matched_range_end(number) {
-                    number = to.min(end);
-                    before = self.read_queue_entry(number.saturating_sub(1), queue_count)?;
-                    continue;
-                }
-                let Some(unit) = self.read_queue_entry(number, queue_count)? else {
-                    break;
-                };
-                if (0..log.start).contains(&unit.offset) && unit.size > 0 && unit != Unit::BLANK {
-                    match &mut expired {
-                        Some((place, units)) => {
-                            *units = units.saturating_add(1);
-                            place.length = place.length.saturating_add(UNIT_U64);
-                        }
-                        none => *none = self.entry_location(number).map(|place| (place, 1)),
-                    }
-                    before = Some(unit);
-                    number = number.saturating_add(1);
-                    continue;
-                }
-                classified = classified.saturating_add(1);
-                if classified > MAX_CLASSIFIED_ENTRIES {
-                    let (_, units) = unclassified.get_or_insert((number, 0));
-                    *units = units.saturating_add(end.saturating_sub(number));
-                    break;
-                }
-                self.classify_entry(context, number, unit, before, &log, notes)?;
-                if unit != Unit::BLANK && unit.size > 0 {
-                    before = Some(unit);
-                }
-                number = number.saturating_add(1);
-            }
+            let expired = self.classify_entries(context, first..end, &mut scan, notes)?;
+            self.report_expired_entries(&expired, scan.log.start, notes);
             context.advance_progress(size);
-            let used = end.saturating_sub(first).max(0);
-            context.seen.units = context.seen.units.saturating_add(pos_of(used));
-            if let Some((place, units)) = expired.take() {
-                let facts = facts! { queue = Fact::queue(self.key.label()), units = units, start = log.start };
-                notes.add("units-expired", Severity::Info, place, facts);
-            }
+            let entries = pos_of(end.saturating_sub(first));
+            context.seen.units = context.seen.units.saturating_add(entries);
         }
-        if let Some((number, units)) = unclassified
-            && let Some(place) = self.entry_location(number)
-        {
-            notes.add(
-                "units-not-told-apart",
-                Severity::Warning,
-                place,
-                facts! { queue = Fact::queue(self.key.label()), number = number, units = units },
-            );
-        }
+        self.report_unclassified_entries(&scan.unclassified, notes);
         Ok(())
     }
 
+    /// Reports the unmatched entries at the queue offsets `numbers`. Entries whose messages retention has deleted are returned instead.
+    fn classify_entries(
+        &mut self,
+        context: &CheckContext<'_>,
+        mut numbers: Range<i64>,
+        scan: &mut UnmatchedScan,
+        notes: &mut FindingCollector,
+    ) -> Result<EntryTally, ReadError> {
+        let mut expired = EntryTally::default();
+        while let Some(number) = numbers.next() {
+            if let Some(matched_end) = self.matched_range_end(number) {
+                numbers.start = matched_end.min(numbers.end);
+                let last_matched = numbers.start.saturating_sub(1);
+                scan.previous = self.read_queue_entry(last_matched, scan.queue_count)?;
+                continue;
+            }
+            let Some(unit) = self.read_queue_entry(number, scan.queue_count)? else {
+                break;
+            };
+            let is_plausible = unit != Unit::BLANK && unit.size > 0;
+            if is_plausible && (0..scan.log.start).contains(&unit.offset) {
+                expired.add(number, 1);
+            } else if scan.classified < MAX_CLASSIFIED_ENTRIES {
+                scan.classified = scan.classified.saturating_add(1);
+                self.classify_entry(context, number, unit, scan, notes)?;
+            } else {
+                let remaining = pos_of(numbers.end.saturating_sub(number));
+                scan.unclassified.add(number, remaining);
+                break;
+            }
+            if is_plausible {
+                scan.previous = Some(unit);
+            }
+        }
+        Ok(expired)
+    }
+
+    fn report_expired_entries(
+        &self,
+        expired: &EntryTally,
+        log_start: i64,
+        notes: &mut FindingCollector,
+    ) {
+        if let Some(mut place) = expired.first.and_then(|first| self.entry_location(first)) {
+            place.length = expired.count.saturating_mul(UNIT_U64);
+            let queue = Fact::queue(self.key.label());
+            let facts = facts! { queue = queue, units = expired.count, start = log_start };
+            notes.add("units-expired", Severity::Info, place, facts);
+        }
+    }
+
+    fn report_unclassified_entries(&self, entries: &EntryTally, notes: &mut FindingCollector) {
+        if let Some(first) = entries.first
+            && let Some(place) = self.entry_location(first)
+        {
+            let queue = Fact::queue(self.key.label());
+            let facts = facts! { queue = queue, number = first, units = long_of(entries.count) };
+            notes.add("units-not-told-apart", Severity::Warning, place, facts);
+        }
+    }
+
+    /// Reports what is wrong with the unmatched entry at the queue offset `number`.
     fn classify_entry(
         &self,
         context: &CheckContext<'_>,
         number: i64,
         unit: Unit,
-        before: Option<Unit>,
-        log: &std::ops::Range<i64>,
+        scan: &UnmatchedScan,
         notes: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         let Some(place) = self.entry_location(number) else {
@@ -113,8 +156,9 @@ impl CheckedQueue<'_> {
             offset = unit.offset,
             size = unit.size,
         };
+        let overlaps = |other: Unit| unit.offset < other.end() && other.offset < unit.end();
         let (id, severity) = if unit == Unit::BLANK {
-            if before.is_none() {
+            if scan.previous.is_none() {
                 return Ok(()); // Blanks pad the front of a queue that does not begin at 0.
             }
             ("unit-filler", Severity::Warning)
@@ -122,44 +166,47 @@ impl CheckedQueue<'_> {
             ("unit-empty", Severity::Warning)
         } else if unit.size <= 0 || unit.offset < 0 {
             ("unit-garbage", Severity::Error)
-        } else if unit.offset >= log.end {
+        } else if unit.offset >= scan.log.end {
             ("unit-ahead", Severity::Error)
+        } else if let Some(message) = message_at(context, unit.offset)? {
+            let Some((id, found)) = self.describe_mismatch(number, unit, &message) else {
+                return Ok(());
+            };
+            facts.insert("found".into(), found);
+            (id, Severity::Error)
+        } else if scan.previous.is_some_and(overlaps) {
+            ("unit-overlap", Severity::Error)
         } else {
-            match message_at(context, unit.offset)? {
-                None => {
-                    let overlaps = before.is_some_and(|before| {
-                        unit.offset < before.end() && before.offset < unit.end()
-                    });
-                    if overlaps {
-                        ("unit-overlap", Severity::Error)
-                    } else {
-                        ("unit-orphan", Severity::Error)
-                    }
-                }
-                Some(found) => {
-                    facts.insert("found".into(), Fact::queue(found.label()));
-                    if message::is_repair_filler(found.sys_flag) {
-                        ("unit-stand-in", Severity::Error)
-                    } else if found.topic != self.key.topic || found.queue_id != self.key.id {
-                        ("unit-misplaced", Severity::Error)
-                    } else if found.queue_offset != number {
-                        facts.insert("found".into(), found.queue_offset.into());
-                        if self.matched_range_end(found.queue_offset).is_some() {
-                            ("unit-duplicate", Severity::Error)
-                        } else {
-                            ("unit-shifted", Severity::Error)
-                        }
-                    } else if found.size != unit.size {
-                        facts.insert("found".into(), found.size.into());
-                        ("unit-size", Severity::Error)
-                    } else {
-                        return Ok(());
-                    }
-                }
-            }
+            ("unit-orphan", Severity::Error)
         };
         notes.add(id, severity, place, facts);
         Ok(())
+    }
+
+    /// Compares an entry with the message that it points to. If they disagree, returns the finding's id and the message's own value.
+    fn describe_mismatch(
+        &self,
+        number: i64,
+        unit: Unit,
+        found: &MessageIdentity,
+    ) -> Option<(&'static str, Fact)> {
+        if message::is_repair_filler(found.sys_flag) {
+            Some(("unit-stand-in", Fact::queue(found.label())))
+        } else if found.topic != self.key.topic || found.queue_id != self.key.id {
+            Some(("unit-misplaced", Fact::queue(found.label())))
+        } else if found.queue_offset != number {
+            let has_own_entry = self.matched_range_end(found.queue_offset).is_some();
+            let id = if has_own_entry {
+                "unit-duplicate"
+            } else {
+                "unit-shifted"
+            };
+            Some((id, found.queue_offset.into()))
+        } else if found.size != unit.size {
+            Some(("unit-size", found.size.into()))
+        } else {
+            None
+        }
     }
 }
 

@@ -45,6 +45,16 @@ impl IndexFile {
             log_offset: self.header.end_phy_offset,
         }
     }
+
+    /// Returns the change that shows the file's entries in the diagram of the store.
+    fn change_on_load(&self) -> Change {
+        Change::Lane {
+            lane: self.lane,
+            from: LaneEnd::EMPTY,
+            to: self.end(),
+            how: LaneMove::Read,
+        }
+    }
 }
 
 /// The index files of the simulated broker, and a record of those that it deleted and rebuilt.
@@ -126,6 +136,7 @@ impl StartupContext<'_> {
         Ok(())
     }
 
+    /// Loads one entry of `index/`. After a crash, a file that is newer than the checkpoint is deleted instead.
     fn load_index_file(
         &mut self,
         path: &StorePath,
@@ -135,114 +146,109 @@ impl StartupContext<'_> {
         let found = self.disk.find(path);
         if self.rule_applies(&rules::INDEX_NAME, java::parse_long(name).is_none()) {
             let place = Location::whole(path, found.map_or(0, |file| self.disk.size(file)));
-            self.store_log.print(
-                &lines::INDEX_NAME,
-                || facts! { path = path, name = Fact::path(name) },
-            );
-            self.record_step(
-                &rules::INDEX_NAME,
-                Some(place),
-                facts! { path = path, name = Fact::path(name) },
-                Vec::new(),
-            );
+            let facts = facts! { path = path, name = Fact::path(name) };
+            self.store_log.print(&lines::INDEX_NAME, || facts.clone());
+            self.record_step(&rules::INDEX_NAME, Some(place), facts, Vec::new());
             return Ok(());
         }
         let Some(file) = found else {
-            // A directory cannot be opened as a file, so loading of the index stops. 4.9 ignores the failure.
-            self.store_log
-                .print(&lines::INDEX_FOLDER, || facts! { path = path });
-            if self.is_rule_enabled(&rules::INDEX_FOLDER_REFUSED) {
-                self.index.stopped_at = Some(path.clone());
-            }
-            if self.is_rule_enabled(&rules::INDEX_FOLDER) {
-                self.index.stopped_at = Some(path.clone());
-                self.record_step(
-                    &rules::INDEX_FOLDER,
-                    Some(Location::whole(path, 0)),
-                    facts! { path = path },
-                    Vec::new(),
-                );
-            }
+            self.stop_at_index_directory(path);
             return Ok(());
         };
+        let loaded = self.open_index_file(path, name, file)?;
+        let is_newer = loaded.header.end_timestamp > self.checkpoint.index_msg_timestamp;
+        if !last_exit_ok && self.rule_applies(&rules::INDEX_DESTROYED, is_newer) {
+            self.destroy_index_file(path, &loaded);
+        } else if self.is_rule_enabled(&rules::INDEX_KEPT) {
+            self.keep_index_file(path, loaded);
+        }
+        Ok(())
+    }
+
+    /// Stops loading the index, because a directory cannot be opened as a file. 4.9 ignores the failure.
+    fn stop_at_index_directory(&mut self, path: &StorePath) {
+        self.store_log
+            .print(&lines::INDEX_FOLDER, || facts! { path = path });
+        if self.is_rule_enabled(&rules::INDEX_FOLDER_REFUSED) {
+            self.index.stopped_at = Some(path.clone());
+        }
+        if self.is_rule_enabled(&rules::INDEX_FOLDER) {
+            self.index.stopped_at = Some(path.clone());
+            let place = Location::whole(path, 0);
+            let facts = facts! { path = path };
+            self.record_step(&rules::INDEX_FOLDER, Some(place), facts, Vec::new());
+        }
+    }
+
+    /// Maps an index file and reads its header (`IndexHeader#load`). Entry 0 is never used, so the count is at least 1.
+    fn open_index_file(
+        &mut self,
+        path: &StorePath,
+        name: &str,
+        file: FileNo,
+    ) -> StartupResult<IndexFile> {
         self.check_and_extend_index_file(path, file);
         let mut header = read_header(path, self.disk.reader(file))?.unwrap_or_default();
         if self.rule_applies(&rules::INDEX_COUNT, header.index_count <= 0) {
-            let found = header.index_count;
+            let place = Location::before(path, 36, 4);
+            let facts = facts! { path = path, found = header.index_count };
+            self.record_step(&rules::INDEX_COUNT, Some(place), facts, Vec::new());
             header.index_count = 1;
-            self.record_step(
-                &rules::INDEX_COUNT,
-                Some(Location::before(path, 36, 4)),
-                facts! { path = path, found = found },
-                Vec::new(),
-            );
         }
-        let on_map = self.diagram_file_index(path);
-        let lane = self
-            .map
-            .before
-            .files
-            .get(on_map)
-            .map_or(usize::MAX, |file| file.lane);
-        let loaded = IndexFile {
+        let diagram_index = self.diagram_file_index(path);
+        let in_diagram = self.map.before.files.get(diagram_index);
+        Ok(IndexFile {
             file,
             name: name.to_owned(),
             header,
-            lane,
+            lane: in_diagram.map_or(usize::MAX, |file| file.lane),
             end_at_last_step: None,
             puts: None,
-        };
+        })
+    }
+
+    /// Deletes an index file that is newer than the checkpoint, and remembers it for the count of lost entries.
+    fn destroy_index_file(&mut self, path: &StorePath, loaded: &IndexFile) {
         let end = loaded.end();
-        let read = Change::Lane {
-            lane,
-            from: LaneEnd::EMPTY,
-            to: end,
-            how: LaneMove::Read,
+        self.index.destroyed.push(DeletedIndexFile {
+            file: loaded.file,
+            entries: end.entries,
+            begin_timestamp: loaded.header.begin_timestamp,
+        });
+        self.log_file_deletion(path, 0, 0);
+        let facts = facts! {
+            path = path,
+            end = loaded.header.end_timestamp,
+            checkpoint = self.checkpoint.index_msg_timestamp,
+            entries = end.entries,
         };
-        let newer = header.end_timestamp > self.checkpoint.index_msg_timestamp;
-        if !last_exit_ok && self.rule_applies(&rules::INDEX_DESTROYED, newer) {
-            self.index.destroyed.push(DeletedIndexFile {
-                file,
-                entries: end.entries,
-                begin_timestamp: header.begin_timestamp,
-            });
-            self.log_file_deletion(path, 0, 0);
-            self.record_step(
-                &rules::INDEX_DESTROYED,
-                Some(Location::before(path, 8, 8)),
-                facts! {
-                    path = path,
-                    end = header.end_timestamp,
-                    checkpoint = self.checkpoint.index_msg_timestamp,
-                    entries = end.entries,
-                },
-                vec![
-                    read,
-                    Change::Deleted { file: on_map },
-                    Change::Lane {
-                        lane,
-                        from: end,
-                        to: LaneEnd::EMPTY,
-                        how: LaneMove::Destroyed,
-                    },
-                ],
-            );
-            self.disk.delete(file);
-            return Ok(());
-        }
-        if !self.is_rule_enabled(&rules::INDEX_KEPT) {
-            return Ok(());
-        }
+        let changes = vec![
+            loaded.change_on_load(),
+            Change::Deleted {
+                file: self.diagram_file_index(path),
+            },
+            Change::Lane {
+                lane: loaded.lane,
+                from: end,
+                to: LaneEnd::EMPTY,
+                how: LaneMove::Destroyed,
+            },
+        ];
+        let place = Location::before(path, 8, 8);
+        self.record_step(&rules::INDEX_DESTROYED, Some(place), facts, changes);
+        self.disk.delete(loaded.file);
+    }
+
+    fn keep_index_file(&mut self, path: &StorePath, loaded: IndexFile) {
         self.store_log
             .print(&lines::INDEX_LOADED, || facts! { path = path });
         self.record_step(
             &rules::INDEX_KEPT,
             Some(Location::before(path, 0, HEADER)),
-            facts! { path = path, entries = end.entries, end = header.end_timestamp },
-            vec![read],
+            facts! { path = path, entries = loaded.end().entries, end = loaded.header.end_timestamp },
+            vec![loaded.change_on_load()],
         );
         self.index.files.push(loaded);
-        Ok(())
     }
 
     /// Fails startup if the index did not load (since 5.1). The broker checks for that failure only after recovery has modified the files.

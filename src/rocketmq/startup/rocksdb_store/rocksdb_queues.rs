@@ -299,61 +299,60 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Lowers one queue's maximum to its last entry before `log_end` (`correctMaxCqOffset`).
+    /// Lowers one queue's maximum, `old_last`, to its last entry before `log_end` (`correctMaxCqOffset`).
     fn correct_max_cq_offset(
         &mut self,
-        no: usize,
-        max: PhyAndCqOffset,
+        queue_index: usize,
+        old_last: PhyAndCqOffset,
         log_end: i64,
     ) -> StartupResult {
-        let (mut ends, log) = (self.queue_bounds(no), (self.log.min_offset(), log_end));
-        let cut = ends.plan_truncation(log, &|number| self.read_rocksdb_queue_entry(no, number))?;
-        self.set_queue_bounds(no, ends);
-        let label = self.queues.get(no).map(|queue| queue.key.label());
-        let label = label.unwrap_or_default();
-        if self.rule_applies(
-            &rules::ROCKSDB_CUT_FAILS,
-            matches!(cut, TruncationResult::Throws),
-        ) {
-            let facts = facts! { queue = Fact::queue(label), offset = log_end };
-            return Err(self.record_startup_failure(&rules::ROCKSDB_CUT_FAILS, None, facts));
-        }
-        if self.rule_applies(
-            &rules::ROCKSDB_NOT_CUT,
-            matches!(cut, TruncationResult::Throws),
-        ) {
-            let facts = facts! {
-                queue = Fact::queue(label),
-                offset = log_end,
-                entries = max.cq.wrapping_add(1),
-            };
-            self.record_step(&rules::ROCKSDB_NOT_CUT, None, facts, Vec::new());
-            return Ok(());
-        }
-        if !self.is_rule_enabled(&rules::ROCKSDB_CUT) {
-            return Ok(());
-        }
-        let last = match cut {
-            TruncationResult::To(last) => last,
-            TruncationResult::Throws => ends.min.unwrap_or(max),
+        let mut bounds = self.queue_bounds(queue_index);
+        let read_entry = |number| self.read_rocksdb_queue_entry(queue_index, number);
+        let truncation = bounds.plan_truncation((self.log.min_offset(), log_end), &read_entry)?;
+        self.set_queue_bounds(queue_index, bounds);
+        let label = self.queues.get(queue_index).map(|queue| queue.key.label());
+        let queue = Fact::queue(label.unwrap_or_default());
+        let new_last = match truncation {
             TruncationResult::Stays => return Ok(()),
+            TruncationResult::To(last) => last,
+            TruncationResult::Throws if self.is_rule_enabled(&rules::ROCKSDB_CUT_FAILS) => {
+                let facts = facts! { queue = queue, offset = log_end };
+                return Err(self.record_startup_failure(&rules::ROCKSDB_CUT_FAILS, None, facts));
+            }
+            TruncationResult::Throws if self.is_rule_enabled(&rules::ROCKSDB_NOT_CUT) => {
+                let entries = old_last.cq.wrapping_add(1);
+                let facts = facts! { queue = queue, offset = log_end, entries = entries };
+                self.record_step(&rules::ROCKSDB_NOT_CUT, None, facts, Vec::new());
+                return Ok(());
+            }
+            // Every release has one of the two rules, so this is reached only if the user disables it.
+            TruncationResult::Throws => bounds.min.unwrap_or(old_last),
         };
-        if let Some(rocksdb) = &mut self.rocksdb {
-            rocksdb.queues.entry(no).or_default().max = Some(last);
+        if self.is_rule_enabled(&rules::ROCKSDB_CUT) {
+            let truncated = old_last.cq.wrapping_sub(new_last.cq);
+            let changes = self.truncate_rocksdb_queue(queue_index, new_last, pos_of(truncated))?;
+            let entries = new_last.cq.wrapping_add(1);
+            let facts =
+                facts! { queue = queue, cut = truncated, entries = entries, offset = log_end };
+            self.record_step(&rules::ROCKSDB_CUT, None, facts, changes);
         }
-        let lost = max.cq.wrapping_sub(last.cq);
-        if let Some(queue) = self.queues.get_mut(no) {
-            queue.cut = queue.cut.saturating_add(pos_of(lost));
-        }
-        let changes = self.set_last_rocksdb_entry(no, Some(last), LaneMove::Cut)?;
-        let facts = facts! {
-            queue = Fact::queue(label),
-            cut = lost,
-            entries = last.cq.wrapping_add(1),
-            offset = log_end,
-        };
-        self.record_step(&rules::ROCKSDB_CUT, None, facts, changes);
         Ok(())
+    }
+
+    /// Makes `last` the last entry of a queue, which thereby loses `truncated` entries. Returns the changes to the diagram.
+    fn truncate_rocksdb_queue(
+        &mut self,
+        queue_index: usize,
+        last: PhyAndCqOffset,
+        truncated: u64,
+    ) -> StartupResult<Vec<Change>> {
+        if let Some(rocksdb) = &mut self.rocksdb {
+            rocksdb.queues.entry(queue_index).or_default().max = Some(last);
+        }
+        if let Some(queue) = self.queues.get_mut(queue_index) {
+            queue.cut = queue.cut.saturating_add(truncated);
+        }
+        self.set_last_rocksdb_entry(queue_index, Some(last), LaneMove::Cut)
     }
 
     /// Recreates the queue database because there is no commit log. The broker keeps the old queue ends in memory.
