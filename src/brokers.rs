@@ -35,7 +35,7 @@ use crate::decode::text;
 use crate::facts;
 use crate::kafka::Kafka;
 use crate::lesson::{self, Lesson};
-use crate::recovery::{Fact, Finding, Progress, Severity, history};
+use crate::recovery::{Fact, Finding, Progress, Severity, history, ids};
 use crate::rocketmq::RocketMq;
 use crate::store::cache::Cache;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
@@ -160,7 +160,7 @@ impl Brokers {
                 .find(|(path, _)| path.name() == capsule::MANIFEST_FILE);
             findings.extend(manifest.map(|(path, _)| {
                 let facts = facts! { path = Fact::path(display_path(&path.parent())) };
-                Finding::new("capsule-unused", Severity::Info, None, facts)
+                Finding::new(ids::CAPSULE_UNUSED, Severity::Info, None, facts)
             }));
         } else if let Some(capsule) = capsule::open::open(&input) {
             let mut opened = opened_store_from_capsule(capsule, &input, findings);
@@ -173,8 +173,8 @@ impl Brokers {
             let names: Vec<&str> = conf.settings.keys().map(String::as_str).collect();
             let facts = facts! { path = &conf.file, count = names.len(), names = Fact::word(names.join(", ")) };
             let id = match request.file_settings {
-                Some(_) => "conf-replaced",
-                None => "conf-used",
+                Some(_) => ids::CONF_REPLACED,
+                None => ids::CONF_USED,
             };
             findings.push(Finding::new(id, Severity::Info, None, facts));
             // Remove the configuration file from the input, so that it is not treated as a file of the store.
@@ -348,7 +348,7 @@ impl Brokers {
             return OpenedStore::new(Store::new(input.name()), findings);
         }
         if input.is_empty() && findings.is_empty() {
-            findings.push(Finding::new("empty", Severity::Error, None, facts! {}));
+            findings.push(Finding::new(ids::EMPTY, Severity::Error, None, facts! {}));
         }
         let is_error = |finding: &Finding| finding.severity == Severity::Error;
         // If the only file is an archive that could not be opened, its error is the only useful finding.
@@ -363,7 +363,7 @@ impl Brokers {
             }
             if !self.is_store(&store, &StorePath::new("")) {
                 findings.push(Finding::new(
-                    "not-a-store",
+                    ids::NOT_A_STORE,
                     Severity::Error,
                     None,
                     facts! { files = files },
@@ -434,9 +434,11 @@ impl Brokers {
                 others = Fact::path(others.join(", ")),
             };
             findings.push(match request.store {
-                Some(_) => Finding::new("several-stores", Severity::Info, None, facts),
+                Some(_) => Finding::new(ids::SEVERAL_STORES, Severity::Info, None, facts),
                 // The user did not choose a store, so the result covers only a part of the input.
-                None => Finding::new("several-stores", Severity::Warning, None, facts).limiting(),
+                None => {
+                    Finding::new(ids::SEVERAL_STORES, Severity::Warning, None, facts).limiting()
+                }
             });
         }
         OpenedStore {
@@ -461,7 +463,12 @@ fn opened_store_from_capsule(
         },
         Err(error) => {
             let facts = facts! { path = Fact::path(error.file.as_str()), why = error.why.clone() };
-            findings.push(Finding::new("capsule-unread", Severity::Error, None, facts));
+            findings.push(Finding::new(
+                ids::CAPSULE_UNREAD,
+                Severity::Error,
+                None,
+                facts,
+            ));
             let mut store = Store::new(input.name());
             store.note_unlisted(StorePath::new(""), error);
             OpenedStore::new(store, findings)

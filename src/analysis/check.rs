@@ -8,7 +8,7 @@ use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::basis::Basis;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::plan::Plan;
-use crate::recovery::{Finding, Outcome, Progress, Severity};
+use crate::recovery::{Finding, Outcome, Progress, Severity, ids};
 use crate::view_model::text;
 
 impl Analysis {
@@ -73,7 +73,10 @@ fn grounds_of_advice(outcome: &Outcome, plans: &[Plan]) -> Vec<Finding> {
         grounds.push(finding);
     }
     let Basis { role, version, .. } = Basis::of(outcome, Some(plans));
-    for (id, premise) in [("depends-on-role", role), ("depends-on-version", version)] {
+    for (id, premise) in [
+        (ids::DEPENDS_ON_ROLE, role),
+        (ids::DEPENDS_ON_VERSION, version),
+    ] {
         if premise.is_decisive {
             grounds.push(Finding::new(id, Severity::Warning, None, premise.facts));
         }
@@ -96,11 +99,11 @@ fn consequence_of_startup(outcome: &Outcome, plans: &[Plan]) -> Option<Finding> 
     let losses = plans.iter().flat_map(|plan| &plan.first_losses);
     let lost_at = losses.filter_map(|loss| loss.place.as_ref()).next();
     let (id, place) = match (outcome.end.gets_ready(), stopped_at, lost_at) {
-        (false, Some(place), _) => ("startup-stops", place),
-        (true, _, Some(place)) => ("startup-loses", place),
+        (false, Some(place), _) => (ids::STARTUP_STOPS, place),
+        (true, _, Some(place)) => (ids::STARTUP_LOSES, place),
         _ => {
             return Some(Finding::new(
-                "startup-harms",
+                ids::STARTUP_HARMS,
                 Severity::Warning,
                 None,
                 facts! {},

@@ -1,7 +1,7 @@
 //! Expands the archives among the input files, and reports what could not be opened or listed.
 
 use crate::facts;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::recovery::{Fact, Finding, Location, Severity, ids};
 use crate::store::archive::{self, ArchiveError, ArchiveFormat, OpenedArchive, SkipReason};
 use crate::store::{ReadAt, ReadError, Store, StorePath, in_page, read_range};
 use std::rc::Rc;
@@ -237,7 +237,7 @@ fn report_archive_problems(
 ) {
     if let Some(damage) = &unpacked.damage {
         findings.push(Finding::new(
-            "archive-cut",
+            ids::ARCHIVE_CUT,
             Severity::Error,
             Some(Location::before(path, damage.offset.min(size), 0)),
             facts! { path = path, offset = damage.offset, why = damage.why.clone() },
@@ -263,22 +263,23 @@ fn report_archive_problems(
 /// Returns the finding that explains why an archive was not opened.
 fn archive_error_finding(path: &StorePath, size: u64, refused: &ArchiveError) -> Finding {
     let (id, facts) = match refused {
-        ArchiveError::NoArchive => ("archive-none", facts! { path = path }),
-        ArchiveError::Foreign { packer } => {
-            ("archive-foreign", facts! { path = path, packer = *packer })
-        }
+        ArchiveError::NoArchive => (ids::ARCHIVE_NONE, facts! { path = path }),
+        ArchiveError::Foreign { packer } => (
+            ids::ARCHIVE_FOREIGN,
+            facts! { path = path, packer = *packer },
+        ),
         ArchiveError::TooLarge { limit } => {
-            ("archive-large", facts! { path = path, limit = *limit })
+            (ids::ARCHIVE_LARGE, facts! { path = path, limit = *limit })
         }
         ArchiveError::TooMuchToHold { limit } => {
-            ("archive-held", facts! { path = path, limit = *limit })
+            (ids::ARCHIVE_HELD, facts! { path = path, limit = *limit })
         }
         ArchiveError::Damaged(damage) => (
-            "archive-damaged",
+            ids::ARCHIVE_DAMAGED,
             facts! { path = path, offset = damage.offset, why = damage.why.clone() },
         ),
         ArchiveError::Unreadable(error) => (
-            "archive-unreadable",
+            ids::ARCHIVE_UNREADABLE,
             facts! { path = path, offset = error.offset, why = error.why.clone() },
         ),
     };
@@ -318,7 +319,7 @@ pub(super) fn unreadable_path_findings(
     };
     [
         progress("unlisted", Severity::Error, &read),
-        progress("unlisted-aside", Severity::Info, &unused),
+        progress(ids::UNLISTED_ASIDE, Severity::Info, &unused),
     ]
     .into_iter()
     .flatten()

@@ -3,11 +3,11 @@
 use super::{ALL, server_log};
 use crate::facts;
 use crate::recovery::result::outcome::{EndKind, StartupEnd};
-use crate::recovery::{Fact, Finding, Outcome, Severity};
+use crate::recovery::{Fact, Finding, Outcome, Severity, ids};
 use crate::store::{Store, StorePath};
 
-const FIRST_FILE: &str = "read-failed";
-const OTHER_FILES: &str = "read-failed-more";
+const FIRST_FILE: &str = ids::READ_FAILED;
+const OTHER_FILES: &str = ids::READ_FAILED_MORE;
 /// A failed disk can make thousands of files unreadable, so only this many further files are named.
 const MAX_OTHER_NAMES: usize = 10;
 

@@ -5,7 +5,7 @@ use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::numbers::format_duration;
 use crate::recovery::server_log::find_interrupted_recoveries;
-use crate::recovery::{Fact, Finding, Severity};
+use crate::recovery::{Fact, Finding, Severity, ids};
 use crate::store::Store;
 use crate::view_model::results::startup_time::DEFAULT_DISK_SPEED;
 
@@ -32,7 +32,7 @@ pub(super) fn interrupted_recovery_finding(
         speed = DEFAULT_DISK_SPEED,
     };
     Some(Finding::new(
-        "recovery-interrupted",
+        ids::RECOVERY_INTERRUPTED,
         Severity::Warning,
         None,
         facts,

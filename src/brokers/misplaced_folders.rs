@@ -2,7 +2,7 @@
 
 use crate::broker::Broker;
 use crate::facts;
-use crate::recovery::{Finding, Location, Severity};
+use crate::recovery::{Finding, Location, Severity, ids};
 use crate::store::{Store, StorePath};
 
 /// Returns a finding if the store has a folder where the broker expects a file.
@@ -14,7 +14,7 @@ pub(super) fn folder_in_place_of_a_file(broker: &dyn Broker, store: &Store) -> O
     let facts = facts! { path = path, count = folders.count().saturating_add(1) };
     let place = Some(Location::whole(path, 0));
     Some(Finding::new(
-        "folder-for-file",
+        ids::FOLDER_FOR_FILE,
         Severity::Warning,
         place,
         facts,

@@ -2,7 +2,7 @@
 
 use crate::broker::{BadRequest, Broker, RecoveryOptions};
 use crate::facts;
-use crate::recovery::{Fact, Finding, Outcome, Severity};
+use crate::recovery::{Fact, Finding, Outcome, Severity, ids};
 use crate::store::{Store, StorePath};
 use std::rc::Rc;
 
@@ -24,7 +24,7 @@ pub(super) fn report_missing_parts(
     let names: Vec<&str> = parts.iter().map(StorePath::as_str).collect();
     let names = facts! { parts = Fact::word(names.join(", ")) };
     let mut findings =
-        vec![Finding::new("parts-missing", Severity::Warning, None, names).limiting()];
+        vec![Finding::new(ids::PARTS_MISSING, Severity::Warning, None, names).limiting()];
     if let Some(stop) = broker
         .family()
         .stop_file
@@ -39,7 +39,7 @@ pub(super) fn report_missing_parts(
         let mut facts = facts! { path = &stop, cut = cut(outcome) };
         let is_large = outcome.ledger.total.bytes > MAX_RERUN_BYTES || outcome.has_many_files();
         let (id, severity) = if is_large {
-            ("stop-open", Severity::Warning)
+            (ids::STOP_OPEN, Severity::Warning)
         } else {
             let mut with_stop = store.clone();
             with_stop.insert(stop.clone(), Rc::new(Vec::new()));
@@ -52,9 +52,9 @@ pub(super) fn report_missing_parts(
             let other = other.outcome;
             facts.insert("other".into(), cut(&other).into());
             match (other.end.kind == outcome.end.kind, cut(&other)) {
-                (false, _) => ("stop-ends", Severity::Warning),
-                (true, same) if same == cut(outcome) => ("stop-same", Severity::Info),
-                (true, _) => ("stop-differs", Severity::Warning),
+                (false, _) => (ids::STOP_ENDS, Severity::Warning),
+                (true, same) if same == cut(outcome) => (ids::STOP_SAME, Severity::Info),
+                (true, _) => (ids::STOP_DIFFERS, Severity::Warning),
             }
         };
         findings.push(Finding::new(id, severity, None, facts));

@@ -11,7 +11,7 @@ use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::outcome::{BrokerUsed, EndKind, SCHEMA, StartupEnd};
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::retention::RetentionForecast;
-use crate::recovery::{Fact, Finding, Outcome, Progress, Severity};
+use crate::recovery::{Fact, Finding, Outcome, Progress, Severity, ids};
 use crate::store::{ReadError, Store, StorePath};
 
 /// Simulates the broker's startup on a store. With `with_state`, the outcome also includes the broker's state after each stage.
@@ -154,7 +154,7 @@ impl Brokers {
             Ok(losses) => outcome.losses = losses,
             Err(error) => {
                 let facts = facts! { path = Fact::path(error.file.as_str()), at = error.offset, why = error.why.clone() };
-                let finding = Finding::new("losses-unread", Severity::Warning, None, facts);
+                let finding = Finding::new(ids::LOSSES_UNREAD, Severity::Warning, None, facts);
                 outcome.findings.insert(0, finding.limiting());
                 return Err(error);
             }

@@ -6,7 +6,7 @@
 use crate::broker::{Broker, BrokerUnixUser, RecoveryOptions, RequiredFileAccess};
 use crate::facts;
 use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::recovery::{Fact, Finding, Location, Severity, ids};
 use crate::store::access::Ownership;
 use crate::store::{Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,9 +25,9 @@ pub(super) fn check_file_permissions(
 ) -> Option<Finding> {
     let (accesses, named) = (&input.accesses, request.user);
     let note = |id| Finding::new(id, Severity::Info, None, facts! {});
-    let read_only = || note("store-read-only");
+    let read_only = || note(ids::STORE_READ_ONLY);
     let Some(top) = accesses.get(folder) else {
-        return named.map(|_| note("owners-unknown"));
+        return named.map(|_| note(ids::OWNERS_UNKNOWN));
     };
     match named {
         Some(user) if user.uid == ROOT => return None,

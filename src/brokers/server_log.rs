@@ -3,7 +3,7 @@
 use crate::decode::num::usize_of;
 use crate::decode::text;
 use crate::facts;
-use crate::recovery::{Finding, Severity};
+use crate::recovery::{Finding, Severity, ids};
 use crate::store::archive::{self, ArchiveFormat, Limits};
 use crate::store::{ReadAt, Store, StorePath};
 use std::cmp::Reverse;
@@ -91,7 +91,7 @@ fn decompress_if_gzip(
         };
     findings.extend(problem.map(|why| {
         let facts = facts! { path = path, why = why };
-        Finding::new("server-log-damaged", Severity::Info, None, facts)
+        Finding::new(ids::SERVER_LOG_DAMAGED, Severity::Info, None, facts)
     }));
     files.files().next().map(|(_, file)| file.clone())
 }

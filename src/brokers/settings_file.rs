@@ -5,7 +5,7 @@
 use crate::broker::identity::SettingsEvidence;
 use crate::broker::{Broker, BrokerConf};
 use crate::facts;
-use crate::recovery::{Fact, Finding, Severity};
+use crate::recovery::{Fact, Finding, Severity, ids};
 use crate::store::surroundings::FolderAbove;
 use crate::store::{NearbyFiles, Store, StorePath};
 use std::cmp::Reverse;
@@ -76,8 +76,12 @@ impl SettingsSearch<'_> {
         found.sort_by_key(|file| (file.fit(), file.evidence.is_slave));
         let note = |id, facts| Finding::new(id, Severity::Info, None, facts);
         let Some((best, rest)) = found.split_first() else {
-            let unused = (!passed_over.is_empty())
-                .then(|| note("conf-unused", facts! { others = join_paths(&passed_over) }));
+            let unused = (!passed_over.is_empty()).then(|| {
+                note(
+                    ids::CONF_UNUSED,
+                    facts! { others = join_paths(&passed_over) },
+                )
+            });
             return (None, unused.into_iter().collect());
         };
         let rivals: Vec<_> = rest
@@ -86,7 +90,7 @@ impl SettingsSearch<'_> {
             .collect();
         let several = (!rivals.is_empty()).then(|| {
             let facts = facts! { path = &best.conf.file, others = join_paths(rivals) };
-            note("conf-several", facts)
+            note(ids::CONF_SEVERAL, facts)
         });
         (Some(best.conf.clone()), several.into_iter().collect())
     }

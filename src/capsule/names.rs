@@ -8,7 +8,7 @@ use crate::decode::hex;
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
 use crate::facts;
-use crate::recovery::{Finding, Severity};
+use crate::recovery::{Finding, Severity, ids};
 use crate::store::{Store, StorePath};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
@@ -55,7 +55,7 @@ pub(super) fn find_alias_table(
                 serde_json::from_slice::<AliasTable>(json).map_err(|error| error.to_string())
             });
         match table {
-            Err(reason) => warnings.push(warning("names-unreadable", path, reason)),
+            Err(reason) => warnings.push(warning(ids::NAMES_UNREADABLE, path, reason)),
             Ok(table) => match table.get(FINGERPRINT_KEY) {
                 Some(owner) if owner == own_fingerprint => return Ok(table),
                 None if manifest.evidence_version == 1
@@ -63,7 +63,7 @@ pub(super) fn find_alias_table(
                 {
                     without_fingerprint.push((path, table));
                 }
-                _ => warnings.push(warning("names-of-another", path, String::new())),
+                _ => warnings.push(warning(ids::NAMES_OF_ANOTHER, path, String::new())),
             },
         }
     }
@@ -71,7 +71,7 @@ pub(super) fn find_alias_table(
     if without_fingerprint.len() > 1 {
         let ambiguous = without_fingerprint.iter();
         return Err(ambiguous
-            .map(|(path, _)| warning("names-ambiguous", path, String::new()))
+            .map(|(path, _)| warning(ids::NAMES_AMBIGUOUS, path, String::new()))
             .collect());
     }
     without_fingerprint

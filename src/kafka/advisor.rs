@@ -14,6 +14,7 @@ use crate::broker::advisor::{
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
+use crate::kafka::ids;
 use crate::recovery::edit::Edit;
 use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::result::advice::AdvisedAction;
@@ -28,27 +29,27 @@ use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-const METADATA_TRUNCATED: &str = "k-metadata-cut";
-const LOG_SHORT: &str = "k-log-short";
-const RETENTION: &str = "k-retention";
+const METADATA_TRUNCATED: &str = ids::K_METADATA_CUT;
+const LOG_SHORT: &str = ids::K_LOG_SHORT;
+const RETENTION: &str = ids::K_RETENTION;
 
 /// The ids of findings that require an operator action outside any repair plan, each with that action. The most urgent come first.
 const PREREQUISITES: &[(&str, AdvisedAction)] = &[
-    ("k-not-migrated", AdvisedAction::Configure),
+    (ids::K_NOT_MIGRATED, AdvisedAction::Configure),
     (premises::NO_SPACE, AdvisedAction::Configure),
     (MIXED_OWNERS, AdvisedAction::Configure),
     (UNSAVED_STATE, AdvisedAction::Configure),
     (METADATA_TRUNCATED, AdvisedAction::Restore),
-    ("k-not-here", AdvisedAction::Restore),
-    ("k-not-here-deleted", AdvisedAction::Restore),
-    ("k-no-topic-id", AdvisedAction::Restore),
+    (ids::K_NOT_HERE, AdvisedAction::Restore),
+    (ids::K_NOT_HERE_DELETED, AdvisedAction::Restore),
+    (ids::K_NO_TOPIC_ID, AdvisedAction::Restore),
     (LOG_SHORT, AdvisedAction::Restore),
-    ("k-half-written", AdvisedAction::Start),
+    (ids::K_HALF_WRITTEN, AdvisedAction::Start),
     (RETENTION, AdvisedAction::Start),
-    ("k-position-before-log", AdvisedAction::Start),
-    ("k-position-behind-log", AdvisedAction::Start),
-    ("k-positions-expire", AdvisedAction::Start),
-    ("k-transaction-hangs", AdvisedAction::Start),
+    (ids::K_POSITION_BEFORE_LOG, AdvisedAction::Start),
+    (ids::K_POSITION_BEHIND_LOG, AdvisedAction::Start),
+    (ids::K_POSITIONS_EXPIRE, AdvisedAction::Start),
+    (ids::K_TRANSACTION_HANGS, AdvisedAction::Start),
     (stray::ALREADY_STRAY, AdvisedAction::Start),
 ];
 
@@ -221,7 +222,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         let note = |id, facts| Finding::new(id, Severity::Warning, None, facts);
         if let Some(first) = refetched.first() {
             notes.push(note(
-                "plan-needs-leader",
+                ids::PLAN_NEEDS_LEADER,
                 facts! { path = first, partitions = refetched.len() },
             ));
         }
@@ -239,12 +240,12 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             && lost.iter().any(is_unknown)
             && outcome.ledger.cut_readable.bytes > 0
         {
-            notes.push(note("plan-if-follower", facts! {}));
+            notes.push(note(ids::PLAN_IF_FOLLOWER, facts! {}));
         }
 
         let is_resent = |finding: &Finding| match finding.id.as_str() {
             METADATA_TRUNCATED => loaded.has_other_controllers,
-            LOG_SHORT | "k-not-here" => finding
+            LOG_SHORT | ids::K_NOT_HERE => finding
                 .place
                 .as_ref()
                 .is_some_and(|place| replication(&place.file) == ReplicationRole::Follower),
@@ -393,7 +394,7 @@ fn lost_metadata_advice(
     stray::has_lost_topic_metadata(trial.edited, loaded).then(|| ManualPrerequisite {
         action: AdvisedAction::Restore,
         finding: Finding {
-            id: "k-topics-forgotten".to_owned(),
+            id: ids::K_TOPICS_FORGOTTEN.to_owned(),
             ..strays.clone()
         },
     })

@@ -6,6 +6,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
+//! | `ids` | the ids of findings and repairs |
 //! | [`format`](mod@format) | file formats and the layout of a log directory |
 //! | [`rules`] | the decision table of log recovery |
 //! | [`release`] | the supported releases and how their behaviour differs |
@@ -29,6 +30,7 @@ pub mod check;
 pub mod consumer_offsets;
 pub mod contents;
 pub mod format;
+mod ids;
 pub mod open;
 pub mod options;
 pub mod release;

@@ -4,15 +4,16 @@ use super::replay::fact::{Fact, Facts};
 use super::replay::trace::{Location, RuleId};
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::facts;
+use crate::recovery::ids;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The id of the finding that the broker's operating system user lacks a file permission that startup needs.
-pub(crate) const MIXED_OWNERS: &str = "owners-mixed";
+pub(crate) const MIXED_OWNERS: &str = ids::OWNERS_MIXED;
 /// The id of the finding that the broker starts, but lacks a file permission that it needs later, for example to save its state.
-pub(crate) const UNSAVED_STATE: &str = "owners-unsaved";
+pub(crate) const UNSAVED_STATE: &str = ids::OWNERS_UNSAVED;
 /// The id of the finding that the directory is empty, and that the broker does not start on an empty one.
-pub(crate) const NOT_FORMATTED: &str = "not-formatted";
+pub(crate) const NOT_FORMATTED: &str = ids::NOT_FORMATTED;
 
 /// How serious a finding is. The most serious sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -115,7 +116,7 @@ impl Finding {
     /// Creates the finding that the broker exits because the setting `key` has an invalid value. `takes` describes the valid values.
     pub(crate) fn invalid_setting(key: &str, takes: String) -> Self {
         let facts = facts! { key = Fact::word(key.to_owned()), takes = Fact::word(takes) };
-        Self::startup_blocker("setting-invalid", None, facts)
+        Self::startup_blocker(ids::SETTING_INVALID, None, facts)
     }
 
     /// Returns a finding if a value in the settings file has a malformed `\u` escape, which makes the broker exit.
@@ -124,14 +125,14 @@ impl Finding {
             .iter()
             .find(|(_, value)| has_malformed_unicode_escape(value))?;
         let facts = facts! { key = Fact::word(key.clone()) };
-        Some(Self::startup_blocker("setting-escape", None, facts))
+        Some(Self::startup_blocker(ids::SETTING_ESCAPE, None, facts))
     }
 
     /// Creates the finding that the broker exits because the setting `given` requires the setting `needs`. Both are written as in a
     /// configuration file.
     pub(crate) fn unmet_setting_dependency(given: &'static str, needs: &'static str) -> Self {
         Self::startup_blocker(
-            "setting-unmet",
+            ids::SETTING_UNMET,
             None,
             facts! { given = given, needs = needs },
         )

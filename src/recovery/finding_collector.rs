@@ -2,6 +2,7 @@
 
 use super::{Facts, Finding, Location, Severity};
 use crate::facts;
+use crate::recovery::ids;
 use std::collections::BTreeMap;
 
 /// The number of findings of one kind that are listed. Any others are only counted, in one extra finding.
@@ -37,7 +38,7 @@ impl FindingCollector {
                 .unwrap_or(Severity::Info);
             let more = count.saturating_sub(MAX_LISTED);
             findings.push(Finding::new(
-                "not-listed",
+                ids::NOT_LISTED,
                 severity,
                 None,
                 facts! { kind = *id, more = more, listed = MAX_LISTED },

@@ -1,20 +1,21 @@
 //! The IDs of the findings about truncations that earlier startups have already made.
 
 use super::{Fact, Finding, Outcome};
+use crate::recovery::ids;
 
 /// The finding that truncated RocketMQ messages are still in the commit log file, and that new messages are overwriting them.
-pub(crate) const SURVIVORS: &str = "truncated-earlier";
+pub(crate) const SURVIVORS: &str = ids::TRUNCATED_EARLIER;
 /// The id of the finding that an earlier startup truncated the commit log, when stale consume queue entries are the only evidence left.
-pub(crate) const OVERWRITTEN: &str = "truncated-overwritten";
+pub(crate) const OVERWRITTEN: &str = ids::TRUNCATED_OVERWRITTEN;
 /// The finding that RocketMQ's server log records a truncation of the commit log.
-pub(crate) const LOGGED: &str = "truncated-in-log";
+pub(crate) const LOGGED: &str = ids::TRUNCATED_IN_LOG;
 /// The id of the finding that a Kafka partition was truncated earlier. The evidence is a committed offset that a later leader epoch has
 /// reused for new records.
-pub(crate) const PARTITION: &str = "k-truncated-earlier";
+pub(crate) const PARTITION: &str = ids::K_TRUNCATED_EARLIER;
 /// The finding that truncated Kafka segments are still on disk, and are about to be deleted.
-pub(crate) const DELETED_SEGMENTS: &str = "k-truncated-segments";
+pub(crate) const DELETED_SEGMENTS: &str = ids::K_TRUNCATED_SEGMENTS;
 /// The finding that Kafka's server log records a truncation of a partition.
-pub(crate) const PARTITION_LOGGED: &str = "k-truncated-in-log";
+pub(crate) const PARTITION_LOGGED: &str = ids::K_TRUNCATED_IN_LOG;
 
 /// The maximum number of truncation findings that are listed of each kind. More would add no information.
 pub(crate) const MAX_LISTED: usize = 20;

@@ -7,6 +7,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
+//! | `ids` | The ids of findings and repairs. |
 //! | [`edit`] | Edits to a copy of a store. |
 //! | [`lab_action`] | The simulated writes and faults of the crash lab. |
 //! | [`replay`] | Rules, steps and the store map. |
@@ -22,6 +23,8 @@ pub mod edit;
 pub mod finding;
 pub mod finding_collector;
 pub(crate) mod history;
+#[doc(hidden)]
+pub mod ids;
 pub mod lab_action;
 pub mod replay;
 pub mod result;

@@ -21,6 +21,7 @@ use crate::facts;
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::plan::Repair;
 use crate::recovery::{Fact, Finding, Location, Outcome, Severity};
+use crate::rocketmq::ids;
 use crate::store::{ReadError, Store};
 use std::collections::BTreeMap;
 
@@ -51,7 +52,7 @@ pub(super) fn add_wrong_delay_offset_findings(
         .filter(|queue| queue.topic == topics::SCHEDULE);
     let is_file_lost = outcome
         .hazards()
-        .any(|hazard| hazard.id == "hazard-delivered-again");
+        .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN);
     let levels = DelayLevels::parse_until_error(&options.message_delay_level);
     let mut correct_offsets = BTreeMap::new();
     for queue in queues.map(|queue| queue.id).filter(|_| !is_truncated) {
@@ -77,12 +78,12 @@ pub(super) fn add_wrong_delay_offset_findings(
         let resumes_at = offset.min(ends.max_offset).max(ends.min_offset);
         let (id, severity) = match right {
             _ if offset > ends.max_offset && !release.is_since("4.9.2") => {
-                ("delay-offset-stuck", Severity::Warning)
+                (ids::DELAY_OFFSET_STUCK, Severity::Warning)
             }
-            Some(right) if right < resumes_at => ("delay-offset-ahead", Severity::Warning),
+            Some(right) if right < resumes_at => (ids::DELAY_OFFSET_AHEAD, Severity::Warning),
             // This is only a note, because another finding warns about the messages that are delivered twice.
             Some(right) if right > resumes_at && right > offset => {
-                ("delay-offset-behind", Severity::Info)
+                (ids::DELAY_OFFSET_BEHIND, Severity::Info)
             }
             _ => continue,
         };
@@ -176,5 +177,5 @@ pub(super) fn delay_offset_file_repair(
         path: layout::delay_offset_file(),
         bytes: HexBytes(text.into_bytes()),
     };
-    Some(Repair::new("delay-offsets-corrected", vec![edit]))
+    Some(Repair::new(ids::REPAIR_DELAY_OFFSETS_CORRECTED, vec![edit]))
 }

@@ -15,9 +15,10 @@ use super::startup::record::delay_levels::DelayLevels;
 use crate::broker::RecoveryResult;
 use crate::decode::num::pos_of;
 use crate::recovery::{Fact, Finding};
+use crate::rocketmq::ids;
 use crate::store::{ReadError, Store};
 
-const DUE_TIME_LOST: &str = "hazard-delivery-time";
+const DUE_TIME_LOST: &str = ids::HAZARD_DELIVERY_TIME;
 
 /// A message that waits for an earlier one counts as on time if it is due at most this much later than that one.
 const TOLERANCE_MS: i64 = 60_000;

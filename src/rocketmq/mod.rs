@@ -4,6 +4,7 @@
 //!
 //! | module | contents |
 //! |---|---|
+//! | `ids` | the ids of findings and repairs |
 //! | [`format`](mod@format) | byte formats and the directory layout |
 //! | [`rules`] | the decision table of recovery |
 //! | [`release`] | the supported releases and how their behaviour differs |
@@ -35,6 +36,7 @@ pub mod contents;
 mod delay_offsets;
 mod early_delivery;
 pub mod format;
+mod ids;
 mod offset_resets;
 pub mod open;
 pub mod options;
@@ -108,7 +110,7 @@ impl broker::Broker for RocketMq {
         let (mut store, mut findings) =
             open::log_roots::merge_log_folders(input, folder, setting.map(String::as_str));
         findings.retain(|finding| {
-            finding.id != "log-root-missing" || !open::parts::needs_no_log_folder(&store)
+            finding.id != ids::LOG_ROOT_MISSING || !open::parts::needs_no_log_folder(&store)
         });
         open::client_offsets::import_client_offsets(input, &mut store);
         findings.extend(open::loose_files::place_files_beside_folders(&mut store));

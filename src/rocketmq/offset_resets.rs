@@ -15,11 +15,12 @@ use crate::broker::advisor::SimulatedStartup;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Severity};
+use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The id of the finding that a node of a group lacks queues that only the other nodes have.
-pub(super) const QUEUES_MISSING: &str = "queues-missing";
+pub(super) const QUEUES_MISSING: &str = ids::QUEUES_MISSING;
 
 /// The queues of the input that restart at offset 0.
 #[derive(Default)]
@@ -67,7 +68,7 @@ pub(super) fn count_offset_resets(
     let note = restarted.keys().next().map(|first| {
         let queue = Fact::queue(first.label());
         let facts = facts! { queues = restarted.len(), queue = queue, messages = offsets };
-        Finding::new("plan-queues-restart", Severity::Warning, None, facts)
+        Finding::new(ids::PLAN_QUEUES_RESTART, Severity::Warning, None, facts)
     });
     Ok(OffsetResets {
         offsets,

@@ -16,23 +16,24 @@ use super::startup::metadata::config;
 use crate::broker::RecoveryResult;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
+use crate::rocketmq::ids;
 use crate::store::overlay::LastUsedFileReadBuffer;
 use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-pub(crate) const DELAYED_TWICE: &str = "hazard-delayed-twice";
-pub(crate) const COMMITTED_TWICE: &str = "hazard-committed-twice";
+pub(crate) const DELAYED_TWICE: &str = ids::HAZARD_DELAYED_TWICE;
+pub(crate) const COMMITTED_TWICE: &str = ids::HAZARD_COMMITTED_TWICE;
 
 /// Findings about the delivery of delayed, timer and transactional messages. They do not apply to a slave, because only a master delivers
 /// these messages.
 pub(crate) const MASTER_ONLY_FINDINGS: [&str; 6] = [
     DELAYED_TWICE,
     COMMITTED_TWICE,
-    "hazard-timer-twice",
-    "hazard-timer-lost",
-    "hazard-delivered-again",
-    "hazard-delivery-time",
+    ids::HAZARD_TIMER_TWICE,
+    ids::HAZARD_TIMER_LOST,
+    ids::HAZARD_DELIVERED_AGAIN,
+    ids::HAZARD_DELIVERY_TIME,
 ];
 
 /// The maximum number of messages that are read from one queue. This is enough, because after a crash the broker reprocesses only the last
@@ -59,7 +60,7 @@ pub(crate) fn add_duplicate_delivery_findings(
     // If `delayOffset.json` is unreadable, all delayed messages are delivered again, which another finding already reports.
     if outcome
         .hazards()
-        .all(|hazard| hazard.id != "hazard-delivered-again")
+        .all(|hazard| hazard.id != ids::HAZARD_DELIVERED_AGAIN)
     {
         let last_write = outcome.map.clock.last().map_or(0, |(_, time)| *time);
         let staged = reader.due_delayed_messages(

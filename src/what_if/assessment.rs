@@ -14,7 +14,7 @@ use crate::facts;
 use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES, Outcome};
 use crate::recovery::result::plan::Plan;
-use crate::recovery::{Fact, Finding, Progress, Severity, history};
+use crate::recovery::{Fact, Finding, Progress, Severity, history, ids};
 use crate::store::{ReadError, Store, StorePath};
 use crate::view_model::advice;
 use std::collections::BTreeSet;
@@ -260,6 +260,6 @@ pub(crate) fn record_assessment(outcome: &mut Outcome, plans: Result<&[Plan], &S
 
 fn record_read_error(outcome: &mut Outcome, error: &ReadError) {
     let facts = facts! { path = Fact::path(error.file.as_str()), at = error.offset, why = error.why.clone() };
-    let finding = Finding::new("losses-unread", Severity::Warning, None, facts);
+    let finding = Finding::new(ids::LOSSES_UNREAD, Severity::Warning, None, facts);
     outcome.findings.insert(0, finding.limiting());
 }

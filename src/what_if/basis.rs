@@ -10,7 +10,7 @@ use crate::recovery::result::losses::LossCount;
 use crate::recovery::result::outcome::{AlternativeReleases, ComparedVerdictField, EndKind};
 use crate::recovery::result::plan::{ONLY_WITHOUT_REPLICAS, Plan};
 use crate::recovery::result::premises;
-use crate::recovery::{Fact, Outcome};
+use crate::recovery::{Fact, Outcome, ids};
 use crate::store::{Store, StorePath};
 use crate::view_model::summary::UNREACHABLE_FINDINGS;
 
@@ -148,7 +148,7 @@ fn settings(outcome: &Outcome, options: &RecoveryOptions) -> Premise {
     let found = outcome
         .findings
         .iter()
-        .find(|finding| finding.id == "conf-used");
+        .find(|finding| finding.id == ids::CONF_USED);
     let found = found.and_then(|finding| finding.facts.get("path")?.as_text());
     match found {
         Some(path) => {

@@ -14,7 +14,7 @@ use crate::recovery::edit::Edit;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::{ExpectedPlanResult, FROM_BACKUP, MUST_LEAD, Plan, Repair};
-use crate::recovery::{Finding, Severity};
+use crate::recovery::{Finding, Severity, ids};
 use crate::salvage;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
@@ -434,8 +434,8 @@ fn add_restore_from_backup_plan(
     let is_advised = prefers_restore && missing.is_none() || !best.is_served();
     let edits = files.into_iter().map(|path| Edit::Restore { path });
     let (id, note) = match replicas_help {
-        true => ("restore", "plan-replica-may-lag"),
-        false => (FROM_BACKUP, "plan-backup-may-lag"),
+        true => ("restore", ids::PLAN_REPLICA_MAY_LAG),
+        false => (FROM_BACKUP, ids::PLAN_BACKUP_MAY_LAG),
     };
     let restore = Plan {
         remedies: vec![Repair::new(id, edits.collect())],

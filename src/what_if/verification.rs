@@ -9,7 +9,7 @@ use super::trial::PlanSimulator;
 use super::{SimulationError, StartupsByVersion};
 use crate::facts;
 use crate::recovery::result::plan::Plan;
-use crate::recovery::{Finding, Severity};
+use crate::recovery::{Finding, Severity, ids};
 
 /// How often a plan is extended by the repairs that its result still needs.
 const MAX_EXTENSIONS: usize = 3;
@@ -44,7 +44,7 @@ impl PlanSearch<'_> {
             extended.expect.destroyed = best.expect.destroyed;
             *best = extended;
         }
-        let note = Finding::new("plan-unverified", Severity::Warning, None, facts! {});
+        let note = Finding::new(ids::PLAN_UNVERIFIED, Severity::Warning, None, facts! {});
         best.notes.push(note);
         Ok(())
     }

@@ -24,7 +24,7 @@ use crate::protocol::{
 use crate::recovery::edit;
 use crate::recovery::result::losses::LossCount;
 use crate::recovery::result::outcome::{LARGE_LOG_BYTES, StageName};
-use crate::recovery::{Finding, Outcome, Progress, Severity};
+use crate::recovery::{Finding, Outcome, Progress, Severity, ids};
 use crate::store::Store;
 use crate::view_model::results::overview::Overview;
 use crate::view_model::results::plans;
@@ -260,7 +260,10 @@ impl<H: Host> RequestHandler<H> {
             let mut findings = opened.findings.clone();
             // Add a finding for an edited store, so that an exported report mentions the edits too.
             let files = plans::changed_files(&request.edits).len();
-            let changed = [("changed-copy", files), ("lab-copy", request.actions.len())];
+            let changed = [
+                (ids::CHANGED_COPY, files),
+                (ids::LAB_COPY, request.actions.len()),
+            ];
             let changed = changed.into_iter().filter(|(_, n)| *n > 0);
             findings.extend(
                 changed.map(|(id, n)| Finding::new(id, Severity::Info, None, facts! { n = n })),

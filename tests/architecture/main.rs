@@ -7,6 +7,7 @@ mod direction;
 mod discarded_errors;
 mod docs;
 mod former_paths;
+mod ids;
 mod language;
 mod releases;
 mod sentences;

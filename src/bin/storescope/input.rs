@@ -11,7 +11,7 @@ use storescope::broker::RecoveryOptions;
 use storescope::brokers::{self, OpenedStore};
 use storescope::capsule::NAMES_FILE_SUFFIX;
 use storescope::language::Language;
-use storescope::recovery::{Finding, Outcome, Severity};
+use storescope::recovery::{Finding, Outcome, Severity, ids};
 use storescope::store::{Store, disk};
 use storescope::view_model::compare::nodes::explain_why_not_comparable;
 
@@ -158,15 +158,15 @@ pub fn report_unreadable(opened: &OpenedStore) {
 pub fn note_ignored_input(args: &Args, outcome: &Outcome) {
     let findings = outcome.findings.iter();
     let ignored = [
-        "capsule-unused",
-        "conf-several",
-        "conf-unused",
-        "folder-for-file",
-        "owners-unknown",
-        "server-log-damaged",
-        "setting-ignored",
-        "setting-topic-unknown",
-        "unlisted-aside",
+        ids::CAPSULE_UNUSED,
+        ids::CONF_SEVERAL,
+        ids::CONF_UNUSED,
+        ids::FOLDER_FOR_FILE,
+        ids::OWNERS_UNKNOWN,
+        ids::SERVER_LOG_DAMAGED,
+        ids::SETTING_IGNORED,
+        ids::SETTING_TOPIC_UNKNOWN,
+        ids::UNLISTED_ASIDE,
     ];
     for finding in findings.filter(|finding| ignored.contains(&finding.id.as_str())) {
         queue_note(&args.language.finding(finding).to_string());

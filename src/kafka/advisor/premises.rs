@@ -6,6 +6,7 @@ use crate::decode::num::u64_of;
 use crate::facts;
 use crate::kafka::analysis::retention;
 use crate::kafka::format::layout;
+use crate::kafka::ids;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::recovery::result::basis::{Premise, PremiseState};
 use crate::recovery::result::outcome::Fate;
@@ -13,7 +14,7 @@ use crate::recovery::{Finding, Outcome, Severity};
 use crate::store::{Store, StorePath};
 
 /// The id of the finding that the disk has no room for the files that startup writes.
-pub(super) const NO_SPACE: &str = "k-no-space";
+pub(super) const NO_SPACE: &str = ids::K_NO_SPACE;
 
 /// The space that the smallest file occupies on common file systems.
 const BLOCK_BYTES: u64 = 4096;

@@ -5,6 +5,7 @@
 
 use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix};
+use crate::kafka::ids;
 use crate::kafka::startup::observations::CheckpointOffsets;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
@@ -35,7 +36,7 @@ pub(crate) fn half_written_file_findings(
             is_full = true;
             let facts = facts! { path = path, bytes = size };
             notes.add(
-                "k-half-written",
+                ids::K_HALF_WRITTEN,
                 Severity::Warning,
                 Location::whole(path, size),
                 facts,
@@ -46,13 +47,13 @@ pub(crate) fn half_written_file_findings(
         for deletable in deletable_files(store, log_starts) {
             let place = Location::whole(&deletable.path, deletable.largest);
             let facts = facts! { path = Fact::path(deletable.pattern), files = deletable.files, bytes = deletable.bytes };
-            notes.add("k-may-go", Severity::Info, place, facts);
+            notes.add(ids::K_MAY_GO, Severity::Info, place, facts);
         }
     }
     let mut findings = notes.finish();
     for finding in findings
         .iter_mut()
-        .filter(|finding| finding.id == "k-half-written")
+        .filter(|finding| finding.id == ids::K_HALF_WRITTEN)
     {
         finding.hazard = Some(Hazard::default());
     }

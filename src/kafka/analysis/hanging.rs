@@ -6,13 +6,14 @@
 use super::consumer::{OpenTransaction, ServedPartition};
 use super::coordinator_log::TransactionCoordinatorLog;
 use crate::facts;
+use crate::kafka::ids;
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::partition::PartitionFate;
 use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{ReadError, Store};
 
 /// The id of the finding about a hanging transaction.
-pub(crate) const FINDING: &str = "k-marker-lost";
+pub(crate) const FINDING: &str = ids::K_MARKER_LOST;
 
 /// Returns one finding for each hanging transaction. `ready` is the directory after startup.
 pub(crate) fn hanging_transaction_findings(

@@ -19,6 +19,7 @@ use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::format::record::{DecodedRecords, Record};
+use crate::kafka::ids;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
 use crate::kafka::startup::{BrokerException, StartupContext};
@@ -77,7 +78,7 @@ impl ConsumerVisibleProblems {
         let facts = facts! { path = &place.file, places = self.uncounted.len() };
         let place = Some(place.clone());
         Some(Finding::new(
-            "plan-uncounted-loss",
+            ids::PLAN_UNCOUNTED_LOSS,
             Severity::Warning,
             place,
             facts,
@@ -121,7 +122,7 @@ impl ConsumerVisibleProblems {
                     .map(|number| Fact::word(number.to_string()));
                 let facts = facts! { path = &served.dir, records = span.records, first = first, last = last, producer = producer };
                 self.notes.push(Finding::new(
-                    "plan-hides-transaction",
+                    ids::PLAN_HIDES_TRANSACTION,
                     Severity::Warning,
                     None,
                     facts,

@@ -3,6 +3,7 @@
 use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::kafka::format::layout;
+use crate::kafka::ids;
 use crate::kafka::open::cluster::read_property;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::detect_version::release_line_for_metadata_version;
@@ -14,10 +15,11 @@ use crate::recovery::result::partition::PartitionFate;
 use crate::recovery::{Fact, Finding, Hazard, Location, Outcome, Severity};
 use crate::store::{ReadError, Store, StorePath};
 
-const GAP_FINDING: &str = "k-metadata-hole";
-const ONLY_SNAPSHOT_TORN: &str = "k-only-snapshot-torn";
+const GAP_FINDING: &str = ids::K_METADATA_HOLE;
+const ONLY_SNAPSHOT_TORN: &str = ids::K_ONLY_SNAPSHOT_TORN;
 /// The ids of the findings about a torn snapshot that can be deleted: one that stops the node, and one that it runs with.
-pub(crate) const DISPENSABLE_SNAPSHOT_FINDINGS: [&str; 2] = ["k-snapshot-torn", "k-snapshot-short"];
+pub(crate) const DISPENSABLE_SNAPSHOT_FINDINGS: [&str; 2] =
+    [ids::K_SNAPSHOT_TORN, ids::K_SNAPSHOT_SHORT];
 
 /// Returns true if the simulation opens the metadata log. KRaft was a preview before 3.3, and a ZooKeeper broker opens the log only during
 /// a migration.
@@ -55,7 +57,7 @@ pub(crate) fn metadata_log_not_simulated_finding(store: &Store) -> Option<Findin
     let dir = StorePath::new(layout::METADATA_DIR);
     let place = Some(Location::whole(&dir, 0));
     let finding = Finding::new(
-        "k-metadata-log",
+        ids::K_METADATA_LOG,
         Severity::Info,
         place,
         facts! { path = &dir },
@@ -86,7 +88,7 @@ pub(crate) fn truncation_finding(partitions: &[PartitionFate]) -> Option<Finding
     let dir = StorePath::new(layout::METADATA_DIR);
     let facts = facts! { path = &dir, end = end, offsets = was.saturating_sub(end) };
     let place = Some(Location::whole(&dir, 0));
-    let mut finding = Finding::new("k-metadata-cut", Severity::Error, place, facts);
+    let mut finding = Finding::new(ids::K_METADATA_CUT, Severity::Error, place, facts);
     finding.hazard = Some(Hazard::default());
     (end < was).then_some(finding)
 }
@@ -108,7 +110,7 @@ pub(crate) fn unsupported_version_finding(
     let facts = facts! { level = level, release = Fact::word(release.asked.clone()), needs = Fact::word(needs) };
     let place = Location::whole(&StorePath::new(layout::METADATA_DIR), 0);
     Some(Finding::startup_blocker(
-        "k-metadata-version",
+        ids::K_METADATA_VERSION,
         Some(place),
         facts,
     ))
@@ -205,5 +207,5 @@ pub(crate) fn metadata_log_integrity_finding(outcome: &Outcome) -> Option<Findin
         .rfind(|step| step.rule == *rule)?;
     let place = step.place.clone()?;
     let facts = facts! { path = &place.file };
-    Some(Finding::new("k-metadata-stops", Severity::Error, Some(place), facts).decisive())
+    Some(Finding::new(ids::K_METADATA_STOPS, Severity::Error, Some(place), facts).decisive())
 }

@@ -45,7 +45,7 @@ use super::open::cluster::{held_lock_finding, read_node_id};
 use super::open::cluster_image::ClusterImage;
 use super::open::missing_directories::missing_directories_finding;
 use super::open::replicas::NodeReplicationState;
-use super::open::{bootstrap, ids, preflight};
+use super::open::{self, bootstrap, preflight};
 use super::release::{BROKER_INFO, Release};
 use super::startup::{
     BrokerException, ExceptionDetails, StartupContext, StartupResult, observations,
@@ -53,6 +53,7 @@ use super::startup::{
 use super::{options, rules};
 use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
 use crate::facts;
+use crate::kafka::ids;
 use crate::recovery::finding::Hazard;
 use crate::recovery::replay::rule::StepKind;
 use crate::recovery::replay::trace::Mark;
@@ -287,7 +288,7 @@ fn input_findings(
         store, request, release,
     ));
     findings.extend(preflight::provided_setting_findings(request));
-    findings.extend(ids::finding(store, request));
+    findings.extend(open::ids::finding(store, request));
     findings.extend(image.and_then(|image| metadata::unsupported_version_finding(image, release)));
     findings.extend(unknown_topic_findings(store, request));
     findings.extend(bootstrap::finding(store, release));
@@ -356,7 +357,7 @@ fn unknown_topic_findings(
         .filter(move |topic| !has_partition(topic));
     unknown.map(|topic| {
         let facts = facts! { topic = Fact::topic(topic.as_str()) };
-        Finding::new("setting-topic-unknown", Severity::Info, None, facts)
+        Finding::new(ids::SETTING_TOPIC_UNKNOWN, Severity::Info, None, facts)
     })
 }
 
@@ -499,7 +500,7 @@ impl StartupContext<'_> {
             .iter()
             .map(|key| {
                 Finding::new(
-                    "setting-ignored",
+                    ids::SETTING_IGNORED,
                     Severity::Info,
                     None,
                     facts! { key = key.clone() },
@@ -509,7 +510,7 @@ impl StartupContext<'_> {
         for (path, file) in self.store.files() {
             if layout::file_role(path) == "other" {
                 findings.push(Finding::new(
-                    "file-unknown",
+                    ids::FILE_UNKNOWN,
                     Severity::Info,
                     Some(Location::whole(path, file.size())),
                     facts! { path = path },
@@ -519,9 +520,9 @@ impl StartupContext<'_> {
         let bytes = self.observations.unvalidated_bytes(self);
         if end.kind == EndKind::Started && bytes > 0 {
             let id = if self.observations.clean_shutdown_file.is_some() {
-                "k-nothing-checked"
+                ids::K_NOTHING_CHECKED
             } else {
-                "k-not-checked"
+                ids::K_NOT_CHECKED
             };
             findings.push(Finding::new(
                 id,
@@ -555,7 +556,7 @@ fn log_below_recovery_point_finding(partitions: &[PartitionFate]) -> Option<Find
         offsets = point.saturating_sub(end),
         partitions = short.count().saturating_add(1),
     };
-    let mut finding = Finding::new("k-log-short", Severity::Warning, Some(place), facts);
+    let mut finding = Finding::new(ids::K_LOG_SHORT, Severity::Warning, Some(place), facts);
     finding.hazard = Some(Hazard::default());
     Some(finding)
 }
@@ -575,7 +576,7 @@ fn absent_partitions_finding(broker: &StartupContext<'_>) -> Option<Finding> {
     let path = StorePath::new(absent.next()?);
     let facts = facts! { path = &path, partitions = absent.count().saturating_add(1) };
     let place = Location::missing(&path);
-    let finding = Finding::new("k-partitions-absent", Severity::Info, Some(place), facts);
+    let finding = Finding::new(ids::K_PARTITIONS_ABSENT, Severity::Info, Some(place), facts);
     Some(finding)
 }
 
@@ -583,7 +584,7 @@ fn absent_partitions_finding(broker: &StartupContext<'_>) -> Option<Finding> {
 fn expired_producers_finding(broker: &StartupContext<'_>) -> Option<Finding> {
     let facts = facts! { producers = broker.observations.expired_producers.len() };
     let is_any = !broker.observations.expired_producers.is_empty();
-    is_any.then(|| Finding::new("k-producers-forgotten", Severity::Info, None, facts))
+    is_any.then(|| Finding::new(ids::K_PRODUCERS_FORGOTTEN, Severity::Info, None, facts))
 }
 
 /// Returns two sets of files whose deletion forces recovery, if a clean shutdown made startup skip it.

@@ -6,6 +6,7 @@
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, epoch_entry};
 use crate::kafka::format::layout;
+use crate::kafka::ids;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::startup::observations::OffsetCheckpoint;
@@ -45,7 +46,7 @@ pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding>
     }
     if let Some(first) = unread.first() {
         reports.push(missing_file_finding(
-            "k-partial-unread",
+            ids::K_PARTIAL_UNREAD,
             first,
             facts! { partitions = unread.len() },
         ));
@@ -105,7 +106,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         let facts = facts! { from = point.max(began.unwrap_or(0)), to = self.start };
         Some((
             absence,
-            missing_file_finding("k-partial-walked", self.dir, facts),
+            missing_file_finding(ids::K_PARTIAL_WALKED, self.dir, facts),
         ))
     }
 
@@ -127,7 +128,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
             && newest.is_none_or(|newest| *newest < self.start)
             && self.original_log_start().is_none_or(|began| began < wanted);
         let path = layout::segment_file_path(self.dir, wanted, layout::SNAPSHOT, "");
-        is_missing.then(|| missing_file_finding("k-partial-snapshot", &path, facts! {}))
+        is_missing.then(|| missing_file_finding(ids::K_PARTIAL_SNAPSHOT, &path, facts! {}))
     }
 
     /// Reports a missing segment that holds the first record of the oldest open transaction. Startup looks that record up, however old it
@@ -138,7 +139,11 @@ impl<'b, 's> PartitionFiles<'b, 's> {
                 .original_log_start()
                 .is_none_or(|began| began < self.start);
         is_missing.then(|| {
-            missing_file_finding("k-partial-transaction", self.dir, facts! { from = first })
+            missing_file_finding(
+                ids::K_PARTIAL_TRANSACTION,
+                self.dir,
+                facts! { from = first },
+            )
         })
     }
 
@@ -147,7 +152,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         let mut missing = self.segments.difference(&self.indexes);
         let path = layout::segment_file_path(self.dir, *missing.next()?, layout::INDEX, "");
         let facts = facts! { segments = missing.count().saturating_add(1) };
-        Some(missing_file_finding("k-partial-index", &path, facts))
+        Some(missing_file_finding(ids::K_PARTIAL_INDEX, &path, facts))
     }
 
     /// Returns the offset at which recovery begins, or `None` if a clean shutdown skips it.

@@ -7,6 +7,7 @@ use crate::broker::RecoveryOptions;
 use crate::decode::num::{long_len, long_of, u64_of};
 use crate::facts;
 use crate::kafka::format::layout;
+use crate::kafka::ids;
 use crate::kafka::options::file::CLEANER_ENABLED;
 use crate::kafka::release::Release;
 use crate::kafka::startup::StartupContext;
@@ -23,8 +24,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The checkpoints that the broker reads after loading, each with the id of the finding that it is corrupt.
 pub(crate) const LATE_CHECKPOINTS: [(&str, &str); 2] = [
-    ("k-high-watermarks-corrupt", layout::REPLICATION_OFFSETS),
-    ("k-cleaner-offsets-corrupt", layout::CLEANER_OFFSETS),
+    (ids::K_HIGH_WATERMARKS_CORRUPT, layout::REPLICATION_OFFSETS),
+    (ids::K_CLEANER_OFFSETS_CORRUPT, layout::CLEANER_OFFSETS),
 ];
 
 impl StartupContext<'_> {

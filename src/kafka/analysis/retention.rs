@@ -12,6 +12,7 @@ use crate::decode::num::long_of;
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, offset_entry};
 use crate::kafka::format::layout::{self, DirSuffix};
+use crate::kafka::ids;
 use crate::kafka::options::Retention;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches::read_small_file;
@@ -93,7 +94,7 @@ pub(crate) fn predict_retention_deletions(
             until = sum.until,
         };
         let place = Some(Location::whole(place, 0));
-        let finding = Finding::new("k-retention", Severity::Info, place, facts);
+        let finding = Finding::new(ids::K_RETENTION, Severity::Info, place, facts);
         forecast.add_finding(finding, sum.emptied.is_some());
     }
     forecast
@@ -169,7 +170,7 @@ pub(crate) fn blocked_retention_finding(
     let facts =
         facts! { path = &path, timestamp = Fact::word(time.to_string()), partitions = partitions };
     let mut finding = Finding::new(
-        "k-retention-blocked",
+        ids::K_RETENTION_BLOCKED,
         Severity::Warning,
         Some(Location::whole(&path, 0)),
         facts,

@@ -6,6 +6,7 @@ use super::consumer::{LoadedBroker, ServedPartition};
 use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix};
+use crate::kafka::ids;
 use crate::kafka::open::cluster::{is_kraft_meta_properties, read_node_id, read_property};
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::preflight;
@@ -74,7 +75,7 @@ pub(crate) fn find_stray_partitions(
 }
 
 /// The id of the finding about partitions that an earlier startup renamed to `-stray`.
-pub(crate) const ALREADY_STRAY: &str = "k-strays";
+pub(crate) const ALREADY_STRAY: &str = ids::K_STRAYS;
 
 /// Returns true if the broker serves no user partition although it is the only controller.
 ///
@@ -117,10 +118,10 @@ pub(crate) fn earlier_stray_partitions_finding(partitions: &[ServedPartition]) -
 
 /// The ids of the findings that report partitions which will not be served.
 pub(crate) const FINDING_IDS: [&str; 4] = [
-    "k-no-topic-id",
-    "k-not-here",
-    "k-not-here-deleted",
-    "k-not-migrated",
+    ids::K_NO_TOPIC_ID,
+    ids::K_NOT_HERE,
+    ids::K_NOT_HERE_DELETED,
+    ids::K_NOT_MIGRATED,
 ];
 
 /// Returns one finding for each reason that occurs in `reasons`.

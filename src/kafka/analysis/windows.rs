@@ -4,6 +4,7 @@
 use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::kafka::format::layout;
+use crate::kafka::ids;
 use crate::kafka::options::file::split_list;
 use crate::recovery::{Finding, Location, Severity};
 use crate::store::{Store, StorePath};
@@ -15,7 +16,7 @@ pub(crate) fn windows_finding(store: &Store, request: &RecoveryOptions) -> Optio
         let place = Some(Location::whole(path, 0));
         let facts = facts! { path = path };
         return Some(Finding::new(
-            "k-half-renamed",
+            ids::K_HALF_RENAMED,
             Severity::Warning,
             place,
             facts,
@@ -26,7 +27,7 @@ pub(crate) fn windows_finding(store: &Store, request: &RecoveryOptions) -> Optio
         .filter_map(|key| request.host_settings.get(key))
         .flat_map(|dirs| split_list(dirs));
     dirs.any(has_drive_letter)
-        .then(|| Finding::new("k-windows", Severity::Warning, None, facts! {}))
+        .then(|| Finding::new(ids::K_WINDOWS, Severity::Warning, None, facts! {}))
 }
 
 /// Returns true for a segment that has its new suffix while an index of it has not. `LogSegment#changeFileSuffixes` renames the segment

@@ -15,6 +15,7 @@ use super::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
+use crate::kafka::ids;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::result::check_report::{CheckReport, CheckTotals};
 use crate::recovery::{Finding, Location, Outcome, Progress, Severity};
@@ -93,7 +94,7 @@ impl IntegrityCheck<'_> {
                     let facts = facts! { path = path, why = format!("{bad:?}") };
                     let place = Location::whole(path, file.size());
                     self.notes
-                        .add("k-snapshot-bad", Severity::Warning, place, facts);
+                        .add(ids::K_SNAPSHOT_BAD, Severity::Warning, place, facts);
                 }
             }
         }
@@ -155,9 +156,11 @@ impl IntegrityCheck<'_> {
         let place = Location::before(path, at, len);
         let facts = facts! { path = path, at = at, bytes = len };
         if end_of_data(file, at)? == at {
-            self.notes.add("k-zeros", Severity::Warning, place, facts);
+            self.notes
+                .add(ids::K_ZEROS, Severity::Warning, place, facts);
         } else {
-            self.notes.add("k-no-batch", Severity::Error, place, facts);
+            self.notes
+                .add(ids::K_NO_BATCH, Severity::Error, place, facts);
         }
         Ok(next)
     }
@@ -178,7 +181,7 @@ impl IntegrityCheck<'_> {
             Err(BrokerException::Read(error)) => return Err(error),
             Err(_) => {
                 self.notes
-                    .add("k-checksum", Severity::Error, place, about(""));
+                    .add(ids::K_CHECKSUM, Severity::Error, place, about(""));
                 return Ok(());
             }
         }
@@ -189,7 +192,7 @@ impl IntegrityCheck<'_> {
         };
         if let Some(fault) = records.fault {
             self.notes.add(
-                "k-records",
+                ids::K_RECORDS,
                 Severity::Error,
                 place.clone(),
                 about(fault.why()),
@@ -204,7 +207,7 @@ impl IntegrityCheck<'_> {
             facts.insert("expected".into(), (*expected).into());
             facts.insert("first".into(), first.into());
             self.notes
-                .add("k-offset-back", Severity::Error, place, facts);
+                .add(ids::K_OFFSET_BACK, Severity::Error, place, facts);
         }
         *expected = last.wrapping_add(1);
         let covered = if batch.is_v2() { 21 } else { 16 };
@@ -239,7 +242,7 @@ impl IntegrityCheck<'_> {
             None => {
                 let facts = facts! { path = &path };
                 self.notes.add(
-                    "k-index-missing",
+                    ids::K_INDEX_MISSING,
                     Severity::Warning,
                     Location::missing(&path),
                     facts,
@@ -263,7 +266,8 @@ impl IntegrityCheck<'_> {
                 }
                 let facts = facts! { path = &path, at = at };
                 let place = Location::before(&path, at, u64_of(entry.len()));
-                self.notes.add("k-txn-index", Severity::Error, place, facts);
+                self.notes
+                    .add(ids::K_TXN_INDEX, Severity::Error, place, facts);
             }
         }
         Ok(())
@@ -304,7 +308,7 @@ impl IntegrityCheck<'_> {
                 let facts = facts! { path = path, at = at, offset = offset, position = position };
                 let place = Location::before(path, at, u64_of(entry.len()));
                 self.notes
-                    .add("k-index-entry", Severity::Error, place, facts);
+                    .add(ids::K_INDEX_ENTRY, Severity::Error, place, facts);
             }
         }
     }
@@ -325,7 +329,7 @@ impl IntegrityCheck<'_> {
                     let facts = facts! { path = path, at = at };
                     let place = Location::before(path, at, u64_of(entry.len()));
                     self.notes
-                        .add("k-time-index", Severity::Error, place, facts);
+                        .add(ids::K_TIME_INDEX, Severity::Error, place, facts);
                 }
             }
         }

@@ -9,6 +9,7 @@ use crate::decode::num::{long_len, pos_of};
 use crate::facts;
 use crate::kafka::analysis::consumer::ServedPartition;
 use crate::kafka::format::layout::{self, DirSuffix};
+use crate::kafka::ids;
 use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Finding, Location, Severity};
@@ -37,8 +38,8 @@ pub(super) fn report_load_failure(
     let place = place.unwrap_or_else(|| Location::whole(dir, 0));
     let facts = facts! { path = dir, at = place.offset, why = failed.why, groups = groups.len() };
     let id = match by {
-        GroupCoordinatorBehavior::Shards => "k-groups-not-served",
-        _ => "k-groups-not-loaded",
+        GroupCoordinatorBehavior::Shards => ids::K_GROUPS_NOT_SERVED,
+        _ => ids::K_GROUPS_NOT_LOADED,
     };
     notes.add(id, Severity::Error, place, facts);
 }
@@ -46,10 +47,10 @@ pub(super) fn report_load_failure(
 /// Returns true for findings about conditions that predate this startup. They are listed after those that startup causes.
 pub(super) fn predates_this_startup(finding: &Finding) -> bool {
     const BEFORE: [&str; 4] = [
-        "k-groups-elsewhere",
-        "k-positions-expire",
-        "k-transaction-hangs",
-        "k-transaction-holds-groups",
+        ids::K_GROUPS_ELSEWHERE,
+        ids::K_POSITIONS_EXPIRE,
+        ids::K_TRANSACTION_HANGS,
+        ids::K_TRANSACTION_HOLDS_GROUPS,
     ];
     BEFORE.contains(&finding.id.as_str())
 }
@@ -86,13 +87,13 @@ pub(super) fn report_lost_or_expiring_commits(
     let again = |row: &GroupProgress| row.next.again.map(|again| again.messages);
     for (group, totals) in totals_by_group(rows, again) {
         let facts = facts! { group = Fact::group(group), path = dir, partitions = totals.partitions, messages = totals.messages };
-        notes.add("k-commits-cut", Severity::Warning, place(), facts);
+        notes.add(ids::K_COMMITS_CUT, Severity::Warning, place(), facts);
     }
     let is = |id: &'static str| move |row: &GroupProgress| (row.next.why.id == id).then_some(0);
     for (group, totals) in totals_by_group(rows, is("k-no-position")) {
         let facts =
             facts! { group = Fact::group(group), path = dir, partitions = totals.partitions };
-        notes.add("k-positions-gone", Severity::Warning, place(), facts);
+        notes.add(ids::K_POSITIONS_GONE, Severity::Warning, place(), facts);
     }
     // A group that resets to the log start receives `again` messages twice, and one that resets to the log end misses `skipped` messages.
     let expiry_count = |name: &'static str| {
@@ -115,7 +116,7 @@ pub(super) fn report_lost_or_expiring_commits(
             again = totals.messages,
             skipped = skipped,
         };
-        notes.add("k-positions-expire", Severity::Warning, place(), facts);
+        notes.add(ids::K_POSITIONS_EXPIRE, Severity::Warning, place(), facts);
     }
 }
 
@@ -126,7 +127,7 @@ pub(super) fn report_remote_groups(notes: &mut FindingCollector, offsets_logs: &
     if long_len(offsets_logs.len()) < least {
         let facts = facts! { partitions = offsets_logs.len() };
         let place = Location::whole(&StorePath::new(layout::GROUPS_TOPIC), 0);
-        notes.add("k-groups-elsewhere", Severity::Info, place, facts);
+        notes.add(ids::K_GROUPS_ELSEWHERE, Severity::Info, place, facts);
     }
 }
 
@@ -134,9 +135,9 @@ pub(super) fn report_remote_groups(notes: &mut FindingCollector, offsets_logs: &
 pub(super) fn report_out_of_range_commits(notes: &mut FindingCollector, rows: &[GroupProgress]) {
     for row in rows {
         let (id, severity) = match row.next.why.id.as_str() {
-            "k-before-log" => ("k-position-before-log", Severity::Warning),
-            "k-behind-log" => ("k-position-behind-log", Severity::Warning),
-            "k-cut-back" => ("k-position-cut-back", Severity::Info),
+            "k-before-log" => (ids::K_POSITION_BEFORE_LOG, Severity::Warning),
+            "k-behind-log" => (ids::K_POSITION_BEHIND_LOG, Severity::Warning),
+            "k-cut-back" => (ids::K_POSITION_CUT_BACK, Severity::Info),
             _ => continue,
         };
         let mut facts = row.next.why.facts.clone();
@@ -181,9 +182,9 @@ pub(super) fn report_hanging_transactions<'l>(
             layout::GROUPS_TOPIC => {
                 // A transaction in `__consumer_offsets` blocks offset commits and not messages, so the message count is omitted.
                 facts.remove("messages");
-                "k-transaction-holds-groups"
+                ids::K_TRANSACTION_HOLDS_GROUPS
             }
-            _ => "k-transaction-hangs",
+            _ => ids::K_TRANSACTION_HANGS,
         };
         notes.add(id, Severity::Warning, place, facts);
     }
@@ -198,7 +199,7 @@ pub(super) fn report_stray_partitions<'l>(
         let records = log.end.saturating_sub(log.start);
         let facts = facts! { path = &log.dir, records = records };
         notes.add(
-            "k-stray",
+            ids::K_STRAY,
             Severity::Warning,
             Location::whole(&log.dir, 0),
             facts,

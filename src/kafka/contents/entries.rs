@@ -14,6 +14,7 @@ use crate::facts;
 use crate::kafka::format::batch::CONTROL;
 use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout;
+use crate::kafka::ids;
 use crate::recovery::Location;
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
@@ -285,7 +286,7 @@ impl SegmentBatchLookup<'_> {
         };
         let Some(found) = found else {
             return Ok(IndexEntryCheckResult::invalid_entry(
-                "k-no-batch",
+                ids::K_NO_BATCH,
                 facts! { position = position },
             ));
         };

@@ -13,6 +13,7 @@ use crate::contents::rows::{
 };
 use crate::facts;
 use crate::kafka::format::layout;
+use crate::kafka::ids;
 use crate::kafka::release::ReleaseBehavior;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::startup::index::{MappedIndex, MappedIndexKind, log_position_of_entry};
@@ -162,7 +163,7 @@ impl<'s> FetchTracer<'s> {
         };
         let Some((slot, entry)) = index.floor(&self.disk, offset)? else {
             let facts = facts! { path = &path, entries = index.entries, offset = offset };
-            self.add_step("index-none", facts, Some(Location::before(&path, 0, 0)));
+            self.add_step(ids::INDEX_NONE, facts, Some(Location::before(&path, 0, 0)));
             return Ok(0);
         };
         let place = Location::before(&path, slot.saturating_mul(8), 8);

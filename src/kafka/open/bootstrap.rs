@@ -8,6 +8,7 @@ use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::format::metadata_record::{self, MetadataRecord};
 use crate::kafka::format::schema;
+use crate::kafka::ids;
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::BatchReader;
 use crate::kafka::startup::{BrokerException, StartupResult};
@@ -113,10 +114,10 @@ pub fn finding(store: &Store, release: &Release) -> Option<Finding> {
     let (_, newest) = levels.find(|(since, _)| release.is_since(since))?;
     let version = &release.asked;
     let (id, facts) = match find_bootstrap_error(&**file, *newest).ok()?? {
-        BootstrapError::Damaged => ("k-bootstrap-damaged", facts! {}),
-        BootstrapError::NoLevel => ("k-bootstrap-no-level", facts! {}),
+        BootstrapError::Damaged => (ids::K_BOOTSTRAP_DAMAGED, facts! {}),
+        BootstrapError::NoLevel => (ids::K_BOOTSTRAP_NO_LEVEL, facts! {}),
         BootstrapError::Level(level) => (
-            "k-bootstrap-level",
+            ids::K_BOOTSTRAP_LEVEL,
             facts! { level = level, release = version.clone() },
         ),
     };

@@ -3,6 +3,7 @@
 
 use crate::facts;
 use crate::kafka::format::layout::{self, META_PROPERTIES};
+use crate::kafka::ids;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::{Facts, Finding, Location};
 use crate::store::{Store, StorePath};
@@ -23,7 +24,7 @@ pub fn other_cluster_finding(
         (theirs != own && is_considered(other)).then_some((other, theirs))
     })?;
     let facts = facts! { path = &path, cluster = own, other = other, theirs = theirs, folder = &other.parent() };
-    Some(startup_refusal_finding("k-other-cluster", &path, facts))
+    Some(startup_refusal_finding(ids::K_OTHER_CLUSTER, &path, facts))
 }
 
 /// Reports partitions that exist in two log directories of the same broker. The broker does not start with such duplicates. They arise when
@@ -67,7 +68,7 @@ pub fn duplicate_partition_finding(input: &Store, folder: &StorePath) -> Option<
         other_last = other_last,
         other_size = other_size,
     };
-    Some(startup_refusal_finding("k-partition-twice", path, facts))
+    Some(startup_refusal_finding(ids::K_PARTITION_TWICE, path, facts))
 }
 
 /// Creates a finding (a reported problem) saying that the broker refuses to start, even if this log directory alone would load. The finding
@@ -80,7 +81,7 @@ pub(super) fn startup_refusal_finding(id: &str, path: &StorePath, facts: Facts) 
 pub fn held_lock_finding(store: &Store) -> Option<Finding> {
     let path = StorePath::new(layout::LOCK);
     let is_held = store.get(&path)?.is_locked();
-    is_held.then(|| startup_refusal_finding("k-lock-held", &path, facts! {}))
+    is_held.then(|| startup_refusal_finding(ids::K_LOCK_HELD, &path, facts! {}))
 }
 
 /// Returns the base offset and size of a partition's newest segment. If a partition exists twice, the copy with the lower values is the

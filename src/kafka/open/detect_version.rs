@@ -7,6 +7,7 @@ use super::cluster::is_zookeeper_directory;
 use super::cluster_image::ClusterImage;
 use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
+use crate::kafka::ids;
 use crate::kafka::release::{Release, SupportedRelease};
 use crate::kafka::startup::batches::{BatchReader, read_small_file};
 use crate::recovery::Location;
@@ -37,7 +38,7 @@ pub fn detect_release(store: &Store) -> Result<DetectedVersion<SupportedRelease>
             0,
             VersionHint {
                 bound: VersionBound::Since(line),
-                id: "release-metadata-version",
+                id: ids::RELEASE_METADATA_VERSION,
                 place,
             },
         );
@@ -90,9 +91,9 @@ fn add_clean_shutdown_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
         return;
     };
     let (bound, id) = if size == 0 {
-        (VersionBound::Until("3.6"), "release-flag-empty")
+        (VersionBound::Until("3.6"), ids::RELEASE_FLAG_EMPTY)
     } else {
-        (VersionBound::Since("3.7"), "release-flag-epoch")
+        (VersionBound::Since("3.7"), ids::RELEASE_FLAG_EPOCH)
     };
     let place = Some(Location::whole(&path, size));
     hints.push(VersionHint { bound, id, place });
@@ -115,22 +116,26 @@ fn add_file_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
         }
     };
     let (epochs, times) = (named(layout::LEADER_EPOCHS), ending(layout::TIME_INDEX));
-    since("2.8", "release-topic-id", named(layout::PARTITION_METADATA));
-    since("0.11", "release-leader-epochs", epochs.clone());
-    since("0.10.1", "release-time-index", times.clone());
+    since(
+        "2.8",
+        ids::RELEASE_TOPIC_ID,
+        named(layout::PARTITION_METADATA),
+    );
+    since("0.11", ids::RELEASE_LEADER_EPOCHS, epochs.clone());
+    since("0.10.1", ids::RELEASE_TIME_INDEX, times.clone());
     let index = in_partition(&|name| {
         layout::is_index_file_name(name) && !name.ends_with(layout::TIME_INDEX)
     });
     if index.is_some() && times.is_none() {
         hints.push(VersionHint {
             bound: VersionBound::Until("0.10.0"),
-            id: "release-no-time-index",
+            id: ids::RELEASE_NO_TIME_INDEX,
             place: index,
         });
     } else if times.is_some() && epochs.is_none() {
         hints.push(VersionHint {
             bound: VersionBound::Until("0.10"),
-            id: "release-no-leader-epochs",
+            id: ids::RELEASE_NO_LEADER_EPOCHS,
             place: times,
         });
     }
@@ -145,18 +150,18 @@ fn add_kraft_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(),
     };
     let bootstrap = StorePath::new(layout::BOOTSTRAP);
     if store.get(&bootstrap).is_some() {
-        since("3.3", "release-bootstrap", &bootstrap);
+        since("3.3", ids::RELEASE_BOOTSTRAP, &bootstrap);
     }
     let quorum = StorePath::new(layout::METADATA_DIR).join(layout::QUORUM_STATE);
     if let Some(file) = store.get(&quorum)
         && QuorumState::read(&read_small_file(&**file)?).is_some_and(|state| state.version == 1)
     {
-        since("3.9", "release-quorum-state", &quorum);
+        since("3.9", ids::RELEASE_QUORUM_STATE, &quorum);
     }
     if is_zookeeper_directory(store) {
         hints.push(VersionHint {
             bound: VersionBound::Until("3.9"),
-            id: "release-zookeeper",
+            id: ids::RELEASE_ZOOKEEPER,
             place: Some(Location::whole(&StorePath::new(layout::META_PROPERTIES), 0)),
         });
     }
@@ -174,8 +179,8 @@ fn add_format_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<()
                 Ok(None) | Err(_) => break,
             };
             let (line, id) = match batch.magic {
-                2 => ("0.11", "release-format-2"),
-                1 => ("0.10.0", "release-format-1"),
+                2 => ("0.11", ids::RELEASE_FORMAT_2),
+                1 => ("0.10.0", ids::RELEASE_FORMAT_1),
                 _ => continue,
             };
             hints.push(VersionHint {

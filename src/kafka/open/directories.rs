@@ -8,6 +8,7 @@ use super::cluster::read_property;
 use crate::facts;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
+use crate::kafka::ids;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::{Fact, Finding, Severity};
 use crate::store::{ReadAt, Store, StorePath};
@@ -110,7 +111,7 @@ pub(crate) fn merge_log_directories(
     let facts = facts! { count = folders.len(), folders = Fact::path(names.join(", ")) };
     (
         store,
-        Finding::new("k-directories-joined", Severity::Info, None, facts),
+        Finding::new(ids::K_DIRECTORIES_JOINED, Severity::Info, None, facts),
     )
 }
 

@@ -9,6 +9,7 @@ use crate::decode::java;
 use crate::decode::properties::properties;
 use crate::facts;
 use crate::kafka::format::layout::{self, METADATA_DIR};
+use crate::kafka::ids;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::Finding;
 use crate::recovery::finding::NOT_FORMATTED;
@@ -128,13 +129,15 @@ pub fn finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
     };
     let (id, facts) = match find_meta_properties_error(&[dir], node)? {
         MetaPropertiesError::Missing if is_empty_directory(store) => (NOT_FORMATTED, facts! {}),
-        MetaPropertiesError::Missing => ("k-ids-missing", facts! {}),
-        MetaPropertiesError::Unreadable(key) => ("k-ids-unreadable", facts! { key = key }),
+        MetaPropertiesError::Missing => (ids::K_IDS_MISSING, facts! {}),
+        MetaPropertiesError::Unreadable(key) => (ids::K_IDS_UNREADABLE, facts! { key = key }),
         MetaPropertiesError::Node { stored } => (
-            "k-ids-node",
+            ids::K_IDS_NODE,
             facts! { stored = stored, node = node.unwrap_or(stored) },
         ),
-        MetaPropertiesError::DirectoryId => ("k-ids-unreadable", facts! { key = "directory.id" }),
+        MetaPropertiesError::DirectoryId => {
+            (ids::K_IDS_UNREADABLE, facts! { key = "directory.id" })
+        }
         MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
     };
     Some(startup_refusal_finding(id, &path, facts))
@@ -195,7 +198,7 @@ pub fn conflicting_dir_ids_finding(input: &Store, folder: &StorePath) -> Option<
     };
     let path = other.join(layout::META_PROPERTIES);
     let facts = facts! { path = &path, folder = other, key = key };
-    Some(startup_refusal_finding("k-ids-beside", &path, facts))
+    Some(startup_refusal_finding(ids::K_IDS_BESIDE, &path, facts))
 }
 
 /// The most directories that are compared. No real broker has more disks.

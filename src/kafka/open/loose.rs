@@ -5,6 +5,7 @@ use crate::facts;
 use crate::kafka::format::batch::{self, BatchHeader};
 use crate::kafka::format::layout;
 use crate::kafka::format::legacy::LegacyMessage;
+use crate::kafka::ids;
 use crate::recovery::{Fact, Finding, Severity};
 use crate::store::stripes::MAX_RECORD_BYTES;
 use crate::store::{ReadAt, ReadWindow, Store, StorePath};
@@ -34,7 +35,7 @@ pub(crate) fn wrap_loose_segments(input: &Store) -> Option<(Store, Vec<Finding>)
         partition.insert(name, file.clone());
     }
     let facts = facts! { path = Fact::path(input.name()), folder = Fact::path(folder) };
-    let finding = Finding::new("k-loose-placed", Severity::Info, None, facts);
+    let finding = Finding::new(ids::K_LOOSE_PLACED, Severity::Info, None, facts);
     super::is_lone_partition(&partition).then(|| (super::as_log_dir(&partition), vec![finding]))
 }
 

@@ -5,6 +5,7 @@ use super::cluster_image::ClusterImage;
 use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
+use crate::kafka::ids;
 use crate::kafka::options::file::split_list;
 use crate::recovery::{Fact, Finding, Severity};
 use crate::store::{Store, StorePath};
@@ -49,7 +50,7 @@ fn directory_in_settings(store: &Store, configured: &BTreeSet<&str>) -> Option<F
     let facts =
         facts! { provided = provided, count = paths.len(), paths = Fact::text(paths.join(", ")) };
     Some(Finding::new(
-        "k-directories-missing",
+        ids::K_DIRECTORIES_MISSING,
         Severity::Warning,
         None,
         facts,
@@ -63,7 +64,14 @@ fn absent_metadata_log(store: &Store) -> Option<Finding> {
     let is_absent = !store.is_dir(&StorePath::new(layout::METADATA_DIR))
         && is_kraft_meta_properties(store, &StorePath::new(META_PROPERTIES))
         && store.dirs().any(is_partition);
-    is_absent.then(|| Finding::new("k-metadata-elsewhere", Severity::Warning, None, facts! {}))
+    is_absent.then(|| {
+        Finding::new(
+            ids::K_METADATA_ELSEWHERE,
+            Severity::Warning,
+            None,
+            facts! {},
+        )
+    })
 }
 
 /// From Kafka 3.7 the metadata has the id of the directory that holds each replica. Before that, any absent replica may be in another
@@ -95,7 +103,7 @@ fn directory_in_metadata(store: &Store, image: &ClusterImage) -> Option<Finding>
     let first = elsewhere.next()?;
     let facts = facts! { path = &first, count = elsewhere.count().saturating_add(1) };
     Some(Finding::new(
-        "k-directory-unknown",
+        ids::K_DIRECTORY_UNKNOWN,
         Severity::Warning,
         None,
         facts,

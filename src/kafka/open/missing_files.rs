@@ -2,6 +2,7 @@
 
 use crate::facts;
 use crate::kafka::format::layout;
+use crate::kafka::ids;
 use crate::recovery::{Finding, Severity};
 use crate::store::{Store, StorePath};
 
@@ -25,7 +26,7 @@ pub(crate) fn missing_hidden_files_finding(input: &Store, folder: &StorePath) ->
     let has = |name| input.get(&folder.join(name)).is_some();
     let is_missing =
         has(layout::RECOVERY_POINTS) && !has(layout::LOCK) && !has(layout::CLEAN_SHUTDOWN_FILE);
-    is_missing.then(|| Finding::new("k-hidden-files-missing", Severity::Info, None, facts! {}))
+    is_missing.then(|| Finding::new(ids::K_HIDDEN_FILES_MISSING, Severity::Info, None, facts! {}))
 }
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.

@@ -8,6 +8,7 @@ use crate::decode::java;
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
+use crate::kafka::ids;
 use crate::kafka::options::file::{self, VOTERS, ZOOKEEPER};
 use crate::kafka::options::{SETTINGS, constraints};
 use crate::kafka::release::Release;
@@ -56,7 +57,7 @@ pub(crate) fn provided_setting_findings(
         .filter(|key| file::is_provided(&request.settings, key));
     provided.map(|key| {
         Finding::new(
-            "k-setting-provided",
+            ids::K_SETTING_PROVIDED,
             Severity::Info,
             None,
             facts! { key = key },
@@ -81,7 +82,7 @@ fn zookeeper_removed_finding(
     let is_kafka_4 = request.release.is_some() && release.is_since("4.0");
     (is_kafka_4 && uses_zookeeper && !has_roles).then(|| {
         let facts = facts! { release = Fact::word(release.asked.clone()) };
-        Finding::startup_blocker("k-zookeeper-removed", None, facts)
+        Finding::startup_blocker(ids::K_ZOOKEEPER_REMOVED, None, facts)
     })
 }
 
@@ -173,6 +174,10 @@ fn changed_voters_finding(
     (!stored.is_empty() && stored != configured).then(|| {
         let [stored, configured] = [stored, configured].map(|ids| Fact::word(format!("{ids:?}")));
         let facts = facts! { path = &path, stored = stored, configured = configured };
-        Finding::startup_blocker("k-voters-changed", Some(Location::whole(&path, 0)), facts)
+        Finding::startup_blocker(
+            ids::K_VOTERS_CHANGED,
+            Some(Location::whole(&path, 0)),
+            facts,
+        )
     })
 }

@@ -6,6 +6,7 @@ use crate::decode::num::long_of;
 use crate::kafka::analysis::losses::input_segments;
 use crate::kafka::format::batch::LOG_OVERHEAD;
 use crate::kafka::format::layout;
+use crate::kafka::ids;
 use crate::kafka::options;
 use crate::kafka::release::ReleaseBehavior;
 use crate::kafka::startup::batches::BatchReader;
@@ -60,5 +61,5 @@ pub(super) fn raise_message_size_limit(
         value: size.to_string(),
     });
     let edits: Vec<Edit> = edits.collect();
-    Ok((!edits.is_empty()).then(|| Repair::new("message-limit-raised", edits)))
+    Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_MESSAGE_LIMIT_RAISED, edits)))
 }

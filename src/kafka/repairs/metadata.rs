@@ -19,6 +19,7 @@ use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::format::metadata_record::{FILLER_MARK, FILLER_TAG};
 use crate::kafka::format::record::Record;
+use crate::kafka::ids;
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::replicas::NodeReplicationState;
@@ -80,9 +81,9 @@ pub(super) fn repair_metadata_log(
         image.first_hole.is_none() && !image.has_dangling_record && image.version_level.is_some()
     });
     let id = if holes.is_empty() {
-        "metadata-restored"
+        ids::REPAIR_METADATA_RESTORED
     } else {
-        "metadata-filled"
+        ids::REPAIR_METADATA_FILLED
     };
     Ok((replays && rebuilt.is_empty()).then(|| Repair::new(id, edits)))
 }

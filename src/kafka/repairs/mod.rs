@@ -25,6 +25,7 @@ use super::release::ReleaseBehavior;
 use super::startup::batches::read_small_file;
 use crate::broker::RecoveryOptions;
 use crate::decode::num::u64_of;
+use crate::kafka::ids;
 use crate::recovery::Outcome;
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::replay::rule::StepKind;
@@ -51,7 +52,7 @@ pub(super) fn repair_for_loaded_broker(
             corrupt.push(Edit::delete(place.file.clone()));
         }
     }
-    Ok((!corrupt.is_empty()).then(|| Repair::new("checkpoints-away", corrupt)))
+    Ok((!corrupt.is_empty()).then(|| Repair::new(ids::REPAIR_CHECKPOINTS_AWAY, corrupt)))
 }
 
 /// Limits the deletion of a checkpoint in a joined store to the directories in which it is corrupt. The others keep their entries.
@@ -77,7 +78,7 @@ fn delete_dispensable_snapshots(
 ) -> Result<Option<Repair>, ReadError> {
     let paths = ClusterImage::dispensable_snapshots(store, newest)?;
     let edits = paths.map(|paths| paths.into_iter().map(Edit::delete).collect());
-    Ok(edits.map(|edits| Repair::new("snapshot-away", edits)))
+    Ok(edits.map(|edits| Repair::new(ids::REPAIR_SNAPSHOT_AWAY, edits)))
 }
 
 /// Returns a repair for the file or folder that stops startup. Only the first failure is addressed, because it may have caused the later
@@ -122,7 +123,7 @@ pub(super) fn repair_for_failed_startup(
     }
     let away = |path| vec![Edit::delete(path)];
     let (id, edits) = match layout::file_role(&path) {
-        _ if store.is_dir(&path) => ("folder-away", away(path)),
+        _ if store.is_dir(&path) => (ids::REPAIR_FOLDER_AWAY, away(path)),
         _ if store.get(&path).is_none() => return Ok(None),
         "segment" if is_segment => {
             // The batch has a valid checksum, but the broker still cannot read it.
@@ -131,23 +132,28 @@ pub(super) fn repair_for_failed_startup(
             if edits.is_empty() {
                 return Ok(None);
             }
-            ("batch-emptied", edits)
+            (ids::REPAIR_BATCH_EMPTIED, edits)
         }
         "segment" if let Some(edit) = rename_to_canonical_segment_name(store, policy, &path)? => {
-            ("name-right", vec![edit])
+            (ids::REPAIR_NAME_RIGHT, vec![edit])
         }
         "index" | "timeIndex" | "txnIndex" => {
             let siblings =
                 index_files(store).filter(|index| segment_stem(index) == segment_stem(&path));
             let edits = siblings.cloned().map(Edit::delete);
-            ("index-anew", edits.collect())
+            (ids::REPAIR_INDEX_ANEW, edits.collect())
         }
         "partitionMetadata" => match partition_metadata(store, &topic_ids(store)?, &path)? {
-            Some(bytes) => ("topic-id-back", vec![Edit::Create { path, bytes }]),
-            None => ("topic-id-away", away(path)),
+            Some(bytes) => (
+                ids::REPAIR_TOPIC_ID_BACK,
+                vec![Edit::Create { path, bytes }],
+            ),
+            None => (ids::REPAIR_TOPIC_ID_AWAY, away(path)),
         },
-        _ if path.as_str() == layout::LOG_START_OFFSETS => ("log-starts-away", away(path)),
-        _ => ("file-away", away(path)),
+        _ if path.as_str() == layout::LOG_START_OFFSETS => {
+            (ids::REPAIR_LOG_STARTS_AWAY, away(path))
+        }
+        _ => (ids::REPAIR_FILE_AWAY, away(path)),
     };
     Ok(Some(Repair::new(id, edits)))
 }
@@ -157,11 +163,11 @@ pub(super) fn repair_for_failed_startup(
 fn delete_metadata_log_for_refetch(request: &RecoveryOptions) -> Option<Repair> {
     let is_broker = request.settings.get("process.roles")?.trim() == "broker";
     let edits = vec![Edit::delete(StorePath::new(layout::METADATA_DIR))];
-    is_broker.then(|| Repair::new("metadata-anew", edits))
+    is_broker.then(|| Repair::new(ids::REPAIR_METADATA_ANEW, edits))
 }
 
 /// The ids of the repairs that overwrite lost records with filler batches. The repaired log then differs from its other replicas.
-pub(super) const FILLER_REPAIR_IDS: [&str; 2] = ["log-mended", "batch-emptied"];
+pub(super) const FILLER_REPAIR_IDS: [&str; 2] = [ids::REPAIR_LOG_MENDED, ids::REPAIR_BATCH_EMPTIED];
 
 /// Returns the repairs that may save records, the least invasive first.
 ///
@@ -213,10 +219,10 @@ pub(super) fn available_repairs(
         )?);
     }
     if !emptied.is_empty() {
-        remedies.push(Repair::new("batch-emptied", emptied));
+        remedies.push(Repair::new(ids::REPAIR_BATCH_EMPTIED, emptied));
     }
     if let Some(edit) = drop_invalid_log_starts(store, &repaired.ends)? {
-        remedies.push(Repair::new("log-start-right", vec![edit]));
+        remedies.push(Repair::new(ids::REPAIR_LOG_START_RIGHT, vec![edit]));
     }
     let read: BTreeSet<StorePath> = served_partitions(store, policy).collect();
     let is_read = |path: &StorePath| read.contains(&path.parent());
@@ -227,15 +233,15 @@ pub(super) fn available_repairs(
         }
     }
     if !renamed.is_empty() {
-        remedies.push(Repair::new("name-right", renamed));
+        remedies.push(Repair::new(ids::REPAIR_NAME_RIGHT, renamed));
     }
     if store.get(&flag).is_some() {
-        remedies.push(Repair::new("flag-away", vec![Edit::delete(flag)]));
+        remedies.push(Repair::new(ids::REPAIR_FLAG_AWAY, vec![Edit::delete(flag)]));
     }
     let indexes = index_files(store).filter(|path| is_read(path));
     let indexes: Vec<Edit> = indexes.cloned().map(Edit::delete).collect();
     if !indexes.is_empty() {
-        remedies.push(Repair::new("indexes-anew", indexes));
+        remedies.push(Repair::new(ids::REPAIR_INDEXES_ANEW, indexes));
     }
     Ok(remedies)
 }
@@ -338,9 +344,9 @@ fn repair_partitions(
         offsets.is_some_and(|offsets| offsets.contains(loss.slot.offset()))
     };
     let id = if has_lost {
-        "log-mended"
+        ids::REPAIR_LOG_MENDED
     } else {
-        "log-restored"
+        ids::REPAIR_LOG_RESTORED
     };
     let remedy = (!edits.is_empty()).then(|| Repair {
         restores: u64_of(damaged.iter().filter(is_restored).count()),
@@ -369,7 +375,7 @@ fn restore_topic_ids(store: &Store, policy: &ReleaseBehavior) -> Result<Option<R
         let bytes = partition_metadata(store, &ids, &path)?;
         edits.extend(bytes.map(|bytes| Edit::Create { path, bytes }));
     }
-    Ok((!edits.is_empty()).then(|| Repair::new("topic-id-back", edits)))
+    Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_TOPIC_ID_BACK, edits)))
 }
 
 /// Returns the topic id of each partition in the metadata log, by a name such as `orders-0`.

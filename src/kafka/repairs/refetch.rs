@@ -1,13 +1,14 @@
 //! Makes a follower fetch damaged records again by truncating its log, because a follower fetches only what follows its own log end.
 
 use crate::kafka::format::layout;
+use crate::kafka::ids;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::Repair;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
-const REPAIR_ID: &str = "refetch-partitions";
+const REPAIR_ID: &str = ids::REPAIR_REFETCH_PARTITIONS;
 
 /// Truncates each partition at its first damaged record. `damaged` holds the damaged records that startup would keep on followers.
 pub(super) fn truncate_at_first_damage<'l>(

@@ -3,11 +3,11 @@
 //! Each broker's analysis decides whether its startup would read the absent files.
 
 use crate::facts;
-use crate::recovery::{Finding, Location, Outcome, Severity};
+use crate::recovery::{Finding, Location, Outcome, Severity, ids};
 use crate::store::StorePath;
 
-const COPY: &str = "partial-copy";
-const PERHAPS: &str = "partial-perhaps";
+const COPY: &str = ids::PARTIAL_COPY;
+const PERHAPS: &str = ids::PARTIAL_PERHAPS;
 
 /// What the remaining files of a log show about why its older files are absent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,6 +7,7 @@ use super::effects::StartupSideEffects;
 use super::losses::{Loss, LossCount};
 use crate::recovery::edit::Edit;
 use crate::recovery::finding::Finding;
+use crate::recovery::ids;
 use crate::recovery::replay::trace::LogLine;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
@@ -105,19 +106,19 @@ impl ManualPrerequisite {
 pub const NEVER_READY: &str = "ready";
 
 /// The ID of the repair that copies damaged ranges from another node.
-pub(crate) const FROM_REPLICA: &str = "from-replica";
+pub(crate) const FROM_REPLICA: &str = ids::REPAIR_FROM_REPLICA;
 
 /// The id of the note that a plan writes fillers, although the node may have a replica with the original messages.
-pub(crate) const ONLY_WITHOUT_REPLICAS: &str = "plan-only-without-replicas";
+pub(crate) const ONLY_WITHOUT_REPLICAS: &str = ids::PLAN_ONLY_WITHOUT_REPLICAS;
 
 /// The id of the note that startup truncates the cluster's metadata, and fetches it again from other nodes.
-pub(crate) const NEEDS_CONTROLLERS: &str = "plan-needs-controllers";
+pub(crate) const NEEDS_CONTROLLERS: &str = ids::PLAN_NEEDS_CONTROLLERS;
 
 /// The id of the note that the node is the only in-sync replica of a log that loses records.
-pub(crate) const MUST_LEAD: &str = "plan-must-lead";
+pub(crate) const MUST_LEAD: &str = ids::PLAN_MUST_LEAD;
 
 /// The id of the repair that restores files which the other replicas are known to lack.
-pub(crate) const FROM_BACKUP: &str = "restore-backup";
+pub(crate) const FROM_BACKUP: &str = ids::REPAIR_RESTORE_BACKUP;
 
 impl Plan {
     /// Yields the edits of all repairs in order.

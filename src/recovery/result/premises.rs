@@ -5,22 +5,23 @@ use super::outcome::{BrokerUsed, EndKind, Outcome};
 use super::plan::Plan;
 use crate::facts;
 use crate::recovery::finding::{Finding, Severity};
+use crate::recovery::ids;
 use crate::recovery::replay::fact::Fact;
 use crate::recovery::versions::release::VersionSource;
 
 /// The ids of the limiting findings that mean that files are missing from the input or cannot be read. The other limiting findings concern
 /// features that are not simulated.
 const INCOMPLETE_INPUT: [&str; 10] = [
-    "k-directories-missing",
-    "k-directory-unknown",
-    "k-metadata-elsewhere",
-    "log-elsewhere",
-    "log-root-missing",
-    "losses-unread",
-    "parts-missing",
-    "possibly-linked",
-    "read-failed",
-    "several-stores",
+    ids::K_DIRECTORIES_MISSING,
+    ids::K_DIRECTORY_UNKNOWN,
+    ids::K_METADATA_ELSEWHERE,
+    ids::LOG_ELSEWHERE,
+    ids::LOG_ROOT_MISSING,
+    ids::LOSSES_UNREAD,
+    ids::PARTS_MISSING,
+    ids::POSSIBLY_LINKED,
+    ids::READ_FAILED,
+    ids::SEVERAL_STORES,
 ];
 
 /// Returns true if the finding says that files are missing from the input or cannot be read.

@@ -28,15 +28,16 @@ use crate::recovery::result::losses::{Loss, LossCount, LossFate};
 use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS, Repair};
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Finding, Progress, Severity};
+use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Pairs the id of each finding about missing log data with the action to take before startup. A follower needs no action, because it
 /// fetches the data again from another replica.
 const MISSING_DATA_PREREQUISITES: &[(&str, AdvisedAction)] = &[
-    ("hazard-queues-destroyed", AdvisedAction::Restore),
-    ("log-hole", AdvisedAction::Restore),
-    ("dledger-short", AdvisedAction::Restore),
+    (ids::HAZARD_QUEUES_DESTROYED, AdvisedAction::Restore),
+    (ids::LOG_HOLE, AdvisedAction::Restore),
+    (ids::DLEDGER_SHORT, AdvisedAction::Restore),
 ];
 
 /// Pairs the id of each finding about the node's own files with the action that the operator must take, because a repair plan cannot fix
@@ -44,12 +45,12 @@ const MISSING_DATA_PREREQUISITES: &[(&str, AdvisedAction)] = &[
 const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     (MIXED_OWNERS, AdvisedAction::Configure),
     (UNSAVED_STATE, AdvisedAction::Configure),
-    ("compaction-cut", AdvisedAction::Restore),
-    ("compaction-passed-by", AdvisedAction::Restore),
-    ("clean-up-forced", AdvisedAction::Configure),
-    ("clean-up-disk", AdvisedAction::Configure),
+    (ids::COMPACTION_CUT, AdvisedAction::Restore),
+    (ids::COMPACTION_PASSED_BY, AdvisedAction::Restore),
+    (ids::CLEAN_UP_FORCED, AdvisedAction::Configure),
+    (ids::CLEAN_UP_DISK, AdvisedAction::Configure),
     (premises::WRITE_LIMIT, AdvisedAction::Configure),
-    ("positions-disk-was-full", AdvisedAction::Configure),
+    (ids::POSITIONS_DISK_WAS_FULL, AdvisedAction::Configure),
 ];
 
 /// Pairs the id of each finding about consumers with the action that the operator must take, because a repair plan cannot fix the problem.
@@ -57,23 +58,23 @@ const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
 const CONSUMER_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     (timer::DANGLING_SLOTS, AdvisedAction::Restore),
     (offset_resets::QUEUES_MISSING, AdvisedAction::Restore),
-    ("positions-unread-goes", AdvisedAction::Configure),
-    ("positions-none", AdvisedAction::Restore),
-    ("positions-topics-gone", AdvisedAction::Restore),
-    ("positions-file-damaged", AdvisedAction::Restore),
-    ("positions-old", AdvisedAction::Restore),
-    ("positions-delayed-twice", AdvisedAction::Start),
-    ("hazard-delivered-again", AdvisedAction::Restore),
-    ("positions-backup", AdvisedAction::Start),
-    ("positions-backup-uncounted", AdvisedAction::Start),
-    ("delay-offset-stuck", AdvisedAction::Start),
-    ("positions-topic-gone", AdvisedAction::Start),
-    ("positions-queues-hidden", AdvisedAction::Start),
-    ("positions-unconfirmed", AdvisedAction::Start),
-    ("positions-beyond-again", AdvisedAction::Start),
-    ("positions-beyond", AdvisedAction::Start),
-    ("positions-dispatch-stood-still", AdvisedAction::Start),
-    ("clean-up-old", AdvisedAction::Start),
+    (ids::POSITIONS_UNREAD_GOES, AdvisedAction::Configure),
+    (ids::POSITIONS_NONE, AdvisedAction::Restore),
+    (ids::POSITIONS_TOPICS_GONE, AdvisedAction::Restore),
+    (ids::POSITIONS_FILE_DAMAGED, AdvisedAction::Restore),
+    (ids::POSITIONS_OLD, AdvisedAction::Restore),
+    (ids::POSITIONS_DELAYED_TWICE, AdvisedAction::Start),
+    (ids::HAZARD_DELIVERED_AGAIN, AdvisedAction::Restore),
+    (ids::POSITIONS_BACKUP, AdvisedAction::Start),
+    (ids::POSITIONS_BACKUP_UNCOUNTED, AdvisedAction::Start),
+    (ids::DELAY_OFFSET_STUCK, AdvisedAction::Start),
+    (ids::POSITIONS_TOPIC_GONE, AdvisedAction::Start),
+    (ids::POSITIONS_QUEUES_HIDDEN, AdvisedAction::Start),
+    (ids::POSITIONS_UNCONFIRMED, AdvisedAction::Start),
+    (ids::POSITIONS_BEYOND_AGAIN, AdvisedAction::Start),
+    (ids::POSITIONS_BEYOND, AdvisedAction::Start),
+    (ids::POSITIONS_DISPATCH_STOOD_STILL, AdvisedAction::Start),
+    (ids::CLEAN_UP_OLD, AdvisedAction::Start),
 ];
 
 /// The [`StartupImpactAnalyzer`] for RocketMQ stores.
@@ -197,7 +198,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             .filter(|_| replication != ReplicationRole::Follower || count.lost() > count.refetched);
         let note = match replication {
             ReplicationRole::Follower if count.refetched > 0 || is_short || truncates => {
-                Some("plan-needs-master")
+                Some(ids::PLAN_NEEDS_MASTER)
             }
             ReplicationRole::Unknown if has_filler => Some(ONLY_WITHOUT_REPLICAS),
             ReplicationRole::Elected if has_filler && edited.replicas.is_empty() => {
@@ -206,7 +207,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             ReplicationRole::Unknown
                 if truncates && count.lost() > 0 && trial.remedies.is_empty() =>
             {
-                Some("plan-if-slave")
+                Some(ids::PLAN_IF_SLAVE)
             }
             _ => None,
         };

@@ -9,12 +9,13 @@ use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Finding, Severity};
 use crate::rocketmq::contents::inspect::options_of;
 use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
 use crate::rocketmq::open::replication;
 use crate::rocketmq::options::{FLUSH_TYPE, SYNC_FLUSH};
 use crate::store::Store;
 
 /// The id of the finding that the broker will refuse new messages, because its disk is too full.
-pub(super) const WRITE_LIMIT: &str = "disk-write-limit";
+pub(super) const WRITE_LIMIT: &str = ids::DISK_WRITE_LIMIT;
 
 /// The default of `diskSpaceWarningLevelRatio` in percent, which is also its highest value. Source: `CleanCommitLogService#isSpaceToDelete`.
 const WRITE_LIMIT_PERCENT: u64 = 90;

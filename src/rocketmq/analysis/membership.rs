@@ -10,6 +10,7 @@ use crate::recovery::versions::release::ReleaseRuleSet as _;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::broker_identity::BrokerIdentity;
 use crate::rocketmq::format::layout::{EPOCHS, IDENTITY};
+use crate::rocketmq::ids;
 use crate::rocketmq::release::{ConfirmOffset, SupportedRelease};
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::metadata::membership::{
@@ -48,7 +49,7 @@ fn epoch_finding(broker: &StartupContext<'_>) -> Result<Option<Finding>, ReadErr
         )
     };
     let Some((epoch, start)) = epochs.last() else {
-        let finding = (end > 0).then(|| warning("member-epochs-none", facts! {}));
+        let finding = (end > 0).then(|| warning(ids::MEMBER_EPOCHS_NONE, facts! {}));
         return Ok(finding);
     };
     // The last epoch may begin at or after the end of the log. No warning is needed if messages are waiting for dispatch, because the
@@ -57,19 +58,24 @@ fn epoch_finding(broker: &StartupContext<'_>) -> Result<Option<Finding>, ReadErr
     let waits = waited.is_some_and(|(from, end)| from < end);
     if start >= end && !waits {
         let facts = facts! { epoch = epoch, start = start, end = end };
-        return Ok(Some(warning("member-epoch-unwritten", facts)));
+        return Ok(Some(warning(ids::MEMBER_EPOCH_UNWRITTEN, facts)));
     }
     let is_backup = from.filter(|from| *from != path);
     Ok(is_backup.map(|from| {
         let facts = facts! { path = &path, taken = &from, epoch = epoch };
-        warning("member-epochs-backup", facts)
+        warning(ids::MEMBER_EPOCHS_BACKUP, facts)
     }))
 }
 
 /// Builds the finding for an epoch file that stops the broker from starting, although the store itself may be healthy.
 fn invalid_epoch_file_finding(place: Location) -> Finding {
     let facts = facts! { path = &place.file };
-    let mut finding = Finding::new("member-epochs-stop", Severity::Warning, Some(place), facts);
+    let mut finding = Finding::new(
+        ids::MEMBER_EPOCHS_STOP,
+        Severity::Warning,
+        Some(place),
+        facts,
+    );
     let names = SupportedRelease::PROVED.iter();
     let names = names.filter(|release| release.policy().confirm_offset != ConfirmOffset::NotKept);
     finding.hazard = Some(Hazard {
@@ -83,14 +89,16 @@ fn invalid_epoch_file_finding(place: Location) -> Finding {
 fn identity_finding(broker: &StartupContext<'_>) -> Result<Option<Finding>, ReadError> {
     let [own, temporary] = IDENTITY.map(StorePath::new);
     Ok(match read_identity(broker.store)? {
-        RegistrationState::Has(identity) => Some(broker_id_finding("member-id", &own, identity)),
-        RegistrationState::Applies(identity) => {
-            Some(broker_id_finding("member-id-applied", &temporary, identity))
-        }
+        RegistrationState::Has(identity) => Some(broker_id_finding(ids::MEMBER_ID, &own, identity)),
+        RegistrationState::Applies(identity) => Some(broker_id_finding(
+            ids::MEMBER_ID_APPLIED,
+            &temporary,
+            identity,
+        )),
         // A node with an empty log is new, so it is expected to have no identity.
         RegistrationState::Asks => (broker.log.max_offset() > 0).then(|| {
             let place = Some(Location::whole(&own, 0));
-            Finding::new("member-id-new", Severity::Warning, place, facts! {})
+            Finding::new(ids::MEMBER_ID_NEW, Severity::Warning, place, facts! {})
         }),
     })
 }

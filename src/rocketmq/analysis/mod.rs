@@ -42,6 +42,7 @@ use crate::recovery::result::outcome::{
 };
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity};
+use crate::rocketmq::ids;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -228,9 +229,9 @@ fn ignored_setting_and_file_findings(
 fn ignored_setting_finding(key: &str) -> Finding {
     let facts = facts! { key = Fact::one_of(&options::UNSIMULATED_SETTINGS, key) };
     if options::UNSIMULATED_SETTINGS.contains(&key) {
-        Finding::new("setting-not-followed", Severity::Warning, None, facts).limiting()
+        Finding::new(ids::SETTING_NOT_FOLLOWED, Severity::Warning, None, facts).limiting()
     } else {
-        Finding::new("setting-ignored", Severity::Info, None, facts)
+        Finding::new(ids::SETTING_IGNORED, Severity::Info, None, facts)
     }
 }
 
@@ -241,9 +242,9 @@ fn unknown_or_empty_file_finding(
 ) -> Option<Finding> {
     let size = store.get(path).map_or(0, |file| file.size());
     let (id, severity) = match role {
-        FileRole::Other => ("file-unknown", Severity::Info),
+        FileRole::Other => (ids::FILE_UNKNOWN, Severity::Info),
         FileRole::Abort | FileRole::Lock | FileRole::Beside(_) => return None,
-        _ if size == 0 && !may_be_empty_in_rocksdb(path) => ("zero-length", Severity::Warning),
+        _ if size == 0 && !may_be_empty_in_rocksdb(path) => (ids::ZERO_LENGTH, Severity::Warning),
         _ => return None,
     };
     let place = Location::whole(path, size);
@@ -297,12 +298,13 @@ impl StartupContext<'_> {
         if self.supported_dledger_dir().is_none() {
             return;
         }
-        findings.retain(|finding| finding.id != "beside-dledger");
+        findings.retain(|finding| finding.id != ids::BESIDE_DLEDGER);
         // Warn about 5.2: it is simulated like 5.3.0, but the real 5.2 recovers a DLedger log differently after a crash.
         let is_5_2 = release.is_since("5.2.0") && !release.is_since("5.3.0");
         if is_5_2 && self.observations.last_exit_ok == Some(false) {
-            findings
-                .push(Finding::new("dledger-5-2", Severity::Warning, None, facts! {}).limiting());
+            findings.push(
+                Finding::new(ids::DLEDGER_5_2, Severity::Warning, None, facts! {}).limiting(),
+            );
         }
     }
 

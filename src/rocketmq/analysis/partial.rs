@@ -9,6 +9,7 @@ use crate::recovery::replay::map::LaneKind;
 use crate::recovery::result::partial_log::MissingLogFilesCause;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
 use crate::rocketmq::release::{CleanShutdownScanStart, ReputStart};
 use crate::rocketmq::startup::queues::consume_queues::first_log_offset;
 use crate::rocketmq::startup::recover::RecoveryMode;
@@ -59,14 +60,14 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         }
         let read = [
             self.missing_files_in_scan(),
-            ("partial-dispatched", self.missing_files_in_dispatch()),
+            (ids::PARTIAL_DISPATCHED, self.missing_files_in_dispatch()),
         ];
         let read = read.into_iter().filter(|(_, files)| *files > 0);
         let mut findings: Vec<_> = read
             .map(|(id, files)| self.missing_files_finding(id, files.min(all)))
             .collect();
         if findings.is_empty() {
-            return vec![self.missing_files_finding("partial-unread", all)];
+            return vec![self.missing_files_finding(ids::PARTIAL_UNREAD, all)];
         }
         let cause = self.cause_of_missing_files();
         let mut limit = cause.limit(&self.dir);
@@ -88,8 +89,8 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         let StartupContext { scan, options, .. } = self.broker;
         let normal_start = options.release.policy().normal_start;
         let to_queues = self.count_missing_files_from(self.broker.observations.queues_max);
-        let exactly = |files| ("partial-scanned", files);
-        let at_most = |files| ("partial-searched", files);
+        let exactly = |files| (ids::PARTIAL_SCANNED, files);
+        let at_most = |files| (ids::PARTIAL_SEARCHED, files);
         // After a clean shutdown the broker starts its scan at the oldest file without testing that file. If older files existed, the
         // broker would test it. Work out whether it would pass, because the older files would then not be read.
         let first_would_match = scan.mode == Some(RecoveryMode::Normal)
@@ -199,7 +200,7 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
             let path = first.path.parent().join(&name);
             let place = Some(Location::missing(&path));
             Some(Finding::new(
-                "partial-queue",
+                ids::PARTIAL_QUEUE,
                 Severity::Info,
                 place,
                 facts! { path = &path },

@@ -23,6 +23,7 @@ use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::index_file::read_header;
 use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
 use crate::rocketmq::options::{Options, is_hour_list};
 use crate::rocketmq::release::Release;
 use crate::store::{DiskUsage, ReadAt, ReadError, Store};
@@ -169,18 +170,18 @@ fn simulate_retention(
     simulation.delete_index_files(at_once, all)?;
     if let Some(disk) = original.disk().filter(|_| at_once > 0) {
         let finding =
-            simulation.log_deletion_finding("clean-up-disk", 0, at_once, disk.percent())?;
+            simulation.log_deletion_finding(ids::CLEAN_UP_DISK, 0, at_once, disk.percent())?;
         simulation
             .forecast
             .add_finding(finding, all_expired || at_once > expired);
     }
     if let Some(disk) = original.disk().filter(|_| all > expired.max(at_once)) {
         let finding =
-            simulation.log_deletion_finding("clean-up-forced", at_once, all, disk.percent())?;
+            simulation.log_deletion_finding(ids::CLEAN_UP_FORCED, at_once, all, disk.percent())?;
         simulation.forecast.add_finding(finding, true);
     }
     if expired > at_once {
-        let finding = simulation.log_deletion_finding("clean-up-old", at_once, expired, 0)?;
+        let finding = simulation.log_deletion_finding(ids::CLEAN_UP_OLD, at_once, expired, 0)?;
         simulation.forecast.add_finding(finding, all_expired);
     }
     let first_kept = running.memory.log.files.get(expired);
@@ -197,12 +198,12 @@ fn simulate_retention(
         let path = running.disk.path(file.file);
         let facts = facts! { path = &path, time = time };
         let place = Some(Location::whole(&path, 0));
-        let finding = Finding::new("retention-blocked", Severity::Warning, place, facts);
+        let finding = Finding::new(ids::RETENTION_BLOCKED, Severity::Warning, place, facts);
         simulation.forecast.add_finding(finding, false);
     }
     let by_messages = simulation.ages.count_expired_by_messages(at);
     if by_messages > all {
-        let finding = simulation.log_deletion_finding("clean-up-copied", 0, by_messages, 0)?;
+        let finding = simulation.log_deletion_finding(ids::CLEAN_UP_COPIED, 0, by_messages, 0)?;
         simulation.forecast.add_finding(finding, false);
     }
     Ok(simulation.forecast)

@@ -6,6 +6,7 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::replay::rule::StepKind;
 use crate::recovery::replay::trace::{Change, LaneMove, Step};
 use crate::recovery::{Finding, Location, Outcome, Severity};
+use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 
 /// Returns the findings of the check and of the recovery together, the most severe first.
@@ -51,7 +52,7 @@ fn startup_blocking_file_finding(outcome: &Outcome) -> Option<Finding> {
     let place = step.place.clone().filter(|_| is_blocking)?;
     let facts = facts! { path = &place.file };
     Some(Finding::new(
-        "file-stops-start",
+        ids::FILE_STOPS_START,
         Severity::Error,
         Some(place),
         facts,
@@ -96,7 +97,11 @@ fn step_depends_on_location(step: &Step, place: &Location) -> bool {
 fn is_about_entire_queue_or_index(finding: &Finding) -> bool {
     matches!(
         finding.id.as_str(),
-        "queue-behind" | "queue-missing" | "index-behind" | "unit-ahead" | "entry-ahead"
+        ids::QUEUE_BEHIND
+            | ids::QUEUE_MISSING
+            | ids::INDEX_BEHIND
+            | ids::UNIT_AHEAD
+            | ids::ENTRY_AHEAD
     )
 }
 

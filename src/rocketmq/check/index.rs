@@ -14,6 +14,7 @@ use crate::recovery::{Location, Severity};
 use crate::rocketmq::format::index_file::{self, ENTRY, HEADER, IndexEntry, IndexHeader, SLOT};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, Transaction};
+use crate::rocketmq::ids;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 
 /// Checks the index entries, in step with the scan of the log.
@@ -105,7 +106,7 @@ impl<'s> IndexChecker<'s> {
             if data.size() < HEADER {
                 if data.size() > 0 {
                     notes.add(
-                        "index-header",
+                        ids::INDEX_HEADER,
                         Severity::Warning,
                         Location::whole(path, data.size()),
                         facts! { path = path, found = data.size() },
@@ -130,7 +131,7 @@ impl<'s> IndexChecker<'s> {
             let limit = max_entries.min(long_of(capacity));
             if count > limit || header.begin_phy_offset > header.end_phy_offset {
                 notes.add(
-                    "index-header",
+                    ids::INDEX_HEADER,
                     Severity::Warning,
                     Location::before(path, 0, HEADER),
                     facts! { path = path, found = count },
@@ -149,7 +150,7 @@ impl<'s> IndexChecker<'s> {
             && context.store.get(&layout::lock_file()).is_some();
         if files.is_empty() && context.options.message_index_enable && !expects_full_index {
             notes.add(
-                "index-none",
+                ids::INDEX_NONE,
                 Severity::Info,
                 Location::missing(&dir),
                 facts! { path = &dir },
@@ -249,7 +250,7 @@ impl<'s> IndexChecker<'s> {
         let Some(newest) = newest else {
             let facts = facts! { path = &file.path, number = number };
             notes.add(
-                "entry-garbage",
+                ids::ENTRY_GARBAGE,
                 Severity::Error,
                 file.entry_location(number),
                 facts,
@@ -260,9 +261,9 @@ impl<'s> IndexChecker<'s> {
         if entry.prev_index != expected {
             let forward = i64::from(entry.prev_index) >= number;
             let id = if forward {
-                "chain-loop"
+                ids::CHAIN_LOOP
             } else {
-                "chain-broken"
+                ids::CHAIN_BROKEN
             };
             let place = file.entry_location(number);
             notes.add(
@@ -290,7 +291,7 @@ impl<'s> IndexChecker<'s> {
         };
         if self.expired > 0 {
             notes.add(
-                "entries-expired",
+                ids::ENTRIES_EXPIRED,
                 Severity::Info,
                 Location::before(
                     &file.path,
@@ -313,7 +314,7 @@ impl<'s> IndexChecker<'s> {
                 i64::from(found) >= file.end && file.end < i64::from(file.header.index_count);
             if found != *expected && !is_beyond {
                 notes.add(
-                    "slot-wrong",
+                    ids::SLOT_WRONG,
                     Severity::Error,
                     Location::before(&file.path, at, SLOT),
                     facts! { path = &file.path, slot = slot, found = found, expected = *expected },
@@ -375,7 +376,7 @@ impl<'s> IndexChecker<'s> {
             self.unindexed = self.unindexed.saturating_add(1);
         } else {
             notes.add(
-                "entry-missing",
+                ids::ENTRY_MISSING,
                 Severity::Warning,
                 message.place(),
                 facts! { offset = message.offset, keys = wanted.len() },
@@ -407,14 +408,14 @@ impl<'s> IndexChecker<'s> {
         };
         let is_here = entry.phy_offset == current.offset;
         let (id, severity) = if is_here && message::is_repair_filler(current.request.sys_flag) {
-            ("entry-stand-in", Severity::Error)
+            (ids::ENTRY_STAND_IN, Severity::Error)
         } else if is_here {
-            ("entry-wrong-key", Severity::Error)
+            (ids::ENTRY_WRONG_KEY, Severity::Error)
         } else if entry.phy_offset < self.last_offset {
             facts.insert("before".into(), self.last_offset.into());
-            ("entry-out-of-order", Severity::Warning)
+            (ids::ENTRY_OUT_OF_ORDER, Severity::Warning)
         } else {
-            ("entry-dangling", Severity::Error)
+            (ids::ENTRY_DANGLING, Severity::Error)
         };
         notes.add(id, severity, file.entry_location(self.next), facts);
     }
@@ -424,9 +425,9 @@ impl<'s> IndexChecker<'s> {
             let inside = entry.phy_offset < self.log_end && entry.phy_offset >= 0;
             notes.add(
                 if inside {
-                    "entry-dangling"
+                    ids::ENTRY_DANGLING
                 } else {
-                    "entry-ahead"
+                    ids::ENTRY_AHEAD
                 },
                 Severity::Error,
                 file.entry_location(self.next),
@@ -450,13 +451,13 @@ impl<'s> IndexChecker<'s> {
         if let Some((messages, first)) = self.uncovered {
             let place = Location::whole(&layout::index_dir(), 0);
             let facts = facts! { messages = messages, first = first };
-            notes.add("index-lost", Severity::Warning, place, facts);
+            notes.add(ids::INDEX_LOST, Severity::Warning, place, facts);
         }
         if self.unindexed > 0
             && let Some(last) = self.files.last()
         {
             notes.add(
-                "index-behind",
+                ids::INDEX_BEHIND,
                 Severity::Warning,
                 Location::before(&last.path, last.entry_at(last.end), 0),
                 facts! { messages = self.unindexed, first = self.first_unindexed },
@@ -479,7 +480,7 @@ const MAX_SLOTS: u64 = 64 << 20;
 
 fn report_empty_file(file: &IndexFile<'_>, notes: &mut FindingCollector) {
     notes.add(
-        "index-empty",
+        ids::INDEX_EMPTY,
         Severity::Info,
         Location::before(&file.path, 36, 4),
         facts! { path = &file.path, found = file.header.index_count },

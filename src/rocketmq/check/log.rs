@@ -16,6 +16,7 @@ use crate::recovery::{Fact, Facts, Location, Severity};
 use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message;
+use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::check_message::{
     BrokerCopyBufferSize, InvalidRecord, NeedMore, RecordCheckOptions, RecordCheckResult,
@@ -118,7 +119,7 @@ impl LogChecker<'_, '_> {
             .map_or(0, |data| data.size());
         if found != pos_of(expected) {
             self.notes.add(
-                "log-length",
+                ids::LOG_LENGTH,
                 Severity::Error,
                 Location::whole(&file.path, found),
                 facts! { path = &file.path, found = found, expected = expected },
@@ -131,14 +132,14 @@ impl LogChecker<'_, '_> {
         if next.start > end {
             let missing = file.path.parent().join(&layout::file_name(end));
             self.notes.add(
-                "log-hole",
+                ids::LOG_HOLE,
                 Severity::Warning,
                 Location::missing(&missing),
                 facts! { path = &missing, from = end, to = next.start },
             );
         } else {
             self.notes.add(
-                "log-overlap",
+                ids::LOG_OVERLAP,
                 Severity::Error,
                 Location::before(&next.path, 0, 0),
                 facts! { path = &next.path, before = &file.path, end = end },
@@ -287,7 +288,7 @@ impl LogChecker<'_, '_> {
     /// `physicalOffset` and no queue entry. Recovery accepts it as a valid message.
     fn report_adjacent_stale_record(&mut self, message: &LogMessage<'_>) {
         self.notes.add(
-            "stale-in-line",
+            ids::STALE_IN_LINE,
             Severity::Error,
             message.place(),
             facts! {
@@ -305,8 +306,8 @@ impl LogChecker<'_, '_> {
         let place = Location::before(&file.path, invalid.from, bytes);
         let mut facts = facts! { path = &file.path, offset = offset, bytes = bytes };
         let id = match &invalid.reason {
-            InvalidReason::Zeros => "log-zeros",
-            InvalidReason::Blank => "log-blank",
+            InvalidReason::Zeros => ids::LOG_ZEROS,
+            InvalidReason::Blank => ids::LOG_BLANK,
             InvalidReason::Bad(bad) => {
                 let (id, more) = describe_rejection(&bad.reject);
                 facts.extend(more);
@@ -337,7 +338,7 @@ impl LogChecker<'_, '_> {
             if is_leftover {
                 let end = end_of_data_before(data, invalid.from, size)?;
                 self.notes.add(
-                    "log-rest",
+                    ids::LOG_REST,
                     Severity::Info,
                     Location::before(&file.path, invalid.from, end.saturating_sub(invalid.from)),
                     facts! { offset = offset, bytes = end.saturating_sub(invalid.from) },
@@ -361,7 +362,7 @@ impl LogChecker<'_, '_> {
                 Severity::Warning
             };
             self.notes.add(
-                "stale-records",
+                ids::STALE_RECORDS,
                 severity,
                 Location::before(&file.path, stale.from, stale.to.saturating_sub(stale.from)),
                 facts! {
@@ -389,7 +390,7 @@ impl LogChecker<'_, '_> {
                     Severity::Warning
                 };
                 self.notes.add(
-                    "bytes-behind-end",
+                    ids::BYTES_BEHIND_END,
                     severity,
                     Location::before(&file.path, first, bytes),
                     facts! {
@@ -408,7 +409,7 @@ impl LogChecker<'_, '_> {
         let request = message.request;
         if request.commit_log_offset != message.offset {
             self.notes.add(
-                "physical-offset",
+                ids::PHYSICAL_OFFSET,
                 Severity::Error,
                 Location::before(message.path, message.at.saturating_add(28), 8),
                 facts! { offset = message.offset, found = request.commit_log_offset },
@@ -442,7 +443,7 @@ impl LogChecker<'_, '_> {
         };
         if let Some((field, at, len)) = torn {
             self.notes.add(
-                "header-torn",
+                ids::HEADER_TORN,
                 Severity::Warning,
                 Location::before(message.path, message.at.saturating_add(at), len),
                 facts! { offset = message.offset, field = field },
@@ -452,7 +453,7 @@ impl LogChecker<'_, '_> {
             let start = message.size().saturating_sub(u64_of(properties.len()));
             let at = message.at.saturating_add(start).saturating_add(zeros.0);
             self.notes.add(
-                "properties-torn",
+                ids::PROPERTIES_TORN,
                 Severity::Warning,
                 Location::before(message.path, at, zeros.1),
                 facts! { offset = message.offset, zeros = zeros.1, length = properties.len() },
@@ -465,7 +466,7 @@ impl LogChecker<'_, '_> {
         let uncovered = seen.message_bytes.saturating_sub(seen.covered_bytes);
         if let Some(first) = first.filter(|_| uncovered > 0) {
             self.notes.add(
-                "not-covered",
+                ids::NOT_COVERED,
                 Severity::Info,
                 Location::before(&first.path, 0, 0),
                 facts! {
@@ -536,37 +537,43 @@ fn first_zero_and_zero_count(properties: &[u8]) -> Option<(u64, u64)> {
 fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
     match reject {
         RejectReason::BodyCrc { stored, computed } => (
-            "record-crc",
+            ids::RECORD_CRC,
             facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) },
         ),
-        RejectReason::Magic { found } => ("record-magic", facts! { found = Fact::content(*found) }),
+        RejectReason::Magic { found } => {
+            (ids::RECORD_MAGIC, facts! { found = Fact::content(*found) })
+        }
         RejectReason::Lengths {
             total_size, sum, ..
-        } => ("record-lengths", facts! { total = *total_size, sum = *sum }),
+        } => (
+            ids::RECORD_LENGTHS,
+            facts! { total = *total_size, sum = *sum },
+        ),
         RejectReason::NegativeSize { stored }
         | RejectReason::NegativeFirst { stored }
-        | RejectReason::HugeSize { stored } => ("record-size", facts! { stored = *stored }),
+        | RejectReason::HugeSize { stored } => (ids::RECORD_SIZE, facts! { stored = *stored }),
         RejectReason::Part { name, len, .. } => {
-            ("record-part", facts! { part = *name, len = *len })
+            (ids::RECORD_PART, facts! { part = *name, len = *len })
         }
-        RejectReason::DelayLevel { text } => ("record-delay", facts! { length = text.len() }),
+        RejectReason::DelayLevel { text } => (ids::RECORD_DELAY, facts! { length = text.len() }),
         // These three reasons cannot occur here. The first two come from checks that only recovery enables, and `check_file` handles
         // unwritten bytes before it calls this function.
         RejectReason::DupInfo { .. }
         | RejectReason::OffsetField { .. }
-        | RejectReason::NothingWritten => ("log-zeros", Facts::new()),
+        | RejectReason::NothingWritten => (ids::LOG_ZEROS, Facts::new()),
         RejectReason::PropertyCrc { stored, computed } => (
-            "record-crc",
+            ids::RECORD_CRC,
             facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) },
         ),
         RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
-            ("record-crc-missing", Facts::new())
+            (ids::RECORD_CRC_MISSING, Facts::new())
         }
-        RejectReason::InnerBatch { name, text } => {
-            ("record-batch", facts! { part = *name, length = text.len() })
-        }
+        RejectReason::InnerBatch { name, text } => (
+            ids::RECORD_BATCH,
+            facts! { part = *name, length = text.len() },
+        ),
         RejectReason::BeyondFile { need, left } | RejectReason::Underflow { need, left } => {
-            ("record-cut", facts! { need = *need, left = *left })
+            (ids::RECORD_CUT, facts! { need = *need, left = *left })
         }
     }
 }

@@ -29,6 +29,7 @@ use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::result::check_report::{CheckReport, CheckTotals};
 use crate::recovery::{Fact, Location, Outcome, Progress, Severity};
+use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 use index::IndexChecker;
 use units::QueueChecker;
@@ -141,8 +142,8 @@ fn report_dledger_and_compaction_errors(outcome: &Outcome, notes: &mut FindingCo
     });
     for step in ends {
         let id = match step.rule.split_once('.') {
-            Some(("dledger", _)) => "dledger-stops",
-            Some(("compaction", _)) => "compaction-stops",
+            Some(("dledger", _)) => ids::DLEDGER_STOPS,
+            Some(("compaction", _)) => ids::COMPACTION_STOPS,
             _ => continue,
         };
         if let Some(place) = step.place.clone() {

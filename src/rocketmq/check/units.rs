@@ -17,6 +17,7 @@ use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::queue_ext;
+use crate::rocketmq::ids;
 use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::store::find::end_of_data;
@@ -223,7 +224,7 @@ impl<'s> QueueChecker<'s> {
                 id: message.request.queue_id,
             };
             notes.add(
-                "queue-missing",
+                ids::QUEUE_MISSING,
                 Severity::Warning,
                 message.place(),
                 facts! { queue = message.queue_label_fact(), offset = message.offset },
@@ -248,9 +249,9 @@ impl<'s> QueueChecker<'s> {
             let expected = last.saturating_add(1);
             if number != expected {
                 let id = if number > expected {
-                    "queue-offset-gap"
+                    ids::QUEUE_OFFSET_GAP
                 } else {
-                    "queue-offset-back"
+                    ids::QUEUE_OFFSET_BACK
                 };
                 notes.add(
                     id,
@@ -271,7 +272,7 @@ impl<'s> QueueChecker<'s> {
         let first = queue.files.first().map_or(0, |file| file.start);
         if number.saturating_mul(long_of(UNIT_U64)) < first {
             notes.add(
-                "queue-front-missing",
+                ids::QUEUE_FRONT_MISSING,
                 Severity::Warning,
                 message.place(),
                 facts! { queue = message.queue_label_fact(), offset = message.offset, number = number },
@@ -298,7 +299,7 @@ impl<'s> QueueChecker<'s> {
         for queue in &mut self.queues {
             if let Some(lag) = &queue.lag {
                 notes.add(
-                    "queue-behind",
+                    ids::QUEUE_BEHIND,
                     Severity::Warning,
                     lag.place.clone(),
                     facts! {
@@ -341,7 +342,7 @@ impl<'s> CheckedQueue<'s> {
             let found = file.data.size();
             if found != pos_of(expected) {
                 notes.add(
-                    "queue-length",
+                    ids::QUEUE_LENGTH,
                     Severity::Error,
                     Location::whole(&file.path, found),
                     facts! { path = &file.path, found = found, expected = expected },
@@ -351,7 +352,7 @@ impl<'s> CheckedQueue<'s> {
             let next = self.files.get(number.saturating_add(1));
             if let Some(next) = next.filter(|next| next.start != end) {
                 notes.add(
-                    "queue-hole",
+                    ids::QUEUE_HOLE,
                     Severity::Warning,
                     Location::before(&next.path, 0, 0),
                     facts! {
@@ -447,7 +448,7 @@ impl<'s> CheckedQueue<'s> {
         let Some(found) = found else {
             let offset = queue_ext::extension_offset_from_tags_code(unit.tags_code).unwrap_or(0);
             notes.add(
-                "unit-no-extension",
+                ids::UNIT_NO_EXTENSION,
                 Severity::Warning,
                 of_unit,
                 facts! { queue = Fact::queue(self.key.label()), number = number, offset = offset },
@@ -462,9 +463,9 @@ impl<'s> CheckedQueue<'s> {
         };
         let delayed = self.key.topic == SCHEDULE_TOPIC;
         let id = if delayed {
-            "unit-deliver-time"
+            ids::UNIT_DELIVER_TIME
         } else {
-            "unit-tags"
+            ids::UNIT_TAGS
         };
         notes.add(
             id,

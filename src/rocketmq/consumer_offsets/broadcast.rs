@@ -9,6 +9,7 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Location, Severity};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::{fastjson, layout};
+use crate::rocketmq::ids;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::config;
 use crate::store::{ReadError, Store, StorePath};
@@ -79,7 +80,7 @@ pub fn report_changing_client_ids(clients: &[BroadcastClient], notes: &mut Findi
         if let [first, _, ..] = of_group.as_slice() {
             let facts = facts! { group = Fact::group(group), clients = of_group.len() };
             let place = Location::whole(&first.path, 0);
-            notes.add("positions-client-ids", Severity::Warning, place, facts);
+            notes.add(ids::POSITIONS_CLIENT_IDS, Severity::Warning, place, facts);
         }
     }
 }

@@ -13,6 +13,7 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Location, Severity};
 use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::membership::{EpochLoadResult, read_epochs};
 use crate::store::{ReadError, Store};
@@ -67,7 +68,7 @@ pub fn report_unconfirmed_messages(
     if messages > 0 {
         let facts = facts! { messages = messages, confirmed = confirmed, end = running.memory.log.max_offset() };
         let place = Location::before(&layout::checkpoint_file(), 32, 8);
-        notes.add("positions-unconfirmed", Severity::Warning, place, facts);
+        notes.add(ids::POSITIONS_UNCONFIRMED, Severity::Warning, place, facts);
     }
     Ok(())
 }

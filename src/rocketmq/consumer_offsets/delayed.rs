@@ -6,6 +6,7 @@ use crate::facts;
 use crate::recovery::{Finding, Location, Severity};
 use crate::rocketmq::analysis::losses::records::{self, RecordDetail, ScanItem};
 use crate::rocketmq::contents::running::RunningBroker;
+use crate::rocketmq::ids;
 use crate::rocketmq::startup::metadata::config::LoadedConfig;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
@@ -56,7 +57,7 @@ pub fn delayed_redelivery_finding(
     Ok((again > 0).then(|| {
         let facts = facts! { path = path, messages = again, first = first, last = last };
         Finding::new(
-            "positions-delayed-twice",
+            ids::POSITIONS_DELAYED_TWICE,
             Severity::Warning,
             Some(place),
             facts,

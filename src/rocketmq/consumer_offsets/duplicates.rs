@@ -12,6 +12,7 @@ use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::rocketmq::contents::look_up;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::{layout, topics};
+use crate::rocketmq::ids;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
@@ -19,12 +20,12 @@ use crate::store::{ReadError, Store};
 
 /// The ids of the findings that count redelivered delayed messages, the most precise first.
 const DELAYED_REDELIVERY_FINDINGS: [&str; 3] = [
-    "hazard-delayed-twice",
-    "positions-delayed-twice",
-    "hazard-delivered-again",
+    ids::HAZARD_DELAYED_TWICE,
+    ids::POSITIONS_DELAYED_TWICE,
+    ids::HAZARD_DELIVERED_AGAIN,
 ];
 /// The ids of the findings that count redelivered timer and transactional messages.
-const OTHER_REDELIVERY_FINDINGS: [&str; 2] = ["hazard-timer-twice", "hazard-committed-twice"];
+const OTHER_REDELIVERY_FINDINGS: [&str; 2] = [ids::HAZARD_TIMER_TWICE, ids::HAZARD_COMMITTED_TWICE];
 
 /// Counts the redelivered messages. `original` is the input store, and `started` is the recovery of its copy `edited`.
 pub fn delivered_twice(
@@ -77,7 +78,7 @@ fn are_committed_offsets_lost(offsets: &ConsumerOffsets) -> bool {
     let mut copies = sources.filter(|file| file.path.parent() == layout::config_dir());
     let is_unusable = copies.clone().next().is_some() && copies.all(|file| !file.taken);
     let mut findings = offsets.findings.iter();
-    is_unusable || findings.any(|finding| finding.id == "positions-none")
+    is_unusable || findings.any(|finding| finding.id == ids::POSITIONS_NONE)
 }
 
 /// Counts the messages that one group with default settings receives again if it had read every queue and has lost its offsets. A queue

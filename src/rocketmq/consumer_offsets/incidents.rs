@@ -13,6 +13,7 @@ use crate::recovery::{Fact, Finding, Location, Outcome, Severity};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::{fastjson, layout};
+use crate::rocketmq::ids;
 use crate::rocketmq::options::DOUBLE_WRITE;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
@@ -55,7 +56,7 @@ pub fn diagnose_consumer_offset_problems(
         }
         if original.get(&layout::abort_file()).is_some() && !tables.positions.is_empty() {
             let facts = facts! { path = &place.file };
-            notes.add("positions-flushed", Severity::Info, place.clone(), facts);
+            notes.add(ids::POSITIONS_FLUSHED, Severity::Info, place.clone(), facts);
         }
         report_stale_offsets(offsets, &place, &mut notes);
         report_out_of_range_offsets(running, &offsets.groups, &place, &mut notes)?;
@@ -75,7 +76,7 @@ pub fn diagnose_consumer_offset_problems(
     findings.extend(config::unsupported_metadata_dir(original).map(|path| {
         let facts = facts! { path = &path };
         let place = Some(Location::whole(&path, 0));
-        Finding::new("positions-in-rocksdb", Severity::Warning, place, facts)
+        Finding::new(ids::POSITIONS_IN_ROCKSDB, Severity::Warning, place, facts)
     }));
     findings.extend(stalled_dispatch_finding(
         original,
@@ -138,8 +139,8 @@ fn report_offsets_backup_used(
     let facts = facts! { path = &path, messages = messages };
     let size = original.get(&path).map_or(0, |file| file.size());
     let id = match messages {
-        0 => "positions-backup-uncounted",
-        _ => "positions-backup",
+        0 => ids::POSITIONS_BACKUP_UNCOUNTED,
+        _ => ids::POSITIONS_BACKUP,
     };
     notes.add(id, Severity::Warning, Location::whole(&path, size), facts);
     Ok(())
@@ -166,7 +167,7 @@ fn report_missing_offsets(tables: &ConfigTables, place: &Location, notes: &mut F
     if let (true, Some(first)) = (tables.positions.is_empty(), groups.next()) {
         let facts =
             facts! { groups = count, group = Fact::group(first.as_str()), path = &place.file };
-        notes.add("positions-none", Severity::Warning, place.clone(), facts);
+        notes.add(ids::POSITIONS_NONE, Severity::Warning, place.clone(), facts);
     }
 }
 
@@ -218,13 +219,13 @@ fn report_missing_topics(
         let first = gone.keys().next().copied().unwrap_or_default();
         let facts = facts! { path = &path, topics = gone.len(), topic = Fact::topic(first), messages = messages };
         let place = Location::whole(&layout::consume_queue_dir(), 0);
-        return notes.add("positions-topics-gone", Severity::Warning, place, facts);
+        return notes.add(ids::POSITIONS_TOPICS_GONE, Severity::Warning, place, facts);
     }
     for (topic, (ids, messages)) in gone {
         let facts =
             facts! { path = &path, topic = Fact::topic(topic), queues = ids, messages = messages };
         notes.add(
-            "positions-topic-gone",
+            ids::POSITIONS_TOPIC_GONE,
             Severity::Warning,
             Location::whole(&layout::consume_queue_dir().join(topic), 0),
             facts,
@@ -263,7 +264,12 @@ fn report_queues_beyond_read_count(
         if messages > 0 {
             let facts = facts! { topic = Fact::topic(topic.as_str()), read = config.read, queues = needed, messages = messages };
             let place = Location::whole(&layout::consume_queue_dir().join(topic), 0);
-            notes.add("positions-queues-hidden", Severity::Warning, place, facts);
+            notes.add(
+                ids::POSITIONS_QUEUES_HIDDEN,
+                Severity::Warning,
+                place,
+                facts,
+            );
         }
     }
 }
@@ -291,7 +297,7 @@ fn report_stale_offsets(offsets: &ConsumerOffsets, place: &Location, notes: &mut
         let messages = rows().filter_map(|row| row.diff).filter(|diff| *diff > 0);
         let messages = messages.fold(0i64, i64::saturating_add);
         notes.add(
-            "positions-old",
+            ids::POSITIONS_OLD,
             Severity::Warning,
             place.clone(),
             facts! { path = &place.file, read = read, written = written, messages = messages },
@@ -320,7 +326,12 @@ fn report_out_of_range_offsets(
                 group = Fact::group(worst.group.as_str()), queues = cleaned.count(), messages = messages,
                 queue = queue_label(worst), until = until.unwrap_or(0),
             };
-            notes.add("positions-cleaned", Severity::Warning, place.clone(), facts);
+            notes.add(
+                ids::POSITIONS_CLEANED,
+                Severity::Warning,
+                place.clone(),
+                facts,
+            );
         }
         let beyond = group
             .iter()
@@ -334,8 +345,8 @@ fn report_out_of_range_offsets(
                 position = worst.consumer_offset.unwrap_or(0), end = worst.broker_offset.unwrap_or(0),
             };
             let id = match worst.next.why.id.as_str() {
-                "beyond-to-start" => "positions-beyond-again",
-                _ => "positions-beyond",
+                "beyond-to-start" => ids::POSITIONS_BEYOND_AGAIN,
+                _ => ids::POSITIONS_BEYOND,
             };
             if again > 0 {
                 facts.insert("messages".into(), again.into());
@@ -378,8 +389,8 @@ fn stalled_dispatch_finding(
     Ok((until.saturating_sub(since) > MINUTE_MS).then(|| {
         let facts = facts! { messages = messages, queues = long_len(waited.len()), since = since, until = until };
         let (id, path) = match first_rocksdb_queue_file(original).filter(|_| !twice) {
-            Some(path) => ("positions-store-type-changed", path),
-            None => ("positions-dispatch-stood-still", layout::consume_queue_dir()),
+            Some(path) => (ids::POSITIONS_STORE_TYPE_CHANGED, path),
+            None => (ids::POSITIONS_DISPATCH_STOOD_STILL, layout::consume_queue_dir()),
         };
         Finding::new(id, Severity::Warning, Some(Location::whole(&path, 0)), facts)
     }))
@@ -396,12 +407,12 @@ fn first_rocksdb_queue_file(original: &Store) -> Option<StorePath> {
 /// Returns the startup's findings about messages that are in no queue when the broker is ready.
 fn unqueued_findings(outcome: &Outcome) -> impl Iterator<Item = Finding> {
     const IN_NO_QUEUE: [&str; 6] = [
-        "hazard-held-back",
-        "hazard-lag-stays",
-        "hazard-left-out",
-        "hazard-not-reached",
-        "hazard-other-queue-ahead",
-        "hazard-refused",
+        ids::HAZARD_HELD_BACK,
+        ids::HAZARD_LAG_STAYS,
+        ids::HAZARD_LEFT_OUT,
+        ids::HAZARD_NOT_REACHED,
+        ids::HAZARD_OTHER_QUEUE_AHEAD,
+        ids::HAZARD_REFUSED,
     ];
     let is_unqueued = |finding: &&Finding| IN_NO_QUEUE.contains(&finding.id.as_str());
     outcome.findings.iter().filter(is_unqueued).cloned()

@@ -42,6 +42,7 @@ use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Finding, Severity};
+use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
@@ -156,20 +157,20 @@ pub fn analyse_offsets(
 /// Returns the sort key of a finding. Lost messages come first, then redelivered ones, then problems that predate this startup.
 fn finding_rank(finding: &Finding) -> usize {
     const IDS_BY_PRIORITY: [&str; 14] = [
-        "positions-cleaned",
-        "positions-disk-was-full",
-        "positions-unread-goes",
-        "positions-none",
-        "positions-topics-gone",
-        "positions-topic-gone",
-        "positions-unconfirmed",
-        "positions-backup",
-        "positions-backup-uncounted",
-        "positions-beyond-again",
-        "positions-beyond",
-        "positions-old",
-        "positions-dispatch-stood-still",
-        "positions-delayed-twice",
+        ids::POSITIONS_CLEANED,
+        ids::POSITIONS_DISK_WAS_FULL,
+        ids::POSITIONS_UNREAD_GOES,
+        ids::POSITIONS_NONE,
+        ids::POSITIONS_TOPICS_GONE,
+        ids::POSITIONS_TOPIC_GONE,
+        ids::POSITIONS_UNCONFIRMED,
+        ids::POSITIONS_BACKUP,
+        ids::POSITIONS_BACKUP_UNCOUNTED,
+        ids::POSITIONS_BEYOND_AGAIN,
+        ids::POSITIONS_BEYOND,
+        ids::POSITIONS_OLD,
+        ids::POSITIONS_DISPATCH_STOOD_STILL,
+        ids::POSITIONS_DELAYED_TWICE,
     ];
     let place = IDS_BY_PRIORITY.iter().position(|id| *id == finding.id);
     place.unwrap_or(match finding.severity {

@@ -12,6 +12,7 @@ use crate::recovery::{Fact, Location, Severity};
 use crate::rocketmq::analysis::retention::LogFileAges;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
 use crate::rocketmq::options::Options;
 use crate::store::{ReadError, Store};
 
@@ -132,7 +133,12 @@ impl<'r> UnreadMessageRetention<'r> {
         if written.saturating_add(self.ages.reserved) > at {
             let facts = facts! { hours = self.options.file_reserved_time, written = written };
             let place = Location::whole(&layout::commit_log_dir(), 0);
-            notes.add("positions-disk-was-full", Severity::Warning, place, facts);
+            notes.add(
+                ids::POSITIONS_DISK_WAS_FULL,
+                Severity::Warning,
+                place,
+                facts,
+            );
         }
         Ok(())
     }
@@ -172,8 +178,8 @@ impl<'r> UnreadMessageRetention<'r> {
         }
         let worst = unread.iter().max_by_key(|group| group.messages);
         let (id, severity) = match worst {
-            Some(_) => ("positions-unread-goes", Severity::Warning),
-            None => ("positions-old-goes", Severity::Info),
+            Some(_) => (ids::POSITIONS_UNREAD_GOES, Severity::Warning),
+            None => (ids::POSITIONS_OLD_GOES, Severity::Info),
         };
         if let Some(worst) = worst {
             facts.extend(facts! {

@@ -9,6 +9,7 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Location, Severity};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
 use crate::store::ReadError;
 
 const DEAD_LETTER_PREFIX: &str = "%DLQ%";
@@ -58,14 +59,14 @@ pub fn report_failing_consumers(
                     first = spans.iter().filter_map(|span| span.first_time).min().unwrap_or(0),
                     last = spans.iter().filter_map(|span| span.last_time).max().unwrap_or(0),
                 };
-                notes.add("positions-dead-letters", Severity::Warning, place, facts);
+                notes.add(ids::POSITIONS_DEAD_LETTERS, Severity::Warning, place, facts);
             }
         } else if topic == OFFSET_MOVED_TOPIC {
             let notices = since(i64::MIN)?;
             if notices > 0 {
                 let last = queues.iter().filter_map(|queue| queue.last_update).max();
                 let facts = facts! { notices = notices, lately = since(hours_ago(1))?, last = last.unwrap_or(0) };
-                notes.add("positions-moved-notices", Severity::Info, place, facts);
+                notes.add(ids::POSITIONS_MOVED_NOTICES, Severity::Info, place, facts);
             }
         } else if let Some(group) = topic
             .strip_prefix(resume::RETRY_PREFIX)
@@ -80,7 +81,7 @@ pub fn report_failing_consumers(
                 let facts = facts! {
                     group = Fact::group(group), lately = last_hour, before = before, waiting = waiting.fold(0i64, i64::saturating_add),
                 };
-                notes.add("positions-retries-grow", Severity::Warning, place, facts);
+                notes.add(ids::POSITIONS_RETRIES_GROW, Severity::Warning, place, facts);
             }
         }
     }

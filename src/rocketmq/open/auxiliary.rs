@@ -14,6 +14,7 @@ use crate::recovery::{Facts, Finding, Location, Severity};
 use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::{batch_queue, dledger, timer};
+use crate::rocketmq::ids;
 use crate::rocketmq::options::{DOUBLE_WRITE, Options};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
@@ -57,7 +58,12 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
         .any(|(_, role)| matches!(role, FileRole::Queue { .. }));
     let mut findings = Vec::new();
     if options.transient_store_pool {
-        findings.push(Finding::new("beside-pool", Severity::Info, None, facts! {}));
+        findings.push(Finding::new(
+            ids::BESIDE_POOL,
+            Severity::Info,
+            None,
+            facts! {},
+        ));
     }
     // Do not warn about consume queues in RocksDB if their recovery is simulated for this release.
     let are_simulated = options.has_rocksdb_queues() && options.release.policy().rocksdb_queues;
@@ -83,8 +89,10 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
 
 fn unsimulated_double_write_finding(options: &Options) -> Option<Finding> {
     let (id, facts) = match options.simulates_double_write() {
-        false if options.writes_twice() => ("setting-not-followed", facts! { key = DOUBLE_WRITE }),
-        true if options.reads_copy() => ("copy-read", facts! {}),
+        false if options.writes_twice() => {
+            (ids::SETTING_NOT_FOLLOWED, facts! { key = DOUBLE_WRITE })
+        }
+        true if options.reads_copy() => (ids::COPY_READ, facts! {}),
         _ => return None,
     };
     Some(Finding::new(id, Severity::Warning, None, facts).limiting())
@@ -114,21 +122,26 @@ fn auxiliary_store_findings(
     let mut facts = auxiliary.finding_arguments();
     match auxiliary.kind {
         AuxiliaryStore::RocksDbQueues if both_forms => {
-            limiting_finding("beside-rocksdb-too", Severity::Warning, facts)
+            limiting_finding(ids::BESIDE_ROCKSDB_TOO, Severity::Warning, facts)
         }
         AuxiliaryStore::RocksDbQueues => {
-            limiting_finding("beside-rocksdb-queues", Severity::Warning, facts)
+            limiting_finding(ids::BESIDE_ROCKSDB_QUEUES, Severity::Warning, facts)
         }
         AuxiliaryStore::RocksDb => {
-            vec![Finding::new("beside-rocksdb", Severity::Info, place, facts)]
+            vec![Finding::new(
+                ids::BESIDE_ROCKSDB,
+                Severity::Info,
+                place,
+                facts,
+            )]
         }
         AuxiliaryStore::BatchQueue => {
             let read = count_batch_entries_and_messages(store, auxiliary);
             facts.extend(facts! { units = read.units, messages = read.messages });
-            limiting_finding("beside-batch-queues", Severity::Warning, facts)
+            limiting_finding(ids::BESIDE_BATCH_QUEUES, Severity::Warning, facts)
         }
         AuxiliaryStore::QueueExtension => vec![Finding::new(
-            "beside-extension",
+            ids::BESIDE_EXTENSION,
             Severity::Info,
             place,
             facts,
@@ -136,7 +149,7 @@ fn auxiliary_store_findings(
         AuxiliaryStore::DLedger => {
             let read = count_dledger_entries(store);
             facts.extend(facts! { entries = read.entries, end = read.end });
-            limiting_finding("beside-dledger", Severity::Warning, facts)
+            limiting_finding(ids::BESIDE_DLEDGER, Severity::Warning, facts)
         }
         AuxiliaryStore::TimerWheel => {
             let mut findings = wrong_wheel_size_findings(auxiliary, options);
@@ -156,13 +169,15 @@ fn auxiliary_store_findings(
                 *size > 0 && !path.name().starts_with("position-checkpoint")
             };
             if auxiliary.files.iter().any(|file| holds_data(&file)) {
-                limiting_finding("beside-compaction", Severity::Warning, facts)
+                limiting_finding(ids::BESIDE_COMPACTION, Severity::Warning, facts)
             } else {
                 // Every 5.x broker creates `compaction/`, so the folder is not reported unless it holds data.
                 Vec::new()
             }
         }
-        AuxiliaryStore::TieredStorage => limiting_finding("beside-tiered", Severity::Info, facts),
+        AuxiliaryStore::TieredStorage => {
+            limiting_finding(ids::BESIDE_TIERED, Severity::Info, facts)
+        }
     }
 }
 
@@ -170,19 +185,19 @@ fn auxiliary_store_findings(
 pub fn timer_unsupported_reason(store: &Store) -> Option<&'static str> {
     let mut wheels = store.files().map(|(path, _)| path.as_str());
     if wheels.any(|path| path.starts_with("timerwheel.")) {
-        return Some("beside-timer-snapshots");
+        return Some(ids::BESIDE_TIMER_SNAPSHOTS);
     }
     // A store without `lock` was copied only in part. If `config/` is missing too, the timer's checkpoint in that folder was probably left
     // out of the copy rather than lost.
     let is_complete = store.get(&layout::lock_file()).is_some();
     let has_config = store.is_dir(&layout::config_dir());
-    (!is_complete && !has_config).then_some("beside-timer-part")
+    (!is_complete && !has_config).then_some(ids::BESIDE_TIMER_PART)
 }
 
 /// Reports a timer wheel file of the wrong size. The broker fails to start with that file, because `TimerWheel` throws after the store is
 /// loaded.
 fn wrong_wheel_size_findings(auxiliary: &AuxiliaryFiles, options: &Options) -> Vec<Finding> {
-    const ID: &str = "timer-wheel-length";
+    const ID: &str = ids::TIMER_WHEEL_LENGTH;
     // With snapshots, the broker may open another file than `timerwheel`.
     let is_opened = options.release.policy().has_timer_wheel
         && options.timer.wheel_enable

@@ -10,6 +10,7 @@ use crate::recovery::versions::release::{DetectedVersion, VersionBound, VersionH
 use crate::rocketmq::format::checkpoint::{self, Checkpoint};
 use crate::rocketmq::format::message::{self, MessageVersion};
 use crate::rocketmq::format::{index_file, layout};
+use crate::rocketmq::ids;
 use crate::rocketmq::release::SupportedRelease;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 
@@ -33,19 +34,19 @@ fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     if let Some(size @ 1..) = size {
         hints.push(VersionHint {
             bound: VersionBound::Since("5.0"),
-            id: "release-abort-pid",
+            id: ids::RELEASE_ABORT_PID,
             place: Some(Location::whole(&abort, size)),
         });
     } else if let Some(file) = store.get(&backup) {
         hints.push(VersionHint {
             bound: VersionBound::Since("5.0"),
-            id: "release-abort-backup",
+            id: ids::RELEASE_ABORT_BACKUP,
             place: Some(Location::whole(&backup, file.size())),
         });
     } else if size == Some(0) {
         hints.push(VersionHint {
             bound: VersionBound::Until("4.9"),
-            id: "release-abort-empty",
+            id: ids::RELEASE_ABORT_EMPTY,
             place: Some(Location::whole(&abort, 0)),
         });
     } else if store.get(&layout::lock_file()).is_some() {
@@ -53,7 +54,7 @@ fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
         // the store was written by 4.x.
         hints.push(VersionHint {
             bound: VersionBound::Until("4.9"),
-            id: "release-no-abort-backup",
+            id: ids::RELEASE_NO_ABORT_BACKUP,
             place: Some(Location::missing(&backup)),
         });
     }
@@ -68,7 +69,7 @@ fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Resul
     if read.logics_physical_offset != 0 {
         hints.push(VersionHint {
             bound: VersionBound::Since("5.5"),
-            id: "release-logics-offset",
+            id: ids::RELEASE_LOGICS_OFFSET,
             place: Some(Location::before(&path, 40, 8)),
         });
         return Ok(());
@@ -76,7 +77,7 @@ fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Resul
     if read.confirm_phy_offset != 0 || read.master_flushed_offset != 0 {
         hints.push(VersionHint {
             bound: VersionBound::Since("5.0"),
-            id: "release-confirm-offset",
+            id: ids::RELEASE_CONFIRM_OFFSET,
             place: Some(Location::before(&path, 24, 16)),
         });
     }
@@ -84,7 +85,7 @@ fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Resul
         // 5.5 writes `logicsMsgTimestamp` and `logicsPhysicalOffset` in the same flush, so a timestamp alone means an older release.
         hints.push(VersionHint {
             bound: VersionBound::Until("5.4"),
-            id: "release-no-logics-offset",
+            id: ids::RELEASE_NO_LOGICS_OFFSET,
             place: Some(Location::before(&path, 40, 8)),
         });
     }
@@ -139,7 +140,7 @@ fn add_message_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(
         };
         sign(
             VersionBound::Since("5.2"),
-            "release-property-crc",
+            ids::RELEASE_PROPERTY_CRC,
             with(|features| features.has_crc),
         );
         let closed = with(|features| features.properties_closed == Some(true));
@@ -149,23 +150,25 @@ fn add_message_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(
             (true, closed, None) => {
                 sign(
                     VersionBound::Until("4.9.0"),
-                    "release-properties-closed-early",
+                    ids::RELEASE_PROPERTIES_CLOSED_EARLY,
                     closed,
                 );
             }
-            (false, None, open) => {
-                sign(VersionBound::Until("5.1"), "release-properties-open", open)
-            }
+            (false, None, open) => sign(
+                VersionBound::Until("5.1"),
+                ids::RELEASE_PROPERTIES_OPEN,
+                open,
+            ),
             (false, closed, _) => sign(
                 VersionBound::Since("5.2"),
-                "release-properties-closed",
+                ids::RELEASE_PROPERTIES_CLOSED,
                 closed,
             ),
             (true, ..) => {}
         }
         sign(
             VersionBound::Since("5.1"),
-            "release-version-2",
+            ids::RELEASE_VERSION_2,
             with(|features| features.version == MessageVersion::V2),
         );
         return Ok(());
@@ -188,7 +191,7 @@ fn add_index_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(),
     if header.is_some_and(|header| i64::from(header.hash_slot_count) < header.entries()) {
         hints.push(VersionHint {
             bound: VersionBound::Since("4.7.1"),
-            id: "release-slots-counted",
+            id: ids::RELEASE_SLOTS_COUNTED,
             place: Some(Location::before(&path, 32, 8)),
         });
     }

@@ -11,6 +11,7 @@ use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message;
+use crate::rocketmq::ids;
 use crate::store::{ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -69,7 +70,12 @@ pub fn merge_log_folders(
             .iter()
             .any(|name| joined.contains(name.as_str()))
         {
-            findings.push(folder_finding("log-copy", Severity::Warning, folder, root));
+            findings.push(folder_finding(
+                ids::LOG_COPY,
+                Severity::Warning,
+                folder,
+                root,
+            ));
             continue;
         }
         joined.extend(folder.names.iter().map(String::as_str));
@@ -86,7 +92,7 @@ pub fn merge_log_folders(
     }
     if from.iter().any(|path| *path != own.as_str()) {
         findings.push(Finding::new(
-            "log-roots",
+            ids::LOG_ROOTS,
             Severity::Info,
             None,
             facts! { folders = Fact::text(from.join(", ")), count = from.len(), files = joined.len() },
@@ -167,7 +173,7 @@ fn folders_named_by_setting<'f>(
             Some(folder) if parts_in_common(folder) > 0 => chosen.push(folder),
             _ => findings.push(
                 Finding::new(
-                    "log-root-missing",
+                    ids::LOG_ROOT_MISSING,
                     Severity::Warning,
                     None,
                     facts! { path = Fact::text(path) },
@@ -194,9 +200,9 @@ fn sibling_log_folder_findings(
         .map(|folder| {
             let is_copy = main_folder.is_some_and(|own| !own.names.is_disjoint(&folder.names));
             if is_copy {
-                folder_finding("log-copy", Severity::Info, folder, root)
+                folder_finding(ids::LOG_COPY, Severity::Info, folder, root)
             } else {
-                folder_finding("log-elsewhere", Severity::Warning, folder, root).limiting()
+                folder_finding(ids::LOG_ELSEWHERE, Severity::Warning, folder, root).limiting()
             }
         })
         .collect()

@@ -10,6 +10,7 @@ use crate::facts;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::{consume_queue, message};
+use crate::rocketmq::ids;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -104,12 +105,12 @@ fn placed_finding<'r>(roles: impl Iterator<Item = &'r FileRole>) -> Option<Findi
     let roles: Vec<&str> = roles.map(FileRole::id).collect();
     let kinds = Vec::from_iter(BTreeSet::from_iter(roles.iter().copied()));
     let facts = facts! { files = roles.len(), kinds = Fact::word(kinds.join(" ")) };
-    (!roles.is_empty()).then(|| Finding::new("loose-placed", Severity::Info, None, facts))
+    (!roles.is_empty()).then(|| Finding::new(ids::LOOSE_PLACED, Severity::Info, None, facts))
 }
 
 fn unplaced_finding(path: &StorePath, size: u64) -> Finding {
     Finding::new(
-        "loose-unplaced",
+        ids::LOOSE_UNPLACED,
         Severity::Warning,
         Some(Location::whole(path, size)),
         facts! { path = path },
@@ -118,7 +119,7 @@ fn unplaced_finding(path: &StorePath, size: u64) -> Finding {
 
 fn unread_finding(path: &StorePath, error: &ReadError) -> Finding {
     let facts = facts! { path = path, why = error.why.clone() };
-    Finding::new("loose-unread", Severity::Warning, None, facts)
+    Finding::new(ids::LOOSE_UNREAD, Severity::Warning, None, facts)
 }
 
 /// A commit log file with its start offset.

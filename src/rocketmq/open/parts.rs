@@ -5,6 +5,7 @@
 use crate::facts;
 use crate::recovery::{Finding, Severity};
 use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
 use crate::store::{Store, StorePath};
 
 /// Returns the standard files and folders that the user left out of the input. The result is empty for a store with a `lock` file: every
@@ -33,7 +34,7 @@ pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
     let is_absent =
         |dir: &StorePath| !store.is_dir(dir) && store.unlisted().all(|(path, _)| path != dir);
     let finding = |severity, path: &StorePath| {
-        Finding::new("possibly-linked", severity, None, facts! { path = path })
+        Finding::new(ids::POSSIBLY_LINKED, severity, None, facts! { path = path })
     };
     store.get(&layout::lock_file())?;
     if is_absent(&log) && (has_files(store, &queues) || is_absent(&queues) && !is_unused(store)) {
@@ -77,10 +78,10 @@ fn has_files(store: &Store, dir: &StorePath) -> bool {
 /// need the queues.
 pub fn finding_applies_without_queues(finding: &Finding) -> bool {
     let log_only_ids = [
-        "log-hole",
-        "hazard-hang",
-        "hazard-skipped",
-        "hazard-strangers",
+        ids::LOG_HOLE,
+        ids::HAZARD_HANG,
+        ids::HAZARD_SKIPPED,
+        ids::HAZARD_STRANGERS,
     ];
     finding.hazard.is_none() || log_only_ids.contains(&finding.id.as_str())
 }

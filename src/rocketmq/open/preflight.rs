@@ -9,6 +9,7 @@ use crate::decode::java;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Location};
 use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
 use crate::rocketmq::options::{NAME_SERVERS, Options, PORTS, file};
 use crate::rocketmq::release::Release;
 use crate::store::Store;
@@ -86,8 +87,8 @@ fn check_thread_pools(request: &RecoveryOptions) -> Option<Finding> {
 fn check_lock(store: &Store) -> Option<Finding> {
     let path = layout::lock_file();
     let id = match store.get(&path) {
-        Some(file) if file.is_locked() => "lock-held",
-        None if store.is_dir(&path) => "lock-folder",
+        Some(file) if file.is_locked() => ids::LOCK_HELD,
+        None if store.is_dir(&path) => ids::LOCK_FOLDER,
         _ => return None,
     };
     Some(Finding::startup_blocker(
@@ -107,7 +108,7 @@ fn check_ports(request: &RecoveryOptions, release: &Release) -> Option<Finding> 
     let is_none = |port: &i32| u16::try_from(*port).is_err();
     if let Some(port) = [clients, slaves].into_iter().find(is_none) {
         return Some(Finding::startup_blocker(
-            "port-none",
+            ids::PORT_NONE,
             None,
             facts! { port = Fact::word(port.to_string()) },
         ));
@@ -115,7 +116,7 @@ fn check_ports(request: &RecoveryOptions, release: &Release) -> Option<Finding> 
     let is_taken = [clients, clients.saturating_sub(2)].contains(&slaves);
     is_taken.then(|| {
         Finding::startup_blocker(
-            "port-twice",
+            ids::PORT_TWICE,
             None,
             facts! { port = Fact::word(slaves.to_string()) },
         )

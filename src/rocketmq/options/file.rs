@@ -15,6 +15,7 @@ use crate::decode::java;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Severity};
+use crate::rocketmq::ids;
 use crate::rocketmq::release::Release;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -210,7 +211,7 @@ impl SettingsReader<'_> {
             let is_true = value.eq_ignore_ascii_case("true");
             if !is_true && !value.eq_ignore_ascii_case("false") {
                 let is_meant = value.trim().eq_ignore_ascii_case("false");
-                self.report("conf-read-as-false", !is_meant, facts! { key = setting });
+                self.report(ids::CONF_READ_AS_FALSE, !is_meant, facts! { key = setting });
             }
             self.set(setting, &is_true);
         }
@@ -229,7 +230,8 @@ impl SettingsReader<'_> {
             }
             Some(..=0) if is_size_setting(setting) => {
                 let facts = facts! { key = setting };
-                let finding = Finding::new("setting-not-followed", Severity::Warning, None, facts);
+                let finding =
+                    Finding::new(ids::SETTING_NOT_FOLLOWED, Severity::Warning, None, facts);
                 self.resolved.findings.push(finding.limiting());
             }
             Some(number) => self.set(setting, &number),
@@ -251,7 +253,7 @@ impl SettingsReader<'_> {
             return self.report_bad_value(setting, default.to_owned(), value.trim() != default);
         }
         if setting == "deleteWhen" && !super::is_hour_list(value) {
-            self.report("conf-retention-fails", true, facts! {});
+            self.report(ids::CONF_RETENTION_FAILS, true, facts! {});
         }
         self.set(setting, &value);
     }
@@ -266,7 +268,7 @@ impl SettingsReader<'_> {
         let release = Fact::word(self.release.asked.clone());
         let Some(spelling) = self.key_in_this_version(setting) else {
             let facts = facts! { key = setting, release = release };
-            return self.report("conf-key-too-new", false, facts);
+            return self.report(ids::CONF_KEY_TOO_NEW, false, facts);
         };
         if let Some(default) = default.filter(|_| was_effective) {
             self.use_default(setting, default);
@@ -275,8 +277,8 @@ impl SettingsReader<'_> {
         let facts =
             facts! { key = Fact::word(key.to_owned()), spelling = spelling, release = release };
         let id = match key == spelling {
-            true => "conf-key-after-bom",
-            false => "conf-key-unknown",
+            true => ids::CONF_KEY_AFTER_BOM,
+            false => ids::CONF_KEY_UNKNOWN,
         };
         self.report(id, matters, facts);
     }
@@ -296,7 +298,7 @@ impl SettingsReader<'_> {
 
     fn report_bad_value(&mut self, setting: &'static str, default: String, matters: bool) {
         let facts = facts! { key = setting, default = Fact::word(default) };
-        self.report("conf-value-ignored", matters, facts);
+        self.report(ids::CONF_VALUE_IGNORED, matters, facts);
     }
 
     fn report(&mut self, id: &str, matters: bool, facts: crate::recovery::Facts) {

@@ -17,6 +17,7 @@ use crate::rocketmq::analysis::losses;
 use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::format::message::BLANK_MAGIC;
 use crate::rocketmq::format::{layout, topics};
+use crate::rocketmq::ids;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -36,7 +37,7 @@ struct DamagedRange {
 
 /// The id of a repair that overwrites damage with filler or blank records, so that the recovery scan can pass it. A repair that only
 /// restores records has the id `commit-log-restored`.
-pub(crate) const BRIDGE: &str = "bridge";
+pub(crate) const BRIDGE: &str = ids::REPAIR_BRIDGE;
 /// The maximum size of a filler record that overwrites damage. The broker may not have enough memory to read a larger record.
 const MAX_FILLER_SIZE: i64 = 4 << 20;
 /// The body size of a filler for a destroyed transaction op record. The body always fits, because the filler omits properties
@@ -58,7 +59,7 @@ pub(super) fn restore_or_fill_damaged_ranges(
         .collect();
     let missing = create_missing_files(store);
     let id = match missing.is_empty() {
-        true => "commit-log-restored",
+        true => ids::REPAIR_COMMIT_LOG_RESTORED,
         false => BRIDGE,
     };
     let store = &edit::apply(store, &missing)?;

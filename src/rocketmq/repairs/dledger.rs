@@ -6,6 +6,7 @@ use crate::recovery::edit::Edit;
 use crate::recovery::result::outcome::StartupEnd;
 use crate::recovery::result::plan::Repair;
 use crate::rocketmq::format::{dledger, layout};
+use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::store::{Store, StorePath};
 
@@ -20,19 +21,22 @@ pub fn required_repair(store: &Store, folder: &StorePath, end: &StartupEnd) -> O
         let is_copy = proper != path && store.get(&proper).is_some();
         let is_empty = store.get(&path).is_some_and(|file| file.size() == 0);
         let may_delete = path.parent() != folder.join(dledger::DATA) || is_copy || is_empty;
-        return may_delete.then(|| Repair::new("file-away", vec![Edit::delete(path)]));
+        return may_delete.then(|| Repair::new(ids::REPAIR_FILE_AWAY, vec![Edit::delete(path)]));
     }
     let is_of_index = path == index || path.parent() == index;
-    is_of_index.then(|| Repair::new("dledger-index-anew", vec![Edit::delete(index)]))
+    is_of_index.then(|| Repair::new(ids::REPAIR_DLEDGER_INDEX_ANEW, vec![Edit::delete(index)]))
 }
 
 /// Returns the optional repairs: deleting the DLedger checkpoint, the `abort` file or the consume queues. Without the checkpoint no entry
 /// is known to be committed, so 5.x dispatches the entire log.
 pub fn optional_repairs(store: &Store, folder: &StorePath) -> Vec<Repair> {
     let all = [
-        ("dledger-checkpoint-away", folder.join(dledger::CHECKPOINT)),
-        ("abort-away", layout::abort_file()),
-        ("queues-anew", layout::consume_queue_dir()),
+        (
+            ids::REPAIR_DLEDGER_CHECKPOINT_AWAY,
+            folder.join(dledger::CHECKPOINT),
+        ),
+        (ids::REPAIR_ABORT_AWAY, layout::abort_file()),
+        (ids::REPAIR_QUEUES_ANEW, layout::consume_queue_dir()),
     ];
     all.into_iter()
         .filter(|(_, path)| store.get(path).is_some() || store.is_dir(path))

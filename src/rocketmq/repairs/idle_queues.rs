@@ -9,6 +9,7 @@ use crate::rocketmq::analysis::idle_queues::find_idle_queues;
 use crate::rocketmq::analysis::losses::records::{self, RecordDetail, ScanItem};
 use crate::rocketmq::format::consume_queue::{UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, QueueKey};
+use crate::rocketmq::ids;
 use crate::rocketmq::offset_resets::find_queues_without_files;
 use crate::rocketmq::options::Options;
 use crate::rocketmq::release::Release;
@@ -59,7 +60,7 @@ pub(super) fn recreate_idle_queues(
         let length = pos_of(bytes_of(file_entries));
         edits.push(Edit::Truncate { path, length });
     }
-    Ok((!edits.is_empty()).then(|| Repair::new("idle-queues-recreated", edits)))
+    Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_IDLE_QUEUES_RECREATED, edits)))
 }
 
 /// Replaces the deletion of `consumequeue/` in `repair` with deletions that leave out the idle queues. `store` must have all log files,
@@ -88,8 +89,8 @@ pub(crate) fn keep_idle_queues(
             });
     let deletions = paths.filter(|path| !kept.contains(path)).map(Edit::delete);
     repair.edits.splice(at..=at, deletions);
-    if repair.id == "queues-anew" {
-        "queues-except-idle".clone_into(&mut repair.id);
+    if repair.id == ids::REPAIR_QUEUES_ANEW {
+        ids::REPAIR_QUEUES_EXCEPT_IDLE.clone_into(&mut repair.id);
     }
     Ok(())
 }

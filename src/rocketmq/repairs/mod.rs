@@ -27,6 +27,7 @@ use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::Repair;
+use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -35,10 +36,13 @@ pub fn repairs_for_faster_startup(store: &Store, options: &Options) -> Vec<Repai
     let mut shortcuts = Vec::new();
     let abort = layout::abort_file();
     if store.get(&abort).is_some() {
-        shortcuts.push(Repair::new("abort-away", vec![Edit::delete(abort)]));
+        shortcuts.push(Repair::new(
+            ids::REPAIR_ABORT_AWAY,
+            vec![Edit::delete(abort)],
+        ));
         if options.message_index_enable && options.message_index_safe {
             let edits = vec![setting_edit("messageIndexSafe", false)];
-            shortcuts.push(Repair::new("index-time-out", edits));
+            shortcuts.push(Repair::new(ids::REPAIR_INDEX_TIME_OUT, edits));
         }
     }
     shortcuts
@@ -96,16 +100,19 @@ pub fn propose_repairs(
     }
     let abort = layout::abort_file();
     repairs.push(match store.get(&abort) {
-        Some(_) => Repair::new("abort-away", vec![Edit::Delete { path: abort }]),
+        Some(_) => Repair::new(ids::REPAIR_ABORT_AWAY, vec![Edit::Delete { path: abort }]),
         None => {
             let bytes = HexBytes::default();
-            Repair::new("abort-there", vec![Edit::Create { path: abort, bytes }])
+            Repair::new(
+                ids::REPAIR_ABORT_THERE,
+                vec![Edit::Create { path: abort, bytes }],
+            )
         }
     });
     let checkpoint = layout::checkpoint_file();
     if store.get(&checkpoint).is_some() {
         repairs.push(Repair::new(
-            "checkpoint-away",
+            ids::REPAIR_CHECKPOINT_AWAY,
             vec![Edit::delete(checkpoint)],
         ));
     }

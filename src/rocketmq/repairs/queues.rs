@@ -15,6 +15,7 @@ use crate::rocketmq::analysis;
 use crate::rocketmq::analysis::losses::records;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
+use crate::rocketmq::ids;
 use crate::rocketmq::options::{EXTENSION, Options};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
@@ -44,7 +45,7 @@ pub(super) fn queue_rebuild_repair(
     let lacks_first_message =
         log.first().is_some_and(|(start, _)| *start == 0) && lost.iter().any(is_first);
     if !is_limited && !lacks_first_message {
-        return Ok(Repair::new("queues-anew", edits));
+        return Ok(Repair::new(ids::REPAIR_QUEUES_ANEW, edits));
     }
     let (setting, value) = ("commitLogRecoverMaxNum".to_owned(), files.to_string());
     let mut request = request.clone();
@@ -72,13 +73,13 @@ pub(super) fn queue_rebuild_repair(
     Ok(match made {
         Some(made) => {
             edits.extend(made);
-            Repair::new("queues-whole", edits)
+            Repair::new(ids::REPAIR_QUEUES_WHOLE, edits)
         }
         None => {
             if is_limited {
                 edits.push(Edit::Set { setting, value });
             }
-            Repair::new("queues-anew", edits)
+            Repair::new(ids::REPAIR_QUEUES_ANEW, edits)
         }
     })
 }

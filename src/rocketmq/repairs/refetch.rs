@@ -5,11 +5,12 @@ use crate::recovery::edit::Edit;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::Repair;
 use crate::rocketmq::analysis::losses::records;
+use crate::rocketmq::ids;
 use crate::store::Store;
 
 /// Returns the repair that truncates the log at the first damaged message. Startup then truncates the queues to match.
 pub(super) fn truncate_at_first_damage(store: &Store, damaged: &[Loss]) -> Repair {
-    let mut repair = Repair::new("refetch", Vec::new());
+    let mut repair = Repair::new(ids::REPAIR_REFETCH, Vec::new());
     let remaining = || damaged.iter().filter(|loss| !loss.refetched);
     let Some(first) = remaining().filter_map(|loss| loss.physical_offset).min() else {
         return repair;

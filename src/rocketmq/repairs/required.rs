@@ -11,6 +11,7 @@ use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message;
+use crate::rocketmq::ids;
 use crate::rocketmq::options::{self, Options};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::FILES_IGNORED;
@@ -27,7 +28,7 @@ pub fn required_repair(
     if options.duplication_enable {
         // The running broker never advances `confirmOffset`, so new messages would reach no queue.
         return repair(
-            "duplication-off",
+            ids::REPAIR_DUPLICATION_OFF,
             vec![setting_edit("duplicationEnable", false)],
         );
     }
@@ -36,11 +37,11 @@ pub fn required_repair(
         let size = defaults.mapped_file_size_consume_queue;
         let away = Edit::delete(layout::consume_queue_dir());
         let edits = vec![away, setting_edit("mappedFileSizeConsumeQueue", size)];
-        return repair("queue-size", edits);
+        return repair(ids::REPAIR_QUEUE_SIZE, edits);
     }
     let renamed = file_names::misnamed_file_rename_edits(store)?;
     if !renamed.is_empty() {
-        return repair("log-name-right", renamed);
+        return repair(ids::REPAIR_LOG_NAME_RIGHT, renamed);
     }
     let Some(rule) = outcome.end.rule.as_deref() else {
         // Up to 4.9.2 a file of the wrong size does not stop startup, but it needs the same repair.
@@ -64,16 +65,19 @@ pub fn required_repair(
     }
     if rule == rules::ROCKSDB_CUT_FAILS.id {
         return repair(
-            "queues-anew",
+            ids::REPAIR_QUEUES_ANEW,
             vec![Edit::delete(layout::consume_queue_dir())],
         );
     }
     if rule == rules::COPY_DAMAGED.id {
-        return repair("copy-off", vec![setting_edit(options::DOUBLE_WRITE, false)]);
+        return repair(
+            ids::REPAIR_COPY_OFF,
+            vec![setting_edit(options::DOUBLE_WRITE, false)],
+        );
     }
     if [rules::COPY_TOO_FAR.id, rules::COPY_APART.id].contains(&rule) {
         return repair(
-            "copy-unread",
+            ids::REPAIR_COPY_UNREAD,
             vec![setting_edit(options::PREFERRED_QUEUES, "default")],
         );
     }
@@ -81,7 +85,7 @@ pub fn required_repair(
     let path = path.and_then(|path| Some(StorePath::new(path.as_text()?)));
     if [rules::DELAY_LEVELS.id, rules::FIRST_DELAY_LEVELS.id].contains(&rule) {
         let levels = setting_edit("messageDelayLevel", defaults.message_delay_level);
-        return repair("delay-levels", vec![levels]);
+        return repair(ids::REPAIR_DELAY_LEVELS, vec![levels]);
     }
     if rule == rules::CHECK_HUGE_SIZE.id {
         let bridge =
@@ -103,14 +107,14 @@ fn repair_for_file(
     let repair = |id, edits| Ok(Some(Repair::new(id, edits)));
     let Some(file) = store.get(&path) else {
         if store.is_dir(&path) {
-            return repair("folder-away", vec![Edit::delete(path)]);
+            return repair(ids::REPAIR_FOLDER_AWAY, vec![Edit::delete(path)]);
         }
         // The file that stopped startup is not in the input. Recovery must have created it while dispatching a message with an invalid
         // queue offset.
         let edits = correct_negative_queue_offsets(store, options.force_verify_prop_crc)?;
         return match edits.is_empty() {
             true => Ok(None),
-            false => repair("queue-offset-right", edits),
+            false => repair(ids::REPAIR_QUEUE_OFFSET_RIGHT, edits),
         };
     };
     let layout = Layout::of(store);
@@ -145,19 +149,22 @@ fn repair_for_file(
         FileRole::CommitLog { start: Some(_) } | FileRole::Queue { start: Some(_), .. }
             if let Some(usual) = usual =>
         {
-            repair("as-files-are", vec![setting_edit(name, usual)])
+            repair(ids::REPAIR_AS_FILES_ARE, vec![setting_edit(name, usual)])
         }
         // Only the file's size is wrong, so resize it. The recovery scan will find where its data ends.
         FileRole::CommitLog { start: Some(start) } if file.size() > 0 && !is_stray(start) => {
             let length = u64::try_from(wanted).unwrap_or(0);
-            repair("file-length", vec![Edit::Truncate { path, length }])
+            repair(
+                ids::REPAIR_FILE_LENGTH,
+                vec![Edit::Truncate { path, length }],
+            )
         }
         // An empty or misnamed file is deleted alone. The queues are then rebuilt only if messages would be lost otherwise.
         FileRole::Queue { start: Some(_), .. } if file.size() > 0 => {
             let away = Edit::delete(layout::consume_queue_dir());
-            repair("queues-anew", vec![away])
+            repair(ids::REPAIR_QUEUES_ANEW, vec![away])
         }
-        _ => repair("file-away", vec![Edit::delete(path)]),
+        _ => repair(ids::REPAIR_FILE_AWAY, vec![Edit::delete(path)]),
     }
 }
 
@@ -167,12 +174,12 @@ fn extension_file_repair(store: &Store, layout: &Layout, options: &Options) -> R
     let is_one = |role: &FileRole| *role == FileRole::Beside(AuxiliaryStore::QueueExtension);
     match options::most_common_file_size(store, layout, is_one) {
         Some(usual) if usual != options.mapped_file_size_consume_queue_ext => Repair::new(
-            "as-files-are",
+            ids::REPAIR_AS_FILES_ARE,
             vec![setting_edit(options::EXTENSION_SIZE, usual)],
         ),
         _ => {
             let both = [layout::consume_queue_dir(), layout::extension_dir()];
-            Repair::new("extension-anew", both.map(Edit::delete).into())
+            Repair::new(ids::REPAIR_EXTENSION_ANEW, both.map(Edit::delete).into())
         }
     }
 }

@@ -11,6 +11,7 @@ use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::analysis::losses::{queue_files, records};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
+use crate::rocketmq::ids;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -221,7 +222,7 @@ fn each_entry<'s>(
 fn stale_entries_finding(first: &QueueEntry<'_>, count: u64) -> Finding {
     let facts = facts! { entries = count, queue = Fact::queue(first.queue.label()), number = first.queue_offset };
     Finding::new(
-        "stale-entries",
+        ids::STALE_ENTRIES,
         Severity::Warning,
         Some(Location::before(first.path, first.position, UNIT_U64)),
         facts,

@@ -16,6 +16,7 @@ use crate::recovery::history::{MAX_LISTED, SURVIVORS};
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::format::{message, topics};
+use crate::rocketmq::ids;
 use crate::store::{ReadError, Store};
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -175,7 +176,7 @@ impl EarlierLogTruncation {
         findings.extend(reused.into_iter().take(MAX_LISTED).enumerate().map(|(index, (queue, offsets))| {
             let facts = facts! { queue = Fact::queue(queue), first = *offsets.start(), last = *offsets.end(), queues = queues };
             let severity = if index == 0 { Severity::Warning } else { Severity::Info };
-            finding("offsets-reused", severity, facts)
+            finding(ids::OFFSETS_REUSED, severity, facts)
         }));
         findings
     }

@@ -14,6 +14,7 @@ use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::batch_queue::{self, UNIT};
 use crate::rocketmq::format::layout::{COMPACTION_LOG, COMPACTION_QUEUE, QueueKey};
 use crate::rocketmq::format::message::{self, MessageVersion};
+use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::store::{ReadWindow, StorePath};
 
@@ -108,7 +109,12 @@ impl StartupContext<'_> {
             facts.clone(),
             Vec::new(),
         );
-        let finding = Finding::new("compaction-passed-by", Severity::Error, Some(place), facts);
+        let finding = Finding::new(
+            ids::COMPACTION_PASSED_BY,
+            Severity::Error,
+            Some(place),
+            facts,
+        );
         self.observations.findings.push(finding);
     }
 
@@ -195,7 +201,7 @@ impl StartupContext<'_> {
         }
         if cut.is_some() {
             let facts = facts! { queue = Fact::queue(key.label()), end = end, files = gone.len() };
-            let finding = Finding::new("compaction-cut", Severity::Warning, cut, facts);
+            let finding = Finding::new(ids::COMPACTION_CUT, Severity::Warning, cut, facts);
             self.observations.findings.push(finding);
         }
         Ok(())

@@ -20,6 +20,7 @@ use crate::recovery::replay::trace::Change;
 use crate::recovery::{Fact, Finding, Location, Rule, Severity};
 use crate::rocketmq::format::checkpoint::{self, Checkpoint};
 use crate::rocketmq::format::layout::{self, QueueKey};
+use crate::rocketmq::ids;
 use crate::rocketmq::release::{CleanShutdownScanStart, DelayLevelsLoadPhase};
 use crate::rocketmq::rules;
 use crate::store::StorePath;
@@ -312,7 +313,7 @@ impl StartupContext<'_> {
                 }
                 let path = dir.join(&layout::file_name(expected));
                 self.observations.findings.push(Finding::new(
-                    "log-hole",
+                    ids::LOG_HOLE,
                     Severity::Warning,
                     Some(Location::missing(&path)),
                     facts! { path = &path, from = expected, to = after.from },

@@ -60,6 +60,7 @@ use crate::recovery::replay::trace::{Change, Mark, TraceRecorder};
 use crate::recovery::result::outcome::{EndKind, StartupEnd};
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Facts, Location, Progress, Rule};
+use crate::rocketmq::ids;
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadError, Store};
 use common::mapped_file_queue::MappedFileQueue;
@@ -77,7 +78,7 @@ use rocksdb_store::rocksdb_queues::RocksDbQueues;
 use std::collections::BTreeMap;
 
 /// The id of the finding that the broker ignores a file of the wrong size and all later ones.
-pub(crate) const FILES_IGNORED: &str = "files-ignored";
+pub(crate) const FILES_IGNORED: &str = ids::FILES_IGNORED;
 
 pub const PROCESS_OFFSET: Mark = Mark::new("processOffset");
 pub const MIN_OFFSET: Mark = Mark::new("minOffset");

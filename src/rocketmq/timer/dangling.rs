@@ -11,12 +11,13 @@ use crate::recovery::Outcome;
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::plan::Repair;
 use crate::rocketmq::format::timer::WheelSlot;
+use crate::rocketmq::ids;
 use crate::rocketmq::options::Options;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store};
 
 /// The id of the finding that slots still point past the end of the timer log after recovery.
-pub(crate) const DANGLING_SLOTS: &str = "hazard-timer-dangling";
+pub(crate) const DANGLING_SLOTS: &str = ids::HAZARD_TIMER_DANGLING;
 
 /// Returns the slots that are due at or after `from_ms` and whose newest record is not before the timer log offset `end`, with their times.
 pub(super) fn dangling_slots(wheel: &TimerWheel, from_ms: i64, end: i64) -> Vec<(i64, WheelSlot)> {
@@ -67,6 +68,6 @@ pub(crate) fn dangling_slot_repair(
             bytes: HexBytes(fields.into_iter().flat_map(i64::to_be_bytes).collect()),
         }
     });
-    let repair = Repair::new("timer-slots-cleared", edits.collect());
+    let repair = Repair::new(ids::REPAIR_TIMER_SLOTS_CLEARED, edits.collect());
     Ok(Some(repair).filter(|repair| !repair.edits.is_empty()))
 }

@@ -11,6 +11,7 @@ use crate::recovery::versions::release::ReleaseRuleSet as _;
 use crate::recovery::{Fact, Facts, Finding, Location, Severity};
 use crate::rocketmq::format::timer::SLOT;
 use crate::rocketmq::format::topics;
+use crate::rocketmq::ids;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::store::StorePath;
@@ -80,7 +81,7 @@ pub fn wrong_log_size_finding(disk: &Overlay, path: &StorePath, size: i32) -> Fi
     let place = Some(Location::whole(path, found));
     Finding {
         severity: Severity::Error,
-        ..Finding::startup_blocker("timer-log-length", place, facts)
+        ..Finding::startup_blocker(ids::TIMER_LOG_LENGTH, place, facts)
     }
 }
 
@@ -108,15 +109,18 @@ pub fn findings(
     now: Option<i64>,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
-    findings.extend(affected_messages_finding("hazard-timer-lost", &fates.lost));
     findings.extend(affected_messages_finding(
-        "hazard-timer-twice",
+        ids::HAZARD_TIMER_LOST,
+        &fates.lost,
+    ));
+    findings.extend(affected_messages_finding(
+        ids::HAZARD_TIMER_TWICE,
         &fates.twice,
     ));
     if let Some(time) = cycle_at {
         let facts = facts! { time = time };
         findings.push(timer_delivery_risk_finding(
-            "hazard-timer-circle",
+            ids::HAZARD_TIMER_CIRCLE,
             Severity::Warning,
             facts,
             Vec::new(),
@@ -127,7 +131,7 @@ pub fn findings(
         let facts = facts! { messages = reenqueued.skipped, offset = timer.curr_queue_offset };
         let messages = pos_of(reenqueued.skipped);
         findings.push(timer_delivery_risk_finding(
-            "hazard-timer-passed-by",
+            ids::HAZARD_TIMER_PASSED_BY,
             Severity::Warning,
             facts,
             Vec::new(),
@@ -140,7 +144,7 @@ pub fn findings(
     };
     if reenqueued.more > 0 {
         findings.push(info(
-            "timer-more",
+            ids::TIMER_MORE,
             facts! { messages = reenqueued.more, looked = MAX_MESSAGES_READ },
         ));
     }
@@ -151,7 +155,7 @@ pub fn findings(
         && now.is_some()
     {
         findings.push(info(
-            "timer-late",
+            ids::TIMER_LATE,
             facts! { messages = messages, first = first },
         ));
     }
@@ -169,7 +173,7 @@ pub fn findings(
             queue = Fact::word(TIMER_TOPIC),
             offset = timer.curr_queue_offset,
         };
-        findings.push(info("timer-waits", facts));
+        findings.push(info(ids::TIMER_WAITS, facts));
     }
     findings
 }

@@ -1,6 +1,6 @@
 //! The inventory of an input: which kinds of file were provided, which are missing, and which files were not recognised.
 
-use crate::recovery::{Finding, Outcome};
+use crate::recovery::{Finding, Outcome, ids};
 use crate::store::StorePath;
 
 /// The roles of the files that a recovery depends on, as in [`crate::recovery::result::outcome::FileFate::role`].
@@ -75,10 +75,10 @@ impl Inventory {
     /// Returns true if a store was assembled from single files, or lacks parts that the broker always has.
     pub fn is_partial(outcome: &Outcome) -> bool {
         let signs = [
-            "parts-missing",
-            "loose-placed",
-            "loose-unplaced",
-            "k-loose-placed",
+            ids::PARTS_MISSING,
+            ids::LOOSE_PLACED,
+            ids::LOOSE_UNPLACED,
+            ids::K_LOOSE_PLACED,
         ];
         let mut findings = outcome.findings.iter();
         findings.any(|finding| signs.contains(&finding.id.as_str()))
@@ -86,7 +86,9 @@ impl Inventory {
 
     /// Returns the inventory of an input that is not a store yet, from the findings of opening it. Returns `None` if no file was recognised.
     pub fn without_log(findings: &[Finding]) -> Option<Self> {
-        let placed = findings.iter().find(|finding| finding.id == "loose-placed");
+        let placed = findings
+            .iter()
+            .find(|finding| finding.id == ids::LOOSE_PLACED);
         let roles = placed.and_then(|finding| finding.facts.get("kinds")?.as_text());
         let has = |kind: &str| roles.is_some_and(|roles| roles.split(' ').any(|role| role == kind));
         let kinds = states(&COMMIT_LOG_KINDS, has, findings);
@@ -106,7 +108,7 @@ fn states(
 ) -> Vec<FileKind> {
     let has_unplaced = findings
         .iter()
-        .any(|finding| finding.id == "loose-unplaced");
+        .any(|finding| finding.id == ids::LOOSE_UNPLACED);
     let state = |id: &str| match id {
         _ if is_provided(id) => KindState::Provided,
         "consumeQueue" if has_unplaced => KindState::Unplaced,

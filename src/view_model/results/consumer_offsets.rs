@@ -4,7 +4,7 @@ use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageS
 use crate::decode::num::{long_of, u64_of};
 use crate::facts;
 use crate::language::{Language, Sentence, numbers};
-use crate::recovery::{Fact, Finding, Severity};
+use crate::recovery::{Fact, Finding, Severity, ids};
 use std::collections::BTreeMap;
 
 /// Returns the consumer offsets as lines for a terminal: findings, source files, groups, and then queues.
@@ -135,7 +135,7 @@ pub fn is_next_step_about_retention(
     language: Language,
 ) -> bool {
     most_urgent_finding(consumer_offsets, language)
-        .is_some_and(|finding| finding.id == "positions-unread-goes")
+        .is_some_and(|finding| finding.id == ids::POSITIONS_UNREAD_GOES)
 }
 
 /// Returns the most serious warning or error for which there is an action to recommend.

@@ -17,7 +17,7 @@ use crate::recovery::result::damage::DamageKind;
 use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use crate::recovery::result::outcome::{EndKind, FileFate};
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
-use crate::recovery::{Fact, Facts, Finding, Location, Outcome, Severity, Step};
+use crate::recovery::{Fact, Facts, Finding, Location, Outcome, Severity, Step, ids};
 use crate::store::StorePath;
 use crate::view_model::browse::partitions;
 use crate::view_model::common::steps;
@@ -26,22 +26,22 @@ use std::cmp::Reverse;
 
 /// The IDs of the findings that explain why intact messages cannot be consumed, the most specific first. Each has a text `cause.<id>`.
 pub(crate) const UNREACHABLE_FINDINGS: [&str; 16] = [
-    "k-not-migrated",
-    "k-no-topic-id",
-    "k-not-here-deleted",
-    "k-not-here",
-    "hazard-front",
-    "hazard-held-back",
-    "hazard-lag-stays",
-    "hazard-left-out",
-    "hazard-other-queue-ahead",
-    "hazard-refused",
-    "hazard-skipped",
-    "hazard-not-reached",
-    "hazard-hang",
-    "dledger-unqueued",
-    "hazard-queues-destroyed",
-    "log-hole",
+    ids::K_NOT_MIGRATED,
+    ids::K_NO_TOPIC_ID,
+    ids::K_NOT_HERE_DELETED,
+    ids::K_NOT_HERE,
+    ids::HAZARD_FRONT,
+    ids::HAZARD_HELD_BACK,
+    ids::HAZARD_LAG_STAYS,
+    ids::HAZARD_LEFT_OUT,
+    ids::HAZARD_OTHER_QUEUE_AHEAD,
+    ids::HAZARD_REFUSED,
+    ids::HAZARD_SKIPPED,
+    ids::HAZARD_NOT_REACHED,
+    ids::HAZARD_HANG,
+    ids::DLEDGER_UNQUEUED,
+    ids::HAZARD_QUEUES_DESTROYED,
+    ids::LOG_HOLE,
 ];
 
 /// The explanation of what is wrong with a store.
@@ -93,7 +93,7 @@ pub(super) fn find_cause(context: &SummaryContext<'_>) -> Option<ProblemExplanat
 
 /// Explains an incomplete metadata snapshot. It comes before the losses, because it causes those of the partitions that it lacks.
 fn explain_torn_snapshot(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
-    let finding = finding_by_id(context.outcome, "k-snapshot-short")?;
+    let finding = finding_by_id(context.outcome, ids::K_SNAPSHOT_SHORT)?;
     Some(ProblemExplanation::from_finding(
         finding,
         context.first_sentence(finding),
@@ -145,7 +145,7 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     }
     // These findings only repeat that a file prevents startup. List them as covered by the cause, so that they do not become warnings.
     let repeats = outcome.findings.iter().filter(|finding| {
-        finding.id == *rule || finding.id.ends_with("-stops") || finding.id == "file-stops-start"
+        finding.id == *rule || finding.id.ends_with("-stops") || finding.id == ids::FILE_STOPS_START
     });
     let cause = ProblemExplanation {
         sentence,
@@ -319,7 +319,7 @@ fn explain_missing_file(context: &SummaryContext<'_>, loss: &Loss) -> Option<Pro
     if partition_folder(loss).is_some() || loss.physical_offset.is_some_and(is_in_a_file) {
         return None;
     }
-    if let Some(hole) = finding_by_id(outcome, "log-hole") {
+    if let Some(hole) = finding_by_id(outcome, ids::LOG_HOLE) {
         return Some(ProblemExplanation::from_finding(
             hole,
             context.sentence("cause.file-missing", &hole.facts),
@@ -405,7 +405,7 @@ fn explain_partition_truncation(
 }
 
 fn explain_metadata_truncation(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
-    let matched = finding_by_id(context.outcome, "k-metadata-cut")?;
+    let matched = finding_by_id(context.outcome, ids::K_METADATA_CUT)?;
     let dir = matched.facts.get("path")?.as_text()?;
     let in_dir = |place: &Location| place.file.parent().as_str() == dir;
     let mut steps = context.outcome.trace.steps.iter();

@@ -6,7 +6,7 @@ use crate::language::{Language, Sentence};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
 use crate::recovery::result::plan::{FROM_BACKUP, ManualPrerequisite, ONLY_WITHOUT_REPLICAS, Plan};
-use crate::recovery::{Fact, Finding, Severity};
+use crate::recovery::{Fact, Finding, Severity, ids};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::{
     advice_to_copy_older_files, advice_without_plans, describe_unchecked_parts,
@@ -14,15 +14,19 @@ use crate::view_model::results::verdict::{
 
 /// The IDs of notes that say when to choose a plan, such as "if this node is a slave". Such a note is shown only next to its plan, because
 /// the headline already has both branches.
-const OTHER_PLAN_NOTES: [&str; 3] = ["plan-if-slave", "plan-if-follower", ONLY_WITHOUT_REPLICAS];
+const OTHER_PLAN_NOTES: [&str; 3] = [
+    ids::PLAN_IF_SLAVE,
+    ids::PLAN_IF_FOLLOWER,
+    ONLY_WITHOUT_REPLICAS,
+];
 /// The IDs of findings that a repair can fix, so the summary does not advise restoring from a backup for them. If a plan leaves such a
 /// finding unfixed, the plan lists it as a prerequisite instead.
 const REPAIRABLE_FINDINGS: [&str; 5] = [
-    "k-metadata-hole",
-    "k-metadata-cut",
-    "k-not-here",
-    "k-not-here-deleted",
-    "k-log-short",
+    ids::K_METADATA_HOLE,
+    ids::K_METADATA_CUT,
+    ids::K_NOT_HERE,
+    ids::K_NOT_HERE_DELETED,
+    ids::K_LOG_SHORT,
 ];
 
 /// Says what to do, or returns `None` if the store can simply be started.

@@ -4,7 +4,7 @@ use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::recovery::replay::trace::Mark;
 use crate::recovery::result::outcome::EndKind;
-use crate::recovery::{Fact, Facts, Outcome};
+use crate::recovery::{Fact, Facts, Outcome, ids};
 
 /// The rules that show how the broker stopped, each with the key of its text.
 const SHUTDOWN_RULES: [(&str, &str); 4] = [
@@ -15,11 +15,11 @@ const SHUTDOWN_RULES: [(&str, &str); 4] = [
 ];
 /// The findings that say that the file which shows the kind of shutdown may have been left out of the input.
 const MARKER_OMITTED: [&str; 5] = [
-    "stop-open",
-    "stop-ends",
-    "stop-same",
-    "stop-differs",
-    "k-hidden-files-missing",
+    ids::STOP_OPEN,
+    ids::STOP_ENDS,
+    ids::STOP_SAME,
+    ids::STOP_DIFFERS,
+    ids::K_HIDDEN_FILES_MISSING,
 ];
 
 /// Returns how the broker stopped and what its recovery will do, or `None` if recovery could not be simulated.

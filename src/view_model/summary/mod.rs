@@ -25,7 +25,7 @@ use crate::recovery::result::advice_reason::AdviceReason;
 use crate::recovery::result::basis::Basis;
 use crate::recovery::result::losses::LossCount;
 use crate::recovery::result::plan::Plan;
-use crate::recovery::{Facts, Finding, Outcome};
+use crate::recovery::{Facts, Finding, Outcome, ids};
 
 /// The localized result of an assessment, in the order in which it is shown.
 #[derive(Clone, Debug, PartialEq)]
@@ -178,7 +178,7 @@ fn is_edited(outcome: &Outcome) -> bool {
 
 /// Returns true if the finding says that the store was edited before the recovery.
 fn reports_edited_store(finding: &Finding) -> bool {
-    ["changed-copy", "lab-copy"].contains(&finding.id.as_str())
+    [ids::CHANGED_COPY, ids::LAB_COPY].contains(&finding.id.as_str())
 }
 
 /// The inputs of a summary, with the values that all its parts need.

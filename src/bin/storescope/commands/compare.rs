@@ -12,6 +12,7 @@ use storescope::brokers::OpenedStore;
 use storescope::contents::log_pair::LogComparison;
 use storescope::language::Language;
 use storescope::recovery::edit::Edit;
+use storescope::recovery::ids;
 use storescope::recovery::result::difference::{OutcomeDifference, difference};
 use storescope::recovery::result::outcome::{EndKind, Outcome, SCHEMA};
 use storescope::store::StorePath;
@@ -47,7 +48,9 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
                 .flatten()
                 .all(|log| log.first_difference.is_none());
             let unread = |side: &Outcome| {
-                let is_part = side.limits().any(|finding| finding.id == "losses-unread");
+                let is_part = side
+                    .limits()
+                    .any(|finding| finding.id == ids::LOSSES_UNREAD);
                 is_part || side.end.kind == EndKind::Unreadable
             };
             let status = if unread(&left) || unread(&right) {

@@ -22,6 +22,7 @@ use crate::recovery::versions::release::ReleaseRuleSet as _;
 use crate::recovery::{Fact, Facts, Finding, Location, Rule, Severity, Step, StepReference};
 use crate::rocketmq::format::consume_queue::UNIT_U64;
 use crate::rocketmq::format::{dledger, layout};
+use crate::rocketmq::ids;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::StartupContext;
@@ -68,8 +69,8 @@ pub(crate) fn find_hazards(
 fn mark_dledger_and_compaction_hazards(load_findings: &mut [Finding]) {
     for finding in load_findings {
         let rule = match finding.id.as_str() {
-            "dledger-short" => &rules::DLEDGER_COMMITTED,
-            "compaction-passed-by" | "compaction-cut" => &rules::COMPACTION_LOADED,
+            ids::DLEDGER_SHORT => &rules::DLEDGER_COMMITTED,
+            ids::COMPACTION_PASSED_BY | ids::COMPACTION_CUT => &rules::COMPACTION_LOADED,
             _ => continue,
         };
         finding.hazard = Some(Hazard {
@@ -165,7 +166,7 @@ impl HazardCollector<'_, '_> {
         let lag = self.broker.log.max_offset().saturating_sub(from).max(0);
         let facts = facts! { offset = from, bytes = lag };
         self.add_hazard(
-            "hazard-hang",
+            ids::HAZARD_HANG,
             &[rule],
             releases_with_rule(rule),
             None,
@@ -178,7 +179,7 @@ impl HazardCollector<'_, '_> {
         if self.broker.options.duplication_enable && end.kind == EndKind::Started {
             let causes = [&rules::SCAN_DUPLICATION, &rules::SCAN_UNCONFIRMED];
             self.add_hazard(
-                "hazard-new-held-back",
+                ids::HAZARD_NEW_HELD_BACK,
                 &causes,
                 all_releases(),
                 None,
@@ -227,7 +228,7 @@ impl HazardCollector<'_, '_> {
         let mut facts = facts! { queues = filled.len(), units = units, start = began, min = min };
         facts.insert("queue".into(), (*queue).clone());
         let causes = [&rules::DISPATCH_PRE_BLANK];
-        self.add_hazard("hazard-front", &causes, all_releases(), None, facts);
+        self.add_hazard(ids::HAZARD_FRONT, &causes, all_releases(), None, facts);
     }
 
     /// Reports queue entries whose messages DLedger truncated. These entries will point into the new messages that overwrite the truncated
@@ -241,7 +242,7 @@ impl HazardCollector<'_, '_> {
             let causes = [&rules::DLEDGER_QUEUES_LEFT, &rules::DLEDGER_AGAIN];
             let facts = facts! { ahead = ahead, end = end };
             self.add_hazard(
-                "dledger-ahead",
+                ids::DLEDGER_AHEAD,
                 &causes,
                 releases_with_rule(&rules::DLEDGER_AGAIN),
                 None,
@@ -261,7 +262,7 @@ impl HazardCollector<'_, '_> {
             let facts = facts! { entries = entries };
             let causes = [&rules::NO_LOG];
             self.add_hazard(
-                "hazard-queues-destroyed",
+                ids::HAZARD_QUEUES_DESTROYED,
                 &causes,
                 all_releases(),
                 None,
@@ -280,7 +281,7 @@ impl HazardCollector<'_, '_> {
         });
         for hole in load_findings
             .iter_mut()
-            .filter(|finding| finding.id == "log-hole")
+            .filter(|finding| finding.id == ids::LOG_HOLE)
         {
             hole.hazard = Some(Hazard {
                 releases: release_names(&all_releases()),
@@ -298,7 +299,7 @@ impl HazardCollector<'_, '_> {
             let affected = affected.clone();
             let causes = [&rules::SCAN_ACCEPTED];
             self.add_hazard(
-                "hazard-strangers",
+                ids::HAZARD_STRANGERS,
                 &causes,
                 all_releases(),
                 Some(&affected),
@@ -317,7 +318,7 @@ impl HazardCollector<'_, '_> {
             };
             let causes = [&rules::CHECK_BLANK];
             self.add_hazard(
-                "hazard-skipped",
+                ids::HAZARD_SKIPPED,
                 &causes,
                 all_releases(),
                 Some(&affected),
@@ -338,7 +339,7 @@ impl HazardCollector<'_, '_> {
                     == crate::rocketmq::release::DelayLevelsLoadPhase::AfterRecovery
             });
             self.add_hazard(
-                "hazard-delivery-time",
+                ids::HAZARD_DELIVERY_TIME,
                 &causes,
                 releases,
                 Some(&affected),
@@ -365,7 +366,7 @@ impl HazardCollector<'_, '_> {
             let facts = facts! { messages = messages };
             self.findings.push(Finding {
                 place: Some(Location::whole(&layout::delay_offset_file(), 0)),
-                ..self.hazard("hazard-delivered-again", &causes, releases, None, facts)
+                ..self.hazard(ids::HAZARD_DELIVERED_AGAIN, &causes, releases, None, facts)
             });
         }
     }
@@ -392,7 +393,7 @@ impl HazardCollector<'_, '_> {
         let causes = [&rules::LOGIC_FIRST_KEPT, &rules::QUEUE_CUT];
         self.findings.push(Finding {
             place: Some(place.in_snapshot(StoreSnapshotPoint::AfterReput)),
-            ..self.hazard("hazard-phantom", &causes, all_releases(), None, facts)
+            ..self.hazard(ids::HAZARD_PHANTOM, &causes, all_releases(), None, facts)
         });
         Ok(())
     }
@@ -414,7 +415,7 @@ impl HazardCollector<'_, '_> {
         let causes = [&rules::INDEX_DESTROYED];
         self.findings.push(Finding {
             place: places.into_iter().next(),
-            ..self.hazard("hazard-index-lost", &causes, all_releases(), None, facts)
+            ..self.hazard(ids::HAZARD_INDEX_LOST, &causes, all_releases(), None, facts)
         });
     }
 
@@ -432,7 +433,7 @@ impl HazardCollector<'_, '_> {
         let releases = releases_with_rule(rule);
         self.findings.push(Finding {
             severity: Severity::Info,
-            ..self.hazard("hazard-min-offset", &[rule], releases, None, facts)
+            ..self.hazard(ids::HAZARD_MIN_OFFSET, &[rule], releases, None, facts)
         });
     }
 }

@@ -10,6 +10,7 @@ use crate::recovery::result::outcome::{EndKind, StartupEnd};
 use crate::recovery::{Location, Rule};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::dledger;
+use crate::rocketmq::ids;
 use crate::rocketmq::release::{NormalDispatch, ReputStart, SupportedRelease};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::StartupContext;
@@ -51,15 +52,15 @@ impl UnqueuedReason {
     /// Returns the id of the finding.
     pub fn id(self) -> &'static str {
         match self {
-            Self::LeftOut => "hazard-left-out",
-            Self::LagStays => "hazard-lag-stays",
-            Self::OtherQueueAhead => "hazard-other-queue-ahead",
-            Self::Refused => "hazard-refused",
-            Self::HeldBack => "hazard-held-back",
-            Self::NotReached => "hazard-not-reached",
-            Self::Misplaced => "hazard-misplaced",
-            Self::OffsetAgain => "hazard-offset-again",
-            Self::DLedger => "dledger-unqueued",
+            Self::LeftOut => ids::HAZARD_LEFT_OUT,
+            Self::LagStays => ids::HAZARD_LAG_STAYS,
+            Self::OtherQueueAhead => ids::HAZARD_OTHER_QUEUE_AHEAD,
+            Self::Refused => ids::HAZARD_REFUSED,
+            Self::HeldBack => ids::HAZARD_HELD_BACK,
+            Self::NotReached => ids::HAZARD_NOT_REACHED,
+            Self::Misplaced => ids::HAZARD_MISPLACED,
+            Self::OffsetAgain => ids::HAZARD_OFFSET_AGAIN,
+            Self::DLedger => ids::DLEDGER_UNQUEUED,
         }
     }
 

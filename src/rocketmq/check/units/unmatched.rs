@@ -9,6 +9,7 @@ use crate::recovery::{Fact, Severity};
 use crate::rocketmq::check::{CheckContext, log};
 use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
 use crate::rocketmq::format::{layout, message};
+use crate::rocketmq::ids;
 use crate::rocketmq::startup::record::check_message::{
     BrokerCopyBufferSize, NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
 };
@@ -124,7 +125,7 @@ impl CheckedQueue<'_> {
             place.length = expired.count.saturating_mul(UNIT_U64);
             let queue = Fact::queue(self.key.label());
             let facts = facts! { queue = queue, units = expired.count, start = log_start };
-            notes.add("units-expired", Severity::Info, place, facts);
+            notes.add(ids::UNITS_EXPIRED, Severity::Info, place, facts);
         }
     }
 
@@ -134,7 +135,7 @@ impl CheckedQueue<'_> {
         {
             let queue = Fact::queue(self.key.label());
             let facts = facts! { queue = queue, number = first, units = long_of(entries.count) };
-            notes.add("units-not-told-apart", Severity::Warning, place, facts);
+            notes.add(ids::UNITS_NOT_TOLD_APART, Severity::Warning, place, facts);
         }
     }
 
@@ -161,13 +162,13 @@ impl CheckedQueue<'_> {
             if scan.previous.is_none() {
                 return Ok(()); // Blanks pad the front of a queue that does not begin at 0.
             }
-            ("unit-filler", Severity::Warning)
+            (ids::UNIT_FILLER, Severity::Warning)
         } else if unit.offset == 0 && unit.size == 0 {
-            ("unit-empty", Severity::Warning)
+            (ids::UNIT_EMPTY, Severity::Warning)
         } else if unit.size <= 0 || unit.offset < 0 {
-            ("unit-garbage", Severity::Error)
+            (ids::UNIT_GARBAGE, Severity::Error)
         } else if unit.offset >= scan.log.end {
-            ("unit-ahead", Severity::Error)
+            (ids::UNIT_AHEAD, Severity::Error)
         } else if let Some(message) = message_at(context, unit.offset)? {
             let Some((id, found)) = self.describe_mismatch(number, unit, &message) else {
                 return Ok(());
@@ -175,9 +176,9 @@ impl CheckedQueue<'_> {
             facts.insert("found".into(), found);
             (id, Severity::Error)
         } else if scan.previous.is_some_and(overlaps) {
-            ("unit-overlap", Severity::Error)
+            (ids::UNIT_OVERLAP, Severity::Error)
         } else {
-            ("unit-orphan", Severity::Error)
+            (ids::UNIT_ORPHAN, Severity::Error)
         };
         notes.add(id, severity, place, facts);
         Ok(())
@@ -191,19 +192,19 @@ impl CheckedQueue<'_> {
         found: &MessageIdentity,
     ) -> Option<(&'static str, Fact)> {
         if message::is_repair_filler(found.sys_flag) {
-            Some(("unit-stand-in", Fact::queue(found.label())))
+            Some((ids::UNIT_STAND_IN, Fact::queue(found.label())))
         } else if found.topic != self.key.topic || found.queue_id != self.key.id {
-            Some(("unit-misplaced", Fact::queue(found.label())))
+            Some((ids::UNIT_MISPLACED, Fact::queue(found.label())))
         } else if found.queue_offset != number {
             let has_own_entry = self.matched_range_end(found.queue_offset).is_some();
             let id = if has_own_entry {
-                "unit-duplicate"
+                ids::UNIT_DUPLICATE
             } else {
-                "unit-shifted"
+                ids::UNIT_SHIFTED
             };
             Some((id, found.queue_offset.into()))
         } else if found.size != unit.size {
-            Some(("unit-size", found.size.into()))
+            Some((ids::UNIT_SIZE, found.size.into()))
         } else {
             None
         }

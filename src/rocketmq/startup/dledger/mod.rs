@@ -20,6 +20,7 @@ use crate::recovery::replay::trace::Change;
 use crate::recovery::{Finding, Location, Phase, Severity};
 use crate::rocketmq::format::dledger::{self, EntryHeader};
 use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::store::{ReadError, ReadWindow, StorePath};
 use index::DLedgerIndex;
@@ -373,7 +374,8 @@ impl<'s> StartupContext<'s> {
             self.update_committed_index(state, number)?;
             if number > state.end_index {
                 let facts = facts! { committed = number, last = state.end_index };
-                let lost = Finding::new("dledger-short", Severity::Warning, place.clone(), facts);
+                let lost =
+                    Finding::new(ids::DLEDGER_SHORT, Severity::Warning, place.clone(), facts);
                 self.observations.findings.push(lost);
             }
         }

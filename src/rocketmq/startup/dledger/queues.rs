@@ -9,6 +9,7 @@ use crate::facts;
 use crate::recovery::{Finding, Location, Phase, Severity};
 use crate::rocketmq::format::dledger::{self, BODY_AT};
 use crate::rocketmq::format::message::{self, MessageVersion};
+use crate::rocketmq::ids;
 use crate::rocketmq::release::{CrashRecoveryScanStart, ReputStart, TruncationOrder};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
@@ -215,7 +216,7 @@ impl StartupContext<'_> {
             .max(state.begin_index.saturating_sub(1));
         let facts = facts! { entries = last.saturating_sub(known).max(0), last = last, term = state.end_term };
         self.record_step(&rules::DLEDGER_LEADER, None, facts.clone(), Vec::new());
-        let assumed = Finding::new("dledger-leader", Severity::Info, None, facts);
+        let assumed = Finding::new(ids::DLEDGER_LEADER, Severity::Info, None, facts);
         self.observations.findings.push(assumed);
         self.update_committed_index(&mut state, last)?;
         let is_committed = state.committed_index == last;

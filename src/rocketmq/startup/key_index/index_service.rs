@@ -16,6 +16,7 @@ use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::index_file::{HEADER, IndexHeader, SLOT, read_header};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message::{self, Transaction};
+use crate::rocketmq::ids;
 use crate::rocketmq::options::Options;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::store_log::lines;
@@ -274,7 +275,7 @@ impl StartupContext<'_> {
         }
         self.observations.findings.push(
             Finding::new(
-                "index-size",
+                ids::INDEX_SIZE,
                 Severity::Warning,
                 Some(Location::whole(path, found)),
                 facts! { path = path, found = found, expected = expected },

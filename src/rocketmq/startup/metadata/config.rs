@@ -11,6 +11,7 @@ use crate::recovery::finding::Hazard;
 use crate::recovery::versions::release::ReleaseRuleSet as _;
 use crate::recovery::{Finding, Location, Severity};
 use crate::rocketmq::format::{fastjson, layout};
+use crate::rocketmq::ids;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::{StartupContext, StartupResult};
@@ -94,7 +95,7 @@ pub fn unparsable_config_findings(loaded: &[LoadedConfig]) -> impl Iterator<Item
     })
 }
 
-const FILE_DAMAGED: &str = "positions-file-damaged";
+const FILE_DAMAGED: &str = ids::POSITIONS_FILE_DAMAGED;
 
 /// Returns true if the finding is about a corrupt file whose `.bak` the broker loads instead. Nothing needs to be restored then.
 pub(crate) fn is_covered_by_backup(finding: &Finding) -> bool {

@@ -12,6 +12,7 @@ use crate::facts;
 use crate::recovery::{Fact, Finding, Location, Rule, Severity};
 use crate::rocketmq::format::layout::file_name;
 use crate::rocketmq::format::queue_ext::{self, ExtUnit};
+use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue, OFF_MAP};
 use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
@@ -257,7 +258,7 @@ impl StartupContext<'_> {
         let queues = short.len();
         if let Some((queue, place)) = short.into_iter().next() {
             let facts = facts! { queues = queues, queue = Fact::queue(queue) };
-            let finding = Finding::new("extension-short", Severity::Warning, Some(place), facts);
+            let finding = Finding::new(ids::EXTENSION_SHORT, Severity::Warning, Some(place), facts);
             self.observations.findings.push(finding);
         }
         Ok(())

@@ -8,6 +8,7 @@ use crate::recovery::replay::trace::Change;
 use crate::recovery::versions::release::ReleaseRuleSet as _;
 use crate::recovery::{Fact, Facts, Finding, Location, Phase, Rule, Severity};
 use crate::rocketmq::format::message;
+use crate::rocketmq::ids;
 use crate::rocketmq::release::TruncationOrder;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::StartupContext;
@@ -198,7 +199,7 @@ impl StartupContext<'_> {
         let allocates = rules::CHECK_HUGE_SIZE.is_in(self.options.release.number());
         if allocates && stored > MIN_HEAP_BYTES && stored < i32::MAX - 1 {
             self.observations.findings.push(Finding::new(
-                "heap",
+                ids::HEAP,
                 Severity::Warning,
                 Some(Location::before(path, at, 4)),
                 facts! { offset = offset, stored = stored },

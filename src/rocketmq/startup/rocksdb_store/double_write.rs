@@ -12,6 +12,7 @@ use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::rocksdb_queue::PhyAndCqOffset;
+use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::dispatch_request::DispatchRequest;
 use crate::rocketmq::startup::{StartupContext, StartupResult};
@@ -86,7 +87,7 @@ impl StartupContext<'_> {
                 if self.is_rule_enabled(&rules::COPY_DAMAGED) {
                     return Err(self.record_startup_failure(&rules::COPY_DAMAGED, place, facts));
                 }
-                let finding = Finding::new("copy-given-up", Severity::Warning, place, facts);
+                let finding = Finding::new(ids::COPY_GIVEN_UP, Severity::Warning, place, facts);
                 self.observations.findings.push(finding);
                 return Ok(());
             }
@@ -255,7 +256,7 @@ impl StartupContext<'_> {
             true => Severity::Warning,
             false => Severity::Info,
         };
-        for (id, mut queues) in [("copy-lacks", lacking), ("copy-ahead", ahead)] {
+        for (id, mut queues) in [(ids::COPY_LACKS, lacking), (ids::COPY_AHEAD, ahead)] {
             queues.retain(|(_, units)| *units > 0);
             let Some((first, _)) = queues.first() else {
                 continue;

@@ -19,6 +19,7 @@ use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, QueueKey, file_name};
 use crate::rocketmq::format::rocksdb_queue::{self as format, OffsetRecord, PhyAndCqOffset};
+use crate::rocketmq::ids;
 use crate::rocketmq::options::Options;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, OFF_MAP};
@@ -504,7 +505,7 @@ pub(super) fn damaged_sst_file_finding(
                     Some(database_file_location(store, &file)),
                     facts! { path = &file },
                 );
-                let finding = Finding::new("rocksdb-table", Severity::Error, place, facts);
+                let finding = Finding::new(ids::ROCKSDB_TABLE, Severity::Error, place, facts);
                 return Ok(Some(finding.limiting()));
             }
             _ => {}

@@ -5,13 +5,14 @@ use crate::args::Args;
 use crate::progress::with_read_progress;
 use storescope::Analysis;
 use storescope::language::Language;
+use storescope::recovery::ids;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::basis::{Basis, Subject};
 use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::view_model::advice;
 
 /// The findings about a held lock. The files of a running broker show nothing about its next startup.
-const LOCK_FINDINGS: [&str; 2] = ["lock-held", "k-lock-held"];
+const LOCK_FINDINGS: [&str; 2] = [ids::LOCK_HELD, ids::K_LOCK_HELD];
 
 /// The plan that `--plan` names, or else the advised one.
 pub struct Choice<'a> {

@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use storescope::language::Language;
 use storescope::recovery::edit::Edit;
+use storescope::recovery::ids;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::plan::Plan;
 use storescope::view_model::advice;
@@ -21,12 +22,12 @@ use storescope::{Analysis, facts, what_if};
 
 /// The notes of a plan that say in which order to start the nodes.
 const ORDER_NOTES: [&str; 6] = [
-    "plan-if-follower",
-    "plan-if-slave",
-    "plan-must-lead",
-    "plan-needs-controllers",
-    "plan-needs-leader",
-    "plan-needs-master",
+    ids::PLAN_IF_FOLLOWER,
+    ids::PLAN_IF_SLAVE,
+    ids::PLAN_MUST_LEAD,
+    ids::PLAN_NEEDS_CONTROLLERS,
+    ids::PLAN_NEEDS_LEADER,
+    ids::PLAN_NEEDS_MASTER,
 ];
 
 #[derive(Deserialize, Serialize)]

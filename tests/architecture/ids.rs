@@ -1,0 +1,86 @@
+//! Checks that findings and repairs are named by the constants of the `ids` modules, so that a
+//! misspelt id does not compile, and that ids and literal text keys have texts.
+
+use crate::direction::sources;
+use storescope::language::Language;
+
+/// Code that is followed by the id of a finding or a repair, without white space.
+const BEFORE_AN_ID: &[&str] = &[
+    "Finding::new(",
+    "startup_blocker(",
+    "add_hazard(",
+    "Repair::new(",
+    "finding.id==",
+    "finding.id!=",
+    "hazard.id==",
+    "hazard.id!=",
+    "repair.id==",
+    "repair.id!=",
+    "finding.id.as_str(){",
+    "repair.id.as_str(){",
+];
+
+/// Code that is followed by a text key, without white space.
+const BEFORE_A_KEY: &[&str] = &["language.text(", "language.plain(", "language.sentence("];
+
+/// Returns the string literals that directly follow one of `prefixes`, outside comments and tests.
+fn literals_after(prefixes: &[&str], source: &str) -> Vec<String> {
+    let before_tests = source.split("#[cfg(test)]\nmod tests {").next().unwrap();
+    let code: String = before_tests
+        .lines()
+        .filter(|line| !line.trim_start().starts_with("//"))
+        .flat_map(str::split_whitespace)
+        .collect();
+    let rests = prefixes
+        .iter()
+        .flat_map(|prefix| code.split(prefix).skip(1));
+    rests
+        .filter_map(|rest| Some(rest.strip_prefix('"')?.split_once('"')?.0.to_owned()))
+        .collect()
+}
+
+fn has_text(key: &str) -> bool {
+    Language::English.find(key).is_some()
+}
+
+#[test]
+fn findings_and_repairs_are_named_by_constants() {
+    let mut found = Vec::new();
+    for (name, source) in sources("src") {
+        if !name.ends_with("/fixture.rs") {
+            let literals = literals_after(BEFORE_AN_ID, &source).into_iter();
+            found.extend(literals.map(|id| format!("{name}: {id}")));
+        }
+    }
+    assert!(found.is_empty(), "use constants of `ids`: {found:#?}");
+}
+
+#[test]
+fn every_id_has_a_text() {
+    let mut ids = Vec::new();
+    for module in ["recovery", "rocketmq", "kafka"] {
+        for (_, source) in sources(&format!("src/{module}/ids.rs")) {
+            ids.extend(literals_after(&["&str="], &source));
+        }
+    }
+    assert!(!ids.is_empty());
+    ids.retain(|id| !has_text(&format!("finding.{id}")) && !has_text(&format!("remedy.{id}")));
+    assert!(ids.is_empty(), "{ids:#?}");
+}
+
+#[test]
+fn every_literal_text_key_has_a_text() {
+    let mut missing = Vec::new();
+    for (name, source) in sources("src") {
+        let keys = literals_after(BEFORE_A_KEY, &source).into_iter();
+        let unknown = keys.filter(|key| !has_text(key));
+        missing.extend(unknown.map(|key| format!("{name}: {key}")));
+    }
+    assert!(missing.is_empty(), "{missing:#?}");
+}
+
+#[test]
+fn a_literal_is_found_in_code_only() {
+    let source = "Finding::new(\n    \"a\",\n// Repair::new(\"b\"\nfinding.id == ids::C";
+    assert_eq!(literals_after(BEFORE_AN_ID, source), ["a"]);
+}
