@@ -7,7 +7,7 @@ use crate::support::{case, recovery_options, store_of};
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 use storescope::broker::RecoveryOptions;
 use storescope::brokers;
 use storescope::recovery::Location;
@@ -225,18 +225,10 @@ fn queue_files_may_be_arbitrarily_far_apart() {
     }
 }
 
+/// The seeds are fixed, so that a run is repeatable. `SEED` and `TRIALS` choose other ones.
 #[test]
 fn recovery_finishes_after_random_damage() {
-    let base = match std::env::var("SEED") {
-        Ok(seed) => seed.parse().unwrap(),
-        Err(_) => {
-            SystemTime::now()
-                .duration_since(SystemTime::UNIX_EPOCH)
-                .unwrap()
-                .as_secs()
-                * 10_000
-        }
-    };
+    let base: u64 = std::env::var("SEED").map_or(0, |seed| seed.parse().unwrap());
     let count = std::env::var("TRIALS").map_or(4_000, |count| count.parse().unwrap());
     println!("{count} seeds from {base} on (again: SEED={base})");
     let stores = ["crash-tiny", "clean-tiny", "crash-tiny-queues-lost"]
