@@ -21,12 +21,14 @@ pub fn blocks(text: &str, language: &str) -> Vec<String> {
     text.split(&fence).skip(1).map(block).collect()
 }
 
-/// Returns the lines of a page's `sh` blocks, without their comments.
+/// Returns the lines of a page's `sh` blocks, without their comments. The broker's user becomes
+/// root, who may write to a test store whoever owns it.
 pub fn commands(page: &Path) -> Vec<String> {
     let blocks = blocks(&fs::read_to_string(page).unwrap(), "sh");
     let lines = blocks.iter().flat_map(|block| block.lines());
     let command = |line: &str| line.split(" #").next().unwrap_or(line).trim().to_owned();
-    lines.map(command).collect()
+    let as_root = |command: String| command.replace("--user UID", "--user 0");
+    lines.map(command).map(as_root).collect()
 }
 
 /// Returns true for the commands that need the built page.
