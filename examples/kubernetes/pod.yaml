@@ -26,7 +26,6 @@ spec:
         - --port=8080
         - --broker=kafka-4.1.1 # CHANGE: the broker's version
         - --user=1001:0 # CHANGE: the broker's user and group
-        - --conf=/conf/server.config # CHANGE: the settings file, as the ConfigMap names it
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
@@ -42,8 +41,10 @@ spec:
         - name: data
           mountPath: /var/lib/kafka/data-0 # CHANGE: the same path as in the broker's pod
           readOnly: true # Set this to false only for a repair.
+        # storescope finds a server.properties or broker.conf up to three folders above the store.
         - name: conf
-          mountPath: /conf
+          mountPath: /var/lib/kafka/server.properties # CHANGE
+          subPath: server.config # CHANGE: the file's key in the ConfigMap
           readOnly: true
         # Summaries of a large log overflow into /tmp. Without it, storescope reads the log again.
         - name: tmp
