@@ -31,6 +31,14 @@ pub fn pos_of(long: i64) -> u64 {
     u64::try_from(long).unwrap_or(0)
 }
 
+/// Returns `to - from` for two positions that the caller's own logic has put in order. Builds with
+/// debug assertions check the order, and others saturate. Values from a file need `saturating_sub`.
+#[track_caller]
+pub(crate) fn distance(from: u64, to: u64) -> u64 {
+    debug_assert!(from <= to, "{from} is after {to}");
+    to.saturating_sub(from)
+}
+
 /// Converts a slice length to a `long`.
 pub fn long_len(len: usize) -> i64 {
     long_of(u64_of(len))

@@ -10,7 +10,7 @@ use super::compressed_page::CompressedPage;
 use super::stripes::{ScanTask, StripeResults, VerifiedRecordRange};
 use super::written_page::{Page, RecentlyDecompressedPages};
 use super::{DiskUsage, ReadAt, ReadError, ReadWindow, Store, StorePath};
-use crate::decode::num::{u64_of, usize_of};
+use crate::decode::num::{distance, u64_of, usize_of};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
@@ -83,7 +83,7 @@ impl OverlayFile {
         let pages = usize_of(size.div_ceil(PAGE_U64));
         self.pages.truncate(pages);
         let last = pages.min(self.pages.len()).saturating_sub(1);
-        let len = usize_of(size.saturating_sub(u64_of(last).saturating_mul(PAGE_U64))).min(PAGE);
+        let len = usize_of(distance(u64_of(last).saturating_mul(PAGE_U64), size)).min(PAGE);
         if let Some(Some(page)) = self.pages.get_mut(last)
             && page.bytes.len() != len
         {
@@ -99,6 +99,10 @@ impl OverlayFile {
 
     /// Reads the underlying file and ignores the written pages. Bytes after its end are zeros, as when a file is mapped beyond its length.
     fn read_base(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        debug_assert!(
+            self.base_end <= self.size,
+            "truncation hides the rest of the base"
+        );
         let from_base = usize_of(self.base_end.saturating_sub(offset)).min(buf.len());
         let (front, rest) = buf.split_at_mut(from_base);
         rest.fill(0);
@@ -163,6 +167,7 @@ impl OverlayFile {
                 self.compress_page(no.saturating_sub(1));
             }
             let page = self.page_mut(no)?;
+            debug_assert!(page.len() <= PAGE);
             match page.get_mut(skip..skip.saturating_add(len)) {
                 Some(into) => into.copy_from_slice(now),
                 None => return Err(past_end_error(&self.path, self.size, at, u64_of(len))),
@@ -507,6 +512,12 @@ impl Overlay {
 
     /// Returns the store with all changes applied. Unchanged files are shared with the input.
     pub fn to_store(&self) -> Store {
+        debug_assert!(
+            self.present
+                .iter()
+                .all(|(path, no)| self.path(*no) == *path),
+            "every file is listed under its current path"
+        );
         let mut store = Store::new(&self.name);
         store.set_disk_usage(self.disk);
         store.failed_reads = self.failed_reads.clone();

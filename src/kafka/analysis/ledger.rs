@@ -1,7 +1,7 @@
 //! Totals the bytes of all segment files by what recovery does with them. Truncated ranges are scanned for intact batches, which the broker
 //! itself never does.
 
-use crate::decode::num::long_of;
+use crate::decode::num::{self, long_of};
 use crate::kafka::contents::next_batch::{IntactBatchFinder, into_read_error};
 use crate::kafka::format::batch::LOG_OVERHEAD;
 use crate::kafka::format::layout;
@@ -182,6 +182,7 @@ impl PartitionByteTotals {
             total: Amount::unknown(self.total),
         };
         ledger.update_total_message_count();
+        debug_assert!(ledger.is_balanced(), "{ledger:?}");
         ledger
     }
 }
@@ -221,13 +222,13 @@ impl PartitionByteTotals {
             end if size.saturating_sub(end) < LOG_OVERHEAD => size,
             end => end,
         };
-        self.unwritten = self.unwritten.saturating_add(size.saturating_sub(end));
+        self.unwritten = self.unwritten.saturating_add(num::distance(end, size));
         let mut at = from;
         let mut search = IntactBatchFinder::new(file, path).with_workers(from..end);
         while at < end {
             match search.intact_batch_at(at)? {
                 Some(batch) => {
-                    let read = batch.size.min(end.saturating_sub(at));
+                    let read = batch.size.min(num::distance(at, end));
                     let records = record_count(&batch).unwrap_or(1);
                     self.readable = add_amounts(self.readable, Amount::new(read, records));
                     let last = batch.last_offset(path).ok();
@@ -237,7 +238,7 @@ impl PartitionByteTotals {
                 }
                 None => {
                     let next = search.next_candidate(at.saturating_add(1), end)?;
-                    self.unreadable = self.unreadable.saturating_add(next.saturating_sub(at));
+                    self.unreadable = self.unreadable.saturating_add(num::distance(at, next));
                     at = next;
                 }
             }

@@ -382,6 +382,23 @@ impl LossCount {
                 *count = count.saturating_add(messages);
             }
         }
+        self.debug_assert_parts_fit();
+    }
+
+    /// Asserts that no count exceeds the count that it is a part of. The methods that subtract them
+    /// still saturate, because a count may also come from a capsule.
+    fn debug_assert_parts_fit(self) {
+        debug_assert!(self.readable_other <= self.readable, "{self:?}");
+        debug_assert!(self.refetched_other <= self.refetched, "{self:?}");
+        for part in [
+            self.readable,
+            self.refetched,
+            self.internal,
+            self.aborted,
+            self.consumed,
+        ] {
+            debug_assert!(part <= self.lost(), "{self:?}");
+        }
     }
 
     /// Returns the number of user messages that this node loses.

@@ -402,6 +402,20 @@ impl Ledger {
         self.kept.bytes
     }
 
+    /// Returns true if the bytes of the six parts add up to the total.
+    pub(crate) fn is_balanced(&self) -> bool {
+        let parts = [
+            self.kept,
+            self.cut_readable,
+            self.cut_unreadable,
+            self.blank,
+            self.unwritten,
+            self.unread,
+        ];
+        let bytes = parts.into_iter().map(|part| part.bytes);
+        bytes.fold(0, u64::saturating_add) == self.total.bytes
+    }
+
     /// Sets the total number of messages to the sum of the parts, or to `None` if any part is unknown.
     pub(crate) fn update_total_message_count(&mut self) {
         let parts = [

@@ -2,7 +2,7 @@
 //! read again here, because a truncated message may still be intact.
 
 use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of};
+use crate::decode::num::{distance, long_of, pos_of};
 use crate::recovery::Location;
 use crate::recovery::result::outcome::{Amount, Ledger};
 use crate::rocketmq::format::message;
@@ -10,6 +10,7 @@ use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
 use crate::rocketmq::startup::record::summary::{RecordSummaries, integrity_options};
+use crate::rocketmq::startup::recover::ScannedFile;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 
@@ -37,10 +38,9 @@ pub(crate) fn classify_log(
     broker: &StartupContext<'_>,
     load_failed: bool,
 ) -> Result<ClassifiedLog, ReadError> {
-    let (mut dirty, mut skipped) = (Vec::new(), Vec::new());
-    let mut sums = TruncatedTailTotals::default();
-    let mut kept_messages = Some(0u64);
-    let mut ledger = Ledger::default();
+    let mut log = ClassifiedLog::default();
+    log.ledger.kept = Amount::NONE;
+    let mut truncated = TruncatedTailTotals::default();
     let log_end = broker.scan.end();
     let dir = layout::log_dir(broker.store);
     for entry in broker.store.list(&dir).unwrap_or_default() {
@@ -48,77 +48,77 @@ pub(crate) fn classify_log(
         let Some(file) = broker.store.get(&path) else {
             continue;
         };
-        let size = file.size();
-        ledger.total.bytes = ledger.total.bytes.saturating_add(size);
-        let scanned = broker
-            .scan
-            .files
-            .iter()
-            .find(|scanned| scanned.path == path);
+        log.ledger.total.bytes = log.ledger.total.bytes.saturating_add(file.size());
         let start = crate::decode::java::parse_long(&entry.name).unwrap_or(0);
-        let is_after_end = log_end.is_some_and(|offset| start >= offset) && !load_failed;
-        match scanned {
+        let scanned = broker.scan.files.iter().find(|file| file.path == path);
+        let is_after_end = log_end.is_some_and(|end| start >= end);
+        let tail = match scanned {
             Some(scanned) if !load_failed => {
-                let good = scanned.kept_bytes(log_end);
-                let (messages, has_blank) = match good < scanned.good {
-                    // In controller mode the broker truncated the log again on becoming master. The scan counted the removed messages too,
-                    // so recount.
-                    true => (count_intact_before(&**file, start, good)?, false),
-                    false => (scanned.messages, scanned.blank),
-                };
-                ledger.kept.bytes = ledger.kept.bytes.saturating_add(good);
-                kept_messages = kept_messages.map(|sum| sum.saturating_add(messages));
-                let from = match has_blank {
-                    true => scan_position_after_blank(&**file, start, good)?,
-                    false => good,
-                };
-                let mut rest = classify_tail(&**file, &path, start, from)?;
-                if has_blank {
-                    // The bytes after a blank record are padding, except for intact messages that store their real offset. Recovery skips
-                    // those messages but leaves them in the file.
-                    ledger.kept.bytes = ledger.kept.bytes.saturating_add(rest.readable);
-                    kept_messages = kept_messages.map(|sum| sum.saturating_add(rest.messages));
-                    if let Some((from, to)) = rest.data_range.filter(|_| rest.messages > 0) {
-                        let length = pos_of(to.saturating_sub(from));
-                        skipped.push(SkippedMessages {
-                            messages: rest.messages,
-                            from,
-                            to,
-                            place: Location::before(&path, good, length),
-                        });
-                    }
-                    rest.blank = size.saturating_sub(good).saturating_sub(rest.readable);
-                    rest = TruncatedTailTotals {
-                        blank: rest.blank,
-                        ..TruncatedTailTotals::default()
-                    };
-                }
-                dirty.extend(rest.data_range);
-                sums.add(&rest);
+                log.add_scanned_file(&**file, scanned, start, log_end)?
             }
-            _ if is_after_end => {
-                let all = classify_tail(&**file, &path, start, 0)?;
-                dirty.extend(all.data_range);
-                sums.add(&all);
+            None if is_after_end && !load_failed => classify_tail(&**file, &path, start, 0)?,
+            _ => {
+                log.ledger.unread.bytes = log.ledger.unread.bytes.saturating_add(file.size());
+                continue;
             }
-            _ => ledger.unread.bytes = ledger.unread.bytes.saturating_add(size),
-        }
+        };
+        log.dirty.extend(tail.data_range);
+        truncated.add(&tail);
     }
-    ledger.kept.messages = kept_messages;
-    ledger.cut_readable = Amount::new(sums.readable, sums.messages);
-    ledger.cut_unreadable = Amount {
-        bytes: sums.unreadable,
-        messages: (sums.unknown == 0).then_some(sums.broken),
-    };
-    ledger.blank = Amount::new(sums.blank, 0);
-    ledger.unwritten = Amount::new(sums.unwritten, 0);
-    ledger.unread.messages = (ledger.unread.bytes == 0).then_some(0);
-    ledger.update_total_message_count();
-    Ok(ClassifiedLog {
-        ledger,
-        dirty,
-        skipped,
-    })
+    truncated.complete_ledger(&mut log.ledger);
+    Ok(log)
+}
+
+impl ClassifiedLog {
+    /// Adds the part of a scanned file that recovery keeps, and returns the totals of the rest.
+    fn add_scanned_file(
+        &mut self,
+        file: &dyn ReadAt,
+        scanned: &ScannedFile,
+        start: i64,
+        log_end: Option<i64>,
+    ) -> Result<TruncatedTailTotals, ReadError> {
+        let kept = scanned.kept_bytes(log_end);
+        if kept < scanned.good {
+            // In controller mode the broker truncated the log again on becoming master. The scan
+            // counted the removed messages too, so recount.
+            self.keep(kept, count_intact_before(file, start, kept)?);
+            return classify_tail(file, &scanned.path, start, kept);
+        }
+        self.keep(kept, scanned.messages);
+        if !scanned.blank {
+            return classify_tail(file, &scanned.path, start, kept);
+        }
+        // The bytes after a blank record are padding, except for intact messages that store their
+        // real offset. Recovery skips those messages but leaves them in the file.
+        let after_blank = scan_position_after_blank(file, start, kept)?;
+        let skipped = classify_tail(file, &scanned.path, start, after_blank)?;
+        self.keep(skipped.readable, skipped.messages);
+        if let Some((from, to)) = skipped.data_range
+            && skipped.messages > 0
+        {
+            let place = Location::before(&scanned.path, kept, pos_of(to.saturating_sub(from)));
+            self.skipped.push(SkippedMessages {
+                messages: skipped.messages,
+                from,
+                to,
+                place,
+            });
+        }
+        Ok(TruncatedTailTotals {
+            blank: file
+                .size()
+                .saturating_sub(kept)
+                .saturating_sub(skipped.readable),
+            ..TruncatedTailTotals::default()
+        })
+    }
+
+    fn keep(&mut self, bytes: u64, messages: u64) {
+        let kept = &mut self.ledger.kept;
+        kept.bytes = kept.bytes.saturating_add(bytes);
+        kept.messages = kept.messages.map(|sum| sum.saturating_add(messages));
+    }
 }
 
 /// Counts the intact messages at the front of a file that end at or before the position `end`.
@@ -173,6 +173,19 @@ struct TruncatedTailTotals {
 }
 
 impl TruncatedTailTotals {
+    /// Enters these totals in a ledger that already has the kept, unread and total bytes.
+    fn complete_ledger(&self, ledger: &mut Ledger) {
+        ledger.cut_readable = Amount::new(self.readable, self.messages);
+        ledger.cut_unreadable = Amount {
+            bytes: self.unreadable,
+            messages: (self.unknown == 0).then_some(self.broken),
+        };
+        ledger.blank = Amount::new(self.blank, 0);
+        ledger.unwritten = Amount::new(self.unwritten, 0);
+        ledger.unread.messages = (ledger.unread.bytes == 0).then_some(0);
+        ledger.update_total_message_count();
+    }
+
     fn add(&mut self, more: &TruncatedTailTotals) {
         for (sum, more) in [
             (&mut self.readable, more.readable),
@@ -229,7 +242,7 @@ fn classify_tail(
                 data_end = at;
             }
             RecordClass::Blank if !in_unreadable => {
-                sums.blank = sums.blank.saturating_add(size.saturating_sub(at));
+                sums.blank = sums.blank.saturating_add(distance(at, size));
                 sums.unwritten = 0;
                 break;
             }
@@ -247,7 +260,7 @@ fn classify_tail(
                     written_end,
                     start,
                 )?;
-                sums.unreadable = sums.unreadable.saturating_add(next.saturating_sub(at));
+                sums.unreadable = sums.unreadable.saturating_add(distance(at, next));
                 at = next;
                 data_end = at;
             }
@@ -257,6 +270,11 @@ fn classify_tail(
         // The last message extends past the last non-zero byte. This happens if it has no properties, because it then ends in zeros.
         sums.unwritten = size.saturating_sub(at);
     }
+    debug_assert_eq!(
+        sums.readable.saturating_add(sums.unreadable),
+        distance(from, data_end),
+        "every byte of data is either readable or unreadable"
+    );
     sums.data_range = (data_end > from).then(|| {
         let offset = |at| start.wrapping_add(long_of(at));
         (offset(from), offset(data_end))
