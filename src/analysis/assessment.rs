@@ -35,7 +35,8 @@ impl Assessment {
         progress: &mut dyn FnMut(Progress),
     ) -> Self {
         let mut lost = LossRunCollector::new(&started.outcome);
-        let (store, options) = (analysis.store(), analysis.options());
+        let store = analysis.store();
+        let options = analysis.options();
         let mut candidates = Vec::new();
         let others = what_if::simulate_other_versions(store, options, &started.outcome, progress);
         let plans = others.and_then(|others| {

@@ -261,7 +261,8 @@ impl Analysis {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, SimulationError> {
         let started = self.startup(progress)?;
-        let (store, options) = (self.baseline(), &self.options);
+        let store = self.baseline();
+        let options = &self.options;
         Ok(salvage::export_intact_messages(
             store, started, options, selection, write, progress,
         )?)

@@ -30,7 +30,8 @@ fn is_named_like_a_file(path: &StorePath) -> bool {
         "quorum-state",
         ".kafka_cleanshutdown",
     ];
-    let (name, parent) = (path.name(), path.parent());
+    let name = path.name();
+    let parent = path.parent();
     let stem = name.split('.').next().unwrap_or(name);
     let is_offset_or_time =
         [17, 20].contains(&stem.len()) && stem.bytes().all(|c| c.is_ascii_digit());

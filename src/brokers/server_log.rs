@@ -29,7 +29,8 @@ pub(super) fn read_server_log(
     files.retain(|(_, path, _)| {
         path.parent() == folder || path.parent() == folder.join("otherdays")
     });
-    let (mut texts, mut left) = (Vec::new(), MAX_BYTES);
+    let mut texts = Vec::new();
+    let mut left = MAX_BYTES;
     for (_, path, file) in files {
         if left == 0 {
             break;

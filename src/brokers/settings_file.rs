@@ -104,7 +104,8 @@ impl SettingsSearch<'_> {
                 .map(|folder| format!("{root}/{folder}"))
                 .collect()
         };
-        let (own, others) = (on_host(&self.own), on_host(&self.others));
+        let own = on_host(&self.own);
+        let others = on_host(&self.others);
         let mut files = Store::new("");
         let all = self
             .input
@@ -239,7 +240,8 @@ fn neighbours(folder: &FolderAbove, own: &[String]) -> Vec<String> {
     let mut paths = Vec::new();
     for path in own {
         let mut below = components(path).skip(depth);
-        let (ours, rest) = (below.next(), below.collect::<Vec<_>>().join("/"));
+        let ours = below.next();
+        let rest = below.collect::<Vec<_>>().join("/");
         for other in folder
             .entries
             .dirs()

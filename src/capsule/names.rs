@@ -38,7 +38,8 @@ pub(super) fn find_alias_table(
     evidence: &Evidence,
     own_fingerprint: &str,
 ) -> Result<AliasTable, Vec<Finding>> {
-    let (mut warnings, mut without_fingerprint) = (Vec::new(), Vec::new());
+    let mut warnings = Vec::new();
+    let mut without_fingerprint = Vec::new();
     let warning = |id, path: &StorePath, reason: String| {
         Finding::new(
             id,

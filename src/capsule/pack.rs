@@ -56,9 +56,10 @@ pub fn pack(
         dirs: store.dirs().cloned().collect(),
         files: Vec::new(),
     };
-    let mut pieces = match with_names {
-        true => choose_included_byte_ranges(store, &evidence),
-        false => BTreeMap::new(),
+    let mut pieces = if with_names {
+        choose_included_byte_ranges(store, &evidence)
+    } else {
+        BTreeMap::new()
     };
     let mut bytes = Vec::new();
     let inputs = evidence.inputs.iter().flatten();

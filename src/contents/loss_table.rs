@@ -254,9 +254,10 @@ impl LossTable {
         let mut buffer = LossBuffer::for_requested_rows(rows.clone(), self.capacity);
         self.each(filter, again, &mut |run| buffer.add(&run))?;
         let rows = buffer.rows(rows).unwrap_or_default();
-        match is_all {
-            true => self.all = buffer,
-            false => self.filtered = Some((filter.clone(), buffer)),
+        if is_all {
+            self.all = buffer
+        } else {
+            self.filtered = Some((filter.clone(), buffer))
         }
         Ok(rows)
     }

@@ -68,7 +68,8 @@ pub enum SlaveTruncationAction {
 
 impl SlaveTruncationAction {
     fn predict(slave: &ConsumerOffsets, master: &ConsumerOffsets) -> Option<Self> {
-        let (own, theirs) = (slave.replica.as_ref()?, master.replica.as_ref()?);
+        let own = slave.replica.as_ref()?;
+        let theirs = master.replica.as_ref()?;
         let end = own.end;
         let master_end = master.commit_log?.max_offset;
         if own.epochs.is_empty() {
@@ -138,10 +139,12 @@ impl NodePairComparison {
             let topics = of.topics.iter();
             topics.map(|ends| (key(ends), ends.clone())).collect()
         };
-        let (left_ends, right_ends) = (ends(left), ends(right));
+        let left_ends = ends(left);
+        let right_ends = ends(right);
         let queues: BTreeSet<_> = left_ends.keys().chain(right_ends.keys()).collect();
         for queue in queues {
-            let (ours, theirs) = (left_ends.get(queue), right_ends.get(queue));
+            let ours = left_ends.get(queue);
+            let theirs = right_ends.get(queue);
             if both_know && (is_one_log || ours.is_some() && theirs.is_some()) {
                 pair.compare_queue_ends(queue, ours, theirs);
             }
@@ -152,14 +155,16 @@ impl NodePairComparison {
             rows.filter_map(|row| Some((key(row), row.consumer_offset?)))
                 .collect()
         };
-        let (left_at, right_at) = (positions(left), positions(right));
+        let left_at = positions(left);
+        let right_at = positions(right);
         let rows: BTreeSet<_> = left_at.keys().chain(right_at.keys()).collect();
         let mut groups = [
             GroupOffsetRollback::default(),
             GroupOffsetRollback::default(),
         ];
         for row in rows {
-            let (ours, theirs) = (left_at.get(row).copied(), right_at.get(row).copied());
+            let ours = left_at.get(row).copied();
+            let theirs = right_at.get(row).copied();
             if ours == theirs || !is_one_log && (ours.is_none() || theirs.is_none()) {
                 continue;
             }
@@ -169,7 +174,8 @@ impl NodePairComparison {
                 let known = ends.get(&queue).map_or(0, |at| at.max_offset);
                 of.knows_queues().then_some(known)
             };
-            let (left_end, right_end) = (end(left, &left_ends), end(right, &right_ends));
+            let left_end = end(left, &left_ends);
+            let right_end = end(right, &right_ends);
             // If a node was given only as a consumer offset file, its queue ends are unknown. Use the other node's queue end instead.
             let or_other = |own: Option<i64>, other| own.or(other).unwrap_or(i64::MAX);
             let [of_left, of_right] = &mut groups;
@@ -201,7 +207,8 @@ impl NodePairComparison {
                 max_offset: ends.max_offset,
             })
         };
-        let (ours, theirs) = (ends(left), ends(right));
+        let ours = ends(left);
+        let theirs = ends(right);
         let last = |of: Option<&QueueEnds>| of.and_then(|ends| ends.last_update);
         let times = last(left).zip(last(right));
         let is_forked = ours.max_offset == theirs.max_offset

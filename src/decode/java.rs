@@ -72,7 +72,8 @@ fn hash_utf16(head: i32, bytes: &[u8]) -> i32 {
 #[inline]
 fn hash_ascii(head: i32, bytes: &[u8]) -> Option<i32> {
     let join = |word: u64, bits: u32, every_other: u64, times: u64| {
-        let (first, second) = (word & every_other, word.wrapping_shr(bits) & every_other);
+        let first = word & every_other;
+        let second = word.wrapping_shr(bits) & every_other;
         first.wrapping_mul(times).wrapping_add(second)
     };
     let (rounds, rest) = bytes.as_chunks::<8>();

@@ -246,9 +246,10 @@ impl Aliases {
         if of.is_empty() && is_word {
             return;
         }
-        let word = match is_word {
-            true => word.to_owned(),
-            false => self.name_alias(word),
+        let word = if is_word {
+            word.to_owned()
+        } else {
+            self.name_alias(word)
         };
         let of = self.name_alias(of);
         mark.0 = format!("{of} {word}").into();

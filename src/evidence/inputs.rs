@@ -39,7 +39,8 @@ pub fn checksum_files(
     let mut buffer = Vec::new();
     for (path, data) in files {
         let mut hash = Sha256::new();
-        let (mut at, size) = (0, data.size());
+        let mut at = 0;
+        let size = data.size();
         while at < size {
             let len = u64_of(data.block()).min(size.saturating_sub(at));
             buffer.resize(usize_of(len), 0);

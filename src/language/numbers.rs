@@ -38,9 +38,10 @@ pub fn with_plain_spaces(text: &str) -> Cow<'_, str> {
     let previous = std::iter::once(' ').chain(text.chars());
     let plain = |(letter, previous): (char, char)| {
         let is_in_number = previous.is_ascii_digit() || previous == '<';
-        match is_in_number && SPACES.contains(&letter) {
-            true => ' ',
-            false => letter,
+        if is_in_number && SPACES.contains(&letter) {
+            ' '
+        } else {
+            letter
         }
     };
     text.chars().zip(previous).map(plain).collect()

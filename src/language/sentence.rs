@@ -258,9 +258,10 @@ fn short_file_name(path: &str) -> (String, Option<String>) {
         return (short.to_owned(), (short != path).then(|| path.to_owned()));
     };
     // A consume queue file is at `consumequeue/TOPIC/QUEUE/NAME`. A file with an extension is Kafka's, and its folder is the partition.
-    let queue = match name == number {
-        true => folder.split_once('/').map_or("", |(_, queue)| queue),
-        false => folder,
+    let queue = if name == number {
+        folder.split_once('/').map_or("", |(_, queue)| queue)
+    } else {
+        folder
     };
     let short = if queue.is_empty() {
         format!("…{tail}")

@@ -37,9 +37,12 @@ impl OutcomeChunk {
     /// comes before the recovery steps.
     pub fn split(outcome: &Outcome, send: &mut dyn FnMut(OutcomeChunk)) {
         let mut head = outcome.clone();
-        let (trace, files) = (take(&mut head.trace), take(&mut head.files));
-        let (partitions, findings) = (take(&mut head.partitions), take(&mut head.findings));
-        let (map, marks) = (take(&mut head.map), take(&mut head.marks));
+        let trace = take(&mut head.trace);
+        let files = take(&mut head.files);
+        let partitions = take(&mut head.partitions);
+        let findings = take(&mut head.findings);
+        let map = take(&mut head.map);
+        let marks = take(&mut head.marks);
         head.map.dirty = map.dirty;
         send(OutcomeChunk::Head(Box::new(head)));
         send(OutcomeChunk::Room {

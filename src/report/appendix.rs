@@ -106,7 +106,8 @@ fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
 }
 
 fn write_decisive_steps(report: &ReportContext<'_>, document: &mut Document) {
-    let (outcome, language) = (report.outcome, report.language);
+    let outcome = report.outcome;
+    let language = report.language;
     let deciding = selection::deciding_step(outcome);
     let is_decisive = |step: &&Step| {
         step.phase != Phase::Shutdown

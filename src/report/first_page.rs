@@ -20,16 +20,18 @@ const MAX_TOPICS: usize = 3;
 
 /// Adds the first page to the document.
 pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Document) {
-    let (evidence, language) = (report.evidence, report.language);
+    let evidence = report.evidence;
+    let language = report.language;
     let plans = evidence.plans.as_deref();
     let summary = summary(report.outcome, plans, &evidence.first_hour, language);
     let notice = edited_notice(report.outcome, language);
     let is_edited = notice.is_some();
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
-    let names = match report.options.with_names {
-        true => "report.with-names",
-        false => "report.without-names",
+    let names = if report.options.with_names {
+        "report.with-names"
+    } else {
+        "report.without-names"
     };
     document.push(Block::Redaction(language.sentence(names, &facts! {})));
     document.push(Block::Headline(summary.tone, summary.headline.clone()));
@@ -114,7 +116,8 @@ fn write_what_happened(report: &ReportContext<'_>, is_edited: bool, document: &m
 }
 
 fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
-    let (outcome, language) = (report.outcome, report.language);
+    let outcome = report.outcome;
+    let language = report.language;
     let losses = outcome.losses.unwrap_or_default();
     let lost = summary.lost;
     let key = match outcome.losses {
@@ -197,7 +200,9 @@ fn write_recommended_action(
         .plans
         .as_deref()
         .and_then(plans::best_repair);
-    if let Some(best) = best.filter(|_| summary.action == AdvisedAction::Repair) {
+    if let Some(best) = best
+        && summary.action == AdvisedAction::Repair
+    {
         let how = broker_specific_sentence(report, "report.how", &facts! {});
         document.paragraph(plans::instructions(best, language).into_iter().chain([how]));
     }

@@ -8,10 +8,8 @@ use crate::language::{Sentence, TextSpan, TextStyle};
 
 /// Returns the report as a complete HTML document.
 pub(super) fn render(report: &ReportContext<'_>) -> String {
-    let (title, lang) = (
-        escape_html(report.translate("report.title")),
-        report.language.tag(),
-    );
+    let title = escape_html(report.translate("report.title"));
+    let lang = report.language.tag();
     let blocks = report.build_document_blocks();
     let body: Vec<String> = blocks.iter().map(|one| render_block(report, one)).collect();
     let body = body.join("\n");

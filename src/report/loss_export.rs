@@ -55,9 +55,10 @@ fn spreadsheet_cell(text: &str) -> Cow<'_, str> {
     let is_harmless = |c: char| c.is_ascii_alphanumeric() || " .:/+-_%".contains(c);
     let starts_like_a_number = text.starts_with(|c: char| c.is_ascii_digit() || ".+-".contains(c));
     // Spreadsheets limit a string inside a formula to 255 characters.
-    match starts_like_a_number && text.len() <= 255 && text.chars().all(is_harmless) {
-        true => format!("\"=\"\"{text}\"\"\"").into(),
-        false => csv_cell(text),
+    if starts_like_a_number && text.len() <= 255 && text.chars().all(is_harmless) {
+        format!("\"=\"\"{text}\"\"\"").into()
+    } else {
+        csv_cell(text)
     }
 }
 

@@ -30,7 +30,8 @@ fn render_blocks(report: &ReportContext<'_>, blocks: &[Block]) -> Vec<String> {
 
 /// The empty lines let Markdown within the HTML element be rendered.
 fn render_details(report: &ReportContext<'_>, title: &str, blocks: &[Block]) -> String {
-    let (title, body) = (escape_html(title), render_blocks(report, blocks));
+    let title = escape_html(title);
+    let body = render_blocks(report, blocks);
     format!(
         "<details>\n<summary>{title}</summary>\n\n{}\n\n</details>",
         body.join("\n\n")
@@ -84,9 +85,10 @@ fn render_prose_line(line: &str) -> String {
         "" => rest.starts_with(['-', '+', '=', '>', ':']),
         _ => rest.starts_with(['.', ')']),
     };
-    match is_marker {
-        true => format!("{digits}\\{rest}"),
-        false => line,
+    if is_marker {
+        format!("{digits}\\{rest}")
+    } else {
+        line
     }
 }
 
@@ -116,9 +118,10 @@ fn render_table(columns: &[Column], rows: &[Vec<Sentence>]) -> String {
 fn render_text(text: &str) -> String {
     let word = |word: &str| {
         let bare = word.trim_end_matches([',', '.']);
-        match would_be_autolinked(word) {
-            true => code_span(bare) + word.get(bare.len()..).unwrap_or_default(),
-            false => escape_markdown(word),
+        if would_be_autolinked(word) {
+            code_span(bare) + word.get(bare.len()..).unwrap_or_default()
+        } else {
+            escape_markdown(word)
         }
     };
     let text = numbers::with_plain_spaces(text);

@@ -56,7 +56,8 @@ fn result_diagram(report: &ReportContext<'_>) -> Diagram {
 }
 
 fn render_svg(diagram: &Diagram, namespace: &str, style: &str) -> String {
-    let (height, label) = (diagram.height, escape_html(&diagram.label));
+    let height = diagram.height;
+    let label = escape_html(&diagram.label);
     let mut out = format!(
         "<svg{namespace} viewBox=\"0 0 {WIDTH} {height}\" role=\"img\" aria-label=\"{label}\">\n{style}"
     );

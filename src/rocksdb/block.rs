@@ -53,7 +53,8 @@ impl Block {
         let mut keys: Vec<u8> = Vec::with_capacity(bytes.len());
         let mut entries: Vec<EntryRanges> = Vec::new();
         while !rest.0.is_empty() {
-            let (shared, own) = (rest.length()?, rest.length()?);
+            let shared = rest.length()?;
+            let own = rest.length()?;
             let value_len = match values {
                 ValueEncoding::BehindTheirLength => Some(rest.length()?),
                 ValueEncoding::Places => None,

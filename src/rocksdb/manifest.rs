@@ -75,7 +75,8 @@ impl Manifest {
         manifest
             .families
             .insert(0, ColumnFamilyFiles::with_name("default"));
-        let (mut atomic_group, mut known) = (Vec::new(), [false; 3]);
+        let mut atomic_group = Vec::new();
+        let mut known = [false; 3];
         loop {
             let next = log
                 .next_record()

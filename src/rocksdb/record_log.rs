@@ -121,7 +121,9 @@ impl<'f> RecordLog<'f> {
                 continue;
             }
             let mut header = SliceReader(rest);
-            let (stored, length, kind) = (header.u32(), header.take(2), header.byte());
+            let stored = header.u32();
+            let length = header.take(2);
+            let kind = header.byte();
             let (Some(stored), Some([low, high]), Some(kind)) = (stored, length, kind) else {
                 return Ok(Fragment::End);
             };

@@ -104,13 +104,15 @@ impl Table {
         if is_set(b"rocksdb.block.based.table.index.type") {
             return damaged_file_error(&table.path, DamageKind::NotKnown);
         }
-        let values = match is_set(b"rocksdb.index.value.is.delta.encoded") {
-            true => ValueEncoding::Places,
-            false => ValueEncoding::BehindTheirLength,
+        let values = if is_set(b"rocksdb.index.value.is.delta.encoded") {
+            ValueEncoding::Places
+        } else {
+            ValueEncoding::BehindTheirLength
         };
-        let key_end = match is_set(b"rocksdb.index.key.is.user.key") {
-            true => 0,
-            false => KEY_TRAILER_BYTES,
+        let key_end = if is_set(b"rocksdb.index.key.is.user.key") {
+            0
+        } else {
+            KEY_TRAILER_BYTES
         };
         for entry in table.read_block(index, values)?.iter() {
             let separator = entry.key.len().checked_sub(key_end);

@@ -51,7 +51,8 @@ pub fn replay(
     let needed = manifest.families.values().map(|family| family.log_number);
     let needed = needed.min().unwrap_or(0);
     // The number of the log in which replay stopped, and the next expected sequence number.
-    let (mut corrupt_log, mut expected) = (None, None);
+    let mut corrupt_log = None;
+    let mut expected = None;
     for (number, path) in manifest::write_ahead_logs(store, folder) {
         let Some(file) = store.get(&path).filter(|_| number >= needed) else {
             continue;

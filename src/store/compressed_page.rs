@@ -268,7 +268,8 @@ impl BitReader<'_> {
     /// Returns the next 32 bits without consuming them.
     fn peek(&self) -> u32 {
         let word = |no: u64| self.words.get(usize_of(no)).copied().unwrap_or(0);
-        let (no, used) = (self.at / 64, u32::try_from(self.at % 64).unwrap_or(0));
+        let no = self.at / 64;
+        let used = u32::try_from(self.at % 64).unwrap_or(0);
         let mut bits = word(no).wrapping_shr(used);
         if used > 32 {
             bits |= word(no.saturating_add(1)).wrapping_shl(u64::BITS.saturating_sub(used));

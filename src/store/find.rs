@@ -24,7 +24,8 @@ pub fn find(
 ) -> Result<SearchResult, ReadError> {
     let finder = memchr::memmem::Finder::new(needle);
     let mut window = ReadWindow::scan(file);
-    let (size, need) = (file.size(), u64_of(needle.len()));
+    let size = file.size();
+    let need = u64_of(needle.len());
     let mut at = from;
     let stop = from.saturating_add(budget);
     while !needle.is_empty() && at.saturating_add(need) <= size {
@@ -61,7 +62,9 @@ const BLOCK: u64 = 1 << 20;
 pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64, ReadError> {
     /// The smallest range that is worth a parallel scan.
     const MIN_PARALLEL_BYTES: u64 = 12 * BLOCK;
-    let (mut end, mut zeros, mut has_workers) = (end, 0, true);
+    let mut end = end;
+    let mut zeros = 0;
+    let mut has_workers = true;
     loop {
         if end.saturating_sub(from) > BLOCK {
             end = trailing_hole_start(file, from, end);
@@ -127,7 +130,8 @@ fn len_without_trailing_zeros(bytes: &[u8]) -> usize {
 /// Finds the end of data with a parallel scan. Returns `None` if the host has no workers, or if they do not cover the entire range.
 fn find_end_in_parallel(file: &dyn ReadAt, part: Range<u64>) -> Option<u64> {
     let mut stripes = ParallelScan::start_in_range(file, part.clone(), DataEndScanner)?;
-    let (mut at, mut found) = (part.start, part.start);
+    let mut at = part.start;
+    let mut found = part.start;
     while at < part.end {
         let ParallelScanLookup::Stretch(run) = stripes.offer_at(at) else {
             return None;
@@ -151,7 +155,8 @@ impl StripeScanner for DataEndScanner {
     fn note(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
         let bytes = buffer.bytes.get(..buffer.until).unwrap_or(buffer.bytes);
         notes.extend(u64_of(len_without_trailing_zeros(bytes)).to_le_bytes());
-        let (good, needs) = (bytes.len(), Some(1));
+        let good = bytes.len();
+        let needs = Some(1);
         ScanProgress { good, needs }
     }
 

@@ -97,7 +97,8 @@ impl StorePath {
 /// comparison in wasm goes byte by byte.
 impl Ord for StorePath {
     fn cmp(&self, other: &Self) -> Ordering {
-        let (mut ours, mut theirs) = (self.0.as_bytes(), other.0.as_bytes());
+        let mut ours = self.0.as_bytes();
+        let mut theirs = other.0.as_bytes();
         while let (Some((our, our_rest)), Some((their, their_rest))) =
             (ours.split_first_chunk(), theirs.split_first_chunk())
         {

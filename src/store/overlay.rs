@@ -218,7 +218,8 @@ impl ReadAt for OverlayFile {
         }
         let is_in_base = !task.part.is_empty() && task.part.end <= self.base_end;
         let base = self.base.as_ref().filter(|_| is_in_base)?;
-        let (file, from) = (self.clone(), task.part.start);
+        let file = self.clone();
+        let from = task.part.start;
         let counts = move |run: &VerifiedRecordRange| {
             let [start, stop] = [run.start, run.stop].map(|at| at.saturating_add(from));
             run.is_empty() || !file.is_written_in(start..stop)

@@ -155,7 +155,8 @@ pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     for sentence in side_by_side::describe_other_releases(outcome, language) {
         line(plain_text(&sentence));
     }
-    let (read, rebuilt) = (outcome.ledger.read_bytes(), outcome.counts.rebuilt());
+    let read = outcome.ledger.read_bytes();
+    let rebuilt = outcome.counts.rebuilt();
     let how_long = startup_time::describe_startup_work_and_time(
         read,
         rebuilt,

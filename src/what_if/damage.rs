@@ -61,9 +61,10 @@ fn rejected_record<'o>(outcome: &'o Outcome, step: &'o Step) -> Option<RecordSta
     }
     let place = step.place.as_ref()?;
     let number = |name| step.facts.get(name).and_then(Fact::as_number);
-    match outcome.broker.has_records() {
-        true => Some((place, &place.file, pos_of(number("at")?))),
-        false => in_commit_log(outcome, place, number("offset")?),
+    if outcome.broker.has_records() {
+        Some((place, &place.file, pos_of(number("at")?)))
+    } else {
+        in_commit_log(outcome, place, number("offset")?)
     }
 }
 
@@ -163,9 +164,10 @@ fn first_zero_run(
         }
         let end = start.saturating_add(u64_of(run.len()));
         if is_zeros(run) && end.saturating_sub(start) >= SECTOR {
-            let start = match start == record.start {
-                true => start_of_zeros(file, start)?,
-                false => start,
+            let start = if start == record.start {
+                start_of_zeros(file, start)?
+            } else {
+                start
             };
             return Ok(Some(start..end_of_zeros(file, end)?));
         }
@@ -199,8 +201,9 @@ fn zeroed_length(zeros: &Range<u64>) -> u64 {
     let len = zeros.end.saturating_sub(zeros.start);
     let sectors = (zeros.end / SECTOR).saturating_sub(zeros.start.div_ceil(SECTOR));
     let aligned = sectors.saturating_mul(SECTOR);
-    match len.saturating_sub(aligned) <= ADJACENT_ZEROS {
-        true => aligned,
-        false => len,
+    if len.saturating_sub(aligned) <= ADJACENT_ZEROS {
+        aligned
+    } else {
+        len
     }
 }

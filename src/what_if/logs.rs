@@ -68,7 +68,8 @@ fn compare_log(name: &str, left: &LogDigest, right: &LogDigest) -> LogComparison
     };
     let offsets: BTreeSet<i64> = left.keys().chain(right.keys()).copied().collect();
     for offset in offsets {
-        let (ours, theirs) = (left.get(&offset).copied(), right.get(&offset).copied());
+        let ours = left.get(&offset).copied();
+        let theirs = right.get(&offset).copied();
         if let Some(entry) = ours {
             pair.left.add(offset, entry.len);
         }

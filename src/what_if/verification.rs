@@ -69,7 +69,8 @@ impl PlanSearch<'_> {
             faster_plans: false,
             all_losses: false,
         };
-        let (mut damaged, mut repairs) = (Vec::new(), Vec::new());
+        let mut damaged = Vec::new();
+        let mut repairs = Vec::new();
         let visit = &mut |loss| collect_if_damaged(&mut damaged, &loss);
         let base = search
             .simulator

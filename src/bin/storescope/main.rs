@@ -88,8 +88,9 @@ fn run_command(mut args: Args) -> ExitCode {
 }
 
 fn run_open_command(args: &Args) -> ExitCode {
-    match args.open.is_worker {
-        true => open::serve_requests(&args.paths),
-        false => open::run(args),
+    if args.open.is_worker {
+        open::serve_requests(&args.paths)
+    } else {
+        open::run(args)
     }
 }

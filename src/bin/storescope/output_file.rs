@@ -75,7 +75,8 @@ fn folder_of(path: &Path) -> &Path {
 
 /// Fails if creating or writing `path` would change `stores` or any other store. `kind` is "file" or "folder".
 pub fn ensure_outside_stores(stores: &[PathBuf], path: &Path, kind: &str) -> Result<(), String> {
-    let (shown, folder) = (path.display(), folder_of(path));
+    let shown = path.display();
+    let folder = folder_of(path);
     let place = if path.exists() { path } else { folder };
     for store in stores
         .iter()

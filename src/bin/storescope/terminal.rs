@@ -71,9 +71,10 @@ impl<'f> ResultWriter<'f> {
 
     /// Writes one line, with its control characters escaped.
     pub fn write_line(&mut self, line: &str) {
-        let line = match self.is_text {
-            true => with_plain_spaces(line),
-            false => line.into(),
+        let line = if self.is_text {
+            with_plain_spaces(line)
+        } else {
+            line.into()
         };
         self.write(format_args!("{}\n", escape_control(&line)));
     }

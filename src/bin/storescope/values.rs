@@ -107,9 +107,10 @@ fn to_iso_8601(text: &str) -> String {
         }
         iso.push_str(part);
     }
-    match iso.contains('[') {
-        true => iso,
-        false => iso.replace('/', "-"),
+    if iso.contains('[') {
+        iso
+    } else {
+        iso.replace('/', "-")
     }
 }
 

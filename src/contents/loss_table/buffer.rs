@@ -109,7 +109,8 @@ impl LossBuffer {
 fn decode_block(mut next: u64, bytes: Vec<u8>) -> impl Iterator<Item = (u64, Loss)> {
     let mut decoder = rmp_serde::Deserializer::new(Cursor::new(bytes));
     std::iter::from_fn(move || {
-        let (row, run) = (next, CompactLoss::deserialize(&mut decoder).ok()?);
+        let row = next;
+        let run = CompactLoss::deserialize(&mut decoder).ok()?;
         next = row.saturating_add(run.messages());
         Some((row, run))
     })

@@ -97,7 +97,9 @@ fn deletable_files(
     };
     let mut deletable: BTreeMap<String, DeletableFileGroup> = BTreeMap::new();
     for (path, file) in store.files() {
-        let (dir, name, size) = (path.parent(), path.name(), file.size());
+        let dir = path.parent();
+        let name = path.name();
+        let size = file.size();
         let Some(partition) = layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL) else {
             continue;
         };
@@ -107,9 +109,10 @@ fn deletable_files(
             continue;
         }
         let stem = name.split('.').next().unwrap_or_default();
-        let ending = match was_deleted {
-            true => name.rsplit_once('.').map_or("", |(_, ending)| ending),
-            false => "",
+        let ending = if was_deleted {
+            name.rsplit_once('.').map_or("", |(_, ending)| ending)
+        } else {
+            ""
         };
         let (pattern, path) = match (is_folder, ending) {
             (true, _) => (dir.to_string(), dir),

@@ -150,10 +150,8 @@ pub(crate) fn scan_losses_as_consumer(
     ) else {
         return Ok(defects);
     };
-    let (ready, coordinator) = (
-        stage.after.to_store(),
-        TransactionCoordinatorLog::new(original),
-    );
+    let ready = stage.after.to_store();
+    let coordinator = TransactionCoordinatorLog::new(original);
     let mut broker = loaded.context_for_reading(original, &stage.after, progress);
     let ends = CheckpointedEnds::read(original, &loaded.policy)?;
     // The progress total doubles because the log is read twice: once to find the offsets that existed, and once as a consumer.
@@ -192,9 +190,10 @@ pub(crate) fn scan_losses_as_consumer(
             loaded.policy.read_mode,
             &coordinator,
         )?;
-        let delivered = match served.is_stray {
-            true => DeliveredOffsets::default(),
-            false => consume_partition(&mut broker, &mut served, &known)?,
+        let delivered = if served.is_stray {
+            DeliveredOffsets::default()
+        } else {
+            consume_partition(&mut broker, &mut served, &known)?
         };
         if !delivered.stops.is_empty() {
             defects.stopping.insert(served.dir.clone());
@@ -236,7 +235,8 @@ pub(crate) fn input_segments(
     dir: &StorePath,
 ) -> Result<Vec<InputSegment>, ReadError> {
     let swap = format!("{}{}", layout::LOG, layout::SWAP);
-    let (mut segments, mut swapped) = (Vec::new(), Vec::new());
+    let mut segments = Vec::new();
+    let mut swapped = Vec::new();
     for entry in store.list(dir).unwrap_or_default() {
         let kind = match &entry.name {
             name if name.ends_with(layout::LOG) => &mut segments,
@@ -516,9 +516,10 @@ impl LossCollector<'_, '_> {
             partition: name.partition,
             offset,
         };
-        let kind = match layout::INTERNAL_TOPICS.contains(&name.topic.as_str()) {
-            true => LossKind::Internal,
-            false => LossKind::User,
+        let kind = if layout::INTERNAL_TOPICS.contains(&name.topic.as_str()) {
+            LossKind::Internal
+        } else {
+            LossKind::User
         };
         let served = &self.served;
         Loss {

@@ -209,7 +209,8 @@ pub(crate) fn intact_batch_at(
         }
         batches.ensure_valid(&batch)?;
         if batch.is_v2() {
-            let (base, last) = (batch.offset, batch.last_offset(path)?);
+            let base = batch.offset;
+            let last = batch.last_offset(path)?;
             return Ok(Some(IntactBatch { batch, base, last }));
         }
         let messages = batches.messages(&batch)?;
@@ -240,10 +241,8 @@ impl OffsetScanner {
         let in_file = |error: ReadError| error.in_file(path.as_str());
         let end = end_of_data(&**file, 0).map_err(in_file)?;
         let open = || BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode);
-        let (mut batches, mut ahead) = (
-            open().with_parallel_crc_verification(&**file, 0..file.size()),
-            open(),
-        );
+        let mut batches = open().with_parallel_crc_verification(&**file, 0..file.size());
+        let mut ahead = open();
         let mut search = IntactBatchFinder::new(&**file, path);
         // The previous segment may end early, or a segment between the two may be missing.
         self.may_have_gap = true;
@@ -402,9 +401,10 @@ impl OffsetScanner {
         let following = intact_batch_at(ahead, path, to)?.map(|intact| intact.base);
         // Bound the number of records by the damaged bytes. For a batch that is torn at the end of the file, use the size in its header.
         let stated_size = header.as_ref().map_or(0, |header| header.size);
-        let max_records = match to == size {
-            true => max_records_in(stated_size).min(u64_of(record::MAX_RECORDS)),
-            false => max_records_in(place.length),
+        let max_records = if to == size {
+            max_records_in(stated_size).min(u64_of(record::MAX_RECORDS))
+        } else {
+            max_records_in(place.length)
         };
         // A batch that is torn within its header held at least one record, if it starts with the expected offset.
         let is_torn = |header: &LocatedBatchHeader| {

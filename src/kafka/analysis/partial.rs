@@ -17,7 +17,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the findings about missing files for all loaded partitions.
 pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding> {
-    let (mut reports, mut limits, mut unread) = (Vec::new(), Vec::new(), Vec::new());
+    let mut reports = Vec::new();
+    let mut limits = Vec::new();
+    let mut unread = Vec::new();
     let open = broker
         .logs
         .iter()
@@ -158,12 +160,13 @@ impl<'b, 's> PartitionFiles<'b, 's> {
     /// Returns the offset at which recovery begins, or `None` if a clean shutdown skips it.
     fn recovery_start_offset(&self) -> Option<i64> {
         let observations = &self.broker.observations;
-        match self.is_metadata() {
-            true => Some(0),
-            false => observations
+        if self.is_metadata() {
+            Some(0)
+        } else {
+            observations
                 .clean_shutdown_file
                 .is_none()
-                .then(|| self.checkpointed_offset(&observations.recovery_points)),
+                .then(|| self.checkpointed_offset(&observations.recovery_points))
         }
     }
 

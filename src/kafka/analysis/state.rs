@@ -73,9 +73,12 @@ fn files_in_folder(disk: &Overlay, dir: &StorePath) -> FilesByName {
 }
 
 fn producer_json(id: i64, producer: &ProducerEntry, old: ProducerQuirks) -> Value {
-    let first_sequence = |last: i32, delta: i32| match old.counts_sequences {
-        true => last.wrapping_sub(delta),
-        false => decrement_sequence(last, delta),
+    let first_sequence = |last: i32, delta: i32| {
+        if old.counts_sequences {
+            last.wrapping_sub(delta)
+        } else {
+            decrement_sequence(last, delta)
+        }
     };
     let batches: Vec<Value> = producer
         .batches
@@ -263,10 +266,7 @@ impl StartupContext<'_> {
             .map(|(timestamp, _)| timestamp.into());
         // Older releases report index offsets as stored in the file, relative to the base offset.
         let is_relative = self.policy.old.is_some() || self.policy.indexes.are_checked();
-        let base = match is_relative {
-            true => segment.base_offset,
-            false => 0,
-        };
+        let base = if is_relative { segment.base_offset } else { 0 };
         let pairs = |entries: Vec<(i64, i64)>| {
             entries
                 .into_iter()

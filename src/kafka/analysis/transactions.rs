@@ -131,7 +131,8 @@ impl TransactionHistory {
         scan: &TransactionScan,
         evidence: &TransactionOutcomeEvidence<'_>,
     ) -> Result<(), ReadError> {
-        let (mut following, mut gaps_to) = (TransactionOutcome::Open, None);
+        let mut following = TransactionOutcome::Open;
+        let mut gaps_to = None;
         for (gaps_from, event) in events.list.iter().rev() {
             let gaps = scan
                 .gaps
@@ -145,9 +146,10 @@ impl TransactionHistory {
                 }
                 ProducerEvent::Span(span) => span,
             };
-            let (outcome, was_marked) = match gaps.is_empty() && !is_last {
-                true => (following, true),
-                false => evidence.infer_outcome(span, gaps, following)?,
+            let (outcome, was_marked) = if gaps.is_empty() && !is_last {
+                (following, true)
+            } else {
+                evidence.infer_outcome(span, gaps, following)?
             };
             let hides = |outcome| {
                 matches!(
@@ -199,9 +201,8 @@ pub(crate) fn read_aborted_transactions(
     let mut aborted = Vec::new();
     for entry in store.list(dir).unwrap_or_default() {
         let path = dir.join(&entry.name);
-        if let Some(file) = store
-            .get(&path)
-            .filter(|_| entry.name.ends_with(layout::TXN_INDEX))
+        if let Some(file) = store.get(&path)
+            && entry.name.ends_with(layout::TXN_INDEX)
         {
             let bytes = read_small_file(&**file).map_err(|error| error.in_file(path.as_str()))?;
             let entries = bytes.chunks_exact(usize_of(ABORTED_TXN));
@@ -372,7 +373,9 @@ impl TransactionScan {
                     .with_read_mode(read_mode),
                 );
             }
-            if let Some(reader) = reader.as_mut().filter(|_| batch.is_transactional()) {
+            if let Some(reader) = reader.as_mut()
+                && batch.is_transactional()
+            {
                 scan.add_batch(reader, batch, range.first, range.last)?;
             }
             (previous, data_offsets, scan.end) = (
@@ -400,7 +403,8 @@ impl TransactionScan {
         ) else {
             return Ok(());
         };
-        let (gaps, records) = (self.gaps.len(), pos_of(count.into()));
+        let gaps = self.gaps.len();
+        let records = pos_of(count.into());
         let events = self.producers.entry(producer).or_default();
         if batch.is_control() {
             // A marker's key holds a version and the marker type. Its value holds a version and the coordinator's epoch.

@@ -108,7 +108,8 @@ fn replay_log_into_coordinator(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
 ) -> Result<(), LoadError> {
-    let (mut position, end) = (log.start, log.end);
+    let mut position = log.start;
+    let end = log.end;
     let mut kept = CoordinatorSavePoints {
         written: 0,
         committed: -1,
@@ -121,9 +122,10 @@ fn replay_log_into_coordinator(
         }
         let Some(fetched) = fetch(broker, log, position, LOAD_BUFFER_BYTES)? else {
             // The fetch returned nothing. Releases before 0.11 throw a `ClassCastException` in this case.
-            return match broker.policy.read_mode.is_legacy() {
-                true => Err(RejectedRecord("no record reaches the log end offset").into()),
-                false => Ok(()),
+            return if broker.policy.read_mode.is_legacy() {
+                Err(RejectedRecord("no record reaches the log end offset").into())
+            } else {
+                Ok(())
             };
         };
         let path = &fetched.path;
@@ -174,7 +176,8 @@ pub(super) fn replay_intact_batches<'s>(
 ) -> Result<CoordinatorState, ReadError> {
     let mut groups = CoordinatorState::new(by);
     for segment in segments {
-        let (mut batches, mut reader) = (segment.batches(0), segment.random_access_reader());
+        let mut batches = segment.batches(0);
+        let mut reader = segment.random_access_reader();
         let mut search = segment.intact_batch_finder();
         loop {
             let batch = match segment.next_item(&mut batches, &mut search)? {

@@ -226,7 +226,8 @@ fn collect_batches_in_byte_range(
     (low, high): (u64, u64),
     seen: &mut Vec<Seen>,
 ) -> Result<(), ReadError> {
-    let (path, start) = (&on_map.path, on_map.start);
+    let path = &on_map.path;
+    let start = on_map.start;
     let mut push = |at: u64, length: u64, kind, label: String| {
         seen.push(Seen {
             place: Location::before(path, at, length),

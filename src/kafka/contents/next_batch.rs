@@ -144,7 +144,8 @@ fn has_plausible_header(batch: &LocatedBatchHeader) -> bool {
     };
     let size = long_of(batch.size);
     if batch.is_v2() {
-        let (last_offset_delta, records) = (int(23), int(57));
+        let last_offset_delta = int(23);
+        let records = int(57);
         return last_offset_delta >= 0 && (0..=size).contains(&records);
     }
     (-1..=size).contains(&int(usize_of(key_length_position(batch))))
@@ -207,7 +208,8 @@ impl<'f> RangeChecksums<'f> {
             self.from = start;
             self.known.truncate(1);
         }
-        let (before, all) = (self.prefix_checksum(start)?, self.prefix_checksum(end)?);
+        let before = self.prefix_checksum(start)?;
+        let all = self.prefix_checksum(end)?;
         Ok(match usize_of(end.saturating_sub(start)) {
             len @ 1.. if before != 0 => all ^ (self.shift)(before, len),
             _ => all ^ before,

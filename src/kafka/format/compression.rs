@@ -73,7 +73,8 @@ pub(crate) fn zstd_size_bounds(stream: &[u8]) -> RangeInclusive<usize> {
     const RAW: u8 = 0;
     const ONE_BYTE_REPEATED: u8 = 1;
     let mut rest = skip_zstd_frame_header(stream).unwrap_or(&[]);
-    let (mut least, mut most) = (0usize, 0usize);
+    let mut least = 0usize;
+    let mut most = 0usize;
     while let Some((&[low, middle, high], after)) = rest.split_first_chunk() {
         let size = num::usize_of(u64::from(u32::from_le_bytes([low, middle, high, 0]) >> 3));
         let (stored, known) = match low >> 1 & 3 {
@@ -243,7 +244,8 @@ fn inflate<'a>(bytes: &'a [u8], out: &mut Vec<u8>) -> Result<&'a [u8], &'static 
             .saturating_mul(2)
             .clamp(4 << 10, MAX_OUTPUT_BYTES)
     ];
-    let (mut read, mut wrote) = (0usize, 0usize);
+    let mut read = 0usize;
+    let mut wrote = 0usize;
     loop {
         let rest = bytes.get(read..).unwrap_or(&[]);
         let flags = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
@@ -368,7 +370,8 @@ fn decompress_lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> Deco
     loop {
         let (length, after) = rest.split_first_chunk::<4>().ok_or(TRUNCATED)?;
         let length = u32::from_le_bytes(*length);
-        let (is_plain, length) = (length >> 31 == 1, length & 0x7fff_ffff);
+        let is_plain = length >> 31 == 1;
+        let length = length & 0x7fff_ffff;
         if length == 0 {
             return Ok(());
         }
@@ -404,7 +407,8 @@ fn decompress_lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> Deco
 /// accepts it and outputs zeros.
 fn decompress_lz4_with_zero_distance(mut block: &[u8], limit: usize) -> Option<Vec<u8>> {
     fn read_lz4_length(nibble: u8, block: &mut &[u8]) -> Option<usize> {
-        let (mut length, mut has_more) = (usize::from(nibble), nibble == 15);
+        let mut length = usize::from(nibble);
+        let mut has_more = nibble == 15;
         while has_more {
             let more = *block.split_off_first()?;
             (length, has_more) = (length.checked_add(more.into())?, more == 255);
@@ -474,7 +478,8 @@ fn rewrite_empty_zstd_blocks(frame: &[u8]) -> Option<Vec<u8>> {
     ruzstd::decoding::FrameDecoder::new()
         .init(&mut blocks)
         .ok()?;
-    let (mut plain, mut at) = (frame.to_vec(), frame.len().checked_sub(blocks.len())?);
+    let mut plain = frame.to_vec();
+    let mut at = frame.len().checked_sub(blocks.len())?;
     while let Some([low, middle, high, ..]) = plain.get_mut(at..) {
         let mut size = u32::from_le_bytes([*low, *middle, *high, 0]) >> 3;
         match *low & KIND {

@@ -47,9 +47,10 @@ impl AbortedTxn {
     /// Returns the version as `AbortedTxn.version()` reads it. Two bytes are written, but releases before 4.4 read only the first.
     pub fn version_read(&self, first_byte_only: bool) -> i16 {
         let [first, _] = self.version.to_be_bytes();
-        match first_byte_only {
-            true => i16::from(first.cast_signed()),
-            false => self.version,
+        if first_byte_only {
+            i16::from(first.cast_signed())
+        } else {
+            self.version
         }
     }
 }

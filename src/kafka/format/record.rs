@@ -120,7 +120,8 @@ pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling)
 pub(crate) fn has_record_for_every_offset(batch: &[u8]) -> bool {
     let header = BatchHeader::new(batch);
     let check = || {
-        let (count, last_delta) = (header.count().ok()?, header.last_offset_delta().ok()?);
+        let count = header.count().ok()?;
+        let last_delta = header.last_offset_delta().ok()?;
         let codec = Codec::from_id(i64::from(header.attributes().ok()? & batch::CODEC_MASK))?;
         header.offset().ok()?.checked_add(last_delta.into())?;
         let is_candidate = last_delta.checked_add(1) == Some(count)

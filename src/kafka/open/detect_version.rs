@@ -115,7 +115,8 @@ fn add_file_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
             hints.push(VersionHint { bound, id, place });
         }
     };
-    let (epochs, times) = (named(layout::LEADER_EPOCHS), ending(layout::TIME_INDEX));
+    let epochs = named(layout::LEADER_EPOCHS);
+    let times = ending(layout::TIME_INDEX);
     since(
         "2.8",
         ids::RELEASE_TOPIC_ID,
@@ -145,7 +146,8 @@ fn add_file_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
 /// 4.0 removed ZooKeeper mode.
 fn add_kraft_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let mut since = |line, id, path: &StorePath| {
-        let (bound, place) = (VersionBound::Since(line), Some(Location::whole(path, 0)));
+        let bound = VersionBound::Since(line);
+        let place = Some(Location::whole(path, 0));
         hints.push(VersionHint { bound, id, place });
     };
     let bootstrap = StorePath::new(layout::BOOTSTRAP);

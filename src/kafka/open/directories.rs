@@ -48,7 +48,9 @@ pub(crate) fn main_directory_if_mergeable<'f>(
             .get(&folder.join(layout::CLEAN_SHUTDOWN_FILE))
             .is_some()
     };
-    let (main_owner, mut names, mut shutdowns) = (owner(main)?, BTreeSet::new(), BTreeSet::new());
+    let main_owner = owner(main)?;
+    let mut names = BTreeSet::new();
+    let mut shutdowns = BTreeSet::new();
     for folder in folders {
         let partitions = partition_folder_names(input, folder);
         // A directory that holds only the metadata log never has a clean shutdown file, so skip it when comparing how the broker stopped.

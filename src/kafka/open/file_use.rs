@@ -36,9 +36,10 @@ pub(crate) fn file_access_classifier<'s>(
             && first_recovered.get(&path.parent()).is_some_and(|first| {
                 layout::offset_from_name(name).is_ok_and(|base| base < *first)
             });
-        match is_mapped_later {
-            true => RequiredFileAccess::Optional,
-            false => required_access(store, path),
+        if is_mapped_later {
+            RequiredFileAccess::Optional
+        } else {
+            required_access(store, path)
         }
     })
 }
@@ -54,7 +55,8 @@ fn recovery_point_segment_bases(
     let points = bytes.and_then(|bytes| parse_offset_checkpoint(&bytes, policy).ok());
     let points = points.unwrap_or_default();
     let segment_up_to_point = |path: &StorePath| {
-        let (folder, base) = (path.parent(), layout::offset_from_name(path.name()).ok()?);
+        let folder = path.parent();
+        let base = layout::offset_from_name(path.name()).ok()?;
         let is_users_log = path.name().ends_with(layout::LOG) && !folder.as_str().starts_with("__");
         (is_users_log && base <= *points.get(folder.as_str())?).then_some((folder, base))
     };

@@ -252,7 +252,8 @@ fn listener_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<Sett
     let bound_names = listener_names(&bound);
     let has_role =
         |role| split_list(setting_text(settings, "process.roles")).any(|own| own == role);
-    let (is_controller, is_kraft_broker) = (has_role("controller"), has_role("broker"));
+    let is_controller = has_role("controller");
+    let is_kraft_broker = has_role("broker");
     let is_broker = is_kraft_broker || !is_controller;
     let inter_broker =
         [INTER_BROKER, "security.inter.broker.protocol"].map(|key| settings.get(key));

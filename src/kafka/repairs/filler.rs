@@ -185,8 +185,13 @@ pub(super) fn encode_batch_padded_to_size(
 
 /// Turns `old_bytes` into a v2 batch with no records. The bytes after the header stay, covered by the checksum but never read.
 fn empty_batch(old_bytes: &[u8], first: i64, last: i64) -> Vec<u8> {
-    let (no_epoch, magic, no_crc, no_attributes) = ([0xff; 4], [2], [0; 4], [0; 2]);
-    let (no_times, no_producer, no_records) = ([0xff; 16], [0xff; 14], [0; 4]);
+    let no_epoch = [0xff; 4];
+    let magic = [2];
+    let no_crc = [0; 4];
+    let no_attributes = [0; 2];
+    let no_times = [0xff; 16];
+    let no_producer = [0xff; 14];
+    let no_records = [0; 4];
     let delta = i32::try_from(last.saturating_sub(first)).unwrap_or(0);
     let length = long_of(u64_of(old_bytes.len())).saturating_sub(12);
     let mut head = Vec::with_capacity(HEADER);
@@ -210,7 +215,10 @@ fn empty_batch(old_bytes: &[u8], first: i64, last: i64) -> Vec<u8> {
 /// Turns `old_bytes` into a v0 message of the same size with no value. The remaining old bytes become its key.
 fn placeholder_message(old_bytes: &[u8], offset: i64) -> Vec<u8> {
     let size = long_of(u64_of(old_bytes.len()));
-    let (no_crc, magic, no_attributes, no_value) = ([0; 4], [0], [0], [0xff; 4]);
+    let no_crc = [0; 4];
+    let magic = [0];
+    let no_attributes = [0];
+    let no_value = [0xff; 4];
     let int = |number: i64| i32::try_from(number).unwrap_or(0).to_be_bytes();
     let mut head = Vec::with_capacity(22);
     head.extend(offset.to_be_bytes());

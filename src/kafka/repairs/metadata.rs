@@ -258,7 +258,8 @@ fn highest_epoch_and_producer_id(
     read_mode: SegmentReadMode,
     dir: &StorePath,
 ) -> Result<(i32, i64), ReadError> {
-    let (mut epoch, mut producer) = (0, -1);
+    let mut epoch = 0;
+    let mut producer = -1;
     if let Some(file) = store.get(&dir.join(layout::LEADER_EPOCHS)) {
         let epochs = checkpoint::entries(&read_small_file(&**file)?, checkpoint::epoch_entry)
             .unwrap_or_default();

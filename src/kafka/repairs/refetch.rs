@@ -35,7 +35,8 @@ pub(super) fn truncate_at_first_damage<'l>(
 
 /// Truncates a partition before the segment that `file` belongs to, because that segment stops startup.
 pub(super) fn truncate_before_segment(store: &Store, file: &StorePath) -> Option<Repair> {
-    let (dir, base) = (file.parent(), layout::offset_from_name(file.name()).ok()?);
+    let dir = file.parent();
+    let base = layout::offset_from_name(file.name()).ok()?;
     let segment = layout::segment_file_path(&dir, base, layout::LOG, "");
     with_unclean_shutdown(
         store,

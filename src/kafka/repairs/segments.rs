@@ -260,7 +260,8 @@ impl SegmentRepairer {
         segment: &InputSegment,
         found: &ReadableBatch,
     ) -> Result<(), ReadError> {
-        let (file, path) = (&*segment.file, &segment.path);
+        let file = &*segment.file;
+        let path = &segment.path;
         let mut batches = BatchReader::with_small_buffer(file, path, found.position, found.end)
             .with_read_mode(self.read_mode);
         let Some(stored) = intact_batch_at(&mut batches, path, found.position)? else {
@@ -279,7 +280,8 @@ impl SegmentRepairer {
         found: &ReadableBatch,
         following: i64,
     ) -> Result<bool, ReadError> {
-        let (file, path) = (&*segment.file, &segment.path);
+        let file = &*segment.file;
+        let path = &segment.path;
         let mut batches = BatchReader::with_small_buffer(file, path, found.position, found.end)
             .with_read_mode(self.read_mode);
         let Some(stored) = intact_batch_at(&mut batches, path, found.position)? else {
@@ -359,17 +361,19 @@ fn correct_batch_by_checksum(
 
 /// Returns true if the checksum matches, after correcting a single byte in place if necessary.
 fn correct_single_byte(batch: &mut [u8], is_v2: bool) -> bool {
-    let (field, covered, polynomial) = match is_v2 {
-        true => (CRC, 21, CASTAGNOLI),
-        false => (12, 16, IEEE),
+    let (field, covered, polynomial) = if is_v2 {
+        (CRC, 21, CASTAGNOLI)
+    } else {
+        (12, 16, IEEE)
     };
     let stored = batch.get(field..).and_then(<[u8]>::first_chunk::<4>);
     let Some(stored) = stored.map(|stored| u32::from_be_bytes(*stored)) else {
         return false;
     };
-    let computed = match is_v2 {
-        true => computed_crc(batch),
-        false => LegacyMessage::new(batch.get(12..).unwrap_or(&[])).computed_crc(),
+    let computed = if is_v2 {
+        computed_crc(batch)
+    } else {
+        LegacyMessage::new(batch.get(12..).unwrap_or(&[])).computed_crc()
     };
     let difference = stored ^ computed;
     let changed_bytes = difference

@@ -100,9 +100,10 @@ impl<'f> BatchReader<'f> {
 
     /// Returns the next batch, or `None` if no complete batch remains. An invalid length throws as it does in the broker.
     pub fn next(&mut self) -> StartupResult<Option<LocatedBatchHeader>> {
-        let least = match self.is_legacy() {
-            false => batch::HEADER_TO_MAGIC,
-            true => batch::LOG_OVERHEAD,
+        let least = if self.is_legacy() {
+            batch::LOG_OVERHEAD
+        } else {
+            batch::HEADER_TO_MAGIC
         };
         let header_end = self.position.saturating_add(least);
         // Releases up to 0.10.1 read a twelve-byte header even if it ends exactly at the end of the file and so has no message body.
@@ -440,7 +441,9 @@ impl<'f> BatchReader<'f> {
 
     /// Returns the offset of each message in a legacy message or wrapper, and whether a client accepts it.
     pub fn messages(&mut self, batch: &LocatedBatchHeader) -> StartupResult<Vec<(i64, bool)>> {
-        let (offset, path, at) = (batch.offset, self.path, batch.position);
+        let offset = batch.offset;
+        let path = self.path;
+        let at = batch.position;
         let inner = self.wrapper_mode();
         let bytes = self.bytes(batch)?;
         let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
@@ -453,7 +456,8 @@ impl<'f> BatchReader<'f> {
         if batch.is_v2() {
             return Ok(batch.offset);
         }
-        let (offset, path) = (batch.offset, self.path);
+        let offset = batch.offset;
+        let path = self.path;
         let at = batch.position;
         if self.has_unknown_zstd(batch) {
             return Err(exception_for_record_error(UNKNOWN_CODEC, path, at));
@@ -516,7 +520,8 @@ impl LocatedBatchHeader {
 
     /// Returns true if the batch has fewer records than offsets, which means that compaction removed some.
     pub fn is_compacted(&self) -> bool {
-        let (count, delta) = (self.header.count(), self.header.last_offset_delta());
+        let count = self.header.count();
+        let delta = self.header.last_offset_delta();
         self.is_v2() && count.is_ok_and(|count| delta.is_ok_and(|last| (0..=last).contains(&count)))
     }
 

@@ -507,7 +507,9 @@ impl TxnIndex {
 
     /// Empties the file, if it exists.
     pub fn reset(&mut self, disk: &mut Overlay) {
-        if let Some(file) = disk.find(&self.path).filter(|_| self.is_open) {
+        if let Some(file) = disk.find(&self.path)
+            && self.is_open
+        {
             disk.set_size(file, 0);
         }
         self.last_offset = None;

@@ -26,7 +26,8 @@ impl PartitionLog {
         known: CheckpointedState,
         old: LegacyReleaseBehavior,
     ) -> StartupResult<PartitionLog> {
-        let (epochs, producers) = (LeaderEpochs::empty(dir), ProducerState::empty(dir));
+        let epochs = LeaderEpochs::empty(dir);
+        let producers = ProducerState::empty(dir);
         let mut loader = LogLoader::new(dir, known, producers, epochs);
         let is_deleted = name.mark == DirSuffix::Delete;
         let loaded = loader.load_legacy(broker, old, is_deleted);
@@ -193,7 +194,9 @@ impl LogLoader {
             }
             bad = segment.time_index_corruption_details(broker)?;
         }
-        if let Some(facts) = bad.filter(|_| broker.is_rule_enabled(&rules::INDEX_CORRUPT)) {
+        if let Some(facts) = bad
+            && broker.is_rule_enabled(&rules::INDEX_CORRUPT)
+        {
             let place = Location::whole(&index, 0);
             broker.record_step(&rules::INDEX_CORRUPT, Some(place), facts, Vec::new());
             self.rebuilt.push(base);

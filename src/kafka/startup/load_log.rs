@@ -90,9 +90,10 @@ impl PartitionLog {
             epochs: loader.epochs,
             log_start,
             // The recovery point is raised to the log start offset, except before 2.2.1, where a log can end before its start offset.
-            recovery_point: match broker.policy.begins_at_log_start {
-                true => recovery_point.max(log_start),
-                false => recovery_point,
+            recovery_point: if broker.policy.begins_at_log_start {
+                recovery_point.max(log_start)
+            } else {
+                recovery_point
             },
             log_end,
             first_unstable: None,
@@ -508,7 +509,9 @@ impl LogLoader {
         let below = segment
             .txn_index
             .first_entry_below_base_offset(&broker.disk)?;
-        if let Some(txn) = below.filter(|_| broker.is_rule_enabled(&rules::TXN_INDEX_BELOW)) {
+        if let Some(txn) = below
+            && broker.is_rule_enabled(&rules::TXN_INDEX_BELOW)
+        {
             let path = segment.txn_index.path.clone();
             let facts = facts! { path = &path, last = txn.last_offset, base = segment.base_offset };
             broker.record_step(

@@ -119,7 +119,8 @@ impl StartupContext<'_> {
     /// Reproduces `recoverSnapshots`: returns the complete snapshots that reach the log start offset and deletes the others. Fails without
     /// deleting anything if the log needs a snapshot and has none.
     fn recover_raft_snapshots(&mut self, log: &PartitionLog) -> StartupResult<RaftSnapshots> {
-        let (mut kept, mut useless) = (RaftSnapshots::new(), Vec::new());
+        let mut kept = RaftSnapshots::new();
+        let mut useless = Vec::new();
         for name in self.disk.names_in(&log.dir) {
             if layout::split_raft_snapshot_extension(&name).is_none() {
                 continue;

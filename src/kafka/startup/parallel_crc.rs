@@ -117,9 +117,10 @@ impl StripeScanner for BatchScanner {
     }
 
     fn in_words(&self) -> String {
-        match self.decompresses {
-            true => "decompressed batches".to_owned(),
-            false => "batches".to_owned(),
+        if self.decompresses {
+            "decompressed batches".to_owned()
+        } else {
+            "batches".to_owned()
         }
     }
 

@@ -45,7 +45,8 @@ pub(crate) fn rebuild_producers(
         facts! { path = dir, end = last_offset },
     );
     let mut bases = segments.keys().rev().copied();
-    let (last, before_last) = (bases.next(), bases.next());
+    let last = bases.next();
+    let before_last = bases.next();
     let snapshot_at: BTreeSet<i64> = [before_last, last, Some(last_offset)]
         .into_iter()
         .flatten()
@@ -189,12 +190,13 @@ fn replay_producer_batches(
             continue;
         }
         count = count.saturating_add(1);
-        let appended = loaded
-            .entry(id)
-            .or_insert_with(|| match ignores_earlier_state {
-                true => ProducerAppendInfo::for_new_producer(id),
-                false => producers.prepare_update(id, broker.policy.producer_quirks),
-            });
+        let appended = loaded.entry(id).or_insert_with(|| {
+            if ignores_earlier_state {
+                ProducerAppendInfo::for_new_producer(id)
+            } else {
+                producers.prepare_update(id, broker.policy.producer_quirks)
+            }
+        });
         completed.extend(appended.append(broker, &mut batches, &batch, &path)?);
     }
     for (_, appended) in loaded {

@@ -354,9 +354,10 @@ impl LogSegment {
     ) -> StartupResult {
         let offset_entries = self.offset_index.get(&mut broker.disk)?.entries;
         let has_times = broker.policy.has_time_index();
-        let time_entries = match has_times {
-            true => self.time_index.get(&mut broker.disk)?.entries,
-            false => 0,
+        let time_entries = if has_times {
+            self.time_index.get(&mut broker.disk)?.entries
+        } else {
+            0
         };
         let rebuilt = offset_entries.saturating_add(time_entries);
         let counts = &mut broker.counts;
@@ -380,9 +381,10 @@ impl LogSegment {
             Vec::new(),
         );
         let path = self.time_index.path.clone();
-        let (timestamp, offset) = match has_times {
-            true => self.max_timestamp(broker)?,
-            false => (-1, -1),
+        let (timestamp, offset) = if has_times {
+            self.max_timestamp(broker)?
+        } else {
+            (-1, -1)
         };
         if timestamp >= 0 {
             broker.record_step(

@@ -297,7 +297,9 @@ impl StartupContext<'_> {
     /// Queues a simulated `server.log` line for the next recovery step that is recorded.
     pub(crate) fn log_line(&mut self, line: &'static ServerLogLineTemplates, facts: Facts) {
         let release = self.policy.release;
-        if let Some(row) = line.row(release).filter(|_| !self.is_silent) {
+        if let Some(row) = line.row(release)
+            && !self.is_silent
+        {
             self.server_log.add(row, || {
                 with_path_placeholder_values(facts, row.text, release)
             });

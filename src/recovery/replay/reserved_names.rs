@@ -87,7 +87,8 @@ pub enum NameOrigin {
 
 /// Yields each component of a path with its classification.
 pub fn classify_path_components(path: &str) -> impl Iterator<Item = (&str, NameOrigin)> {
-    let (mut before, mut before_that) = ("", "");
+    let mut before = "";
+    let mut before_that = "";
     path.split('/').map(move |part| {
         let origin = classify_component(part, before, before_that);
         (before_that, before) = (before, part);

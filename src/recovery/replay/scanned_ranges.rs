@@ -13,9 +13,10 @@ pub struct LogRange {
 
 impl LogRange {
     fn verified_bytes(&self) -> i64 {
-        match self.filler {
-            true => 0,
-            false => self.to.saturating_sub(self.from),
+        if self.filler {
+            0
+        } else {
+            self.to.saturating_sub(self.from)
         }
     }
 }

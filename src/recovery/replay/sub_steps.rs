@@ -32,7 +32,9 @@ impl RunOfMessages {
     /// `None` if the step covers no such range.
     pub fn of(step: &Step) -> Option<Self> {
         let fact = |name| step.facts.get(name).and_then(Fact::as_number);
-        let (from, to, messages) = (fact("from")?, fact("to")?, fact("messages")?);
+        let from = fact("from")?;
+        let to = fact("to")?;
+        let messages = fact("messages")?;
         let is_run = matches!(step.phase, Phase::Scan | Phase::Reput) && messages > 0 && from < to;
         is_run.then_some(Self {
             stretch: SubStepRange {

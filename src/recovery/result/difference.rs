@@ -66,7 +66,8 @@ impl OutcomeDifference {
     /// Returns the step number in the left recovery that corresponds to `right_step` in the right one. Steps that only the left recovery
     /// takes are placed before the next common step.
     pub fn left_at(&self, right_step: u32) -> u32 {
-        let (mut at, mut done) = (0, 0);
+        let mut at = 0;
+        let mut done = 0;
         for pair in &self.steps {
             match *pair {
                 StepAlignment::Left { left } => done = left,
@@ -135,10 +136,8 @@ pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVe
         left,
         right,
     });
-    let (ours, theirs) = (
-        affected_messages_by_hazard(left),
-        affected_messages_by_hazard(right),
-    );
+    let ours = affected_messages_by_hazard(left);
+    let theirs = affected_messages_by_hazard(right);
     let hazards: BTreeSet<&String> = ours.keys().chain(theirs.keys()).copied().collect();
     let hazards = hazards
         .into_iter()
@@ -252,7 +251,8 @@ fn align_steps(left: &Outcome, right: &Outcome) -> Vec<StepAlignment> {
         similar::capture_diff_slices(Algorithm::Patience, &step_keys(left), &step_keys(right));
     let mut pairs = Vec::new();
     for op in ops {
-        let (from_left, from_right) = (op.old_range(), op.new_range());
+        let from_left = op.old_range();
+        let from_right = op.new_range();
         let lefts = left.trace.steps.get(from_left).unwrap_or(&[]);
         let rights = right.trace.steps.get(from_right).unwrap_or(&[]);
         if matches!(op, DiffOp::Equal { .. }) {

@@ -118,9 +118,12 @@ pub fn extract_values(template: &str, actual: &str) -> Option<Facts> {
 /// Returns a key that all lines with the same template share, so that a line need not be compared with every template.
 pub fn template_key(text: &str) -> String {
     let mut words = text.split_whitespace().take(2);
-    let letters = |word: &str| match word.contains(['/', '$']) {
-        true => String::new(),
-        false => word.replace(|c: char| c.is_ascii_digit() || c == '#', ""),
+    let letters = |word: &str| {
+        if word.contains(['/', '$']) {
+            String::new()
+        } else {
+            word.replace(|c: char| c.is_ascii_digit() || c == '#', "")
+        }
     };
     let first = words.next().map(letters).unwrap_or_default();
     let second = words.next().map(letters).unwrap_or_default();

@@ -253,7 +253,8 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
         // Lower bounds come first, because a feature that is present is better evidence than one that is absent.
         signs.sort_by_key(|sign| matches!(sign.bound, VersionBound::Until(_)));
         let mut candidates = K::PROVED.to_vec();
-        let (mut since, mut findings) = (None, Vec::new());
+        let mut since = None;
+        let mut findings = Vec::new();
         for sign in signs {
             let fits = |known: &K| match sign.bound {
                 VersionBound::Since(line) => is_between(known.number(), line, None),

@@ -336,7 +336,8 @@ fn append_byte_write_commands(text: &mut String, path: &StorePath, offset: u64, 
     const BYTES_PER_LINE: usize = 512;
     let mut at = offset;
     for part in bytes.chunks(BYTES_PER_LINE) {
-        let (bytes, file) = (octal_escapes(part), shell_quote(path.as_str()));
+        let bytes = octal_escapes(part);
+        let file = shell_quote(path.as_str());
         let _ = writeln!(text, "printf '{bytes}' | put {file} {at}");
         at = at.saturating_add(u64_of(part.len()));
     }

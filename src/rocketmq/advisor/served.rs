@@ -32,7 +32,8 @@ impl<'r> ServedState<'r> {
             .map(|(_, path)| path)
             .chain(queues.map(|(path, ..)| path));
         let with_content = |path: StorePath| {
-            let (data, len) = (ready.get(&path)?.clone(), *written.get(&path)?);
+            let data = ready.get(&path)?.clone();
+            let len = *written.get(&path)?;
             (len > 0).then_some((path, data, len))
         };
         Some(Self {

@@ -124,7 +124,8 @@ impl ClassifiedLog {
 /// Counts the intact messages at the front of a file that end at or before the position `end`.
 fn count_intact_before(file: &dyn ReadAt, start: i64, end: u64) -> Result<u64, ReadError> {
     let mut window = ReadWindow::scan(file);
-    let (mut at, mut messages) = (0u64, 0u64);
+    let mut at = 0u64;
+    let mut messages = 0u64;
     while let RecordClass::Intact { len, .. } = classify_with_dledger_header(
         &mut window,
         at,

@@ -51,7 +51,8 @@ pub fn report_unconfirmed_messages(
     let has_queues = original.is_dir(&layout::consume_queue_dir());
     let mut messages = 0i64;
     for queue in queues {
-        let (topic, id) = (queue.topic.as_str(), queue.queue_id);
+        let topic = queue.topic.as_str();
+        let id = queue.queue_id;
         let first = running.first_offset_where((queue.min_offset, queue.max_offset), |number| {
             let unit = running.unit(topic, id, number)?;
             Ok(unit.is_some_and(|unit| unit.offset >= confirmed))

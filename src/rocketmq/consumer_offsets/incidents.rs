@@ -246,7 +246,8 @@ fn report_queues_beyond_read_count(
         else {
             continue;
         };
-        let (mut messages, mut needed) = (0u64, 0);
+        let mut messages = 0u64;
+        let mut needed = 0;
         for queue in of_topic
             .iter()
             .filter(|queue| queue.queue_id >= config.read)
@@ -373,7 +374,8 @@ fn stalled_dispatch_finding(
         let before = queue
             .before
             .map_or(queue.max_offset, |ends| ends.max_offset);
-        let (topic, id) = (&queue.topic, queue.queue_id);
+        let topic = &queue.topic;
+        let id = queue.queue_id;
         let span = super::resume::message_span(running, topic, id, before, queue.max_offset)?;
         waited.extend(span.map(|span| (queue, span)));
     }

@@ -68,9 +68,8 @@ pub fn report_failing_consumers(
                 let facts = facts! { notices = notices, lately = since(hours_ago(1))?, last = last.unwrap_or(0) };
                 notes.add(ids::POSITIONS_MOVED_NOTICES, Severity::Info, place, facts);
             }
-        } else if let Some(group) = topic
-            .strip_prefix(resume::RETRY_PREFIX)
-            .filter(|_| two_hours)
+        } else if let Some(group) = topic.strip_prefix(resume::RETRY_PREFIX)
+            && two_hours
         {
             let last_hour = since(hours_ago(1))?;
             let before = since(hours_ago(2))?.saturating_sub(last_hour);

@@ -41,7 +41,8 @@ impl ConfigTables {
                 let number = config.get(key).and_then(fastjson::int);
                 number.unwrap_or(DEFAULT_QUEUES).clamp(0, MAX_QUEUES)
             };
-            let (read, write) = (number("readQueueNums"), number("writeQueueNums"));
+            let read = number("readQueueNums");
+            let write = number("writeQueueNums");
             TopicQueueCounts {
                 read,
                 listed: if release.is_since("5.0.0") {

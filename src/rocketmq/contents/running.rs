@@ -219,9 +219,10 @@ impl<'r> RunningBroker<'r> {
         while from < to {
             // A damaged file name can make the offsets negative. `midpoint` then rounds up, so keep the result below `to`.
             let middle = from.midpoint(to).min(to.saturating_sub(1));
-            match is_later(middle)? {
-                true => to = middle,
-                false => from = middle.saturating_add(1),
+            if is_later(middle)? {
+                to = middle
+            } else {
+                from = middle.saturating_add(1)
             }
         }
         Ok(from)

@@ -31,8 +31,10 @@ pub fn parse_epochs(bytes: &[u8]) -> Result<Epochs, EpochFileError> {
         let (at, line) = lines.next().unwrap_or((u64_of(text.len()), ""));
         java::parse_int(line).ok_or(EpochFileError::NoNumber { at })
     };
-    let (count, crc) = (number()?, number()?);
-    let (mut read, mut checked) = (Vec::new(), String::new());
+    let count = number()?;
+    let crc = number()?;
+    let mut read = Vec::new();
+    let mut checked = String::new();
     for (at, line) in lines {
         checked.push_str(line);
         checked.push('\n');
@@ -45,9 +47,10 @@ pub fn parse_epochs(bytes: &[u8]) -> Result<Epochs, EpochFileError> {
     }
     let is_valid = i32::try_from(read.len()) == Ok(count)
         && (crc == 0 || i64::from(crc) == i64::from(rocketmq_crc32(checked.as_bytes())));
-    match is_valid {
-        true => Ok(read.into_iter().collect()),
-        false => Err(EpochFileError::Refused),
+    if is_valid {
+        Ok(read.into_iter().collect())
+    } else {
+        Err(EpochFileError::Refused)
     }
 }
 

@@ -29,7 +29,8 @@ pub fn detect_version(store: &Store) -> Result<DetectedVersion<SupportedRelease>
 
 /// Adds evidence from `abort`. 4.x leaves it empty. 5.x writes its process id there, and keeps the old contents in `abort.bak` forever.
 fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
-    let (abort, backup) = (layout::abort_file(), layout::abort_backup_file());
+    let abort = layout::abort_file();
+    let backup = layout::abort_backup_file();
     let size = store.get(&abort).map(|file| file.size());
     if let Some(size @ 1..) = size {
         hints.push(VersionHint {
@@ -112,7 +113,8 @@ fn add_message_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(
             continue;
         };
         let mut samples = Vec::new();
-        let (mut window, mut at) = (ReadWindow::for_point_reads(&**file), 0u64);
+        let mut window = ReadWindow::for_point_reads(&**file);
+        let mut at = 0u64;
         while samples.len() < SAMPLED_MESSAGES {
             let Some((features, len)) = read_message_features(&mut window, at, file.size())? else {
                 break;

@@ -50,7 +50,8 @@ pub(super) fn identify_file(
     file: &dyn ReadAt,
     layout: &Layout,
 ) -> Result<Option<FileKind>, ReadError> {
-    let (name, size) = (without_copy_number(name), file.size());
+    let name = without_copy_number(name);
+    let size = file.size();
     if let Some(path) = path_from_name(&name, size, layout) {
         return Ok(Some(FileKind::At(path)));
     }

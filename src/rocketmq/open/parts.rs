@@ -30,7 +30,8 @@ pub fn paths_omitted_from_input(store: &Store) -> Vec<StorePath> {
 /// Reports a missing commit log or queue directory in a store that is otherwise complete. Both are often symbolic links to other disks,
 /// and browsers and some copy tools leave links out.
 pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
-    let (log, queues) = (layout::log_dir(store), layout::consume_queue_dir());
+    let log = layout::log_dir(store);
+    let queues = layout::consume_queue_dir();
     let is_absent =
         |dir: &StorePath| !store.is_dir(dir) && store.unlisted().all(|(path, _)| path != dir);
     let finding = |severity, path: &StorePath| {

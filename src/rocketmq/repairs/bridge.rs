@@ -58,16 +58,15 @@ pub(super) fn restore_or_fill_damaged_ranges(
         .filter_map(|loss| Some((loss.physical_offset?, loss)))
         .collect();
     let missing = create_missing_files(store);
-    let id = match missing.is_empty() {
-        true => ids::REPAIR_COMMIT_LOG_RESTORED,
-        false => BRIDGE,
+    let id = if missing.is_empty() {
+        ids::REPAIR_COMMIT_LOG_RESTORED
+    } else {
+        BRIDGE
     };
     let store = &edit::apply(store, &missing)?;
     let mut repair = Repair::new(id, missing);
-    let (mut unplaced, mut commits) = (
-        LostMessagesWithoutLogOffset::new(lost),
-        CommittedTransactions::default(),
-    );
+    let mut unplaced = LostMessagesWithoutLogOffset::new(lost);
+    let mut commits = CommittedTransactions::default();
     let has_lost_ops = lost.iter().any(|loss| loss.topic == topics::OP);
     let mut placed = located.iter().peekable();
     let damaged_ranges = find_damaged_ranges(store, with_property_crc, &mut |record| {
@@ -79,7 +78,9 @@ pub(super) fn restore_or_fill_damaged_ranges(
                 *offset,
             );
         }
-        if let Some(topic) = record.topic.filter(|_| record.belongs_in_queue()) {
+        if let Some(topic) = record.topic
+            && record.belongs_in_queue()
+        {
             unplaced.narrow_by_known_message(
                 topic,
                 record.stored.queue_id,
@@ -186,11 +187,13 @@ fn find_damaged_ranges(
         files.get(after.checked_sub(1)?)
     };
     // Only the first `confirmed` ranges need a repair. Each of them is followed by an intact record or contains a restorable record.
-    let (mut damaged_ranges, mut confirmed) = (Vec::<DamagedRange>::new(), 0);
+    let mut damaged_ranges = Vec::<DamagedRange>::new();
+    let mut confirmed = 0;
     let mut store_timestamp = 0;
     let detail = RecordDetail::BytesForRepair { with_property_crc };
     records::scan_log(store, detail, &mut |item| {
-        let (mut is_restorable, mut is_readable) = (false, false);
+        let mut is_restorable = false;
+        let mut is_readable = false;
         let damaged = match item {
             // Treat a record of the schedule, timer or op topic as damaged if its routing properties are zeroed, because the broker's
             // reader of that topic would stop at it. In other topics an application can still use the body.
@@ -397,7 +400,8 @@ impl DamagedRangePatcher<'_, '_> {
         size: i64,
         loss: Option<&Loss>,
     ) -> Result<bool, ReadError> {
-        let (file, start) = (&self.damage.file, self.damage.file_start);
+        let file = &self.damage.file;
+        let start = self.damage.file_start;
         if records::read_record_at(&mut self.window, file, start, at)?
             .is_some_and(|record| has_zeroed_routing_properties(&record))
         {
@@ -435,9 +439,10 @@ impl DamagedRangePatcher<'_, '_> {
         message: Option<&Loss>,
     ) -> Result<(), ReadError> {
         self.repair.id = BRIDGE.to_owned();
-        let decided = match message.is_some_and(|message| message.topic == topics::OP) {
-            true => self.commits.take_before(at, self.offsets_per_op),
-            false => Vec::new(),
+        let decided = if message.is_some_and(|message| message.topic == topics::OP) {
+            self.commits.take_before(at, self.offsets_per_op)
+        } else {
+            Vec::new()
         };
         let filler = Filler {
             offset: at,

@@ -156,8 +156,10 @@ impl Filler<'_> {
         let is_half = message.is_some_and(|message| message.topic == topics::HALF);
         let born_timestamp = if is_half { 0 } else { self.store_timestamp };
         let int = |number: i64| i32::try_from(number).unwrap_or(0).to_be_bytes();
-        let (no_flag, no_host, never_consumed, no_prepared_offset) =
-            ([0; 4], [0; 8], [0; 4], [0; 8]);
+        let no_flag = [0; 4];
+        let no_host = [0; 8];
+        let never_consumed = [0; 4];
+        let no_prepared_offset = [0; 8];
         let fields: [&[u8]; 15] = [
             &int(self.size),
             &magic.to_be_bytes(),

@@ -100,9 +100,8 @@ pub(super) fn restore_record(
     if with_property_crc {
         let covered = record.len().checked_sub(usize::from(PROPERTY_CRC_LEN))?;
         record.truncate(covered);
-        if let Some(last) = record
-            .last_mut()
-            .filter(|_| properties_len > usize::from(PROPERTY_CRC_LEN))
+        if let Some(last) = record.last_mut()
+            && properties_len > usize::from(PROPERTY_CRC_LEN)
         {
             // Terminate the last property, which may be torn.
             *last = 2;

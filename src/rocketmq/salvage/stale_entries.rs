@@ -38,7 +38,8 @@ pub(super) fn stale_entries_after_truncation(
     truncation: &EarlierLogTruncation,
 ) -> Result<Option<Finding>, ReadError> {
     let files = queue_files(store);
-    let (mut first, mut count) = (None, 0u64);
+    let mut first = None;
+    let mut count = 0u64;
     for file in &files {
         each_entry(store, file, &mut |entry| {
             if (truncation.offset..truncation.new_end).contains(&entry.log_offset)
@@ -72,7 +73,8 @@ pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError>
     let mut suspects = VecDeque::from(suspects);
     let mut stale = Vec::new();
     // The restart is taken to be the longest pause between two messages before the first stale entry.
-    let (mut previous_ms, mut longest) = (None, None::<(i64, i64, i64, Location)>);
+    let mut previous_ms = None;
+    let mut longest = None::<(i64, i64, i64, Location)>;
     for_each_intact_record(
         store,
         start.map_or(0, |(start, _)| start),
@@ -150,9 +152,10 @@ fn first_trailing_wrong_entry(
     let (mut low, mut high) = (0, entries.len());
     let mut probe = high.saturating_sub(1);
     while let Some(entry) = entries.get(probe).filter(|_| low < high) {
-        match points_to_wrong_message(store, log_files, entry)? {
-            true => high = probe,
-            false => low = probe.saturating_add(1),
+        if points_to_wrong_message(store, log_files, entry)? {
+            high = probe
+        } else {
+            low = probe.saturating_add(1)
         }
         probe = low.midpoint(high);
     }

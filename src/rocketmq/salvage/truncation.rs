@@ -150,7 +150,8 @@ impl EarlierLogTruncation {
 
     /// Reports the truncation, and the queue offsets that it caused to be assigned twice.
     pub fn findings(&self) -> Vec<Finding> {
-        let (mut intact, mut overwritten) = (0u64, 0i64);
+        let mut intact = 0u64;
+        let mut overwritten = 0i64;
         let mut reused = Vec::new();
         for (topic, queues) in &self.queues.0 {
             let topic = message::decode_text(topic);
@@ -208,7 +209,8 @@ fn find_store_time_regression(
     start: i64,
 ) -> Result<(bool, Option<StoreTimeRegression>), ReadError> {
     // Store times nearly always rise, and checking that alone is several times faster than following every queue.
-    let (mut newest, mut steps_back) = (None, false);
+    let mut newest = None;
+    let mut steps_back = false;
     for_each_intact_record(store, start, &mut |_, time, _| {
         steps_back |= newest.replace(time).is_some_and(|before| time < before);
     })?;

@@ -397,7 +397,10 @@ fn find_delivered_copies(
         }
         let info = TimerProperties::parse(topic, record.properties);
         let copies = info.uniq_key.and_then(|key| copies.get_mut(&key));
-        if let Some(copies) = copies.filter(|_| info.came_out && info.recalls.is_none()) {
+        if let Some(copies) = copies
+            && info.came_out
+            && info.recalls.is_none()
+        {
             copies.push(record.offset);
         }
         Ok(())

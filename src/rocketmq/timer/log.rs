@@ -138,7 +138,8 @@ impl TimerLog {
         };
         let at = last.wrote;
         last.wrote = at.saturating_add(len);
-        let (file, pos) = (last.file, last.from.saturating_add(at.into()));
+        let file = last.file;
+        let pos = last.from.saturating_add(at.into());
         self.disk.write(file, pos_of(at.into()), &record.bytes())?;
         Ok(pos)
     }

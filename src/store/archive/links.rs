@@ -16,9 +16,10 @@ pub(super) struct Symlink {
 impl Symlink {
     /// Resolves `target` relative to the link. An absolute target starts at the archive's root, because archivers strip the leading slash.
     pub fn new(path: StorePath, target: &str) -> Self {
-        let folder = match target.starts_with('/') {
-            true => StorePath::new(""),
-            false => path.parent(),
+        let folder = if target.starts_with('/') {
+            StorePath::new("")
+        } else {
+            path.parent()
         };
         let mut parts = target.split('/');
         let target = parts.try_fold(folder, |at, part| match part {

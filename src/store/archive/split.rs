@@ -83,7 +83,8 @@ impl ReadAt for JoinedFile {
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         let len = buf.len();
-        let (mut skip, mut rest) = (offset, buf);
+        let mut skip = offset;
+        let mut rest = buf;
         for part in &self.0 {
             let here = usize_of(part.size().saturating_sub(skip)).min(rest.len());
             let (now, later) = rest.split_at_mut(here);
@@ -95,9 +96,10 @@ impl ReadAt for JoinedFile {
                 .saturating_sub(part.size());
             rest = later;
         }
-        match rest.is_empty() {
-            true => Ok(()),
-            false => Err(past_end_error(offset, len, self.size())),
+        if rest.is_empty() {
+            Ok(())
+        } else {
+            Err(past_end_error(offset, len, self.size()))
         }
     }
 }

@@ -51,9 +51,10 @@ impl PageStorage {
     /// Fails if `bytes` more decompressed bytes would exceed the limit. Data with a declared size can thus be refused before decompression.
     pub fn check_decompressed_size_limit(&self, bytes: u64) -> Result<(), ArchiveError> {
         let limit = self.limits.unpacked;
-        match self.unpacked.get().saturating_add(bytes) > limit {
-            true => Err(ArchiveError::TooLarge { limit }),
-            false => Ok(()),
+        if self.unpacked.get().saturating_add(bytes) > limit {
+            Err(ArchiveError::TooLarge { limit })
+        } else {
+            Ok(())
         }
     }
 
@@ -86,7 +87,8 @@ impl PageStorage {
             Some(file) => file,
             none => none.insert(create()?),
         };
-        let (offset, len) = (file.seek(SeekFrom::End(0))?, packed.len());
+        let offset = file.seek(SeekFrom::End(0))?;
+        let len = packed.len();
         file.write_all(packed)?;
         Ok(Page::Spilled { offset, len })
     }

@@ -42,11 +42,10 @@ pub(super) fn decompress_zstd(
     progress: &mut dyn FnMut(u64, u64),
 ) -> Result<(RandomAccessStreamBuffer, Option<ArchiveDamage>), ArchiveError> {
     let size = source.size();
-    let (mut input, mut spool) = (
-        BufferedReader::new(source),
-        RandomAccessStreamBuffer::new(storage.clone()),
-    );
-    let (mut max_window, mut frame_start) = (SMALL_WINDOW_BYTES, 0);
+    let mut input = BufferedReader::new(source);
+    let mut spool = RandomAccessStreamBuffer::new(storage.clone());
+    let mut max_window = SMALL_WINDOW_BYTES;
+    let mut frame_start = 0;
     let fault = loop {
         match StreamingDecoder::new_with_max_window_size(&mut input, max_window) {
             Ok(mut frame) => {
@@ -95,10 +94,8 @@ pub(super) fn decompress_xz(
 ) -> Result<(RandomAccessStreamBuffer, Option<ArchiveDamage>), ArchiveError> {
     let size = source.size();
     let window_kib = u32::try_from(max_window_bytes(&storage) >> 10).unwrap_or(u32::MAX);
-    let (mut input, mut spool) = (
-        BufferedReader::new(source),
-        RandomAccessStreamBuffer::new(storage),
-    );
+    let mut input = BufferedReader::new(source);
+    let mut spool = RandomAccessStreamBuffer::new(storage);
     let mut stream = lzma_rust2::XzReader::new_mem_limit(&mut input, true, window_kib);
     let read = spool.append(&mut stream, &mut |stream, _| {
         progress(stream.inner().buffer_offset(), size);
@@ -169,10 +166,8 @@ impl Deflate64File {
         let decoder = deflate64::Deflate64Decoder::with_buffer(BufReader::new(&mut input));
         // Allow one byte more than the declared size, to detect an entry that is longer than it claims.
         let mut stream = decoder.take(self.size.saturating_add(1));
-        let (mut spool, mut crc) = (
-            RandomAccessStreamBuffer::new(self.storage.clone()),
-            crc32fast::Hasher::new(),
-        );
+        let mut spool = RandomAccessStreamBuffer::new(self.storage.clone());
+        let mut crc = crc32fast::Hasher::new();
         let read = spool.append(&mut stream, &mut |_, bytes| crc.update(bytes))?;
         drop(stream);
         let is_intact = spool.size() == self.size && crc.finalize() == self.crc;

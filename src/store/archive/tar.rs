@@ -407,7 +407,8 @@ fn build_sparse_file(
     size: u64,
 ) -> Result<SparseFile, EntryError> {
     let mut extents = Vec::new();
-    let (mut from, mut end) = (data.start, 0u64);
+    let mut from = data.start;
+    let mut end = 0u64;
     for &(at, len) in map {
         let stop = at.checked_add(len).filter(|_| at >= end);
         end = stop.ok_or(EntryError::Damaged("the extents of a sparse file overlap"))?;

@@ -58,7 +58,9 @@ pub(super) fn detect_split_volume(file: &dyn ReadAt) -> Result<Option<ArchiveDam
 /// Converts an entry's time to Unix seconds. Without an extended timestamp, a zip file has only a local time in an unknown zone, which is
 /// treated as UTC.
 fn unix_seconds(time: &ZipDateTimeKind) -> Option<i64> {
-    let (year, month, day) = (time.year(), time.month(), time.day());
+    let year = time.year();
+    let month = time.month();
+    let day = time.day();
     let time = UtcDateTime::from_components(
         year,
         month,

@@ -43,7 +43,8 @@ impl CachedExtents {
     pub fn fill(&self, offset: u64, buf: &mut [u8]) -> Vec<Range<u64>> {
         let end = offset.saturating_add(u64_of(buf.len()));
         let before = self.0.range(..offset).next_back();
-        let (mut at, mut gaps) = (offset, Vec::new());
+        let mut at = offset;
+        let mut gaps = Vec::new();
         for (&start, extent) in before.into_iter().chain(self.0.range(offset..end)) {
             let known = start.max(at)..start.saturating_add(extent.len()).min(end);
             if known.is_empty() {

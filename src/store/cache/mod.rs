@@ -121,9 +121,12 @@ impl Cache {
 
     /// Returns each file's verified offset at which the trailing zeros start. With `with_assumed`, unverified estimates are included too.
     pub fn trailing_zero_offsets(&self, with_assumed: bool) -> Vec<(StorePath, u64)> {
-        let start = |file: &CachedFile| match with_assumed {
-            true => file.tail.start(),
-            false => file.tail.verified_start(),
+        let start = |file: &CachedFile| {
+            if with_assumed {
+                file.tail.start()
+            } else {
+                file.tail.verified_start()
+            }
         };
         let files = self.files.iter();
         files

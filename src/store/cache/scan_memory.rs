@@ -100,7 +100,8 @@ impl Spill {
             None => Rc::new(RefCell::new((self.create)()?)),
         };
         self.file = Some(file.clone());
-        let (at, len) = (self.bytes, bytes.len());
+        let at = self.bytes;
+        let len = bytes.len();
         file.borrow_mut().seek(SeekFrom::Start(at))?;
         file.borrow_mut().write_all(bytes)?;
         self.bytes = at.saturating_add(u64_of(len));

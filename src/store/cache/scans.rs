@@ -178,9 +178,10 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
                 return Some(result.clone());
             }
         }
-        reached = match task.look.has_independent_records() {
-            true => reached.saturating_add(RESUME_DISTANCE_BYTES).min(size),
-            false => size,
+        reached = if task.look.has_independent_records() {
+            reached.saturating_add(RESUME_DISTANCE_BYTES).min(size)
+        } else {
+            size
         };
         walk.begin(reached..size);
         Some(VerifiedRecordRange::empty_at(reached))

@@ -77,12 +77,13 @@ impl TrailingZerosTracker {
         let from = verified_from.saturating_sub(bytes).max(start);
         // An unreadable range counts as data, so the next recovery reads it and reports the error.
         let end = end_of_data_expecting_zeros(file, from..verified_from).unwrap_or(verified_from);
-        self.0.set(match end == from && from > start {
-            true => TailState::Assumed {
+        self.0.set(if end == from && from > start {
+            TailState::Assumed {
                 start,
                 verified_from: from,
-            },
-            false => TailState::Verified(end),
+            }
+        } else {
+            TailState::Verified(end)
         });
         end == from
     }
@@ -108,16 +109,18 @@ pub(super) fn estimate_data_end(file: &dyn ReadAt, known_end: u64) -> u64 {
     let probes = probes.map(|distance| known_end.saturating_add(distance));
     let (mut low, mut high) = (known_end, last);
     for at in probes.take_while(|at| *at < last) {
-        (low, high) = match has_data_at(file, at) {
-            true => (at.saturating_add(PROBE_BYTES), last),
-            false => (low, high.min(at)),
+        (low, high) = if has_data_at(file, at) {
+            (at.saturating_add(PROBE_BYTES), last)
+        } else {
+            (low, high.min(at))
         };
     }
     while high.saturating_sub(low) > PROBE_BYTES {
         let middle = low.midpoint(high);
-        match has_data_at(file, middle) {
-            true => low = middle.saturating_add(PROBE_BYTES),
-            false => high = middle,
+        if has_data_at(file, middle) {
+            low = middle.saturating_add(PROBE_BYTES)
+        } else {
+            high = middle
         }
     }
     low.max(high)

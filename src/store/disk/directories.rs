@@ -82,7 +82,8 @@ fn add_file(store: &mut Store, path: StorePath, host_path: &Path, handles: &Arc<
 }
 
 fn list_folders_above(directories: &[PathBuf], nearby: NearbyFiles) -> Vec<FolderAbove> {
-    let (mut seen, mut folders) = (Vec::new(), Vec::new());
+    let mut seen = Vec::new();
+    let mut folders = Vec::new();
     for level in 1..=MAX_LEVELS {
         for folder in directories
             .iter()
@@ -106,7 +107,8 @@ fn list_folder_above(folder: &Path, is_parent: bool, nearby: NearbyFiles) -> Fol
         let listing = fs::read_dir(folder.join(inner)).into_iter().flatten();
         for entry in listing.flatten().take(MAX_LISTED_ENTRIES) {
             let name = escape_name(&entry.file_name());
-            let (path, host_path) = (StorePath::new(inner).join(&name), entry.path());
+            let path = StorePath::new(inner).join(&name);
+            let host_path = entry.path();
             count = count.saturating_add(usize::from(inner.is_empty()));
             if (nearby.is_wanted)(&name) && host_path.is_file() {
                 add_file(&mut entries, path, &host_path, &handles);

@@ -135,7 +135,8 @@ impl ParallelScan {
         if part.is_empty() {
             return None;
         }
-        let (from, scanner) = (part.start, Arc::new(scanner));
+        let from = part.start;
+        let scanner = Arc::new(scanner);
         let in_file = move |stretch: VerifiedRecordRange| VerifiedRecordRange {
             start: from.saturating_add(stretch.start),
             stop: from.saturating_add(stretch.stop),

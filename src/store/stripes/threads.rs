@@ -53,7 +53,8 @@ impl ScanThreadPool {
         };
         for _ in 0..threads {
             (0..STRIPES_PER_THREAD).for_each(|_| pool.queue_stripe());
-            let (worker, jobs) = (worker(), Arc::downgrade(&pool.jobs));
+            let worker = worker();
+            let jobs = Arc::downgrade(&pool.jobs);
             // If a thread cannot be spawned, the others do its work.
             let _ = std::thread::Builder::new().spawn(move || worker.run_jobs(&jobs));
         }

@@ -56,9 +56,10 @@ impl StripeScanState {
                 until: start.saturating_add(u64_of(MAX_RECORD_BYTES)),
             },
         };
-        self.resumptions_left = match self.task.look.has_independent_records() {
-            true => MAX_RESUMPTIONS,
-            false => 0,
+        self.resumptions_left = if self.task.look.has_independent_records() {
+            MAX_RESUMPTIONS
+        } else {
+            0
         };
         (self.at, self.pending, self.stripe) = (stripe.start, 0..0, stripe);
     }

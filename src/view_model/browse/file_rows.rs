@@ -42,9 +42,10 @@ pub fn retention_reason(goes: ScheduledDeletion, language: Language) -> String {
         DeletionReason::Disk => "goes.disk",
         DeletionReason::Useless => "goes.useless",
     });
-    match goes.waits {
-        true => format!("{why} ({})", language.plain("goes.waits", &facts! {})),
-        false => why.to_owned(),
+    if goes.waits {
+        format!("{why} ({})", language.plain("goes.waits", &facts! {}))
+    } else {
+        why.to_owned()
     }
 }
 

@@ -56,9 +56,10 @@ impl Inventory {
     /// Returns the inventory of a recovered store.
     pub fn of(outcome: &Outcome) -> Self {
         let provided = || outcome.files.iter().filter(|file| file.before.is_some());
-        let kinds: &[_] = match outcome.broker.has_records() {
-            true => &PARTITION_KINDS,
-            false => &COMMIT_LOG_KINDS,
+        let kinds: &[_] = if outcome.broker.has_records() {
+            &PARTITION_KINDS
+        } else {
+            &COMMIT_LOG_KINDS
         };
         // `abort.bak` has the role of `abort`, but says nothing about the shutdown.
         let has = |kind: &str| {

@@ -108,7 +108,9 @@ fn set_field(filter: &mut Filter, name: &str, value: &str) -> Option<()> {
 /// Splits a filter into terms at whitespace outside quotes, and removes the quotes.
 pub fn split_terms(text: &str) -> Vec<String> {
     let mut words = Vec::new();
-    let (mut word, mut quoted, mut any) = (String::new(), false, false);
+    let mut word = String::new();
+    let mut quoted = false;
+    let mut any = false;
     for c in text.chars() {
         match c {
             '"' => {

@@ -38,7 +38,9 @@ fn parse_time(text: &str) -> Option<RangeInclusive<i64>> {
         None => (text, None),
     };
     let mut parts = day.split('-').map(|part| part.parse::<i64>().ok());
-    let (year, month, day) = (parts.next()??, parts.next()??, parts.next()??);
+    let year = parts.next()??;
+    let month = parts.next()??;
+    let day = parts.next()??;
     if parts.next().is_some() || !(1..=31).contains(&day) {
         return None;
     }
@@ -61,7 +63,8 @@ fn parse_time_of_day(text: &str) -> Option<(i64, i64)> {
     };
     let mut parts = clock.split(':');
     let mut next = || parts.next()?.parse::<i8>().ok();
-    let (hour, minute) = (next()?, next()?);
+    let hour = next()?;
+    let minute = next()?;
     let has_seconds = clock.matches(':').count() == 2;
     let second = if has_seconds { next()? } else { 0 };
     let ms = match fraction {

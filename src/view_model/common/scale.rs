@@ -64,9 +64,10 @@ impl Scale {
         let ends = breaks.flat_map(|(from, to)| [(from, false), (to, true)]);
         let ends = ends.chain([(self.to, false)]);
         let segments = ends.scan((self.from, 0.0), move |(from, x), (to, is_break)| {
-            let width = match is_break {
-                true => break_width,
-                false => to_float(to.saturating_sub(*from)) / linear_length.max(1.0) * linear_width,
+            let width = if is_break {
+                break_width
+            } else {
+                to_float(to.saturating_sub(*from)) / linear_length.max(1.0) * linear_width
             };
             let segment = ScaleSegment {
                 from: *from,

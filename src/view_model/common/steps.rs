@@ -67,9 +67,10 @@ pub fn window_around(window: &Range<usize>, at: usize, rows: usize) -> Range<usi
     }
     let end = at.max(NEARBY_ROWS).saturating_add(NEARBY_ROWS).min(rows);
     let start = end.saturating_sub(2 * NEARBY_ROWS);
-    match window.start <= start && (end..=rows).contains(&window.end) {
-        true => window.clone(),
-        false => start..end,
+    if window.start <= start && (end..=rows).contains(&window.end) {
+        window.clone()
+    } else {
+        start..end
     }
 }
 

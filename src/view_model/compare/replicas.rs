@@ -169,9 +169,10 @@ impl AdviceWriter<'_> {
             .get(node)
             .map_or("", |node| node.name.as_str());
         let is_plain = |c: char| c.is_alphanumeric() || "/._-+:=,@%".contains(c);
-        match name.chars().all(is_plain) {
-            true => name.to_owned(),
-            false => format!("'{}'", name.replace('\'', "'\\''")),
+        if name.chars().all(is_plain) {
+            name.to_owned()
+        } else {
+            format!("'{}'", name.replace('\'', "'\\''"))
         }
     }
 

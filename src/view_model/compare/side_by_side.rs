@@ -246,7 +246,8 @@ pub fn divergent_steps<'o>(
     left: &'o Outcome,
     right: &'o Outcome,
 ) -> impl Iterator<Item = DivergentStep> + 'o {
-    let (rules, others) = (&left.rules, &right.rules);
+    let rules = &left.rules;
+    let others = &right.rules;
     difference.steps.iter().filter_map(move |pair| {
         let ours = |number| steps::step(&left.trace, number).cloned();
         let theirs = |number| steps::step(&right.trace, number).cloned();

@@ -91,9 +91,10 @@ impl DiagramData {
         };
         let (internal, user) = members.into_iter().partition(is_folded);
         Self {
-            axis: match has_partitions {
-                true => CollapsedAxis::default(),
-                false => CollapsedAxis::new(outcome, layout, last, &losses),
+            axis: if has_partitions {
+                CollapsedAxis::default()
+            } else {
+                CollapsedAxis::new(outcome, layout, last, &losses)
             },
             losses,
             user,

@@ -80,7 +80,8 @@ fn draw_break(input: &DiagramInput<'_>, track: &RowGeometry, segment: &ScaleSegm
         _ => Paint::Skipped,
     });
     let state = paint.map_or("loss.gone", Paint::legend_text_key);
-    let (x, width) = (track.left + segment.x, segment.width);
+    let x = track.left + segment.x;
+    let width = segment.width;
     let label = |line: f64, content: String| {
         text("", x + width / 2.0, LOG_BAND.y + line, content)
             .with_attribute("text-anchor", "middle")

@@ -112,9 +112,10 @@ pub enum DiagramClickAction {
 
 /// Draws the store after recovery, with every loss where it happens.
 pub fn draw_result(input: &DiagramInput<'_>, folds: ExpandedRowGroups, width: f64) -> Diagram {
-    match input.outcome.broker.has_records() {
-        true => partitions::draw(input, folds, None, width),
-        false => commit_log::draw_commit_log_result(input, folds, width),
+    if input.outcome.broker.has_records() {
+        partitions::draw(input, folds, None, width)
+    } else {
+        commit_log::draw_commit_log_result(input, folds, width)
     }
 }
 
@@ -127,8 +128,9 @@ pub struct DiagramTable {
 
 /// Returns the numbers of the diagram from [`draw_result`] as a table.
 pub fn result_table(input: &DiagramInput<'_>) -> DiagramTable {
-    match input.outcome.broker.has_records() {
-        true => partitions::partition_offsets_table(input),
-        false => commit_log::topic_counts_table(input),
+    if input.outcome.broker.has_records() {
+        partitions::partition_offsets_table(input)
+    } else {
+        commit_log::topic_counts_table(input)
     }
 }

@@ -78,7 +78,8 @@ impl<'p> PartitionWithLosses<'p> {
     /// Returns a range for the torn bytes at the end of the log, if those bytes hold no known record. The axis counts record offsets, so
     /// the range is one offset long.
     fn torn_tail(&self) -> Option<PaintedRange> {
-        let (fate, end) = (self.fate?, self.log_end_offset()?);
+        let fate = self.fate?;
+        let end = self.log_end_offset()?;
         let is_torn = fate.cut_unreadable.bytes > 0
             && self.losses.is_none()
             && stored_or_recovered(fate.log_end) <= Some(end);
@@ -352,7 +353,8 @@ fn column_headings(
     area: &RowGeometry,
     counts_end: Option<f64>,
 ) -> Element {
-    let (language, y) = (input.language, HEADING.baseline());
+    let language = input.language;
+    let y = HEADING.baseline();
     let name = row_name(
         broker_text(input.outcome, "map.queues", language),
         area.left,
@@ -410,7 +412,8 @@ fn partition_row(
         }
     }
     spans.sort_by_key(|span| span.paint.is_loss());
-    let (band, y) = (track.band, track.band.baseline());
+    let band = track.band;
+    let y = track.band.baseline();
     let line = path(
         "lane-line",
         format_args!(

@@ -106,9 +106,10 @@ impl<'d> DiagramRow<'d> {
             Some(fold) => {
                 let is_open = folds.is_open(fold);
                 let (x, y) = (INDENT - 8.0, band.y + 1.0);
-                let arrow = match is_open {
-                    true => path("", format_args!("M{x} {:.1}h7l-3.5 5z", y + 2.0)),
-                    false => path("", format_args!("M{x} {y:.1}l5 4l-5 4z")),
+                let arrow = if is_open {
+                    path("", format_args!("M{x} {:.1}h7l-3.5 5z", y + 2.0))
+                } else {
+                    path("", format_args!("M{x} {y:.1}l5 4l-5 4z"))
                 };
                 let toggle = group("link fold", [arrow, label("", &name)])
                     .with_attribute("aria-expanded", is_open);

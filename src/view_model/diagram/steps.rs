@@ -123,9 +123,10 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64)
         ));
     }
     let first_row = log.with_vertical_position(heading.bottom() + 3.0, BAR_HEIGHT);
-    let (rows, mut y) = match is_grouped {
-        true => topic_rows(input, view, &timeline, &first_row),
-        false => queue_rows(view, &timeline, &first_row, language),
+    let (rows, mut y) = if is_grouped {
+        topic_rows(input, view, &timeline, &first_row)
+    } else {
+        queue_rows(view, &timeline, &first_row, language)
     };
     elements.push(group("queues", rows));
     let index_track = log.with_vertical_position(y + 4.0, BAR_HEIGHT);
@@ -189,9 +190,10 @@ fn draw_log_files(
     let boxes = timeline.files.iter().flat_map(|file| {
         let class = if file.deleted { "file deleted" } else { "file" };
         let label = file.label.as_ref().map(|label| {
-            let label = match file.deleted && file.width > DELETED_LABEL_WIDTH {
-                true => format!("{label} · {}", input.language.text("map.deleted")),
-                false => label.clone(),
+            let label = if file.deleted && file.width > DELETED_LABEL_WIDTH {
+                format!("{label} · {}", input.language.text("map.deleted"))
+            } else {
+                label.clone()
             };
             text(
                 "file-name",
@@ -351,9 +353,10 @@ fn queue_rows(
     let is_open = view.folds.is_open(CollapsibleRowGroup::More);
     if view.choice.is_some() && (timeline.more > 0 || is_open && timeline.queues.len() > QUEUE_ROWS)
     {
-        let label = match is_open {
-            true => language.text("map.less-queues").to_owned(),
-            false => language.plain("map.more-queues", &facts! { n = timeline.more }),
+        let label = if is_open {
+            language.text("map.less-queues").to_owned()
+        } else {
+            language.plain("map.more-queues", &facts! { n = timeline.more })
         };
         let toggle =
             group("link", [text("", INDENT, y + 9.0, label)]).with_attribute("id", "more-queues");

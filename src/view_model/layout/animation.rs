@@ -59,9 +59,10 @@ pub fn frames_after(outcome: &Outcome, rows: &[StepRow], selected: u32) -> Vec<F
     let end = Frame {
         step: last,
         share: None,
-        duration_ms: match has_failure || !growing.is_empty() {
-            true => RESULT_MS,
-            false => ROUTINE_MS,
+        duration_ms: if has_failure || !growing.is_empty() {
+            RESULT_MS
+        } else {
+            ROUTINE_MS
         },
     };
     (1..count).filter_map(frame).chain([end]).collect()

@@ -24,7 +24,8 @@ pub fn record_boxes(
         if to <= scale.from || from >= scale.to {
             continue;
         }
-        let (x, right) = (scale.x(from), scale.x(to));
+        let x = scale.x(from);
+        let right = scale.x(to);
         if right - x < MIN_WIDTH {
             continue;
         }

@@ -36,9 +36,10 @@ impl<'m> ScanCoverage<'m> {
     /// Computes the coverage at the step `now`. Until the scan ends, data after the highest offset read counts as not reached yet.
     pub fn new(now: &'m StoreStateAtStep) -> Self {
         let scanned = now.log.furthest().map(|range| range.to);
-        let scan_position = match now.is_over {
-            true => i64::MAX,
-            false => process_offset(now).or(scanned).unwrap_or(i64::MIN),
+        let scan_position = if now.is_over {
+            i64::MAX
+        } else {
+            process_offset(now).or(scanned).unwrap_or(i64::MIN)
         };
         Self {
             read: &now.log,
@@ -108,7 +109,8 @@ fn overlapping_ranges(all: &[(i64, i64)], from: i64, to: i64) -> impl Iterator<I
 /// Returns the number of bytes in `files` that recovery has not read.
 pub fn unread_bytes(files: &[&FileState], read: &ScanCoverage<'_>) -> i64 {
     let unread = |now: &&FileState| {
-        let (start, wrote) = (now.file.start, write_position(now));
+        let start = now.file.start;
+        let wrote = write_position(now);
         let less = |left: i64, region: LogRegion| {
             left.saturating_sub(region.to.saturating_sub(region.from))
         };
@@ -323,7 +325,8 @@ fn region_bars(pieces: &[LogRegion], scale: &Scale) -> impl Iterator<Item = (Log
             // Drop bars that are too narrow to see, unless the bar is the file's only one. Many such tiny files together can fill a pixel.
             let counts = width > 0.05 || pieces.len() == 1;
             let is_seen = region.from < scale.to && region.to > scale.from && counts;
-            let (tone, title) = (region.tone, String::new());
+            let tone = region.tone;
+            let title = String::new();
             is_seen.then_some((
                 *region,
                 Bar {

@@ -9,7 +9,8 @@ pub fn changed_range(
     now: &StoreStateAtStep,
     number: usize,
 ) -> Option<(i64, i64)> {
-    let (old, lane) = (before.lanes.get(number), now.lanes.get(number)?);
+    let old = before.lanes.get(number);
+    let lane = now.lanes.get(number)?;
     let state = |lane: &LaneState| (lane.end, lane.known, lane.stretches.len());
     let from = old.map_or(0, |old| old.end.log_offset.max(0));
     let to = lane.end.log_offset.max(0);

@@ -389,7 +389,8 @@ fn checkpoint_markers(
 ) -> Vec<MarkerLine> {
     const SUFFIX: &str = "MsgTimestamp";
     let of_mark = |(mark, time): (&Mark, &Option<i64>)| {
-        let (name, time) = (mark.0.strip_suffix(SUFFIX)?, (*time)?);
+        let name = mark.0.strip_suffix(SUFFIX)?;
+        let time = (*time)?;
         let offset = offset_at_time(clock, time)?;
         if !scale.contains(offset) {
             return None;

@@ -66,9 +66,10 @@ pub fn default_action(open: Listing<'_>, dropped: Listing<'_>) -> DropAction {
         let mut files = dropped.files.iter();
         files.all(|path| has_ending(path, &SETTINGS_ENDINGS))
     };
-    match dropped.is_store() || open.has_archive() && !is_settings() {
-        true => DropAction::Replace,
-        false => DropAction::Add,
+    if dropped.is_store() || open.has_archive() && !is_settings() {
+        DropAction::Replace
+    } else {
+        DropAction::Add
     }
 }
 

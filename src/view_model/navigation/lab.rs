@@ -424,15 +424,16 @@ pub fn toggle_shutdown_marker_action(outcome: &Outcome) -> Option<SuggestedLabAc
     let file = StorePath::new(outcome.broker.stop_file.as_ref()?);
     let mut files = outcome.files.iter();
     let is_there = files.any(|listed| listed.path == file && listed.before.is_some());
-    Some(match is_there {
-        true => SuggestedLabAction {
+    Some(if is_there {
+        SuggestedLabAction {
             id: "stop-file-away",
             action: SimulatedWriteOrFault::Delete { file },
-        },
-        false => SuggestedLabAction {
+        }
+    } else {
+        SuggestedLabAction {
             id: "stop-file",
             action: SimulatedWriteOrFault::Create { file },
-        },
+        }
     })
 }
 

@@ -34,7 +34,8 @@ pub fn amounts(outcome: &Outcome, last: &StoreStateAtStep) -> Amounts {
         .iter()
         .filter(|file| last.kind_of(file) == Some(LaneKind::Log))
         .collect();
-    let (readable, unreadable) = (outcome.ledger.cut_readable, outcome.ledger.cut_unreadable);
+    let readable = outcome.ledger.cut_readable;
+    let unreadable = outcome.ledger.cut_unreadable;
     Amounts {
         verified: last.log.verified,
         unread: log_bars::unread_bytes(&log_files, &read),

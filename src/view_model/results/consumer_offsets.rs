@@ -39,7 +39,8 @@ pub fn incidents(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
 ) -> (Vec<ConsumerFindingGroup<'_>>, Vec<&Finding>) {
-    let (mut incidents, mut others) = (Vec::<ConsumerFindingGroup<'_>>::new(), Vec::new());
+    let mut incidents = Vec::<ConsumerFindingGroup<'_>>::new();
+    let mut others = Vec::new();
     for finding in &consumer_offsets.findings {
         let Some(title) = language.find(&format!("title.{}", finding.id)) else {
             others.push(finding);
@@ -88,9 +89,10 @@ impl ConsumerFindingGroup<'_> {
         let how_many = sum("messages")
             .map(|messages| language.plain("positions.messages", &facts! { messages = messages }));
         let items: Vec<String> = [who, how_many].into_iter().flatten().collect();
-        match items.is_empty() {
-            true => self.title.to_owned(),
-            false => format!("{} ({})", self.title, items.join(", ")),
+        if items.is_empty() {
+            self.title.to_owned()
+        } else {
+            format!("{} ({})", self.title, items.join(", "))
         }
     }
 }

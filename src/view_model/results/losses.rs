@@ -170,7 +170,8 @@ pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> St
     let each = each
         .filter(|fate| count.count_for_fate(*fate) > 0)
         .map(|kind| {
-            let (of_kind, word) = (count.count_for_fate(kind), loss_kind_label(kind, language));
+            let of_kind = count.count_for_fate(kind);
+            let word = loss_kind_label(kind, language);
             if of_kind == count.lost() {
                 return word.to_owned();
             }
@@ -181,10 +182,8 @@ pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> St
 
 /// Describes the number of lost user messages. Internal and aborted records are mentioned separately.
 fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Language) -> Sentence {
-    let (user, readable) = (
-        count.lost_user_messages(),
-        count.intact_lost_user_messages(),
-    );
+    let user = count.lost_user_messages();
+    let readable = count.intact_lost_user_messages();
     let others = count.lost().saturating_sub(user);
     let facts = facts! {
         lost = user,

@@ -54,7 +54,8 @@ pub fn describe_consumer_totals(
             unconsumed.map(|n| language.sentence("reconcile.unconsumed", &facts! { n = n })),
         );
     }
-    let (total, by_group) = (expect.delivered_twice, offsets.delivered_twice());
+    let total = expect.delivered_twice;
+    let by_group = offsets.delivered_twice();
     if let Some(total) = total.filter(|total| *total > by_group) {
         let facts = facts! { total = total, n = total.saturating_sub(by_group) };
         parts.push(language.sentence("reconcile.redelivered", &facts));

@@ -156,7 +156,9 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
     if outcome.end.kind == EndKind::Unreadable && outcome.end.rule.is_none() {
         return language.sentence("verdict.unreadable", &none);
     }
-    if let Some(rule) = outcome.end.rule.as_ref().filter(|_| !outcome.end.beside) {
+    if let Some(rule) = outcome.end.rule.as_ref()
+        && !outcome.end.beside
+    {
         let own = format!("end.{rule}");
         let key = match outcome.end.kind {
             _ if language.find(&own).is_some() => own.as_str(),

@@ -121,7 +121,8 @@ fn explain_no_result(context: &SummaryContext<'_>) -> Option<ProblemExplanation>
 
 /// Explains why the broker does not become ready.
 fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
-    let (outcome, language) = (context.outcome, context.language);
+    let outcome = context.outcome;
+    let language = context.language;
     let rule = outcome.end.rule.as_ref()?;
     if let Some(cause) = explain_offline_directory(context) {
         return Some(cause);
@@ -162,7 +163,8 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
 
 /// Explains a Kafka startup that fails in an intact partition, by the damaged file that took the directory offline before.
 fn explain_offline_directory(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
-    let (outcome, language) = (context.outcome, context.language);
+    let outcome = context.outcome;
+    let language = context.language;
     if outcome.end.rule.as_deref() != Some("k.already-offline") {
         return None;
     }
@@ -440,7 +442,8 @@ fn explain_truncation(
     step: &Step,
     others: usize,
 ) -> Option<ProblemExplanation> {
-    let (outcome, language) = (context.outcome, context.language);
+    let outcome = context.outcome;
+    let language = context.language;
     let facts = rejected_record_facts(outcome, step)?;
     let own = format!("cause.{}", step.rule);
     let what = match language.find(&own) {

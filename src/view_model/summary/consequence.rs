@@ -31,7 +31,8 @@ pub fn consequence(outcome: &Outcome, language: Language) -> Sentence {
 }
 
 fn describe_losses(context: &SummaryContext<'_>) -> Sentence {
-    let (outcome, language) = (context.outcome, context.language);
+    let outcome = context.outcome;
+    let language = context.language;
     let ledger = &outcome.ledger;
     let bytes = (ledger.cut_readable.bytes).saturating_add(ledger.cut_unreadable.bytes);
     // The contents of a missing file are unknown, so its absence must not read as "no message will be lost".

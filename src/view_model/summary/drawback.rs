@@ -8,9 +8,10 @@ use crate::recovery::result::plan::Plan;
 /// Returns the most serious way in which `plan` is worse than the advised plan, or `None` if `plan` loses more messages anyway.
 pub(super) fn drawback(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence> {
     if !plan.is_served() {
-        let key = match plan.expect.starts {
-            true => "drawback.hangs",
-            false => "drawback.fails",
+        let key = if plan.expect.starts {
+            "drawback.hangs"
+        } else {
+            "drawback.fails"
         };
         return Some(context.text(key));
     }

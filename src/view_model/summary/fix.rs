@@ -31,7 +31,8 @@ const REPAIRABLE_FINDINGS: [&str; 5] = [
 
 /// Says what to do, or returns `None` if the store can simply be started.
 pub(super) fn describe_fix(context: &SummaryContext<'_>) -> Option<Sentence> {
-    let (outcome, language) = (context.outcome, context.language);
+    let outcome = context.outcome;
+    let language = context.language;
     match context.reason {
         AdviceReason::NoResult | AdviceReason::DoesNotStart => {
             Some(advice_without_plans(outcome, language))
@@ -104,7 +105,8 @@ fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
 
 /// Returns the conditions and caveats of the advice.
 pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
-    let (outcome, language) = (context.outcome, context.language);
+    let outcome = context.outcome;
+    let language = context.language;
     let mut conditions = vec![advice_to_copy_older_files(outcome, language)];
     if context.reason == AdviceReason::Limited {
         conditions.push(describe_unchecked_parts(outcome, language));
@@ -129,9 +131,10 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
 /// Returns the short forms of the conditions that come from the advised plan itself. The plan's own description has their full texts.
 pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
     // The headline already says what blocks consumers if the store is started as it is.
-    let mut conditions = match plan.is_unrepaired() {
-        true => Vec::new(),
-        false => plans::describe_consumer_problems(plan, language),
+    let mut conditions = if plan.is_unrepaired() {
+        Vec::new()
+    } else {
+        plans::describe_consumer_problems(plan, language)
     };
     let notes = plan.notes.iter();
     let mut notes: Vec<&Finding> = notes

@@ -42,7 +42,8 @@ fn count_consumer_blockers(expect: &ExpectedPlanResult) -> u64 {
 }
 
 fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sentence) {
-    let (losses, expect) = (context.losses, &plan.expect);
+    let losses = context.losses;
+    let expect = &plan.expect;
     let effects = expect.effects.unwrap_or_default();
     let consequences = [
         ("summary.start.loses", context.lost_user_message_count()),

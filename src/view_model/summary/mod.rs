@@ -74,9 +74,10 @@ pub struct PlanComparisonRow {
 impl PlanComparisonRow {
     /// Returns the label, marked if this is the advised option.
     pub fn marked_label(&self, language: Language) -> Sentence {
-        match self.is_advised {
-            true => language.sentence("option.advised", &facts! { label = self.label.to_string() }),
-            false => self.label.clone(),
+        if self.is_advised {
+            language.sentence("option.advised", &facts! { label = self.label.to_string() })
+        } else {
+            self.label.clone()
         }
     }
 
@@ -109,10 +110,8 @@ pub fn summary(
 ) -> Summary {
     let context = SummaryContext::new(outcome, plans, language);
     let earlier = history::summarize_earlier_truncation(&context);
-    let (mut conditions, mut options) = (
-        fix::advice_conditions(&context),
-        options::plan_comparison_rows(&context),
-    );
+    let mut conditions = fix::advice_conditions(&context);
+    let mut options = options::plan_comparison_rows(&context);
     // If an earlier truncation left intact messages, exporting them is more urgent than any plan.
     // No plan is advised then, so the plans' conditions do not apply.
     let is_fix_export = earlier

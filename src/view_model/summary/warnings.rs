@@ -23,7 +23,8 @@ pub(super) fn warnings(
     let findings = findings
         .chain(prerequisite)
         .filter(|finding| finding.severity < Severity::Info && !explained.contains(&finding.id));
-    let (mut texts, mut kinds) = (BTreeSet::new(), BTreeSet::new());
+    let mut texts = BTreeSet::new();
+    let mut kinds = BTreeSet::new();
     let mut ranked = Vec::new();
     for finding in findings {
         let short = context

@@ -77,9 +77,10 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
                 None => packed.write(&mut bytes)?,
             }
             place.write(&bytes)?;
-            match packed.table.is_empty() {
-                true => Ok(()),
-                false => names.write(packed.table_as_json().as_bytes()),
+            if packed.table.is_empty() {
+                Ok(())
+            } else {
+                names.write(packed.table_as_json().as_bytes())
             }
         });
     match written {

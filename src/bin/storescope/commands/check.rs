@@ -21,7 +21,9 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
         Err(bad) => return usage_error(&bad.to_string()),
     };
     note_ignored_input(args, &outcome);
-    if let Some(advice) = checked.advice.as_mut().filter(|_| !args.json) {
+    if let Some(advice) = checked.advice.as_mut()
+        && !args.json
+    {
         // If the plans failed, one of the findings says why.
         let plans = analysis.plans(&mut drop).ok();
         advice.sentence = advice::sentence(&outcome, plans, args.language).to_string();

@@ -58,9 +58,10 @@ pub fn summary_lines(
         .filter(|lines| !lines.is_empty());
     let used: usize = sections.map(|lines| lines.len() + 1).sum();
     // `--verbose` prints every finding in full after this screen.
-    let warnings = match args.verbose {
-        true => Vec::new(),
-        false => screen.warning_lines(MAX_LINES.saturating_sub(used)),
+    let warnings = if args.verbose {
+        Vec::new()
+    } else {
+        screen.warning_lines(MAX_LINES.saturating_sub(used))
     };
     // The table of counts gives way if the screen is still too long. Its last rows matter least.
     let all = before.iter().chain(&after).chain([&warnings]);
@@ -71,9 +72,10 @@ pub fn summary_lines(
     let sections = before.into_iter().chain([warnings]).chain(after);
     let sections: Vec<_> = sections.filter(|lines| !lines.is_empty()).collect();
     let spaced = sections.join(&String::new());
-    match spaced.len() > MAX_LINES {
-        true => sections.concat(),
-        false => spaced,
+    if spaced.len() > MAX_LINES {
+        sections.concat()
+    } else {
+        spaced
     }
 }
 
@@ -199,13 +201,13 @@ impl SummaryScreen {
             _ => ("screen.next.again", "recover", &[]),
         };
         // The suggested command shows a placeholder instead of a pipe's path, because a pipe cannot be read a second time.
-        let paths = args
-            .paths
-            .iter()
-            .map(|path| match crate::stream::is_stream(path) {
-                true => "STORE".to_owned(),
-                false => shell_quote(&path.to_string_lossy()),
-            });
+        let paths = args.paths.iter().map(|path| {
+            if crate::stream::is_stream(path) {
+                "STORE".to_owned()
+            } else {
+                shell_quote(&path.to_string_lossy())
+            }
+        });
         let full = (args.full && ["plan", "repair", "check", "recover"].contains(&command))
             .then_some("--full");
         let options = args.store_options.chunks(2);
@@ -253,8 +255,9 @@ fn format_count(count: u64) -> String {
 /// Quotes a word for a POSIX shell, unless it needs no quotes.
 fn shell_quote(word: &str) -> String {
     let is_plain = |c: char| c.is_alphanumeric() || "/._-+:=,@%".contains(c);
-    match !word.is_empty() && word.chars().all(is_plain) {
-        true => word.to_owned(),
-        false => format!("'{}'", word.replace('\'', "'\\''")),
+    if !word.is_empty() && word.chars().all(is_plain) {
+        word.to_owned()
+    } else {
+        format!("'{}'", word.replace('\'', "'\\''"))
     }
 }

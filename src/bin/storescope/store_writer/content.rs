@@ -30,7 +30,8 @@ impl Input {
     }
 
     pub fn read(&self, range: Range<u64>) -> Result<Vec<u8>> {
-        let (mut file, mut bytes) = (&self.file, zeros(&range));
+        let mut file = &self.file;
+        let mut bytes = zeros(&range);
         file.seek(SeekFrom::Start(range.start)).at(&self.path)?;
         file.read_exact(&mut bytes).at(&self.path)?;
         Ok(bytes)
@@ -41,7 +42,8 @@ impl Input {
     pub fn data_ranges(&self, range: Range<u64>) -> Result<Vec<Range<u64>>> {
         use rustix::fs::{SeekFrom, seek};
         use rustix::io::Errno;
-        let (mut ranges, mut at) = (Vec::new(), range.start);
+        let mut ranges = Vec::new();
+        let mut at = range.start;
         while at < range.end {
             let start = match seek(&self.file, SeekFrom::Data(at)) {
                 Err(Errno::NXIO) => break,
@@ -140,7 +142,8 @@ pub fn merged(ranges: impl IntoIterator<Item = Range<u64>>) -> Vec<Range<u64>> {
 
 /// Returns the parts of `range` outside `others`, which must be sorted.
 pub fn without(range: &Range<u64>, others: &[Range<u64>]) -> Vec<Range<u64>> {
-    let (mut rest, mut at) = (Vec::new(), range.start);
+    let mut rest = Vec::new();
+    let mut at = range.start;
     for other in others.iter().filter_map(|other| overlap(other, range)) {
         rest.push(at..other.start);
         at = other.end;

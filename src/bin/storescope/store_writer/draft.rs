@@ -227,9 +227,10 @@ impl EditedTree<'_> {
         let mut pairs = Vec::new();
         for (path, edited) in &self.files {
             if let Some(file) = &edited.now {
-                let original = match edited.was_file {
-                    true => Some(path),
-                    false => file.source.as_ref().filter(is_vacated),
+                let original = if edited.was_file {
+                    Some(path)
+                } else {
+                    file.source.as_ref().filter(is_vacated)
                 };
                 pairs.push((original, Some((path, file))));
             }
@@ -343,7 +344,8 @@ impl Recorder<'_> {
             state.link = Some(encode(fs::read_link(&host).at(&host)?.as_os_str()));
             return Ok(state);
         }
-        let (meta, input) = (fs::metadata(&host).at(&host)?, Input::open(&host)?);
+        let meta = fs::metadata(&host).at(&host)?;
+        let input = Input::open(&host)?;
         state.length = meta.len();
         state.attributes = Attributes::of(&meta);
         for range in change.changed_ranges(state.length) {

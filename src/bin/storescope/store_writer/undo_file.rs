@@ -262,7 +262,8 @@ fn verified_entries(
 ) -> std::result::Result<BTreeMap<String, Range<u64>>, rawzip::Error> {
     let mut buffer = vec![0; rawzip::RECOMMENDED_BUFFER_SIZE];
     let zip = ZipArchive::from_file(File::open(path)?, &mut buffer)?;
-    let (mut records, mut entries) = (zip.entries(&mut buffer), BTreeMap::new());
+    let mut records = zip.entries(&mut buffer);
+    let mut entries = BTreeMap::new();
     while let Some(record) = records.next_entry()? {
         let name = String::from_utf8_lossy(record.file_path().as_ref()).into_owned();
         let entry = zip.get_entry(record.wayfinder())?;

@@ -79,7 +79,8 @@ impl<'s> QueueEntryLookup<'s> {
         numbers: Range<i64>,
         log_end: i64,
     ) -> Result<(), ReadError> {
-        let (mut window, mut zeros_from) = (ReadWindow::growing(file), None);
+        let mut window = ReadWindow::growing(file);
+        let mut zeros_from = None;
         let end = entry_position(numbers.end.saturating_sub(numbers.start));
         for (number, at) in numbers.zip((0..).map(entry_position)) {
             if zeros_from.is_some_and(|zeros| zeros <= at) {

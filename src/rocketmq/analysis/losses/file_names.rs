@@ -60,7 +60,8 @@ fn start_offset_from_messages(
     let Some(first) = records::read_record_at(&mut window, path, 0, 0)? else {
         return Ok(None);
     };
-    let (start, size) = (first.stored.physical_offset, first.size);
+    let start = first.stored.physical_offset;
+    let size = first.size;
     let second = records::read_record_at(&mut window, path, 0, size)?;
     Ok(second
         .filter(|second| second.stored.physical_offset == start.saturating_add(size))

@@ -149,7 +149,8 @@ impl<T> WaitingMessages<T> {
 
     /// Removes and returns the staged record of which `later` is the next form.
     pub fn take_predecessor(&mut self, later: &MessageForm) -> Option<T> {
-        let (id, content) = (later.uniq_key, later.content);
+        let id = later.uniq_key;
+        let content = later.content;
         let equal = self
             .0
             .range((id, content, i64::MIN)..=(id, content, i64::MAX));

@@ -108,12 +108,11 @@ impl<'v> LossClassifier<'v> {
         let properties = record.map_or(&[][..], |record| record.properties);
         let form = record.and_then(MessageForm::of);
         if !topics::is_deferred_delivery_topic(&loss.topic) {
-            return match topics::is_internal(&loss.topic) {
-                true => self.emit(loss, LossKind::Internal),
-                false => {
-                    let topic = loss.topic.clone();
-                    self.emit_user_loss(UserLoss::new(loss, form.as_ref(), &topic, properties));
-                }
+            return if topics::is_internal(&loss.topic) {
+                self.emit(loss, LossKind::Internal)
+            } else {
+                let topic = loss.topic.clone();
+                self.emit_user_loss(UserLoss::new(loss, form.as_ref(), &topic, properties));
             };
         }
         let real_topic = property_value(properties, "REAL_TOPIC")

@@ -248,7 +248,8 @@ fn scan_file(
         (needs != RecordDetail::Bytes).then(|| RecordSummaries::of(&**file, 0..size));
     while at.saturating_add(8) <= size {
         // Do not use a summary right after a corrupt range. A record there is accepted only if its `physicalOffset` field is correct.
-        if let Some(summaries) = summaries.as_mut().filter(|_| corrupt_from.is_none())
+        if let Some(summaries) = summaries.as_mut()
+            && corrupt_from.is_none()
             && let Some(summary) = summaries.at(at)
             && needs.is_covered_by(summary)
         {

@@ -81,7 +81,8 @@ impl MappedFileQueue {
     /// Truncates each file that contains `offset` by moving its write position back to that offset, and returns the changes (first half of
     /// `truncateDirtyFiles`).
     pub fn rewind_write_position_to(&mut self, offset: i64) -> Vec<WritePositionChange> {
-        let (size, position) = (self.file_size, self.position_of(offset));
+        let size = self.file_size;
+        let position = self.position_of(offset);
         let mut moved = Vec::new();
         for (at, file) in self.files.iter_mut().enumerate() {
             if file.end(size) > offset && offset >= file.from {

@@ -134,7 +134,8 @@ impl PendingIndexEntries {
         match self.runs.last_mut() {
             Some(last) if last.log == record.log && last.to == record.at => {
                 last.to = to;
-                let (least, max) = (*last.offsets.start(), *last.offsets.end());
+                let least = *last.offsets.start();
+                let max = *last.offsets.end();
                 last.offsets = least.min(offset)..=max.max(offset);
             }
             _ => self.runs.push(IndexedRecordRange {
@@ -308,7 +309,9 @@ impl RebuiltIndexFile {
         };
         for (log, run) in self.runs.iter().filter(|(_, it)| overlaps(it)) {
             let mut scanner = LogScanner::new(&**log, run.from..log.size());
-            let (mut at, mut skip, mut left) = (run.from, run.skip, run.entries);
+            let mut at = run.from;
+            let mut skip = run.skip;
+            let mut left = run.entries;
             while left > 0
                 && let (RecordCheckResult::Message(request), texts) =
                     scanner.check_at(at, &check)?

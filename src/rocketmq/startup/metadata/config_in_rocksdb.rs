@@ -109,9 +109,10 @@ fn open_and_read_table(store: &Store, spec: &MetadataTableNames) -> DatabaseResu
         replay: WalRecoveryMode::PastDamage,
     };
     let database = Database::open(store, &folder, how)?;
-    let (family, version) = match is_together {
-        true => (spec.family, format!("{}Version", spec.family)),
-        false => ("default", "kvDataVersion".to_owned()),
+    let (family, version) = if is_together {
+        (spec.family, format!("{}Version", spec.family))
+    } else {
+        ("default", "kvDataVersion".to_owned())
     };
     let version = match database.family(&version) {
         Some(family) => family.get(b"kvDataVersionKey")?,

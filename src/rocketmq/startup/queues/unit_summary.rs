@@ -91,7 +91,8 @@ impl StripeScanner for QueueFileScanner {
     fn note(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress {
         let before = self.size.saturating_sub(buffer.left) / UNIT_U64;
         let first = self.first.wrapping_add(long_of(before));
-        let (units, mut summary) = (buffer.bytes.as_chunks().0, QueueEntrySummary::EMPTY);
+        let units = buffer.bytes.as_chunks().0;
+        let mut summary = QueueEntrySummary::EMPTY;
         let ours = buffer.until.div_ceil(usize_of(UNIT_U64));
         let units = units.get(..ours).unwrap_or(units);
         for unit in units.iter().map_while(parse_valid_queue_entry) {
@@ -120,7 +121,8 @@ impl QueueFileScanner {
         // Start workers only if an entry near the end of the first page is valid. Many queues end before that entry, and are faster to read
         // directly.
         let early = (self.size / 2).min(u64_of(PAGE));
-        let (mut unit, number) = ([0; 20], (early / UNIT_U64).saturating_sub(1));
+        let mut unit = [0; 20];
+        let number = (early / UNIT_U64).saturating_sub(1);
         file.read_exact_at(number.wrapping_mul(UNIT_U64), &mut unit)
             .ok()?;
         parse_valid_queue_entry(&unit)

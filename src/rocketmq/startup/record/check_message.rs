@@ -61,7 +61,9 @@ impl BrokerCopyBufferSize {
     /// instead.
     pub fn grow_for(&mut self, record: i32) {
         const LONGEST: i32 = 1 << 20;
-        if let Some(len) = self.0.as_mut().filter(|_| record <= LONGEST) {
+        if let Some(len) = self.0.as_mut()
+            && record <= LONGEST
+        {
             *len = record.max(*len);
         }
     }
@@ -226,9 +228,10 @@ fn validate_record(
     if check.dup_info && check.has_rule(&rules::CHECK_DUP_INFO) {
         check_dup_info(tail.properties)?;
     }
-    let deliver_at = match tail.topic == SCHEDULE_TOPIC.as_bytes() {
-        true => delayed_delivery_time(tail.properties, head.store_timestamp, check)?,
-        false => None,
+    let deliver_at = if tail.topic == SCHEDULE_TOPIC.as_bytes() {
+        delayed_delivery_time(tail.properties, head.store_timestamp, check)?
+    } else {
+        None
     };
     if check.crc && check.property_crc {
         check_property_crc(cursor.consumed(), frame.total_size, tail.properties, check)?;
@@ -356,7 +359,8 @@ pub(super) fn check_property_crc(
     let covered = read
         .get(from..end.saturating_sub(PROPERTY_CRC_LEN))
         .unwrap_or(&[]);
-    let (stored, computed) = (num::u32_bits(stored), rocketmq_crc32(covered));
+    let stored = num::u32_bits(stored);
+    let computed = rocketmq_crc32(covered);
     if stored != computed && check.has_rule(&rules::CHECK_PROPERTY_CRC) {
         return Err(RejectReason::PropertyCrc { stored, computed });
     }
@@ -373,7 +377,8 @@ pub(super) fn check_inner_batch(properties: &[u8]) -> Result<(), RejectReason> {
     let (Some(base), Some(count)) = (found.inner_base, found.inner_num) else {
         return Ok(());
     };
-    let (base, count) = (message::decode_text(base), message::decode_text(count));
+    let base = message::decode_text(base);
+    let count = message::decode_text(count);
     let bad = |name, text: Cow<'_, str>| RejectReason::InnerBatch {
         name,
         text: text.into_owned(),

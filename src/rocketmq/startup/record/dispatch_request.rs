@@ -81,9 +81,10 @@ impl<'r> DispatchProperties<'r> {
     pub(crate) fn parse_for_release(bytes: &'r [u8], splits_values: bool) -> Self {
         let mut found = Self::default();
         for (name, value) in message::properties(bytes) {
-            let Some(value) = (match splits_values {
-                true => value_without_separator(value),
-                false => Some(value),
+            let Some(value) = (if splits_values {
+                value_without_separator(value)
+            } else {
+                Some(value)
             }) else {
                 continue;
             };

@@ -85,7 +85,8 @@ fn dispatch(args: Args, disk: &mut HostDisk) -> Result<ExitCode> {
             }))
         }
         Mode::Revert(undo_path) => {
-            let (root, undo) = (root_on_disk(&args)?, UndoFile::open(&undo_path)?);
+            let root = root_on_disk(&args)?;
+            let undo = UndoFile::open(&undo_path)?;
             let promise = Promise::read(&undo)?;
             in_place::revert(disk, &root, &undo)?;
             Ok(Report::new(&args, &promise).print_reverted())

@@ -57,7 +57,8 @@ impl<'a> Report<'a> {
 
     /// Prints what a plan would change.
     pub fn print_changes(mut self, choice: &Choice<'_>, target: &Target<'_>) -> ExitCode {
-        let (language, plan) = (self.args.language, choice.plan);
+        let language = self.args.language;
+        let plan = choice.plan;
         self.say("repair.plan", facts! { n = choice.number });
         for sentence in words::instructions(plan, language) {
             self.add_sentence(&format!("  - {sentence}"));

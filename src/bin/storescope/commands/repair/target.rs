@@ -43,11 +43,13 @@ impl<'a> Target<'a> {
             && files.all(|(_, file)| file.host_path().is_some());
         let root = is_on_disk.then(|| disk::common_folder(&args.paths));
         let root = root.transpose().map_err(|error| error.to_string())?;
-        let (mut directories, mut steps) = (Vec::new(), Vec::new());
+        let mut directories = Vec::new();
+        let mut steps = Vec::new();
         for planned in &layout.directories {
-            let folder = match analysis.store().has_several_directories() {
-                true => planned.folder.clone(),
-                false => folder_of_store(analysis),
+            let folder = if analysis.store().has_several_directories() {
+                planned.folder.clone()
+            } else {
+                folder_of_store(analysis)
             };
             let directory = Directory::new(root.as_deref(), &folder, planned.files)?;
             steps.extend(directory.steps(root.as_deref(), planned)?);

@@ -185,7 +185,8 @@ pub enum Node {
 impl Snapshot {
     pub fn of(root: &Path) -> Self {
         let node = |entry: walkdir::DirEntry| {
-            let (path, meta) = (entry.path(), entry.metadata().unwrap());
+            let path = entry.path();
+            let meta = entry.metadata().unwrap();
             let node = if meta.is_symlink() {
                 Node::Link(fs::read_link(path).unwrap())
             } else if meta.is_dir() {

@@ -25,7 +25,8 @@ struct Reference {
 
 fn reference() -> Reference {
     let store = Fixture::new();
-    let (mut repairing, mut reverting) = (healthy(), healthy());
+    let mut repairing = healthy();
+    let mut reverting = healthy();
     let original = Snapshot::of(store.root());
     let undo = store.repair(&mut repairing).unwrap();
     let repaired = Snapshot::of(store.root());
