@@ -8,7 +8,8 @@ use crate::recovery::result::outcome::{Amount, Ledger};
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
+use crate::rocketmq::startup::record::check_message::RecordCheckResult;
+use crate::rocketmq::startup::record::log_scanner::read_and_check;
 use crate::rocketmq::startup::record::summary::{RecordSummaries, integrity_options};
 use crate::rocketmq::startup::recover::ScannedFile;
 use crate::store::find::end_of_data;
@@ -317,38 +318,30 @@ fn classify_with_dledger_header(
     })
 }
 
+/// Classifies the record at the position `at`. It is intact only if it stores `log_offset` as its own.
 fn classify_record(
     window: &mut ReadWindow<'_>,
     at: u64,
     size: u64,
     log_offset: i64,
 ) -> Result<RecordClass, ReadError> {
-    let check = integrity_options();
-    let mut want = 4096;
-    loop {
-        let bytes = window.bytes_at(at, want)?;
-        let mut cursor = Cursor::new(bytes, size.saturating_sub(at));
-        return Ok(match check_message(&mut cursor, check) {
-            Err(NeedMore(more)) => {
-                want = more;
-                continue;
+    let (checked, bytes) =
+        read_and_check(window, at, size.saturating_sub(at), &integrity_options())?;
+    Ok(match checked {
+        RecordCheckResult::Message(request) if request.commit_log_offset == log_offset => {
+            RecordClass::Intact {
+                len: pos_of(i64::from(request.msg_size)),
             }
-            Ok(RecordCheckResult::Message(request)) if request.commit_log_offset == log_offset => {
-                RecordClass::Intact {
-                    len: pos_of(i64::from(request.msg_size)),
-                }
-            }
-            Ok(RecordCheckResult::Blank) => RecordClass::Blank,
-            Ok(RecordCheckResult::Message(_)) => RecordClass::Broken,
-            Ok(RecordCheckResult::Bad(_)) => {
-                let magic = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ())
-                    .map(|frame| frame.magic);
-                if magic.is_ok_and(message::MessageVersion::is_message) {
+        }
+        RecordCheckResult::Message(_) => RecordClass::Broken,
+        RecordCheckResult::Blank => RecordClass::Blank,
+        RecordCheckResult::Bad(_) => {
+            match message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()) {
+                Ok(frame) if message::MessageVersion::is_message(frame.magic) => {
                     RecordClass::Broken
-                } else {
-                    RecordClass::Nothing
                 }
+                _ => RecordClass::Nothing,
             }
-        });
-    }
+        }
+    })
 }

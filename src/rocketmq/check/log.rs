@@ -19,9 +19,9 @@ use crate::rocketmq::format::message;
 use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::check_message::{
-    BrokerCopyBufferSize, InvalidRecord, NeedMore, RecordCheckOptions, RecordCheckResult,
-    check_message,
+    BrokerCopyBufferSize, InvalidRecord, RecordCheckOptions, RecordCheckResult,
 };
+use crate::rocketmq::startup::record::log_scanner::read_and_check_unless;
 use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::rocketmq::startup::record::summary::RecordSummaries;
 use crate::store::find::{end_of_data_before, search};
@@ -168,7 +168,7 @@ impl LogChecker<'_, '_> {
                 Some(summary) if let Some(request) = summary.accepted_under(&check) => {
                     (RecordCheckResult::Message(request), summary.texts)
                 }
-                _ => read_and_check(&mut window, at, left, check)?,
+                _ => check_bounded_record(&mut window, at, left, check)?,
             };
             let reason = match checked {
                 RecordCheckResult::Message(request) => {
@@ -497,23 +497,16 @@ const PROGRESS_INTERVAL_BYTES: u64 = 4 << 20;
 /// A record that claims to be larger than this is treated as corrupt. By default the broker accepts messages of up to 4 MiB.
 pub(super) const MAX_RECORD_SIZE: usize = 64 << 20;
 
-/// Checks the record at position `at` from its bytes, and returns them with the result. `left` is the distance to the end of the file.
-fn read_and_check<'w>(
+/// Checks the record at position `at` like the broker, but rejects an oversized one without reading it.
+fn check_bounded_record<'w>(
     window: &'w mut ReadWindow<'_>,
     at: u64,
     left: u64,
     check: RecordCheckOptions<'_>,
 ) -> Result<(RecordCheckResult, &'w [u8]), ReadError> {
-    let mut want = 4096;
-    let checked = loop {
-        let bytes = window.bytes_at(at, want)?;
-        match check_message(&mut Cursor::new(bytes, left), check) {
-            Err(NeedMore(more)) if more <= MAX_RECORD_SIZE => want = more,
-            Err(NeedMore(_)) => break reject_oversized(bytes),
-            Ok(checked) => break checked,
-        }
-    };
-    Ok((checked, window.bytes_at(at, want)?))
+    read_and_check_unless(window, at, left, &check, |bytes, needed| {
+        (needed > MAX_RECORD_SIZE).then(|| reject_oversized(bytes))
+    })
 }
 
 fn reject_oversized(bytes: &[u8]) -> RecordCheckResult {

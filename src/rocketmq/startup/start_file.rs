@@ -5,12 +5,11 @@
 //! [`CrashRecoveryScanStart`]), but the search always goes backwards from the last file.
 
 use super::common::store_log::{format_timestamp, lines};
-use super::record::check_message::{
-    NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
-};
+use super::record::check_message::{RecordCheckOptions, RecordCheckResult};
+use super::record::log_scanner::read_and_check;
 use super::recover::RecoveryMode;
 use super::{StartupContext, StartupResult};
-use crate::decode::Cursor;
+
 use crate::decode::num::{u32_bits, usize_of};
 use crate::facts;
 use crate::recovery::{Fact, Location, Rule};
@@ -233,14 +232,7 @@ impl StartupContext<'_> {
             ..self.record_validation_options(self.options.check_crc_on_recover, true)
         };
         let mut window = ReadWindow::for_point_reads(self.disk.reader(file));
-        let mut want = 4096;
-        let checked = loop {
-            let bytes = window.bytes_at(0, want)?;
-            match check_message(&mut Cursor::new(bytes, size), check) {
-                Ok(checked) => break checked,
-                Err(NeedMore(more)) => want = more,
-            }
-        };
+        let (checked, _) = read_and_check(&mut window, 0, size, &check)?;
         match &checked {
             RecordCheckResult::Message(request) => self.buffer.grow_for(request.msg_size),
             RecordCheckResult::Bad(bad) if bad.stopped_at > 8 => self.buffer.grow_for(bad.claimed),

@@ -82,19 +82,38 @@ impl<'f> LogScanner<'f> {
     }
 }
 
-fn read_and_check<'w>(
+/// Checks the record at position `at`, and returns its bytes with the result. `left` is the distance
+/// to the end of the file.
+pub(crate) fn read_and_check<'w>(
     window: &'w mut ReadWindow<'_>,
     at: u64,
     left: u64,
     check: &RecordCheckOptions<'_>,
 ) -> Result<(RecordCheckResult, &'w [u8]), ReadError> {
+    read_and_check_unless(window, at, left, check, |_, _| None)
+}
+
+/// Like [`read_and_check`], but asks `give_up` before each longer read. It gets the bytes so far and
+/// the length that the check needs, and may return a result instead.
+pub(crate) fn read_and_check_unless<'w>(
+    window: &'w mut ReadWindow<'_>,
+    at: u64,
+    left: u64,
+    check: &RecordCheckOptions<'_>,
+    give_up: impl Fn(&[u8], usize) -> Option<RecordCheckResult>,
+) -> Result<(RecordCheckResult, &'w [u8]), ReadError> {
     let mut want = PAGE;
-    loop {
-        match check_message(&mut Cursor::new(window.bytes_at(at, want)?, left), *check) {
-            Ok(checked) => return Ok((checked, window.bytes_at(at, want)?)),
-            Err(NeedMore(more)) => want = more,
+    let checked = loop {
+        let bytes = window.bytes_at(at, want)?;
+        match check_message(&mut Cursor::new(bytes, left), *check) {
+            Ok(checked) => break checked,
+            Err(NeedMore(needed)) => match give_up(bytes, needed) {
+                Some(checked) => break checked,
+                None => want = needed,
+            },
         }
-    }
+    };
+    Ok((checked, window.bytes_at(at, want)?))
 }
 
 #[cfg(test)]
