@@ -97,6 +97,8 @@ fn read_capsule(
     })
 }
 
+/// Rebuilds a store from the byte ranges that a capsule includes, which are stored back to back
+/// in `bytes`. Reading any other range fails and says why.
 fn store_from_included_ranges(about: &Manifest, bytes: &Rc<dyn ReadAt>) -> Store {
     let reason = match about.with_names {
         true => REASON_NOT_INCLUDED,

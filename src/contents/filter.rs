@@ -104,6 +104,8 @@ impl Filter {
         self.matches_category(row, None) && self.matches_message(row, message, property)
     }
 
+    /// Returns true if a message meets every condition on its fields. `property` looks up one of
+    /// its properties by name.
     fn matches_message<'p>(
         &self,
         row: &MessageRow,

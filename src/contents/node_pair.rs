@@ -195,6 +195,8 @@ impl NodePairComparison {
         pair
     }
 
+    /// Records a queue that differs between the two nodes, and counts the messages that each lacks.
+    /// Queues of equal length have forked if their last store times differ.
     fn compare_queue_ends(
         &mut self,
         (topic, queue_id): &(String, i32),

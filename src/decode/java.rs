@@ -12,6 +12,8 @@ pub fn string(bytes: &[u8]) -> Cow<'_, str> {
     }
 }
 
+/// Decodes invalid UTF-8 as Java does. Unlike Rust, Java replaces an encoded surrogate with a
+/// single U+FFFD.
 fn decode_malformed(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len());
     let mut rest = bytes;

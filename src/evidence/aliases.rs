@@ -277,6 +277,8 @@ impl Aliases {
         parts.join("/")
     }
 
+    /// Replaces the names in a step. Every field is listed, so that a new one does not compile
+    /// until it is considered here.
     fn replace_in_step(&mut self, step: &mut Step) {
         let Step {
             number: _,

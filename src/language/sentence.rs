@@ -168,6 +168,8 @@ enum TemplateToken<'t> {
     Slot { name: &'t str, format: &'t str },
 }
 
+/// Splits a template into text, style markers and slots. A single `*` or an unclosed `{` is
+/// text.
 fn tokenize(template: &str) -> Vec<TemplateToken<'_>> {
     let mut tokens = Vec::new();
     let mut rest = template;

@@ -22,6 +22,7 @@ pub(super) fn render(report: &ReportContext<'_>) -> String {
     )
 }
 
+/// Renders one block of a report as HTML, with all text escaped.
 fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
     match block {
         Block::Notice(text) => format!("<p class=\"edited\">{}</p>", render_sentence(text)),

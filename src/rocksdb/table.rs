@@ -147,6 +147,8 @@ impl Table {
         Ok(table)
     }
 
+    /// Reads and decompresses a block. Its trailer has one byte for the compression type, then a
+    /// checksum of the block and that byte.
     fn read_block(&self, handle: BlockHandle, values: ValueEncoding) -> DatabaseResult<Block> {
         let total = handle.size.saturating_add(TRAILER);
         if handle.offset.saturating_add(total) > self.file.size() {
@@ -156,13 +158,11 @@ impl Table {
         self.file
             .read_exact_at(handle.offset, &mut bytes)
             .map_err(|error| error.in_file(self.path.as_str()))?;
-        let (Some(stored), Some(kind)) = (bytes.last_chunk().copied(), {
-            bytes.truncate(bytes.len().saturating_sub(4));
-            bytes.last().copied()
-        }) else {
+        let Some((checked @ [.., kind], stored)) = bytes.split_last_chunk() else {
             return damaged_file_error(&self.path, DamageKind::Form);
         };
-        if self.has_crc && masked_crc(crc32c::crc32c(&bytes)) != u32::from_le_bytes(stored) {
+        let kind = *kind;
+        if self.has_crc && masked_crc(crc32c::crc32c(checked)) != u32::from_le_bytes(*stored) {
             return damaged_file_error(&self.path, DamageKind::Checksum);
         }
         if kind == BZIP2 {
@@ -174,7 +174,7 @@ impl Table {
                 why: "storescope does not decompress bzip2".to_owned(),
             }));
         }
-        bytes.pop();
+        bytes.truncate(usize_of(handle.size));
         let block = block::decompress(bytes, kind).and_then(|bytes| Block::of(bytes, values));
         block.ok_or_else(|| DatabaseError::Damaged {
             file: self.path.clone(),

@@ -54,7 +54,10 @@ pub fn replay(
     let mut corrupt_log = None;
     let mut expected = None;
     for (number, path) in manifest::write_ahead_logs(store, folder) {
-        let Some(file) = store.get(&path).filter(|_| number >= needed) else {
+        if number < needed {
+            continue;
+        }
+        let Some(file) = store.get(&path) else {
             continue;
         };
         let mut log = RecordLog::of(&**file);

@@ -325,6 +325,8 @@ impl EntryCount {
 }
 
 impl CopiesComparison {
+    /// Reads all copies of a log in lockstep, and records where they differ. `replicas` and `copies`
+    /// are in the same order.
     fn compare_copies(
         replicas: Vec<ReplicaStats>,
         copies: &[&dyn LogCopy],
@@ -374,30 +376,31 @@ impl CopiesComparison {
                 }
             }
         }
-        let undamaged: Vec<usize> = merge
-            .copies
-            .iter()
-            .zip(&nodes)
-            .filter(|(copy, _)| copy.damaged == 0)
-            .map(|(_, node)| *node)
-            .collect();
-        for (replica, cursor) in tally.replicas.iter_mut().zip(merge.copies) {
-            // Entries in the compacted range cannot be compared, because each node compacts independently. If this copy is damaged in that
-            // range, assume that it lacks entries that the undamaged copies have.
-            if let Some(first) = cursor
-                .first_damage
-                .filter(|first| (*first).max(replica.info.start) < compacted_to)
-            {
-                replica.lacks.extend(
-                    undamaged
-                        .iter()
-                        .map(|node| (*node, MissingEntries { first, fork: None })),
-                );
-            }
-            (replica.damaged, replica.first_damage, replica.last) =
-                (cursor.damaged, cursor.first_damage, cursor.latest);
-        }
+        tally.record_damage(merge.copies, compacted_to);
         Ok(tally)
+    }
+
+    /// Takes each copy's damage and last entry from the cursor that has read it.
+    fn record_damage(&mut self, cursors: Vec<ReplicaLogCursor<'_>>, compacted_to: i64) {
+        let copies = self.replicas.iter().zip(&cursors);
+        let undamaged: Vec<usize> = copies
+            .filter(|(_, cursor)| cursor.damaged == 0)
+            .map(|(replica, _)| replica.node)
+            .collect();
+        for (replica, cursor) in self.replicas.iter_mut().zip(cursors) {
+            // Entries in the compacted range cannot be compared, because each node compacts
+            // independently. If this copy is damaged in that range, assume that it lacks entries that
+            // the undamaged copies have.
+            if let Some(first) = cursor.first_damage
+                && first.max(replica.info.start) < compacted_to
+            {
+                let lacks = |node: &usize| (*node, MissingEntries { first, fork: None });
+                replica.lacks.extend(undamaged.iter().map(lacks));
+            }
+            replica.damaged = cursor.damaged;
+            replica.first_damage = cursor.first_damage;
+            replica.last = cursor.latest;
+        }
     }
 
     /// Compares the copies that two nodes have of one entry.

@@ -114,6 +114,8 @@ impl OverlayFile {
         }
     }
 
+    /// Returns a page for writing. It is copied from the base on first use, and from a snapshot
+    /// that shares it.
     fn page_mut(&mut self, no: usize) -> Result<&mut Vec<u8>, ReadError> {
         if self.pages.len() <= no {
             self.pages.resize(no.saturating_add(1), None);

@@ -122,6 +122,8 @@ fn advance_crc_by_chunk<P: Polynomial, const N: usize>(remainder: u32, bytes: &[
     others ^ of(0, a) ^ of(1, b) ^ of(2, c) ^ of(3, d)
 }
 
+/// Builds the slicing-by-16 tables for a bit-reversed polynomial. `tables[n][byte]` is the
+/// remainder of `byte` followed by `n` zero bytes.
 const fn build_tables(reversed: u32) -> [[u32; 256]; 16] {
     let mut tables = [[0; 256]; 16];
     let mut byte = 0;

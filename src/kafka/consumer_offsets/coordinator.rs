@@ -127,6 +127,8 @@ impl CoordinatorState {
         Ok(())
     }
 
+    /// Applies a transaction marker. A commit makes the producer's pending offsets visible, unless
+    /// a later record has replaced them. An abort discards them.
     fn end_transaction(&mut self, producer: i64, records: &[Record]) -> Result<(), RejectedRecord> {
         const ABORT: i16 = 0;
         const COMMIT: i16 = 1;
@@ -146,7 +148,10 @@ impl CoordinatorState {
             return Ok(());
         }
         let ended = self.pending.remove(&producer).unwrap_or_default();
-        for (commit_key, commit) in ended.into_iter().filter(|_| kind == COMMIT) {
+        if kind != COMMIT {
+            return Ok(());
+        }
+        for (commit_key, commit) in ended {
             let known = self.commits.get(&commit_key);
             if known.is_none_or(|known| known.record < commit.record) {
                 self.commits.insert(commit_key, commit);
@@ -225,6 +230,8 @@ impl CoordinatorState {
         Ok(())
     }
 
+    /// Stores a committed offset, or deletes it if `commit` is `None`. `transaction` is the id of
+    /// the producer whose open transaction contains the record.
     fn apply_commit(
         &mut self,
         key: CommitKey,

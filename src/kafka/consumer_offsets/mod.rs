@@ -129,6 +129,8 @@ struct ConsumerOffsetAnalysis<'s> {
 }
 
 impl ConsumerOffsetAnalysis<'_> {
+    /// Returns the offsets that each partition serves, together with its former range if recovery
+    /// changed it.
     fn partition_offset_ranges(
         &mut self,
         fates: &[PartitionFate],
@@ -250,6 +252,8 @@ impl ConsumerOffsetAnalysis<'_> {
         Ok(rows)
     }
 
+    /// Returns a group's committed offset, lag and next delivery for one partition. `lost_commit`
+    /// is a newer commit that recovery removed.
     fn group_progress_row(
         &mut self,
         read: &CommitKey,

@@ -64,6 +64,8 @@ fn segments_sorted_by_partition<'s>(
     segments
 }
 
+/// Writes the lines of each batch, then one that says where and why reading stopped. A batch
+/// that cannot be decoded does not stop the dump.
 fn dump_segment(
     mut batches: BatchReader<'_>,
     size: u64,

@@ -436,6 +436,8 @@ fn xxhash(bytes: &[u8]) -> u32 {
     twox_hash::XxHash32::oneshot(0, bytes)
 }
 
+/// Appends the content of consecutive zstd frames to `out`. `checks` says which bytes may
+/// follow the last frame.
 fn decompress_zstd(
     bytes: &[u8],
     checks: ZstdTrailingBytesHandling,

@@ -39,10 +39,10 @@ impl<'a> LegacyMessage<'a> {
         }
     }
 
-    fn with_wrapper_mode(self, inner: WrapperDecodingMode) -> Self {
+    fn with_wrapper_mode(self, mode: WrapperDecodingMode) -> Self {
         Self {
             as_v0: matches!(
-                inner,
+                mode,
                 WrapperDecodingMode::AsTheyStand | WrapperDecodingMode::OneByOne
             ),
             ..self
@@ -223,10 +223,10 @@ impl WrapperDecodingMode {
 pub fn records(
     message: LegacyMessage<'_>,
     offset: i64,
-    inner: WrapperDecodingMode,
-    largest: i32,
+    mode: WrapperDecodingMode,
+    max_size: i32,
 ) -> DecodedRecords {
-    let message = message.with_wrapper_mode(inner);
+    let message = message.with_wrapper_mode(mode);
     let Some(codec) = message.codec() else {
         return DecodedRecords::from_error(RecordError::Throws("unknown compression type"));
     };
@@ -241,9 +241,9 @@ pub fn records(
             )),
         };
     }
-    match decompress_inner_messages(message, offset, codec, inner, largest) {
+    match decompress_inner_messages(message, offset, codec, mode, max_size) {
         Ok(decoded) => {
-            let read = inner_messages_to_records(message, &decoded.messages, inner);
+            let read = inner_messages_to_records(message, &decoded.messages, mode);
             DecodedRecords {
                 fault: read.fault.or(decoded.fault),
                 ..read
@@ -258,19 +258,19 @@ pub fn records(
 pub fn messages(
     message: LegacyMessage<'_>,
     offset: i64,
-    inner: WrapperDecodingMode,
+    mode: WrapperDecodingMode,
 ) -> Result<Vec<(i64, bool)>, RecordError> {
-    let message = message.with_wrapper_mode(inner);
+    let message = message.with_wrapper_mode(mode);
     match message.codec() {
         None => Err(RecordError::Throws("unknown compression type")),
         Some(Codec::None) => Ok(vec![(offset, message.is_decodable())]),
         Some(codec) => {
-            let decoded = decompress_inner_messages(message, offset, codec, inner, i32::MAX)?;
+            let decoded = decompress_inner_messages(message, offset, codec, mode, i32::MAX)?;
             if let Some(fault) = decoded.fault {
                 return Err(fault);
             }
             let each = decoded.messages.iter().map(|(offset, decoded)| {
-                let message = decoded.as_message().with_wrapper_mode(inner);
+                let message = decoded.as_message().with_wrapper_mode(mode);
                 (*offset, message.is_decodable())
             });
             Ok(each.collect())
@@ -282,18 +282,18 @@ pub fn messages(
 pub fn first_offset(
     message: LegacyMessage<'_>,
     offset: i64,
-    inner: WrapperDecodingMode,
+    mode: WrapperDecodingMode,
 ) -> Result<i64, RecordError> {
-    let message = message.with_wrapper_mode(inner);
+    let message = message.with_wrapper_mode(mode);
     match message.codec() {
         None => Err(RecordError::Throws("unknown compression type")),
         Some(Codec::None) => Ok(offset),
         Some(codec) => {
-            let decoded = decompress_inner_messages(message, offset, codec, inner, i32::MAX)?;
+            let decoded = decompress_inner_messages(message, offset, codec, mode, i32::MAX)?;
             match decoded.messages.first() {
                 Some((_, first))
                     if matches!(
-                        inner,
+                        mode,
                         WrapperDecodingMode::Relative { .. } | WrapperDecodingMode::Checked
                     ) && first.as_message().codec() != Some(Codec::None) =>
                 {
@@ -475,10 +475,12 @@ fn inner_offset_base(
     }
 }
 
+/// Converts inner messages to records, up to the first invalid one. A wrapper with log append
+/// time gives them its own timestamp.
 fn inner_messages_to_records(
     wrapper: LegacyMessage<'_>,
     messages: &[(i64, OwnedMessage)],
-    inner: WrapperDecodingMode,
+    mode: WrapperDecodingMode,
 ) -> DecodedRecords {
     let append_time = wrapper
         .attributes()
@@ -486,9 +488,9 @@ fn inner_messages_to_records(
         .and_then(|_| wrapper.timestamp());
     let mut read = DecodedRecords::default();
     for (offset, decoded) in messages {
-        let message = decoded.as_message().with_wrapper_mode(inner);
+        let message = decoded.as_message().with_wrapper_mode(mode);
         let checks_codec = matches!(
-            inner,
+            mode,
             WrapperDecodingMode::Relative { .. } | WrapperDecodingMode::Checked
         );
         if checks_codec && message.codec() != Some(Codec::None) {

@@ -209,12 +209,14 @@ impl<'a> RecordReader<'a> {
         self.bytes.get(self.at..).unwrap_or(&[])
     }
 
+    /// Decodes `count` records, and keeps those before the first error. Kafka checks for trailing
+    /// bytes before it returns the last record, so such an error removes that record too.
     fn read_records(mut self, count: i32) -> DecodedRecords {
         let mut read = DecodedRecords::default();
         if count < 0 {
             return DecodedRecords::from_error(RecordError::Invalid("a record count below zero"));
         }
-        for no in 1..=count {
+        for _ in 0..count {
             if read.records.len() == MAX_RECORDS {
                 return DecodedRecords::from_error(RecordError::TooLarge);
             }
@@ -225,13 +227,14 @@ impl<'a> RecordReader<'a> {
                     return read;
                 }
             }
-            if no == count && !self.remaining().is_empty() {
-                read.records.pop();
-                read.fault = Some(RecordError::Invalid("bytes after the last record"));
-            } else if let (true, Some(why)) = (no == count, self.fault) {
-                read.records.pop();
-                read.fault = Some(RecordError::from_decompression(why));
-            }
+        }
+        let trailing_error = if self.remaining().is_empty() {
+            self.fault.map(RecordError::from_decompression)
+        } else {
+            Some(RecordError::Invalid("bytes after the last record"))
+        };
+        if trailing_error.is_some() && read.records.pop().is_some() {
+            read.fault = trailing_error;
         }
         read
     }
@@ -270,6 +273,8 @@ impl<'a> RecordReader<'a> {
         }
     }
 
+    /// Reads the next record's length and fields, and fails with the kind of error that Kafka
+    /// throws.
     fn next_fields(&mut self) -> Result<RecordFields<'a>, RecordError> {
         let (size, len) = match varint(self.remaining()) {
             Ok(read) => read,

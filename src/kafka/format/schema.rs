@@ -137,6 +137,7 @@ pub fn read_struct(
     Ok(members)
 }
 
+/// Reads one field of the given type, including nested structures and lists.
 fn read_value(
     cursor: &mut Cursor<'_>,
     kind: FieldType,

@@ -65,6 +65,7 @@ pub fn read_fields(
     Ok((version, crc, entries))
 }
 
+/// Parses one producer's entry and reports each field to `fields`.
 fn read_entry(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,

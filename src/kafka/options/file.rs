@@ -94,6 +94,8 @@ pub(crate) fn violated_constraint(
         .then_some(first)
 }
 
+/// Returns true if the broker accepts `value` for a setting. `rule` is a type with an optional
+/// range, a choice of words separated by `|`, or the allowed items of a list.
 fn rule_accepts(rule: &str, value: &str) -> bool {
     if value == PROVIDED {
         return true;

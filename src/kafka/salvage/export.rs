@@ -337,6 +337,7 @@ impl Exporter<'_> {
         Ok(filter.matches_record(&row, bytes))
     }
 
+    /// Writes one record as a line of JSON, and counts it in the summary.
     fn write_record_json(
         &mut self,
         source: &SegmentsToExport<'_>,

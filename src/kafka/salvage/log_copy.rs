@@ -187,6 +187,8 @@ fn location_end(place: &Location) -> u64 {
     place.offset.saturating_add(place.length)
 }
 
+/// Converts a range of offsets to the form in which replicas are compared. A range without a
+/// batch counts as damage.
 fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
     let OffsetEvidence::Batch(path, batch) = &range.by else {
         return LogEntryOrDamage::Damage;

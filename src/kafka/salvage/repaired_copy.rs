@@ -20,6 +20,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const LOG_DIRS: &str = "log.dirs";
 const METADATA_LOG_DIR: &str = "metadata.log.dir";
 
+/// Divides a plan among the node's directories, and returns the path settings that point the
+/// broker to the repaired copy.
 pub(super) fn copy_layout<'s>(
     store: &'s Store,
     request: &RecoveryOptions,

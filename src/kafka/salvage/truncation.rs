@@ -90,6 +90,8 @@ pub(super) fn earlier_truncation_findings(
     Ok(findings)
 }
 
+/// Reports each partition in which a group committed an offset that was later truncated and
+/// assigned again. The module's documentation describes the evidence.
 fn commits_past_truncations(
     store: &Store,
     request: &RecoveryOptions,

@@ -286,6 +286,9 @@ impl MappedIndex {
         self.find_slot_by_key(disk, target, |entry| self.offset_of(entry))
     }
 
+    /// Returns the last slot whose key is at most `target` (`AbstractIndex#indexSlotRangeFor`).
+    /// Newer releases first probe the last 8 KiB of entries, which changes the result if the index
+    /// is out of order.
     fn find_slot_by_key(
         &self,
         disk: &Overlay,

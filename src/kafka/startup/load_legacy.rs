@@ -125,6 +125,7 @@ impl LogLoader {
         swaps
     }
 
+    /// Opens each segment of the partition, and deletes the index files that have no segment.
     fn load_legacy_segments(
         &mut self,
         broker: &mut StartupContext<'_>,

@@ -496,6 +496,7 @@ impl StartupContext<'_> {
         Ok(())
     }
 
+    /// Flushes and closes the logs at a clean shutdown, and takes a producer snapshot of each.
     fn close_logs(&mut self, logs: &mut [PartitionLog]) -> StartupResult {
         let always = self.policy.always_flushes;
         let with_future: Vec<PartitionDirName> = logs

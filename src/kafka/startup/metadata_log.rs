@@ -77,6 +77,8 @@ impl StartupContext<'_> {
         ready
     }
 
+    /// Reconciles the recovered metadata log with its newest snapshot, reads it to the end and
+    /// validates the quorum state.
     fn initialize_raft(&mut self, log: &mut PartitionLog) -> StartupResult {
         self.run_scheduled_writes()?;
         self.ensure_metadata_topic_id(log)?;

@@ -206,6 +206,8 @@ impl LogSegment {
         Ok(SegmentRecoveryResult { truncated })
     }
 
+    /// Validates the batches in order, and rebuilds the indexes, epochs and producer state from them.
+    /// `valid` ends up at the position after the last valid batch, also if there is an error.
     fn validate_and_index_batches(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -224,26 +226,11 @@ impl LogSegment {
         self.counted = (!batches.is_legacy()).then_some((0, Some(0)));
         let interval = self.config.index_interval_bytes;
         let ended = loop {
-            let batch = match batches.next() {
-                Ok(Some(batch)) => batch,
-                Ok(None) => break batches.ensure_nothing_is_torn(),
+            let (batch, last) = match self.next_valid_batch(broker, &mut batches, &path) {
+                Ok(Some(valid_batch)) => valid_batch,
+                Ok(None) => break Ok(()),
                 Err(thrown) => break Err(thrown),
             };
-            if let Err(thrown) = batches.ensure_valid(&batch) {
-                break Err(thrown);
-            }
-            let last = match batch.last_offset(&path) {
-                Ok(last) => last,
-                Err(thrown) => break Err(thrown),
-            };
-            if let Err(thrown) = self.ensure_offset_fits_index(last)
-                && broker.policy.splits_overflowed_segments()
-            {
-                break Err(thrown);
-            }
-            if !broker.is_rule_enabled(&rules::BATCHES_GOOD) {
-                break Ok(());
-            }
             let has_times = broker.policy.has_time_index();
             if has_times {
                 let timestamp = batch.max_timestamp(&path)?;
@@ -294,6 +281,28 @@ impl LogSegment {
         ended
     }
 
+    /// Returns the next batch with its last offset, or `None` at the end of the segment. It fails if
+    /// the batch is torn or corrupt, or if its offset overflows the index.
+    fn next_valid_batch(
+        &mut self,
+        broker: &StartupContext<'_>,
+        batches: &mut BatchReader<'_>,
+        path: &StorePath,
+    ) -> StartupResult<Option<(LocatedBatchHeader, i64)>> {
+        let Some(batch) = batches.next()? else {
+            batches.ensure_nothing_is_torn()?;
+            return Ok(None);
+        };
+        batches.ensure_valid(&batch)?;
+        let last = batch.last_offset(path)?;
+        if broker.policy.splits_overflowed_segments() {
+            self.ensure_offset_fits_index(last)?;
+        }
+        Ok(broker
+            .is_rule_enabled(&rules::BATCHES_GOOD)
+            .then_some((batch, last)))
+    }
+
     fn append_time_entry(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         let (timestamp, offset) = self.max_timestamp(broker)?;
         let index = self.time_index.get(&mut broker.disk)?;
@@ -309,6 +318,8 @@ impl LogSegment {
         Ok(())
     }
 
+    /// Records one step for the batches that were validated since the last step, and begins a new
+    /// run at the position `to`.
     fn record_valid_batches_step(
         &mut self,
         broker: &mut StartupContext<'_>,

@@ -246,6 +246,8 @@ fn step_keys(outcome: &Outcome) -> Vec<StepKey<'_>> {
     outcome.trace.steps.iter().map(step_key).collect()
 }
 
+/// Aligns the steps of two recoveries with a diff, so that corresponding steps can be shown
+/// side by side.
 fn align_steps(left: &Outcome, right: &Outcome) -> Vec<StepAlignment> {
     let ops =
         similar::capture_diff_slices(Algorithm::Patience, &step_keys(left), &step_keys(right));

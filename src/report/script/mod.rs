@@ -298,6 +298,8 @@ fn append_startup_instructions(
     }
 }
 
+/// Appends the shell commands that apply one edit. Writing to a `String` cannot fail, so those
+/// results are ignored.
 fn append_edit_commands(text: &mut String, step: &Edit) {
     let path = |path: &StorePath| shell_quote(&format!("./{path}"));
     let _ = match step {

@@ -53,6 +53,8 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         })
     }
 
+    /// Reports the older commit log files that are not in the input, and whether startup would read
+    /// them.
     fn older_log_file_findings(&self) -> Vec<Finding> {
         let all = self.count_missing_files_from(0);
         if all == 0 {

@@ -288,6 +288,8 @@ impl RetentionSimulation<'_> {
         })
     }
 
+    /// Forecasts the deletion of queue files whose last entry points to a deleted log file. A
+    /// queue's last file is always kept.
     fn delete_queue_files(&mut self, at_once: usize, all: usize) -> Result<(), ReadError> {
         for queue in self.running.memory.queues.iter() {
             let size = queue.files.file_size;

@@ -358,6 +358,7 @@ impl StartupContext<'_> {
         names
     }
 
+    /// Returns a queue's offsets, files and entries, in the format of the dumps from real brokers.
     fn queue_state(&self, queue: &ConsumeQueue) -> Result<Value, ReadError> {
         if queue.next_in_rocksdb.is_some() {
             return self.rocksdb_queue_state(queue);

@@ -147,6 +147,8 @@ impl LogChecker<'_, '_> {
         }
     }
 
+    /// Checks every record of a log file. After an invalid record, it searches for the next intact
+    /// one and reports the range between them.
     fn check_file(&mut self, file: &LogFile) -> Result<(), ReadError> {
         let Some(data) = self.context.store.get(&file.path) else {
             return Ok(());
@@ -216,9 +218,8 @@ impl LogChecker<'_, '_> {
             at = message::find_next_record(&mut window, at.saturating_add(1), size, file.start)?;
         }
         self.context.advance_progress(size.saturating_sub(reported));
-        match invalid {
-            None => {}
-            Some(invalid) => self.report_invalid_tail(file, size, invalid, &**data)?,
+        if let Some(invalid) = invalid {
+            self.report_invalid_tail(file, size, invalid, &**data)?;
         }
         Ok(())
     }

@@ -106,6 +106,8 @@ fn redelivered_without_offsets(
     Ok(messages)
 }
 
+/// Counts the messages that a consumer receives again if it had read every queue to its end
+/// before the restart.
 fn redelivered_to_caught_up_consumer(
     original: &Store,
     started: &RecoveryResult,

@@ -222,6 +222,8 @@ fn last_indexed_offset(original: &Store) -> Result<Option<i64>, ReadError> {
     Ok(reaches)
 }
 
+/// Lists the consumer offset files that the broker tried to load, each with the reason why it
+/// was used or skipped.
 fn offset_file_statuses(loaded: &[LoadedConfig]) -> Vec<ConsumerOffsetFile> {
     let mut sources = Vec::new();
     for file in loaded

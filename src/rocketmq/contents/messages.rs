@@ -232,6 +232,7 @@ fn end_of_file_json(why: &str, more: &[(&str, i64)], name: &str, at: u64) -> Jso
     Json::Object(object)
 }
 
+/// Returns every field of the message at the position `at` of the file `name`, for a dump.
 fn message_json(decoded: &DecodedMessage<'_>, name: &str, at: u64) -> Json {
     let DecodedMessage {
         frame, head, tail, ..

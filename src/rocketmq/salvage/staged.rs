@@ -143,13 +143,17 @@ impl StagedMessageScanner {
         Ok(())
     }
 
+    /// Marks the half messages that an op record commits or rolls back as ended.
     fn apply_transaction_op_record(
         &mut self,
         store: &Store,
         record: &Record<'_>,
     ) -> Result<(), ReadError> {
         let place = &record.place;
-        let Some(file) = store.get(&place.file).filter(|_| !self.halves.is_empty()) else {
+        if self.halves.is_empty() {
+            return Ok(());
+        }
+        let Some(file) = store.get(&place.file) else {
             return Ok(());
         };
         let mut window =

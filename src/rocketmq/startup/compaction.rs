@@ -178,6 +178,8 @@ impl StartupContext<'_> {
         Ok(end)
     }
 
+    /// Truncates a compacted topic's log at `end`, and adds a finding if that removes a file or a
+    /// message.
     fn truncate_compacted_log(
         &mut self,
         key: &QueueKey,

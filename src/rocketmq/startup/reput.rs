@@ -71,6 +71,8 @@ impl StartupContext<'_> {
         self.record_step(&rules::REPUT_FROM_END, None, facts, vec![change]);
     }
 
+    /// Starts the dispatcher at `confirmOffset`, and records both that offset and the one that it
+    /// then reaches.
     fn resume_from_confirm_offset(&mut self) -> StartupResult {
         let confirmed = self.confirm_offset();
         let from = if self.is_rule_enabled(&rules::REPUT_FROM_CONFIRM) {

@@ -426,6 +426,8 @@ impl ResumableInflater {
         Ok(Ref::map(bytes, |bytes| bytes.get(..left).unwrap_or(bytes)))
     }
 
+    /// Inflates the buffered input into `into`, and returns the number of bytes written. `end` is
+    /// the end of the compressed data.
     fn decode_data(
         &mut self,
         source: &BufferedReader,

@@ -265,6 +265,7 @@ pub fn open_stream(name: &str, mut stream: impl std::io::Read) -> std::io::Resul
     Ok(store)
 }
 
+/// Recognises an archive's format by its content, and lists its entries.
 fn detect_format_and_open(
     name: &str,
     file: Rc<dyn ReadAt>,

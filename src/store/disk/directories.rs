@@ -98,6 +98,8 @@ fn list_folders_above(directories: &[PathBuf], nearby: NearbyFiles) -> Vec<Folde
     folders
 }
 
+/// Lists the wanted files and the subfolders of a folder that contains the input, and judges
+/// whether unrelated programs share that folder.
 fn list_folder_above(folder: &Path, is_parent: bool, nearby: NearbyFiles) -> FolderAbove {
     let mut entries = Store::new("");
     let handles = Arc::<FileHandleCache>::default();

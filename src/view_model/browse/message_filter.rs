@@ -67,6 +67,8 @@ pub fn parse(text: &str, names: FilterFields) -> ParsedMessageFilter {
     parsed
 }
 
+/// Applies the term `name:value` to a filter. Returns `None` if the name is unknown or the
+/// value is invalid.
 fn set_field(filter: &mut Filter, name: &str, value: &str) -> Option<()> {
     if value.is_empty() {
         return None;

@@ -118,6 +118,8 @@ fn describe_cost_of_following(
     Some(language.sentence(key, &facts))
 }
 
+/// Says which of two nodes should take over, and what to do about its consumer offsets. Returns
+/// `None` if neither qualifies.
 fn advise_takeover(
     pair: &NodePairComparison,
     [left, right]: [&str; 2],

@@ -46,6 +46,8 @@ impl CollapsedAxis {
         Self::from_active_ranges((layout.from, layout.to), ranges.collect())
     }
 
+    /// Chooses the gaps between `ranges` that the axis from `start` to `end` leaves out. Only the
+    /// longest gaps qualify, and only if they would crowd out the data.
     fn from_active_ranges((start, end): (i64, i64), mut ranges: Vec<(i64, i64)>) -> Self {
         ranges.retain(|(from, to)| from <= to && *to >= start && *from <= end);
         ranges.sort_unstable();

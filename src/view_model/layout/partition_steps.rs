@@ -33,6 +33,8 @@ pub fn step_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
     groups
 }
 
+/// Returns the runs of steps to fold, because they load unremarkable partitions with the same
+/// verdict. The step `deciding` is never folded.
 fn partition_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
     if outcome.partitions.len() < MIN_PARTITIONS_TO_FOLD {
         return Vec::new();

@@ -289,6 +289,8 @@ impl Route {
         route
     }
 
+    /// Applies one parameter of the URL fragment. Unknown keys and invalid values are not errors,
+    /// so that any link still opens.
     fn apply_parameter(&mut self, key: &str, value: &str) {
         if let Some(setting) = key.strip_prefix(SETTING) {
             let settings = &mut self.asked.settings;

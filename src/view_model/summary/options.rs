@@ -38,6 +38,7 @@ pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComp
     context.plans.iter().enumerate().map(row).collect()
 }
 
+/// Returns the text key of the short label that says what kind of plan this is.
 fn label_key(context: &SummaryContext<'_>, plan: &Plan) -> &'static str {
     let mut remedies = plan.remedies.iter();
     if plan.is_unrepaired() {

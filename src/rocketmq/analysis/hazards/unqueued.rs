@@ -14,6 +14,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::release::{NormalDispatch, ReputStart, SupportedRelease};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::StartupContext;
+use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
 use crate::rocketmq::startup::common::observations::{AffectedMessages, QueueEntryDigest};
 use crate::rocketmq::startup::queues::consume_queues::QueueEntryReader;
 use crate::rocketmq::startup::record::check_message::RecordCheckResult;
@@ -436,13 +437,15 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         Ok(low)
     }
 
+    /// Reads the entry at the queue offset `number` of the queue with the index `no`, or returns
+    /// `None` if it is not written. Each queue keeps one read window.
     fn read_queue_entry(&mut self, no: usize, number: i64) -> Result<Option<Unit>, ReadError> {
         let Some(queue) = self.broker.queues.get(no) else {
             return Ok(None);
         };
         let at = number.wrapping_mul(i64::from(UNIT));
         let files = &queue.files.files;
-        let holds = |file: &&crate::rocketmq::startup::common::mapped_file_queue::MappedFile| {
+        let holds = |file: &&MappedFile| {
             // Integer overflow can make the write position negative.
             let wrote = i64::from(file.wrote.max(0));
             (file.from..file.from.saturating_add(wrote)).contains(&at)

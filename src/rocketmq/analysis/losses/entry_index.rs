@@ -73,6 +73,8 @@ impl<'s> QueueEntryLookup<'s> {
         Ok(())
     }
 
+    /// Indexes the entries of one queue file that point to a message before `log_end`. `numbers`
+    /// are the queue offsets of the file's entries.
     fn index_entries(
         &mut self,
         file: &dyn ReadAt,

@@ -270,22 +270,25 @@ pub(crate) fn write_position_by_file(outcome: &Outcome) -> BTreeMap<&StorePath, 
     written.collect()
 }
 
+/// Indexes the queue files of the input and of the recovered store. A recovered entry counts
+/// only if it is before its file's write position and points before `log_end`.
 fn open_queues_before_and_after<'s>(
     original: &'s Store,
     ready: &'s Store,
     written: &BTreeMap<&StorePath, u64>,
     log_end: i64,
 ) -> Result<RecordQueueResolver<'s>, ReadError> {
-    let (input, left) = (queue_files(original), queue_files(ready));
-    let mut queues = RecordQueueResolver::with_files(input.len().saturating_add(left.len()));
-    for (path, key, start) in input {
+    let (input_files, recovered_files) = (queue_files(original), queue_files(ready));
+    let mut queues =
+        RecordQueueResolver::with_files(input_files.len().saturating_add(recovered_files.len()));
+    for (path, key, start) in input_files {
         if let (Some(data), Some(queue)) = (original.get(&path), queues.get_or_create(&key)) {
-            let units = &mut queue.original;
-            units.add_file(&path, start, &**data, data.size(), i64::MAX)?;
+            let entries = &mut queue.original;
+            entries.add_file(&path, start, &**data, data.size(), i64::MAX)?;
         }
     }
     queues.mark_existing_queues_as_input();
-    for (path, key, start) in left {
+    for (path, key, start) in recovered_files {
         if let (Some(data), Some(queue)) = (ready.get(&path), queues.get_or_create(&key)) {
             let written = written.get(&path).copied().unwrap_or(0);
             queue

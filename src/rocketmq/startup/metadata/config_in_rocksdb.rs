@@ -96,6 +96,8 @@ pub fn read_table(store: &Store, file: &str) -> Result<Result<MetadataTable, Loc
     }
 }
 
+/// Reads a metadata table and its version counter from the shared database if there is one, and
+/// otherwise from the table's own.
 fn open_and_read_table(store: &Store, spec: &MetadataTableNames) -> DatabaseResult<MetadataTable> {
     let is_together = has_database(store, SHARED_DATABASE);
     let folder = if is_together {
