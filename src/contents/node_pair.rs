@@ -67,6 +67,8 @@ pub enum SlaveTruncationAction {
 }
 
 impl SlaveTruncationAction {
+    /// Predicts how much of its log `slave` truncates when it connects to `master`, from their
+    /// epochs. Returns `None` if either lacks the data for that.
     fn predict(slave: &ConsumerOffsets, master: &ConsumerOffsets) -> Option<Self> {
         let own = slave.replica.as_ref()?;
         let theirs = master.replica.as_ref()?;

@@ -80,6 +80,8 @@ impl Evidence {
     }
 }
 
+/// Replaces the names in a loss. Every field is listed, so that a new one does not compile
+/// until it is considered here.
 fn apply_aliases_to_loss(loss: &mut Loss, aliases: &mut Aliases) {
     let Loss {
         topic,
@@ -173,6 +175,8 @@ fn apply_aliases_to_plan(plan: &mut Plan, aliases: &mut Aliases) {
     }
 }
 
+/// Replaces the names in the consumer offsets. The outer fields are all listed, so that a new
+/// one does not compile until it is considered here.
 fn apply_aliases_to_offsets(positions: &mut ConsumerOffsets, aliases: &mut Aliases) {
     let ConsumerOffsets {
         schema: _,

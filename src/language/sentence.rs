@@ -203,6 +203,8 @@ fn tokenize(template: &str) -> Vec<TemplateToken<'_>> {
     tokens
 }
 
+/// Formats a fact as the table at the top of this file describes. Returns the text and its
+/// tooltip.
 fn format_slot_value(fact: &Fact, format: &str, language: Language) -> (String, Option<String>) {
     let number = match fact.value() {
         FactValue::Number(number) => number,

@@ -159,6 +159,7 @@ fn write_decisive_steps(report: &ReportContext<'_>, document: &mut Document) {
     document.titled_table("report.steps", columns, rows, usize::MAX);
 }
 
+/// Adds the table of log bytes by what recovery does with them, without the empty parts.
 fn write_byte_totals(report: &ReportContext<'_>, document: &mut Document) {
     let ledger = &report.outcome.ledger;
     let parts = [

@@ -84,6 +84,7 @@ fn render_picture(report: &ReportContext<'_>) -> String {
     )
 }
 
+/// Renders a table. Cells of numeric columns get the class `number`.
 fn render_table(columns: &[Column], rows: &[Vec<Sentence>]) -> String {
     let class = |column: &Column| {
         if column.is_number {

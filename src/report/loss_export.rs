@@ -62,6 +62,8 @@ fn spreadsheet_cell(text: &str) -> Cow<'_, str> {
     }
 }
 
+/// Formats a loss as a CSV row. `cell` escapes texts, and numbers that are too long for a
+/// spreadsheet to keep exactly.
 fn csv_row(loss: &Loss, cell: fn(&str) -> Cow<'_, str>) -> String {
     let number = |number: Option<String>| match number.unwrap_or_default() {
         long if long.len() > EXACT_DIGITS && !long.starts_with('-') => {

@@ -38,6 +38,8 @@ fn render_details(report: &ReportContext<'_>, title: &str, blocks: &[Block]) -> 
     )
 }
 
+/// Renders one block of a report as Markdown. Returns `None` for the picture if no file is
+/// written for it.
 fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
     Some(match block {
         Block::Notice(notice) => format!("> {}", render_sentence(notice)),

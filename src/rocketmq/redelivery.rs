@@ -48,7 +48,10 @@ pub(crate) fn add_duplicate_delivery_findings(
     release: &Release,
 ) -> Result<(), ReadError> {
     let running = RunningBroker::new(started, release).filter(|running| running.serves);
-    let Some(running) = running.filter(|_| layout::has_config(original)) else {
+    if !layout::has_config(original) {
+        return Ok(());
+    }
+    let Some(running) = running else {
         return Ok(());
     };
     let mut reader = QueueReader {

@@ -344,6 +344,8 @@ fn parse_commit(members: &Members, record: i64) -> OffsetCommit {
 const CONSUMER: &str = "consumer";
 
 impl GroupState {
+    /// Reads a group's state from its metadata record. The subscribed topics are known only if it
+    /// uses the consumer protocol and every subscription can be decoded.
     fn from_record(members: &Members) -> Self {
         let nodes = match schema::get(members, "members") {
             Some(SchemaValue::List(nodes)) => nodes.as_slice(),

@@ -242,6 +242,8 @@ impl IndexEntryCheckResult {
 const MAX_APPEND_BYTES: u64 = 16 << 20;
 
 impl SegmentBatchLookup<'_> {
+    /// Checks an index entry against its segment, and against the preceding entry `before` for
+    /// order.
     fn check_entry(
         &mut self,
         entry: &IndexEntry,

@@ -247,6 +247,8 @@ impl<'a> RecordReader<'a> {
         }
     }
 
+    /// Builds a record by adding its deltas to the batch's base offset, timestamp and sequence. The
+    /// sums wrap, as they do in Java.
     fn to_record(&self, fields: &RecordFields<'_>) -> Record {
         let mut headers = RecordFieldReader {
             bytes: fields.headers,

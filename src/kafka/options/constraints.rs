@@ -75,6 +75,7 @@ fn setting_text<'s>(settings: &'s Settings, key: &str) -> &'s str {
     settings.get(key).map_or("", |value| value.trim())
 }
 
+/// Returns the first constraint on `process.roles` that the settings violate in this release.
 fn role_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
     let has = |key| !setting_text(settings, key).is_empty();
     let roles = || split_list(setting_text(settings, "process.roles"));

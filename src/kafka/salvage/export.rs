@@ -301,6 +301,7 @@ impl Exporter<'_> {
         Ok(())
     }
 
+    /// Returns true if there is no filter, or if the record matches it as it would when browsing.
     fn passes_filter(
         &self,
         source: &SegmentsToExport<'_>,

@@ -265,6 +265,9 @@ impl<'r> ConfiguredDirectories<'r> {
         })
     }
 
+    /// Returns the change to `log.dirs` that replaces each copied directory and keeps the others.
+    /// If a copied directory matches no configured path, it returns one replacement per directory
+    /// instead.
     fn new_log_dirs(
         &self,
         directories: &[PlannedDirectory<'_>],

@@ -379,6 +379,8 @@ impl<'f> BatchReader<'f> {
         records
     }
 
+    /// Decodes a batch of any format, using `read` for v2. The decompressed bytes count against a
+    /// budget, after which every batch is refused as too large.
     fn decode_with(
         &mut self,
         batch: &LocatedBatchHeader,

@@ -533,7 +533,10 @@ impl TxnIndex {
         disk: &Overlay,
         mut wants_more: impl FnMut(AbortedTxn) -> bool,
     ) -> StartupResult {
-        let Some(file) = disk.find(&self.path).filter(|_| self.is_open) else {
+        if !self.is_open {
+            return Ok(());
+        }
+        let Some(file) = disk.find(&self.path) else {
             return Ok(());
         };
         let bytes = read_small_file(disk.reader(file))

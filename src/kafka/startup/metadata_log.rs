@@ -194,8 +194,10 @@ impl StartupContext<'_> {
     /// Reproduces `maybeLoadSnapshot`: the node reads the voters from the newest snapshot, and does not fall back to an older one.
     fn validate_raft_snapshot(&mut self, path: &StorePath) -> StartupResult {
         let file = self.disk.find(path);
-        let Some(file) = file.filter(|_| self.is_rule_enabled(&rules::RAFT_SNAPSHOT_CORRUPT))
-        else {
+        if !self.is_rule_enabled(&rules::RAFT_SNAPSHOT_CORRUPT) {
+            return Ok(());
+        }
+        let Some(file) = file else {
             return Ok(());
         };
         match first_corrupt_snapshot_position(self.disk.reader(file), path)? {

@@ -15,7 +15,10 @@ pub(crate) fn read_topic_id(
 ) -> StartupResult<Option<String>> {
     let path = dir.join(layout::PARTITION_METADATA);
     let file = broker.disk.find(&path);
-    let Some(file) = file.filter(|_| broker.is_rule_enabled(&rules::METADATA_UNREADABLE)) else {
+    if !broker.is_rule_enabled(&rules::METADATA_UNREADABLE) {
+        return Ok(None);
+    }
+    let Some(file) = file else {
         return Ok(None);
     };
     let bytes =

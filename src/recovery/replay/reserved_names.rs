@@ -101,6 +101,8 @@ pub fn is_broker_defined_path(path: &str) -> bool {
     classify_path_components(path).all(|(_, origin)| origin == NameOrigin::Brokers)
 }
 
+/// Decides who chose one component of a path, so that redaction keeps only the broker's own
+/// names. `before` and `before_that` are its parent and grandparent.
 fn classify_component(part: &str, before: &str, before_that: &str) -> NameOrigin {
     // Any directory directly below the consume queue directory is a topic, whatever it looks like. Its subdirectories are queue ids.
     if before.ends_with("consumequeue") || before == "consumequeue_ext" {

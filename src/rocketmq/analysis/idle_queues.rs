@@ -25,7 +25,10 @@ pub(crate) fn find_idle_queues(
     let mut examined = BTreeSet::new();
     for (path, queue, start) in losses::queue_files(store).into_iter().rev() {
         let is_open = is_wanted(&queue) && !examined.contains(&queue);
-        let Some(file) = store.get(&path).filter(|_| is_open) else {
+        if !is_open {
+            continue;
+        }
+        let Some(file) = store.get(&path) else {
             continue;
         };
         let last = last_entry(&**file).map_err(|error| error.in_file(path.as_str()))?;

@@ -33,6 +33,8 @@ pub(crate) fn epoch_and_identity_findings(
     Ok(findings)
 }
 
+/// Reports an epoch file that is invalid, has no epochs, is ahead of the log, or is replaced by
+/// its backup.
 fn epoch_finding(broker: &StartupContext<'_>) -> Result<Option<Finding>, ReadError> {
     let [path, _] = EPOCHS.map(StorePath::new);
     let (epochs, from) = match read_epochs(broker.store)? {

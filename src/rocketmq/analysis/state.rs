@@ -170,6 +170,8 @@ impl StartupContext<'_> {
         entries.into_iter().map(|entry| entry.name).collect()
     }
 
+    /// Returns the fields of the input's checkpoint, or null if it cannot be read. Fields after the
+    /// end of a short file are 0.
     fn dump_input_checkpoint(&self) -> Value {
         let Some(file) = self.store.get(&layout::checkpoint_file()) else {
             return Value::Null;

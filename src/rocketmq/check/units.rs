@@ -121,6 +121,8 @@ impl<'s> QueueChecker<'s> {
         Ok(units)
     }
 
+    /// Adds a file to its queue, which is created on first use. `start` is the byte offset in the
+    /// file's name.
     fn add_file(&mut self, key: &QueueKey, path: &StorePath, start: i64, data: &'s dyn ReadAt) {
         // Light message queues point to the messages of other topics.
         if key.topic.starts_with("%LMQ%") {

@@ -45,7 +45,10 @@ pub fn report_unconfirmed_messages(
     notes: &mut FindingCollector,
 ) -> Result<(), ReadError> {
     let counts = release.known.policy().counts_waiting;
-    let Some((confirmed, _)) = running.memory.waited_from.filter(|_| !counts) else {
+    if counts {
+        return Ok(());
+    }
+    let Some((confirmed, _)) = running.memory.waited_from else {
         return Ok(());
     };
     let has_queues = original.is_dir(&layout::consume_queue_dir());

@@ -320,6 +320,7 @@ fn consumer_progress_rows(
     Ok(rows)
 }
 
+/// Returns a group's lag and next delivery for one queue. `position` is its committed offset.
 fn consumer_progress_row(
     running: &RunningBroker<'_>,
     release: &Release,

@@ -98,6 +98,8 @@ pub(crate) fn queue_file_entry_ranges(
     Ok(pieces)
 }
 
+/// Returns the range of an index file's used entries. A corrupt count is limited to what the
+/// file can hold.
 fn index_file_entry_ranges(
     store: &Store,
     options: &Options,

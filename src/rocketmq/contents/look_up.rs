@@ -396,6 +396,9 @@ fn int_field(row: &EntryRow, name: &str) -> i64 {
     }
 }
 
+/// Returns the id of what a pull does with one queue entry. `code` is its tags code, and
+/// `codes` are the subscribed ones. After a missing message, `roll_to` holds the log offset up
+/// to which entries are skipped.
 fn pull_outcome_for_entry(
     row: &EntryRow,
     code: Option<i64>,

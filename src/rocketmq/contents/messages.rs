@@ -461,6 +461,8 @@ impl LogFile<'_> {
     }
 }
 
+/// Returns the row for the message or end marker at the position `at`. `base` is the log offset
+/// of the file, if its name gives one.
 fn message_row(
     path: &StorePath,
     base: Option<i64>,

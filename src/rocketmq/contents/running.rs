@@ -154,6 +154,8 @@ impl<'r> RunningBroker<'r> {
         self.read_store_time(file, 0, i32::MAX)
     }
 
+    /// Reads the store time of the message of `size` bytes at the position `at`. Returns `None` if
+    /// the message is too short or has no time.
     fn read_store_time(
         &self,
         file: &MappedFile,

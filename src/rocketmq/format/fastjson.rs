@@ -151,6 +151,8 @@ impl<'t> Parser<'t> {
         Ok(Value::Object(members))
     }
 
+    /// Parses one `key: value` pair. Like fastjson, it also accepts single-quoted, unquoted and
+    /// object keys.
     fn parse_member(&mut self, depth: u32) -> ParseResult<(String, Value)> {
         let key = match self.peek() {
             Some(quote @ (b'"' | b'\'')) => self.parse_string(quote)?,

@@ -232,7 +232,10 @@ fn read_message_features(
         .and_then(|_| {
             message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).ok()
         });
-    let Some(tail) = tail.filter(|_| u64_of(cursor.pos()) == len) else {
+    if u64_of(cursor.pos()) != len {
+        return Ok(None);
+    }
+    let Some(tail) = tail else {
         return Ok(None);
     };
     let features = MessageFeatures {

@@ -217,6 +217,8 @@ impl SettingsReader<'_> {
         }
     }
 
+    /// Applies a numeric setting from the configuration file. A value that does not parse leaves
+    /// the default, and is reported.
     fn read_number_line(&mut self, setting: &'static str, value: &str, default: i64) {
         let parsed = match setting {
             "brokerId" => java::parse_long(value),

@@ -109,6 +109,8 @@ impl EarlierLogTruncation {
         Ok(truncation)
     }
 
+    /// Assigns the next record, stored at `time`, to one of three parts of the log: kept by the
+    /// earlier truncation, written since, or truncated but not yet overwritten.
     fn add(&mut self, record: &Record<'_>, time: i64) {
         let is_survivor = record.offset >= self.survivors_from;
         if !is_survivor && self.place.is_none() && time > self.old_end_ms {

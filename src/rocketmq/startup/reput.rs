@@ -98,21 +98,18 @@ impl StartupContext<'_> {
             facts! { offset = from, max = self.log.max_offset() },
             vec![change],
         );
-        if !self.is_rule_enabled(&rules::REPUT_CAUGHT_UP) {
-            return Err(self.record_startup_hang(
-                &rules::REPUT_CAUGHT_UP,
-                None,
-                facts! { offset = from },
-            ));
+        self.record_caught_up(from, caught_up)
+    }
+
+    /// Records that the dispatcher has advanced from `from` to `caught_up`, which startup waits for.
+    fn record_caught_up(&mut self, from: i64, caught_up: i64) -> StartupResult {
+        let rule = &rules::REPUT_CAUGHT_UP;
+        if !self.is_rule_enabled(rule) {
+            return Err(self.record_startup_hang(rule, None, facts! { offset = from }));
         }
         let change =
             self.record_tracked_value_change(&REPUT_FROM_OFFSET, Some(from), Some(caught_up));
-        self.record_step_with_changes(
-            &rules::REPUT_CAUGHT_UP,
-            None,
-            facts! { offset = caught_up },
-            vec![change],
-        );
+        self.record_step_with_changes(rule, None, facts! { offset = caught_up }, vec![change]);
         Ok(())
     }
 
@@ -163,6 +160,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
+    /// Dispatches the messages after the furthest queue entry, and then recovers the table of queue
+    /// offsets.
     fn resume_from_furthest_queue(&mut self) -> StartupResult {
         let from = self.dispatch_resume_offset();
         self.observations.reput_from = Some(from);
@@ -187,22 +186,7 @@ impl StartupContext<'_> {
             .set_phase_and_thread("start", "ReputMessageService");
         self.reput(from)?;
         self.store_log.set_phase_and_thread("start", "main");
-        if !self.is_rule_enabled(&rules::REPUT_CAUGHT_UP) {
-            return Err(self.record_startup_hang(
-                &rules::REPUT_CAUGHT_UP,
-                None,
-                facts! { offset = from },
-            ));
-        }
-        let caught_up = self.observations.reput_from.unwrap_or(from);
-        let change =
-            self.record_tracked_value_change(&REPUT_FROM_OFFSET, Some(from), Some(caught_up));
-        self.record_step_with_changes(
-            &rules::REPUT_CAUGHT_UP,
-            None,
-            facts! { offset = caught_up },
-            vec![change],
-        );
+        self.record_caught_up(from, self.observations.reput_from.unwrap_or(from))?;
         self.recover_topic_queue_table()
     }
 

@@ -271,6 +271,8 @@ impl StartupContext<'_> {
         self.options.release.policy().match_test == CrashRecoveryScanStart::StoreTimeOfGoodMessage
     }
 
+    /// Returns true if `first` is after the point that the consume queues are known to reach. How
+    /// that point is known depends on the shutdown, the release and the checkpoint.
     fn queues_need_earlier_file(&mut self, first: &FirstMessage<'_>, mode: RecoveryMode) -> bool {
         if self.rocksdb.is_some() {
             return self.starts_after_rocksdb_queues(first.path, first.physical_offset);

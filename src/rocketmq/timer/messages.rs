@@ -85,7 +85,10 @@ impl<'r> MessageReader<'r> {
 
     /// Reads the message that a queue entry points to (`getMessageByCommitOffset`). Returns `None` if it is missing or cannot be decoded.
     pub fn read(&mut self, unit: Unit) -> Result<Option<ScheduledMessage>, ReadError> {
-        let Some((file, at)) = self.running.locate_message(unit).filter(|_| unit.size > 0) else {
+        if unit.size <= 0 {
+            return Ok(None);
+        }
+        let Some((file, at)) = self.running.locate_message(unit) else {
             return Ok(None);
         };
         let window = self.window.of(self.running.disk, file.file);

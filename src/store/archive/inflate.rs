@@ -468,6 +468,8 @@ impl ResumableInflater {
         Ok(filled)
     }
 
+    /// Verifies the checksum and length of the member that has ended, and prepares for the next
+    /// gzip member if one follows.
     fn check_trailer(
         &mut self,
         source: &BufferedReader,

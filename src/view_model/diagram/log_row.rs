@@ -64,6 +64,8 @@ pub(super) fn loss_ranges(
     ranges
 }
 
+/// Returns the most likely log range of losses whose offsets are unknown. Without any hint, it
+/// is one byte at the end of the log.
 fn estimated_loss_range(input: &DiagramInput<'_>, class: LossClass) -> (i64, i64) {
     let DiagramInput {
         outcome,

@@ -103,6 +103,8 @@ impl Paint {
         bar.with_attribute("data-paint", self.id())
     }
 
+    /// Returns the SVG fill pattern of this paint. Hatching keeps the paints distinguishable
+    /// without colour.
     fn pattern(self) -> Element {
         let (lines, angle) = match self {
             Self::Verified | Self::Entries | Self::Unused => ("", 0),

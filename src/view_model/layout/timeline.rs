@@ -436,7 +436,10 @@ fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Ve
     let mut output: Vec<ClockTick> = Vec::new();
     let times = std::iter::successors(Some(first_round), |at| at.checked_add(step));
     for time_ms in times.take_while(|at| *at <= end).take(200) {
-        let Some(offset) = offset_at_time(rising, time_ms).filter(|_| time_ms >= start) else {
+        if time_ms < start {
+            continue;
+        }
+        let Some(offset) = offset_at_time(rising, time_ms) else {
             continue;
         };
         let x = scale.x(offset);

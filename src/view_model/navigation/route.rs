@@ -481,6 +481,7 @@ fn parse_range(text: &str) -> Option<(i64, i64)> {
     Some((from.parse().ok()?, to.parse().ok()?)).filter(|(from, to)| from < to)
 }
 
+/// Parses `FILE@OFFSET[~INNER],LENGTH[,SNAPSHOT]`.
 fn parse_location(text: &str) -> Option<Location> {
     // A file name may contain an @, so split at the last one.
     let (file, place) = text.rsplit_once('@')?;

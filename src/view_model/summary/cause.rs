@@ -198,6 +198,8 @@ fn capitalized(mut sentence: Sentence) -> Sentence {
     sentence
 }
 
+/// Explains the most important loss that has a known cause: user messages come first, then the
+/// most frequent fate. If no cause is known, it names the gap in the queue.
 fn explain_losses(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let first_losses = &context.unrepaired?.first_losses;
     first_losses.first()?;

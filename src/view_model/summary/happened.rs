@@ -78,6 +78,7 @@ pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
     language.sentence("happened.work", &facts)
 }
 
+/// Returns the phrases that say how much recovery reads, and where the log then ends.
 fn scan_and_log_end(outcome: &Outcome, language: Language) -> Vec<String> {
     let bytes = outcome.ledger.read_bytes();
     let process_offset = outcome.marks.get(&Mark::new("processOffset"));

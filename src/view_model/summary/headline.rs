@@ -41,6 +41,8 @@ fn count_consumer_blockers(expect: &ExpectedPlanResult) -> u64 {
     expect.decoder_failures().saturating_add(transactions)
 }
 
+/// Returns the headline for a broker that may be started. It names the most serious
+/// consequence, if there is one.
 fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sentence) {
     let losses = context.losses;
     let expect = &plan.expect;

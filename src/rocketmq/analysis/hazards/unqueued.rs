@@ -211,6 +211,7 @@ pub fn find_unqueued(
     Ok(unqueued)
 }
 
+/// Returns why the scanned message at the log offset `offset` ends up in no queue.
 fn unqueued_reason(broker: &StartupContext<'_>, end: &StartupEnd, offset: i64) -> UnqueuedReason {
     if broker.dledger.is_some() {
         return UnqueuedReason::DLedger;
@@ -387,6 +388,8 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         })
     }
 
+    /// Finds the recovered queue entry that points to a message. It tries the message's own queue
+    /// offset, then the queue's last known shift, and only then searches the queue.
     fn match_entry(&mut self, message: &ScannedMessage<'_>) -> Result<EntryMatch, ReadError> {
         let ScannedMessage { request, topic, .. } = message;
         let Some(no) = self.broker.queues.find(topic.as_bytes(), request.queue_id) else {

@@ -329,7 +329,10 @@ fn probe_record<'w>(
         return Ok(RecordProbeResult::Filler);
     }
     let fits = i64::from(frame.total_size) >= MIN_RECORD_SIZE && size <= left.min(MAX_RECORD_SIZE);
-    let Some(version) = MessageVersion::from_magic(frame.magic).filter(|_| fits) else {
+    if !fits {
+        return Ok(RecordProbeResult::Nothing);
+    }
+    let Some(version) = MessageVersion::from_magic(frame.magic) else {
         return Ok(RecordProbeResult::Nothing);
     };
     // Also read the next record's size and magic code, which show whether this record's size is right.
@@ -462,6 +465,8 @@ fn read_stored_fields(cursor: &mut Cursor<'_>) -> Result<StoredHeaderFields, Cur
     })
 }
 
+/// Builds a record from the parts that could be decoded, and notes which of them are
+/// consistent.
 fn build_record<'w>(
     bytes: &'w [u8],
     frame: Frame,

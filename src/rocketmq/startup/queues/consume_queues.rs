@@ -519,6 +519,8 @@ impl StartupContext<'_> {
         self.recover_extension(no, scan.last_address)
     }
 
+    /// Prints the lines that the broker logs while it searches for the end of the queue with the
+    /// index `no`.
     fn print_queue_scan(&mut self, no: usize, scan: &QueueEndScanResult) {
         let Some(queue) = self.queues.get(no) else {
             return;
