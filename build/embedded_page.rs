@@ -53,8 +53,7 @@ fn build(root: &Path, out: &Path) -> Result<()> {
     };
     // The outer Cargo holds the lock on its own target directory until this script ends.
     let target_dir = out.join("target");
-    let cargo = || Ok(nested_cargo(root, &target_dir));
-    let modules = wasm::compile(&cargo, &target_dir, profile)?;
+    let modules = wasm::compile(nested_cargo(root, &target_dir), &target_dir, profile)?;
     site::assemble(root, &modules, &out.join("site"), profile)
 }
 

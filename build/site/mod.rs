@@ -14,7 +14,7 @@ use std::{fs, io};
 /// How the WebAssembly modules are compiled.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Profile {
-    /// Fully optimised: the page for size and its workers for speed.
+    /// Optimised for download size.
     Release,
     /// Mostly unoptimised, for a short first build.
     Quick,

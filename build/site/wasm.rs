@@ -12,13 +12,8 @@ use wasm_bindgen_cli_support::Bindgen;
 
 pub const TARGET: &str = "wasm32-unknown-unknown";
 
-/// The binaries of the landing screen and of the application.
-const PAGE_BINARIES: [&str; 2] = ["first", "web"];
-/// The binary that the web workers run.
-const WORKER_BINARIES: [&str; 1] = ["reader"];
-
-/// Creates a Cargo command that runs in the package root.
-pub type CargoFactory<'a> = &'a (dyn Fn() -> Result<Command> + Sync);
+/// The binaries of the landing screen, the application and the web workers.
+const BINARIES: [&str; 3] = ["first", "web", "reader"];
 
 /// Returns true if the standard library for `target` is installed. This asks rustc, because Rust may not come from rustup.
 pub fn has_target(root: &Path, target: &str) -> bool {
@@ -33,36 +28,15 @@ pub fn has_target(root: &Path, target: &str) -> bool {
 }
 
 /// Compiles all modules and returns their paths. `cargo` must build into `target_dir`.
-pub fn compile(
-    cargo: CargoFactory<'_>,
-    target_dir: &Path,
-    profile: Profile,
-) -> Result<Vec<PathBuf>> {
-    let all = [PAGE_BINARIES.as_slice(), &WORKER_BINARIES].concat();
-    let build = |names: &[&str], profile| build(cargo()?, target_dir, names, profile);
-    match profile {
-        Profile::Debug => build(&all, "wasm-dev"),
-        Profile::Quick => build(&all, "quick"),
-        // Each of the two builds keeps one core busy for minutes, and Cargo locks each profile separately.
-        Profile::Release => thread::scope(|scope| {
-            let reader = scope
-                .spawn(|| build(&WORKER_BINARIES, "release").map_err(|error| error.to_string()));
-            let mut modules = build(&PAGE_BINARIES, "web")?;
-            modules.extend(reader.join().map_err(|_| "the reader's build panicked")??);
-            Ok(modules)
-        }),
-    }
-}
-
-fn build(
-    mut cargo: Command,
-    target_dir: &Path,
-    names: &[&str],
-    profile: &str,
-) -> Result<Vec<PathBuf>> {
+pub fn compile(mut cargo: Command, target_dir: &Path, profile: Profile) -> Result<Vec<PathBuf>> {
+    let profile = match profile {
+        Profile::Debug => "wasm-dev",
+        Profile::Quick => "quick",
+        Profile::Release => "web",
+    };
     let status = cargo
         .args(["build", "--locked", "--package", "storescope"])
-        .args(names.iter().flat_map(|name| ["--bin", name]))
+        .args(BINARIES.iter().flat_map(|name| ["--bin", name]))
         .args(["--features", "web", "--profile", profile])
         .args(["--target", TARGET])
         .status()
@@ -72,7 +46,7 @@ fn build(
     }
     let folder = target_dir.join(TARGET).join(profile);
     let module = |name| folder.join(name).with_extension("wasm");
-    Ok(names.iter().map(module).collect())
+    Ok(BINARIES.iter().map(module).collect())
 }
 
 /// Writes `NAME.js` and `NAME_bg.wasm` into `site` for each module, in parallel.

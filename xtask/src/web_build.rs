@@ -23,7 +23,7 @@ pub fn folder() -> PathBuf {
 /// Builds the page and returns its directory.
 pub fn build(profile: Profile) -> Result<PathBuf> {
     ensure_wasm_target()?;
-    let modules = wasm::compile(&workspace::cargo, &workspace::target_dir()?, profile)?;
+    let modules = wasm::compile(workspace::cargo()?, &workspace::target_dir()?, profile)?;
     let dist = folder();
     site::assemble(workspace::root(), &modules, &dist, profile)?;
     if profile == Profile::Release {
