@@ -60,7 +60,7 @@ fn list_tree(
         store.accesses.record(&top, &meta);
     }
     store.insert_dir(top);
-    #[cfg(target_os = "linux")]
+    #[cfg(unix)]
     if rustix::fs::access(directory, rustix::fs::Access::WRITE_OK).is_err() {
         store.accesses.is_read_only_here = true;
     }
@@ -135,19 +135,23 @@ fn modified_ms(meta: &Metadata) -> Option<i64> {
     i64::try_from(since.as_millis()).ok()
 }
 
-#[cfg(target_os = "linux")]
 fn disk_usage(root: &Path) -> Option<DiskUsage> {
-    let disk = rustix::fs::statvfs(root).ok()?;
-    let bytes = |blocks: u64| blocks.saturating_mul(disk.f_frsize);
+    let disk = fs4::statvfs(root).ok()?;
     Some(DiskUsage {
-        used: bytes(disk.f_blocks.saturating_sub(disk.f_bfree)),
-        free: bytes(disk.f_bavail),
+        used: disk.total_space().saturating_sub(disk.free_space()),
+        free: disk.available_space(),
     })
 }
 
-#[cfg(not(target_os = "linux"))]
-fn disk_usage(_: &Path) -> Option<DiskUsage> {
-    None
+/// Returns the metadata of the file or folder that `entry` leads to.
+///
+/// NTFS updates the size and time in a folder's listing only when the file is closed, so a power
+/// failure leaves them outdated. On Windows this therefore asks the file itself.
+pub fn current_metadata(entry: &walkdir::DirEntry) -> io::Result<Metadata> {
+    if cfg!(windows) {
+        return fs::metadata(entry.path());
+    }
+    Ok(entry.metadata()?)
 }
 
 /// Records a path that could not be listed or opened.
@@ -266,7 +270,7 @@ fn walk_tree(root: &Path, mut visit: impl FnMut(&Path, WalkEntry)) {
             }
         };
         let path = entry.path();
-        match entry.metadata() {
+        match current_metadata(&entry) {
             Ok(meta) if meta.is_dir() => {
                 if entry.path_is_symlink()
                     && let Ok(id) = FileId::new(path, &meta)
@@ -294,7 +298,7 @@ fn walk_tree(root: &Path, mut visit: impl FnMut(&Path, WalkEntry)) {
                     "it is a pipe, a socket or a device, not a regular file",
                 )),
             ),
-            Err(error) => visit(path, WalkEntry::Unreadable(error.into())),
+            Err(error) => visit(path, WalkEntry::Unreadable(error)),
         }
     }
 }
@@ -441,7 +445,7 @@ impl ReadAt for DiskFile {
         ScanThreadPool::start_scan(self, task, threads)
     }
 
-    #[cfg(target_os = "linux")]
+    #[cfg(any(target_os = "linux", target_os = "macos"))]
     fn data_from(&self, offset: u64) -> Option<u64> {
         use rustix::fs::{SeekFrom, seek};
         use rustix::io::Errno;
@@ -469,11 +473,22 @@ impl ReadAt for DiskFile {
     }
 
     /// Asks the operating system whether another process holds a lock on the file, without taking the lock.
-    #[cfg(target_os = "linux")]
+    #[cfg(unix)]
     fn is_locked(&self) -> bool {
         use rustix::process::{FlockType, fcntl_getlk};
         let holder = |file: Arc<File>| fcntl_getlk(&*file, &FlockType::WriteLock.into());
         matches!(self.open_handle().map(holder), Ok(Ok(Some(_))))
+    }
+
+    /// Windows cannot be asked who holds a lock, so this takes a shared one and releases it at once.
+    #[cfg(windows)]
+    fn is_locked(&self) -> bool {
+        File::open(&self.path).is_ok_and(|file| {
+            let attempt = file.try_lock_shared();
+            // Closing the file releases the lock too, but Windows may delay that.
+            let released = attempt.and_then(|()| file.unlock().map_err(fs::TryLockError::Error));
+            matches!(released, Err(fs::TryLockError::WouldBlock))
+        })
     }
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {

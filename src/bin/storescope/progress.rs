@@ -7,6 +7,8 @@ use storescope::recovery::Progress;
 
 /// The time between updates. Work that finishes sooner shows no progress line.
 const UPDATE_INTERVAL: Duration = Duration::from_millis(500);
+/// No progress line is longer than this.
+const MAX_LINE_LENGTH: usize = 60;
 
 /// Runs `work` and shows how many bytes it has read.
 pub fn with_read_progress<T>(work: impl FnOnce(&mut dyn FnMut(Progress)) -> T) -> T {
@@ -47,6 +49,12 @@ fn format_progress(Progress { bytes, of }: Progress, verb: &str) -> String {
 
 fn overwrite_line(line: &str) {
     let mut out = stderr();
+    // The classic Windows console prints escape sequences as text.
+    let erase = if cfg!(windows) {
+        format!("{:MAX_LINE_LENGTH$}\r", "")
+    } else {
+        "\x1b[K".to_owned()
+    };
     // Progress is optional, so a write error is ignored.
-    let _ = write!(out, "\r\x1b[K{line}").and_then(|()| out.flush());
+    let _ = write!(out, "\r{erase}{line}").and_then(|()| out.flush());
 }

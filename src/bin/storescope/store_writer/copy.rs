@@ -20,6 +20,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use storescope::recovery::Progress;
+use storescope::store::disk::current_metadata;
 use storescope::store::find::end_of_data;
 use storescope::store::{ReadAt, Store};
 use walkdir::WalkDir;
@@ -177,7 +178,7 @@ impl Tree {
             let entries = WalkDir::new(&top).follow_links(true).into_iter();
             for entry in entries.filter_entry(|entry| entry.file_name() != "lost+found") {
                 let entry = entry.at(&top)?;
-                let meta = entry.metadata().at(&top)?;
+                let meta = current_metadata(&entry).at(&top)?;
                 let path = RelativePath::below(root, entry.path())?;
                 let attributes = Attributes::of(&meta);
                 if meta.is_dir() {

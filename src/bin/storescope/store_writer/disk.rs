@@ -119,7 +119,14 @@ impl HostDisk {
             && wanted.modified != current.modified
         {
             let time = FileTime::from_unix_time(seconds, nanoseconds);
-            results.push(filetime::set_file_mtime(path, time));
+            // Windows may set the time again when it closes a handle that has written, unless the
+            // time was set through that handle.
+            results.push(match &self.open {
+                Some((open, file)) if cfg!(windows) && open == path => {
+                    filetime::set_file_handle_times(file, None, Some(time))
+                }
+                _ => filetime::set_file_mtime(path, time),
+            });
         }
         for error in results.into_iter().filter_map(io::Result::err) {
             // A user namespace reports an owner that it does not map as invalid.

@@ -6,7 +6,8 @@ use super::path::RelativePath;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::Path;
-use walkdir::WalkDir;
+use storescope::store::disk::current_metadata;
+use walkdir::{DirEntry, WalkDir};
 
 /// What a listing knows about one path.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,6 +22,19 @@ enum Entry {
     Unreadable,
 }
 
+impl Entry {
+    fn of(found: &DirEntry) -> Self {
+        match current_metadata(found) {
+            Ok(meta) if meta.is_dir() => Self::Folder,
+            Ok(meta) => Self::File {
+                length: meta.len(),
+                modified: Attributes::of(&meta).modified,
+            },
+            Err(_) => Self::Unreadable,
+        }
+    }
+}
+
 /// All files and folders in some directories.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Listing(BTreeMap<RelativePath, Entry>);
@@ -32,12 +46,8 @@ impl Listing {
         for directory in directories {
             let top = directory.under(root);
             for found in WalkDir::new(&top).follow_links(true) {
-                let (path, entry) = match found.and_then(|one| Ok((one.metadata()?, one))) {
-                    Ok((meta, folder)) if meta.is_dir() => (folder.into_path(), Entry::Folder),
-                    Ok((meta, file)) => {
-                        let (length, modified) = (meta.len(), Attributes::of(&meta).modified);
-                        (file.into_path(), Entry::File { length, modified })
-                    }
+                let (path, entry) = match found {
+                    Ok(found) => (found.path().to_owned(), Entry::of(&found)),
                     Err(error) => (error.path().unwrap_or(&top).to_owned(), Entry::Unreadable),
                 };
                 let path = RelativePath::below(root, &path)?;

@@ -20,7 +20,11 @@ impl RelativePath {
     /// Fails for an absolute path, or one with `..`. A damaged topic name can put that into a plan.
     pub fn new(path: impl AsRef<Path>) -> Result<Self> {
         let path = path.as_ref();
-        let is_name = |part: Component<'_>| matches!(part, Component::Normal(_));
+        // On Windows, a name with a colon selects a drive or a hidden stream of another file.
+        let is_name = |part: Component<'_>| match part {
+            Component::Normal(name) => !(cfg!(windows) && name.as_encoded_bytes().contains(&b':')),
+            _ => false,
+        };
         if !path.components().all(is_name) {
             return Err(format!("the path {} leads out of the store", path.display()).into());
         }
