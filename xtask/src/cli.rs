@@ -7,18 +7,25 @@ use crate::{
     checks::Suite,
     fuzz, live, matrix,
     oracle::{self, Broker},
+    platform::Platform,
     serve,
     web_build::Profile,
 };
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, value_parser};
+use std::path::PathBuf;
 
 /// A task with its options.
 #[derive(Debug, PartialEq)]
 pub enum Task {
     Build(Profile),
     Program,
-    Release,
+    /// An empty list selects all platforms that this host can build for.
+    Release(Vec<Platform>),
+    ReleaseCheck {
+        /// The results of a check on another host.
+        expected: Option<PathBuf>,
+    },
     Serve {
         port: u16,
         /// `None` serves `dist/` without building it.
@@ -59,7 +66,13 @@ pub fn parse<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Result<Task> {
         "build" if options.get_flag("debug") => Task::Build(Profile::Debug),
         "build" => Task::Build(Profile::Release),
         "program" => Task::Program,
-        "release" => Task::Release,
+        "release" => {
+            let platforms = options.get_many("platform").into_iter().flatten();
+            Task::Release(platforms.copied().collect())
+        }
+        "release-check" => Task::ReleaseCheck {
+            expected: value(options, "expected"),
+        },
         "serve" => Task::Serve {
             port: value(options, "port").unwrap_or(serve::DEFAULT_PORT),
             build: serve_profile(options),
@@ -82,6 +95,7 @@ pub fn parse<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Result<Task> {
         "matrix" => Task::Matrix(matrix::Options {
             broker: value(options, "broker"),
             releases: values(options, "release").map(str::to_owned).collect(),
+            only_new: options.get_flag("new"),
             seeds: value(options, "seeds").unwrap_or(matrix::DEFAULT_SEEDS),
         }),
         "live" => Task::Live(live_options(values(options, "options"))?),
@@ -121,7 +135,10 @@ fn command() -> Command {
         .subcommands([
             task("build", "Build the optimised page into dist/").arg(debug()),
             task("program", "Build the program as one file with the page embedded (static on Linux)"),
-            task("release", "Write the program, an archive of the static site and checksums to target/release-files/"),
+            task("release", "Write the programs, the container images, the page and checksums to target/release-files/")
+                .arg(choice("platform", "PLATFORM", &Platform::ALL, Platform::name).action(ArgAction::Append).help("Build only for this platform; may be repeated")),
+            task("release-check", "Run the programs and the image in target/release-files/ on damaged stores, and compare their results")
+                .arg(option("expected", "FILE").value_parser(value_parser!(PathBuf)).help("Also compare with the results.json of a check on another host")),
             task("serve", "Build the page quickly and serve it on this machine")
                 .arg(option("port", "N").value_parser(value_parser!(u16)).help(format!(
                     "The first port to try, or 0 for any free port [default: {}]",
@@ -148,6 +165,7 @@ fn command() -> Command {
             task("matrix", "Compare storescope with every published version, and update docs/releases/ (needs Java and Maven)")
                 .arg(broker().help("Test only this broker"))
                 .arg(option("release", "VERSION").action(ArgAction::Append).requires("broker").help("Test only this version; may be repeated"))
+                .arg(flag("new", "Test only the published versions that are not listed yet").conflicts_with("release"))
                 .arg(seeds(matrix::DEFAULT_SEEDS)),
             task("live", "Follow storescope's advice on running brokers with real clients (needs Linux, Java and Maven)")
                 .override_usage(LIVE_USAGE)
@@ -248,7 +266,12 @@ mod tests {
             ),
             ("serve --as-built", serve(8080, None, false)),
             ("test --only browser", Task::Test(Some(Suite::Browser))),
-            ("release", Task::Release),
+            ("release", Task::Release(Vec::new())),
+            (
+                "release --platform windows-x86_64",
+                Task::Release(vec![Platform::Windows]),
+            ),
+            ("release-check", Task::ReleaseCheck { expected: None }),
             ("samples", Task::Samples),
             (
                 "bench --only export",
@@ -271,6 +294,7 @@ mod tests {
                 Task::Matrix(matrix::Options {
                     broker: Some(Broker::Kafka),
                     releases: vec!["3.9.2".into(), "4.4.0".into()],
+                    only_new: false,
                     seeds: 3,
                 }),
             ),
@@ -319,6 +343,8 @@ mod tests {
             "oracle --broker pulsar",
             "oracle --port 1",
             "matrix --release 4.9.3",
+            "matrix --new --broker kafka --release 3.9.2",
+            "release --platform amiga",
             "live --port 1",
             "samples --release 4.9.3",
         ] {

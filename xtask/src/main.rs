@@ -17,10 +17,12 @@ mod oracle_rocketmq;
 #[cfg(test)]
 mod package_test;
 mod pictures;
+mod platform;
 mod portability;
 mod prerequisites;
 mod program;
 mod release;
+mod release_check;
 mod samples;
 mod serve;
 mod shrink;
@@ -58,8 +60,9 @@ fn run(task: Task) -> Result<ExitCode> {
             web_build::build(profile)?;
         }
         Task::Program => println!("{}", program::build()?.display()),
-        Task::Release => {
-            for file in release::build()? {
+        Task::ReleaseCheck { expected } => return release_check::run(expected.as_deref()),
+        Task::Release(platforms) => {
+            for file in release::build(&platforms)? {
                 println!("{}", file.display());
             }
         }

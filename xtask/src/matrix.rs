@@ -3,6 +3,7 @@
 //!
 //! Each broker's `release.rs` lists the releases that storescope calls tested. `tests/architecture/releases.rs` checks them against the tables.
 
+mod published;
 mod table;
 
 use crate::{
@@ -32,12 +33,19 @@ pub struct Options {
     pub broker: Option<Broker>,
     /// An empty list selects all releases in the table.
     pub releases: Vec<String>,
+    /// True selects the published releases that the table lacks.
+    pub only_new: bool,
     pub seeds: u32,
 }
 
 /// Tests the selected releases in parallel, and updates their lines in the tables.
 pub fn run(options: &Options) -> Result<ExitCode> {
-    let remaining = Mutex::new(releases(options)?.into_iter());
+    let releases = releases(options)?;
+    if releases.is_empty() {
+        println!("all published versions are listed");
+        return Ok(ExitCode::SUCCESS);
+    }
+    let remaining = Mutex::new(releases.into_iter());
     // The task uses its own copy of the program, because a run takes an hour and other builds may replace the original.
     let name = format!("matrix-storescope-{}", std::process::id());
     let storescope = workspace::target_dir()?.join(name);
@@ -67,7 +75,7 @@ pub fn run(options: &Options) -> Result<ExitCode> {
     })
 }
 
-/// Returns the releases that the options name, or else all releases in the tables.
+/// Returns the releases that the options select.
 fn releases(options: &Options) -> Result<Vec<(Broker, String)>> {
     let brokers = options
         .broker
@@ -75,6 +83,7 @@ fn releases(options: &Options) -> Result<Vec<(Broker, String)>> {
     let mut releases = Vec::new();
     for broker in brokers {
         let of_broker = match options.releases.as_slice() {
+            [] if options.only_new => Table::read(broker)?.unlisted(published::releases(broker)?),
             [] => Table::read(broker)?.releases().map(str::to_owned).collect(),
             named => named.to_vec(),
         };

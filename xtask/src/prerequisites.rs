@@ -71,6 +71,19 @@ pub fn ensure_java() -> Result<()> {
     Err("please install a JDK (17 or later) and Maven".into())
 }
 
+/// Returns a program from the `PATH`. If it is missing, this installs the Debian `packages` where
+/// the system allows it.
+pub fn ensure_program(program: &str, packages: &[&str]) -> Result<PathBuf> {
+    if find_on_path(&[program]).is_none() && is_root() && find_on_path(&["apt-get"]).is_some() {
+        apt_get(&["update"])?;
+        install(packages)?;
+    }
+    find_on_path(&[program]).ok_or_else(|| {
+        let packages = packages.join(" ");
+        format!("{program} is missing: install it, as with `apt-get install {packages}`").into()
+    })
+}
+
 /// The paths of Chromium or Chrome, and of the chromedriver that controls it.
 pub struct Browser {
     pub chrome: PathBuf,
@@ -159,7 +172,8 @@ fn find_on_path(programs: &[&str]) -> Option<PathBuf> {
     })
 }
 
-fn is_root() -> bool {
+/// Returns true if this process runs as root.
+pub fn is_root() -> bool {
     let id = Command::new("id").arg("-u").output();
     id.is_ok_and(|output| output.stdout.trim_ascii() == b"0")
 }

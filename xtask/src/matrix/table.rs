@@ -42,6 +42,17 @@ impl Table {
         runnable.map(|[release, ..]| release.as_str())
     }
 
+    /// Returns those of the `published` releases that have no line, except any that are older than
+    /// the first line.
+    pub fn unlisted(&self, mut published: Vec<String>) -> Vec<String> {
+        let listed: Vec<_> = self.lines.iter().map(|line| number(&line[0])).collect();
+        published.retain(|release| {
+            let release = number(release);
+            !listed.contains(&release) && listed.first() < Some(&release)
+        });
+        published
+    }
+
     /// Adds a release's line, or replaces the existing one.
     pub fn put(&mut self, line: Line) {
         self.lines.retain(|[release, ..]| *release != line[0]);
@@ -105,6 +116,8 @@ mod tests {
         let releases: Vec<&str> = table.releases().collect();
         assert_eq!(releases, ["5.9.0", "5.9.1", "5.10.0"]);
         assert_eq!(table.lines[2][2], "2");
+        let published = ["5.8.0", "5.9.1", "5.9.2", "5.11.0"].map(str::to_owned);
+        assert_eq!(table.unlisted(published.into()), ["5.9.2", "5.11.0"]);
     }
 
     #[test]
