@@ -184,6 +184,7 @@ pub(crate) fn assess(
         is_thorough,
         faster_plans: scope.faster_plans,
         all_losses: scope.all_losses,
+        last_startup: None,
     };
     let mut newest_loss_ms = None;
     let mut plans = search.find_best_plans(started, &mut |loss| {

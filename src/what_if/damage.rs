@@ -1,14 +1,14 @@
 //! Names the damage at the places that a summary can give as the cause: the first rejected records and the first lost messages.
 
 use crate::broker::salvage::Salvager;
-use crate::decode::num::{pos_of, u64_of, usize_of};
+use crate::decode::num::{pos_of, u64_of};
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::rule::StepKind;
 use crate::recovery::result::damage::{DamageKind, MAX_BYTES_FOR_BIT, NamedDamage};
 use crate::recovery::result::losses::{Loss, LossEvidence, Slot};
 use crate::recovery::{Fact, Location, Outcome, Step};
 use crate::store::find::{end_of_data, is_zeros};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
 use std::ops::Range;
 
 /// A disk loses whole sectors, so a shorter run of zeros is more likely part of a message.
@@ -129,9 +129,7 @@ fn diagnose(
 
 /// Reads up to `len` bytes.
 fn read(file: &dyn ReadAt, at: u64, len: u64) -> Result<Vec<u8>, ReadError> {
-    let mut bytes = vec![0; usize_of(file.size().saturating_sub(at).min(len))];
-    file.read_exact_at(at, &mut bytes)?;
-    Ok(bytes)
+    read_range(file, at..file.size().min(at.saturating_add(len)))
 }
 
 /// Returns true if a later file of the same log begins with data.

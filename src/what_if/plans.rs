@@ -155,6 +155,9 @@ pub(super) struct PlanSearch<'s> {
     pub faster_plans: bool,
     /// Whether to count the unrepaired store's losses in all files of a large log; see [`super::assessment::AssessmentScope::all_losses`].
     pub all_losses: bool,
+    /// The repairs that were simulated last, with their startup. They are usually the best plan,
+    /// whose verification needs that startup again.
+    pub last_startup: Option<(Vec<Repair>, RecoveryResult)>,
 }
 
 impl PlanSearch<'_> {
@@ -307,10 +310,13 @@ impl PlanSearch<'_> {
         unavoidable: u64,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<SimulatedPlan, SimulationError> {
+        // Dropping the previous startup first keeps only one in memory.
+        self.last_startup = None;
         let (mut attempt, started) = self.simulator.simulate_repairs(remedies, visit)?;
         let plan = &mut attempt.plan;
         plan.expect.lost_by_crash = self.simulator.simulate_second_crash(plan, &started)?.lost;
         self.try_other_versions(plan, &started, unavoidable)?;
+        self.last_startup = Some((remedies.to_vec(), started));
         Ok(attempt)
     }
 

@@ -52,7 +52,10 @@ impl PlanSearch<'_> {
     /// Returns the best plan for the store that `plan` produces.
     fn best_plan_after(&mut self, plan: &Plan) -> Result<Plan, SimulationError> {
         let (repaired, options) = self.simulator.apply_repairs(&plan.remedies)?;
-        let started = self.simulator.recover(&repaired, &options)?;
+        let started = match self.last_startup.take() {
+            Some((repairs, started)) if repairs == plan.remedies => started,
+            _ => self.simulator.recover(&repaired, &options)?,
+        };
         let mut search = PlanSearch {
             simulator: PlanSimulator {
                 original: &repaired,
@@ -68,6 +71,7 @@ impl PlanSearch<'_> {
             is_thorough: self.is_thorough,
             faster_plans: false,
             all_losses: false,
+            last_startup: None,
         };
         let mut damaged = Vec::new();
         let mut repairs = Vec::new();
