@@ -197,6 +197,8 @@ impl<'a> Cluster<'a> {
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn".into(),
                 "-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info".into(),
                 "-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaServer=info".into(),
+                "-Dorg.slf4j.simpleLogger.log.kafka.log=info".into(),
+                "-Dorg.slf4j.simpleLogger.log.org.apache.kafka.storage=info".into(),
                 "-Dorg.slf4j.simpleLogger.showDateTime=true".into(),
             ]);
         }
