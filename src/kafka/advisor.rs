@@ -181,12 +181,12 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         let is_replicated = logs.values().any(|log| {
             matches!(
                 log.replication,
-                ReplicationRole::Source | ReplicationRole::Follower
+                ReplicationRole::Source | ReplicationRole::Follower | ReplicationRole::Elected
             )
         });
         let may_be_copied = |dir: &StorePath| match replication(dir) {
             ReplicationRole::Unknown => is_replicated,
-            role => role == ReplicationRole::Source,
+            role => matches!(role, ReplicationRole::Source | ReplicationRole::Elected),
         };
         // The followers of a leader that truncates do the same, but they keep their own copy of what is damaged or replaced in its log.
         let damaged_leaders = filled.union(&with_damage).filter(|dir| may_be_copied(dir));
@@ -233,7 +233,17 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         if let Some(first) = lost.iter().find(is_sole_replica) {
             notes.push(note(MUST_LEAD, facts! { path = first }));
         }
-        let is_unknown = |dir: &StorePath| replication(dir) == ReplicationRole::Unknown;
+        // A replica that is out of sync can still have the damaged records, and would keep them
+        // where this node has a filler.
+        let is_alone = trial.found.replicas.is_empty();
+        let mut incomplete = lost.union(&filled).filter(|_| is_alone);
+        if let Some(first) = incomplete.find(is_sole_replica) {
+            notes.push(note(ids::PLAN_REPLICA_MAY_HELP, facts! { path = first }));
+        }
+        let is_unknown = |dir: &StorePath| match replication(dir) {
+            ReplicationRole::Elected => is_alone,
+            role => role == ReplicationRole::Unknown,
+        };
         if filled.iter().any(is_unknown) {
             notes.push(note(ONLY_WITHOUT_REPLICAS, facts! {}));
         } else if trial.remedies.is_empty()

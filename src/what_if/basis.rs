@@ -5,7 +5,7 @@ use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::facts;
 use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::basis::{Basis, Premise, PremiseState};
+use crate::recovery::result::basis::{Basis, Premise, PremiseState, ROLE_OUTDATED};
 use crate::recovery::result::losses::LossCount;
 use crate::recovery::result::outcome::{AlternativeReleases, ComparedVerdictField, EndKind};
 use crate::recovery::result::plan::{ONLY_WITHOUT_REPLICAS, Plan};
@@ -83,7 +83,7 @@ impl Assessed<'_> {
         match self.store.replicas.len() {
             _ if from_files.is_settled() => from_files,
             0 => Premise {
-                is_decisive: self.depends_on_role(),
+                is_decisive: self.depends_on_role(&from_files),
                 ..from_files
             },
             n => Premise::with_facts(PremiseState::Read, "role.compared", facts! { n = n }),
@@ -91,7 +91,7 @@ impl Assessed<'_> {
     }
 
     /// Returns true if a node with replicas and a node without them need different actions.
-    fn depends_on_role(&self) -> bool {
+    fn depends_on_role(&self, role: &Premise) -> bool {
         let Some(best) = self.plans.first() else {
             return false;
         };
@@ -109,7 +109,9 @@ impl Assessed<'_> {
         );
         let action = AdvisedAction::of(&self.started.outcome, Some(self.plans));
         let avoids_startup = matches!(action, AdvisedAction::Repair | AdvisedAction::Restore);
-        relies_on_replica || writes_fillers || is_log_damaged && avoids_startup
+        // Replicas are known to exist, so the role decides whether anything is lost at all.
+        let may_refetch = role.id == ROLE_OUTDATED;
+        relies_on_replica || writes_fillers || is_log_damaged && (avoids_startup || may_refetch)
     }
 }
 

@@ -177,3 +177,43 @@ fn the_only_in_sync_replica_is_never_sent_to_another_replica() {
         "Restore from a backup: orders-0."
     );
 }
+
+/// A power failure had removed the record that left this node as the only in-sync replica.
+/// Truncating its log lost 260 more records than starting as it is.
+#[test]
+fn metadata_that_has_lost_records_does_not_make_a_follower() {
+    let damages: [fn(&Path); 2] = [
+        |log| overwrite(log, fs::metadata(log).unwrap().len() - 200, &[0; 200]),
+        |log| {
+            let bytes = fs::read(log).unwrap();
+            fs::write(log, &bytes[..bytes.len() - 10]).unwrap();
+        },
+    ];
+    let truncates =
+        |store: &Scratch| steps(&local_plans(store)[0]).any(|it| it["do"] == "truncate");
+    for damage in damages {
+        let store = node("kafka-4.4.0-compacted-follower", "kafka-4.4.0");
+        let segment = store.store.join(COMPACTED_SEGMENT);
+        overwrite(&segment, 8 * 4096, &[0; 4096]);
+        let metadata = "data/__cluster_metadata-0/00000000000000000000.log";
+        damage(&store.store.join(metadata));
+        let unsettled = advice(&store);
+        assert_eq!(unsettled["dependsOn"], serde_json::json!(["role"]));
+        let sentence = unsettled["sentence"].as_str().unwrap();
+        assert!(sentence.contains("plan STORE OTHER_STORE"), "{sentence}");
+        assert!(!truncates(&store));
+        assert!(truncates(&store.with("--replicas 2")));
+    }
+}
+
+/// A follower that was out of sync still had 75 of the destroyed records, and kept them where the
+/// repaired leader had a marker.
+#[test]
+fn the_only_in_sync_replica_looks_for_destroyed_records_on_the_others() {
+    let store = node("kafka-4.4.0-only-in-sync", "kafka-4.4.0");
+    let segment = store.store.join("data/orders-0/00000000000000000000.log");
+    overwrite(&segment, 4096, &[0; 4096]);
+    let advice = advice(&store);
+    let sentence = advice["sentence"].as_str().unwrap();
+    assert!(sentence.contains("plan STORE OTHER_STORE"), "{sentence}");
+}

@@ -29,6 +29,8 @@ pub struct ClusterImage {
     pub end: i64,
     /// The first location at which records are missing: a snapshot without a footer, a gap in the offsets, or an unreadable record.
     pub first_hole: Option<Location>,
+    /// True if a segment ends inside a batch, as it does if the last writes did not reach the disk.
+    has_torn_segment: bool,
     /// The newest snapshot, if it ends before its footer.
     pub(crate) torn_snapshot: Option<Location>,
     /// True if the newest snapshot does not set `metadata.version`.
@@ -157,6 +159,11 @@ impl ClusterImage {
         let mut image = state.image;
         image.has_dangling_record |= state.skips_damage && state.open.is_some();
         Ok((image.end > 0 || image.first_hole.is_some()).then_some(image))
+    }
+
+    /// Returns true if the log has lost records, which may have changed the in-sync replicas.
+    pub(crate) fn may_be_outdated(&self) -> bool {
+        self.first_hole.is_some() || self.has_torn_segment
     }
 
     /// Returns the dynamic configs of a broker: the cluster-wide defaults, overridden by those of `node`.
@@ -315,7 +322,7 @@ impl MetadataReplay {
             let at = batches.position();
             match self.replay_next_batch(&mut batches, from) {
                 Ok(true) => continue,
-                Ok(false) => {}
+                Ok(false) => self.image.has_torn_segment |= from.is_some() && at < file.size(),
                 Err(BrokerException::Read(error)) => return Err(error),
                 Err(_) => self.record_first_gap(path, at),
             }

@@ -2,7 +2,8 @@
 //!
 //! A ZooKeeper broker has no such log. The options or its settings then suggest one state for all partitions.
 //!
-//! This node's copy of the metadata may be out of date, so repair plans that rely on the result tell the operator what to verify first.
+//! A copy of the metadata that has lost records cannot show that another replica is still in sync. Even
+//! an intact copy can lag, so plans that rely on another replica say what to verify first.
 
 use super::cluster::read_node_id;
 use super::cluster_image::ClusterImage;
@@ -13,7 +14,7 @@ use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::options::REPLICATION_SETTINGS;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::result::basis::{Premise, PremiseState};
+use crate::recovery::result::basis::{Premise, PremiseState, ROLE_OUTDATED};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
@@ -68,6 +69,11 @@ impl NodeReplicationState {
             .is_some_and(|roles| roles.trim() == "broker");
         let has_other_controllers = is_only_broker || voters.iter().any(is_other);
         let image = image.filter(|_| node.is_some());
+        let is_outdated = image.is_some_and(ClusterImage::may_be_outdated);
+        let with_other_in_sync = match request.replicas {
+            None if is_outdated => ReplicationRole::Elected,
+            _ => ReplicationRole::Follower,
+        };
         let partitions = image.into_iter().flat_map(ClusterImage::partitions).map(
             |(topic, _, number, partition)| {
                 let replication = if request.replicas == Some(1) {
@@ -78,7 +84,7 @@ impl NodeReplicationState {
                     .chain(&partition.eligible)
                     .any(is_other)
                 {
-                    ReplicationRole::Follower
+                    with_other_in_sync
                 } else if partition.replicas.iter().any(is_other) {
                     ReplicationRole::Source
                 } else {
@@ -93,6 +99,7 @@ impl NodeReplicationState {
         let (otherwise, source) = match request.replicas {
             Some(1) => (ReplicationRole::OnlyCopy, PremiseState::Given),
             _ if is_single_node => (ReplicationRole::OnlyCopy, PremiseState::Read),
+            Some(_) if is_outdated => (ReplicationRole::Unknown, PremiseState::Given),
             _ if image.is_some() => (ReplicationRole::Unknown, PremiseState::Read),
             Some(_) => (ReplicationRole::Follower, PremiseState::Given),
             // If the other nodes' files are at hand, a plan copies what they have and nothing needs to be assumed.
@@ -150,6 +157,9 @@ impl NodeReplicationState {
             count(ReplicationRole::Unknown),
         );
         let id = match self.source {
+            _ if count(ReplicationRole::Elected) > 0 => {
+                return Premise::new(PremiseState::Unknown, ROLE_OUTDATED);
+            }
             _ if unknown > 0 => return Premise::new(PremiseState::Unknown, "role.unknown"),
             _ if count(ReplicationRole::OnlyCopy) == roles.len() => "role.only-copy",
             PremiseState::Inferred => "role.replicated",

@@ -4,6 +4,9 @@ use crate::facts;
 use crate::recovery::replay::fact::Facts;
 use serde::{Deserialize, Serialize};
 
+/// The id of the premise that the node has replicas, but cannot show whether one is in sync.
+pub(crate) const ROLE_OUTDATED: &str = "role.outdated";
+
 /// What a premise is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
