@@ -146,6 +146,11 @@ pub trait Broker: Sync {
         ""
     }
 
+    /// Returns the meaning of the broker's log lines, or `None` if its logs cannot be explained.
+    fn log_catalog(&self) -> Option<crate::recovery::server_log::LogCatalog> {
+        None
+    }
+
     /// Returns the lines of the server log that show how far a recovery got.
     fn recovery_log_markers(&self) -> Option<&'static RecoveryLogMarkers> {
         None

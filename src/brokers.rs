@@ -4,6 +4,7 @@
 
 mod archives;
 mod directories;
+mod explain;
 mod failed_reads;
 mod interrupted;
 pub mod message_search;
@@ -17,6 +18,7 @@ mod server_log;
 mod settings_file;
 
 pub use directories::{DirectoryIdentity, DirectoryRelation};
+pub use explain::ExplainedInput;
 pub(crate) use failed_reads::add_failed_read_findings;
 pub use failed_reads::failed_read_findings;
 pub use operations::{
@@ -35,6 +37,7 @@ use crate::decode::text;
 use crate::facts;
 use crate::kafka::Kafka;
 use crate::lesson::{self, Lesson};
+use crate::recovery::server_log::explain::LogExplanation;
 use crate::recovery::{Fact, Finding, Progress, Severity, history, ids};
 use crate::rocketmq::RocketMq;
 use crate::store::cache::Cache;
@@ -61,6 +64,8 @@ pub struct OpenedStore {
     pub lesson: Option<Result<Lesson, String>>,
     /// The manifest of the saved analysis (capsule), if the input was one.
     pub capsule: Option<Manifest>,
+    /// The explanation of the broker's logs, if the input has logs but no store.
+    pub explained_log: Option<LogExplanation>,
 }
 
 impl OpenedStore {
@@ -74,6 +79,7 @@ impl OpenedStore {
             own_log: None,
             lesson: None,
             capsule: None,
+            explained_log: None,
         }
     }
 }
@@ -213,6 +219,7 @@ impl Brokers {
             let finding = interrupted::interrupted_recovery_finding(broker, store, &request, log);
             opened.findings.extend(finding);
         }
+        self.explain_lone_log(&mut opened);
         opened.store.failed_reads = failed_reads;
         if let Some(conf) = &conf {
             opened.store.host_settings = conf.host_settings.clone().into();

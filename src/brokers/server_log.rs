@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 use std::rc::Rc;
 
 /// The maximum number of bytes to read from the end of the server log. The last startup is near the end, so older lines are not needed.
-const MAX_BYTES: u64 = 32 << 20;
+pub(super) const MAX_BYTES: u64 = 32 << 20;
 
 /// Returns the end of the log, oldest lines first. `name` is the name of the current file, such as `server.log`. A compressed file that
 /// is damaged adds a finding.
@@ -77,7 +77,7 @@ fn rotation_age(file: &str, name: &str) -> Option<RotationAge> {
     }
 }
 
-fn decompress_if_gzip(
+pub(super) fn decompress_if_gzip(
     path: &StorePath,
     file: &Rc<dyn ReadAt>,
     findings: &mut Vec<Finding>,

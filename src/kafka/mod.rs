@@ -12,6 +12,7 @@
 //! | [`release`] | the supported releases and how their behaviour differs |
 //! | [`options`] | the broker and topic settings |
 //! | [`startup`] | the broker's startup procedures |
+//! | `known_lines` | the meaning of the broker's log lines and exceptions |
 //! | [`contents`] | browsing batches, records and index entries |
 //! | [`open`] | recognising and validating a log directory in the input files |
 //! | [`analysis`] | running a startup and analysing its result |
@@ -31,6 +32,7 @@ pub mod consumer_offsets;
 pub mod contents;
 pub mod format;
 mod ids;
+mod known_lines;
 pub mod open;
 pub mod options;
 pub mod release;
@@ -168,6 +170,10 @@ impl broker::Broker for Kafka {
 
     fn own_log(&self) -> &'static str {
         startup::server_log::NAME
+    }
+
+    fn log_catalog(&self) -> Option<crate::recovery::server_log::LogCatalog> {
+        Some(known_lines::catalog())
     }
 
     fn recovery_log_markers(&self) -> Option<&'static RecoveryLogMarkers> {

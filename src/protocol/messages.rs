@@ -150,6 +150,9 @@ pub struct StoreSummary {
     /// The description of the capsule (a saved analysis) that was opened, or `None` if the input is an ordinary store.
     #[serde(default)]
     pub capsule: Option<CapsuleSummary>,
+    /// The explanation of the broker's logs, if the input has logs but no store.
+    #[serde(default)]
+    pub explained_log: Option<crate::recovery::server_log::explain::LogExplanation>,
 }
 
 /// What the page shows about an opened capsule (a saved analysis).

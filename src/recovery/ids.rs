@@ -67,6 +67,7 @@ pub(crate) const NAMES_UNREADABLE: &str = "names-unreadable";
 pub(crate) const NOT_A_STORE: &str = "not-a-store";
 pub(crate) const NOT_FORMATTED: &str = "not-formatted";
 pub(crate) const NOT_LISTED: &str = "not-listed";
+pub(crate) const ONLY_A_LOG: &str = "only-a-log";
 pub(crate) const OWNERS_MIXED: &str = "owners-mixed";
 pub const OWNERS_UNKNOWN: &str = "owners-unknown";
 pub(crate) const OWNERS_UNSAVED: &str = "owners-unsaved";

@@ -10,6 +10,7 @@
 //! | [`release`] | the supported releases and how their behaviour differs |
 //! | [`options`] | the broker's settings |
 //! | [`startup`] | the simulation of the broker's startup procedures |
+//! | `known_lines` | the meaning of the broker's log lines and exceptions |
 //! | [`contents`] | browsing and searching the data in a store |
 //! | [`open`] | assembling a store from the input files |
 //! | [`analysis`] | analysis of the result: losses, hazards and byte totals |
@@ -37,6 +38,7 @@ mod delay_offsets;
 mod early_delivery;
 pub mod format;
 mod ids;
+mod known_lines;
 mod offset_resets;
 pub mod open;
 pub mod options;
@@ -163,6 +165,10 @@ impl broker::Broker for RocketMq {
 
     fn missing(&self, store: &Store) -> Vec<StorePath> {
         open::parts::paths_omitted_from_input(store)
+    }
+
+    fn log_catalog(&self) -> Option<crate::recovery::server_log::LogCatalog> {
+        Some(known_lines::catalog())
     }
 
     fn recovery_log_markers(&self) -> Option<&'static RecoveryLogMarkers> {

@@ -18,6 +18,7 @@
 //! | [`navigation`] | Routes, sections, the command palette and the crash lab. |
 //! | [`summary`] | The summary of a result: action, cause, fix and numbers. |
 //! | [`advice`] | The summary as one paragraph. |
+//! | [`explained_log`] | The explanation of a log without its store. |
 //! | [`text`] | An outcome as lines of text for the command line. |
 
 pub mod advice;
@@ -25,6 +26,7 @@ pub mod browse;
 pub mod common;
 pub mod compare;
 pub mod diagram;
+pub mod explained_log;
 #[cfg(test)]
 pub(crate) mod fixture;
 pub mod layout;

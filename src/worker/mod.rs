@@ -276,6 +276,7 @@ impl<H: Host> RequestHandler<H> {
                 stores: opened.stores.clone(),
                 conf: opened.conf.clone(),
                 lesson: opened.lesson.clone(),
+                explained_log: opened.explained_log.clone(),
                 capsule: opened.capsule.as_ref().map(|about| CapsuleSummary {
                     is_whole: about.includes_all_store_bytes(),
                     with_names: about.with_names,

@@ -4,6 +4,7 @@
 mod advice;
 #[cfg(unix)]
 mod basis;
+mod explain;
 #[cfg(unix)]
 mod export;
 #[cfg(unix)]

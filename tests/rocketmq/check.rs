@@ -511,6 +511,7 @@ fn every_kind_of_finding_has_a_test() {
                 "not-formatted",
                 "recovery-interrupted",
                 "offsets-reused",
+                "only-a-log",
                 "owners-mixed",
                 "owners-unknown",
                 "owners-unsaved",

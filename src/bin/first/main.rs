@@ -72,7 +72,13 @@ impl Component for LandingPage {
             _listeners: drag_drop::listen_for_drops(
                 &ctx.props().root,
                 &link.callback(Msg::Dragged),
-            ),
+            )
+            .into_iter()
+            .chain(landing::paste::listen_for_pastes(
+                &ctx.props().root,
+                link.callback(Msg::FilesPicked),
+            ))
+            .collect(),
         }
     }
 

@@ -22,6 +22,7 @@ pub enum Command {
     Compare,
     Export,
     Replicas,
+    Explain,
 }
 
 /// The syntax and the help of one subcommand.
@@ -50,7 +51,7 @@ pub const STORE_OPTIONS: [&str; 8] = [
     "store", "broker", "conf", "set", "settings", "replicas", "user", "at",
 ];
 
-pub const COMMANDS: [CommandSpec; 13] = [
+pub const COMMANDS: [CommandSpec; 14] = [
     CommandSpec {
         command: Command::Recover,
         name: "recover",
@@ -64,6 +65,20 @@ Examples:
 
 Exit status: 0 the broker starts and loses nothing; 1 it starts, but something is truncated, lost or
 needs attention; 2 it does not start; 3 the store could not be read, or the arguments are wrong.",
+    },
+    CommandSpec {
+        command: Command::Explain,
+        name: "explain",
+        about: "Say what a broker's log or stack trace means, and which files to bring",
+        paths: "FILE...",
+        options: &["json", "language", "output"],
+        details: "\
+Examples:
+  storescope explain logs/server.log
+  kubectl logs --previous kafka-0 | storescope explain -
+
+Exit status: 0 nothing needs attention; 1 something does, or an error is unknown; 3 the text is not
+a broker's log, or the arguments are wrong.",
     },
     CommandSpec {
         command: Command::Plan,
@@ -389,10 +404,13 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 33] = [
 
 const PATH_HELP: &str = "A RocketMQ store, a Kafka log directory, an archive of one, or a capsule";
 
+const LOG_HELP: &str = "A log, a folder or archive of logs, or - for standard input";
+
 const EXAMPLES: &str = "\
 Start here:
   storescope recover PATH    what the next startup will do, and what to do about it
   storescope open PATH       the same in a browser
+  storescope explain FILE    what a broker's log means, if you have no store at hand
 
 PATH is a RocketMQ store, a Kafka log directory, an archive of one, or a capsule.
 Only `repair --in-place` and `repair --revert` change it.
@@ -419,15 +437,23 @@ pub fn build_cli() -> clap::Command {
 
 fn build_subcommand(spec: &CommandSpec) -> clap::Command {
     let usage = spec.paths;
+    let (name, help, others_help) = match spec.command {
+        Command::Explain => ("FILE", LOG_HELP, "Another log of the same broker"),
+        _ => (
+            "PATH",
+            PATH_HELP,
+            "Another directory of the same broker, or another node",
+        ),
+    };
     let path = Arg::new("path")
-        .value_name("PATH")
-        .help(PATH_HELP)
+        .value_name(name)
+        .help(help)
         .value_parser(value_parser!(PathBuf))
         .required(spec.command != Command::Open);
     // Further paths are a separate argument, so that options may come between the first path and the others.
     let others = Arg::new("others")
-        .value_name("PATH")
-        .help("Another directory of the same broker, or another node")
+        .value_name(name)
+        .help(others_help)
         .value_parser(value_parser!(PathBuf))
         .action(ArgAction::Append);
     let options = OPTIONS.iter().map(|(name, value, help)| {

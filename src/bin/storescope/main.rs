@@ -78,6 +78,7 @@ fn run_command(mut args: Args) -> ExitCode {
         Command::Compare => commands::compare::run,
         // `open` does not need an opened store here, because its child processes read the store when the browser asks.
         Command::Open => return run_open_command(&args),
+        Command::Explain => return commands::explain::run(&args),
         Command::Repair => return commands::repair::run(args),
         Command::Replicas => return commands::replicas::run(&args),
     };

@@ -14,6 +14,7 @@ pub fn group_into_stores(
     let apart = || paths.iter().map(|path| vec![path.clone()]).collect();
     match (command, paths.len()) {
         (_, ..=1) | (Command::Replicas, _) => Ok(apart()),
+        (Command::Explain, _) => Ok(vec![paths.to_vec()]),
         (Command::Compare, 2) if !has_second_startup => Ok(apart()),
         (Command::Plan | Command::Repair | Command::Open, _) => Ok(group_by_broker(paths)),
         (Command::Compare | Command::Offsets, _) => match group_by_broker(paths) {

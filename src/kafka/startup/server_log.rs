@@ -282,6 +282,24 @@ pub(crate) static LOADING_FAILED: ServerLogLineTemplates = rows! {
     Error R4_4_0 "There was an error in one of the threads during logs loading";
 };
 
+/// Returns the templates of the lines that the broker logs when `rule` applies, in all releases.
+pub(crate) fn templates_of_rule(rule: &Rule) -> Vec<&'static str> {
+    let events = LINES_BY_RULE.iter().filter(|(of, _)| of.id == rule.id);
+    events.flat_map(|(_, event)| event.templates()).collect()
+}
+
+/// Returns the templates by which an excerpt of a startup can be recognised.
+pub(crate) fn all_templates() -> Vec<&'static str> {
+    let others = [
+        &INDEX_MISSING,
+        &UNFLUSHED,
+        &PRODUCERS_LOADED,
+        &LOADING_FAILED,
+    ];
+    let events = LINES_BY_RULE.iter().map(|(_, event)| event).chain(others);
+    events.flat_map(|event| event.templates()).collect()
+}
+
 impl StartupContext<'_> {
     /// Adds a simulated `server.log` line to the recovery step that was recorded last.
     pub(crate) fn log_line_to_previous_step(

@@ -37,7 +37,7 @@ pub(super) fn parse_log_line(line: &str) -> ParsedLine {
     })
 }
 
-fn strip_ansi_colours(line: &str) -> String {
+pub(super) fn strip_ansi_colours(line: &str) -> String {
     let mut parts = line.split("\x1b[");
     let first = parts.next();
     let rest = parts.map(|part| part.split_once('m').map_or(part, |(_, text)| text));
@@ -63,7 +63,7 @@ fn parse_json_line(line: &str) -> Option<ParsedLine> {
 }
 
 /// Returns the text before and after the first word that is a level.
-fn split_at_level(line: &str) -> Option<(&str, &str)> {
+pub(super) fn split_at_level(line: &str) -> Option<(&str, &str)> {
     let mut start = 0usize;
     for word in line.split_inclusive(char::is_whitespace) {
         let end = start.saturating_add(word.len());

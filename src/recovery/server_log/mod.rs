@@ -6,19 +6,28 @@
 //!
 //! | module | responsibility |
 //! |---|---|
+//! | `catalog` | Links a broker's log lines to its rules, findings and texts. |
 //! | `compare` | Compares a real log with the simulated startup, line by line. |
+//! | `entries` | Groups lines into entries with their stack traces. |
+//! | [`explain`] | Explains a log without its store. |
 //! | `interrupted` | Finds recoveries that were stopped before they finished. |
 //! | `layout` | Extracts the message from a line, without its time, level and prefixes. |
+//! | `search` | Finds a template anywhere in an entry. |
 //! | `template` | Matches a message against a template. |
 //!
 //! In a template, `{name}` is a value, `$STORE` is the store's directory, `#` is a number that depends on the machine or the time, and `*`
 //! is any sequence of words.
 
+pub(crate) mod catalog;
 mod compare;
+mod entries;
+pub mod explain;
 mod interrupted;
 mod layout;
+mod search;
 mod template;
 
+pub use catalog::LogCatalog;
 pub use compare::{
     LineMatch, MatchedLine, PastEventLogPattern, ServerLogCheck, compare_server_log,
 };
@@ -45,6 +54,13 @@ pub struct LogTemplate<R> {
     pub since: R,
     pub until: Option<R>,
     pub text: &'static str,
+}
+
+impl<R> LogEvent<R> {
+    /// Returns the event's templates in all releases.
+    pub(crate) fn templates(&self) -> impl Iterator<Item = &'static str> {
+        self.rows.iter().map(|row| row.text)
+    }
 }
 
 impl<R: Copy + PartialOrd> LogEvent<R> {

@@ -329,6 +329,10 @@ pub fn discards_intact_messages(outcome: &Outcome) -> bool {
 /// Says what to do when there is no repair plan to follow. The text never advises starting the broker, because that is only known to be
 /// safe after the repair plans have been assessed.
 pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sentence {
+    let mut findings = outcome.findings.iter();
+    if findings.any(|finding| finding.id == crate::recovery::ids::ONLY_A_LOG) {
+        return language.sentence("next.only-a-log", &Facts::new());
+    }
     let missing = restore_advice(outcome, language);
     if let (Some(restore), EndKind::Started | EndKind::Hangs) = (missing, outcome.end.kind) {
         return restore;

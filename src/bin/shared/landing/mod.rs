@@ -9,6 +9,7 @@ pub mod drag_drop;
 pub mod fetch;
 pub mod handoff;
 pub mod icons;
+pub mod paste;
 pub mod picker;
 pub mod preferences;
 pub mod samples;
@@ -88,6 +89,7 @@ pub fn render_landing_page(
                         }
                         <span class="quiet">{ text("drop.or") }</span>
                         { picker::render_file_pickers(language, on_files) }
+                        { paste::render_paste_box(language, on_files) }
                         <span class="quiet">{ text("drop.privacy") }</span>
                     </section>
                 </div>

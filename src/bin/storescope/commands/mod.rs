@@ -4,6 +4,7 @@ pub mod capsule;
 pub mod check;
 pub mod compare;
 pub mod dump;
+pub mod explain;
 pub mod export;
 pub mod losses;
 pub mod offsets;

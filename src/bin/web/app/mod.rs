@@ -218,6 +218,10 @@ impl Component for App {
             .chain(history::on_history_change(
                 link.callback(AppMsg::HistoryChanged),
             ))
+            .chain(landing::paste::listen_for_pastes(
+                &ctx.props().root,
+                link.callback(AppMsg::FilesPicked),
+            ))
             .chain(takeover::listen_for_landing_page_files(
                 link.callback(AppMsg::FilesPicked),
             ))
@@ -420,12 +424,19 @@ impl App {
                     samples, picture, awaited, language, &on_files, &on_sample,
                 )
             }
-            Screen::NoStore(found) => views::shell::no_store::render_no_store_screen(
-                found,
-                &self.file_actions(ctx),
-                language,
-                link,
-            ),
+            Screen::NoStore(found) => {
+                let samples = self.samples.as_deref().unwrap_or_default();
+                let explained =
+                    views::shell::explained_log::render_log_screen(found, samples, language, link);
+                explained.unwrap_or_else(|| {
+                    views::shell::no_store::render_no_store_screen(
+                        found,
+                        &self.file_actions(ctx),
+                        language,
+                        link,
+                    )
+                })
+            }
             Screen::Failed(failure) => {
                 views::widgets::failure::render_failure_screen(failure, language, link)
             }

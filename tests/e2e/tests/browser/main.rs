@@ -18,6 +18,7 @@ mod consumer_offsets;
 mod designs;
 mod drops;
 mod edited;
+mod explain;
 mod firefox;
 mod first_screen;
 mod instrument;

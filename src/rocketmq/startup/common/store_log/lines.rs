@@ -41,7 +41,6 @@ macro_rules! lines {
                 text: $text,
             }),+],
         };)*
-        #[cfg(test)]
         pub static ALL: &[(&str, &BrokerLogStatement)] = &[$((stringify!($name), &$name)),*];
     };
 }

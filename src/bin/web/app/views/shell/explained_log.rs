@@ -1,0 +1,95 @@
+//! The screen for a log without its store. It explains the lines, and asks for the store.
+
+use crate::app::state::InputWithoutStore;
+use crate::app::views::sentence::render_sentence;
+use crate::app::{App, AppMsg};
+use crate::landing::paste::{PASTED_FILE, render_paste_box};
+use crate::landing::picker::render_file_pickers;
+use crate::landing::samples::Sample;
+use storescope::facts;
+use storescope::language::Language;
+use storescope::recovery::Severity;
+use storescope::recovery::server_log::explain::{ExplainedLine, LogExplanation};
+use storescope::view_model::explained_log;
+use yew::html::Scope;
+use yew::prelude::*;
+
+/// Renders the screen, or returns `None` if the input is neither a log nor pasted text.
+pub fn render_log_screen(
+    input: &InputWithoutStore,
+    samples: &[Sample],
+    language: Language,
+    link: &Scope<App>,
+) -> Option<Html> {
+    let log = input.opened.explained_log.as_ref();
+    let is_pasted = matches!(input.files.as_slice(), [(name, _)] if name == PASTED_FILE);
+    if log.is_none() && !is_pasted {
+        return None;
+    }
+    let on_files = link.callback(AppMsg::FilesPicked);
+    let needs = log.map(|log| log.needs.join(", ")).unwrap_or_default();
+    Some(html! {
+        <main id="explained" class="explained">
+            <section class="card work" role="status">
+                if let Some(log) = log {
+                    { render_lines(log, samples, language) }
+                } else {
+                    <p class="problem">{ language.text("explain.not-a-log.page") }</p>
+                }
+            </section>
+            <section id="log-next" class="drop">
+                <b>{ language.text("drop.here") }</b>
+                if log.is_some() { <p>{ language.text("explain.next.page") }</p> }
+                if !needs.is_empty() {
+                    <p id="log-needs">{ render_sentence(&language.sentence("explain.needs", &facts! { paths = needs })) }</p>
+                }
+                { render_file_pickers(language, &on_files) }
+                { render_paste_box(language, &on_files) }
+                <button onclick={link.callback(|_| AppMsg::StartOver)}>{ language.text("action.start-over") }</button>
+            </section>
+        </main>
+    })
+}
+
+fn render_lines(log: &LogExplanation, samples: &[Sample], language: Language) -> Html {
+    let events = explained_log::by_importance(log).into_iter();
+    let limits = explained_log::limits(log, language);
+    html! {
+        <>
+            <h1>{ explained_log::headline(log, language).to_string() }</h1>
+            <ul class="log-events">{ for events.map(|event| render_event(event, samples, language)) }</ul>
+            { for limits.iter().map(|limit| html! { <p class="quiet">{ render_sentence(limit) }</p> }) }
+        </>
+    }
+}
+
+fn render_event(event: &ExplainedLine, samples: &[Sample], language: Language) -> Html {
+    let class = match event.severity {
+        Severity::Error => "error",
+        Severity::Warning => "warning",
+        Severity::Info => "info",
+    };
+    let mut samples = samples.iter();
+    let sample = samples.find(|sample| Some(&sample.id) == event.sample.as_ref());
+    // The example opens in a new tab, so that the explanation and its list of files stay.
+    let example = sample.map(|sample| {
+        let lesson = sample
+            .lesson
+            .as_ref()
+            .map(|title| title.in_language(language));
+        let title = lesson.or_else(|| language.find(&format!("sample.{}.title", sample.id)));
+        let text = language.plain(
+            "explain.sample",
+            &facts! { title = title.unwrap_or(&sample.id).to_owned() },
+        );
+        html! { <a href={format!("#{}", sample.url_fragment())} target="_blank">{ text }</a> }
+    });
+    html! {
+        <li {class} data-id={event.id.clone()}>
+            <b>{ explained_log::label(event, language) }</b>
+            <samp>{ &event.quote }</samp>
+            <p>{ render_sentence(&explained_log::meaning(event, language)) }</p>
+            { example }
+        </li>
+    }
+}

@@ -1,0 +1,138 @@
+//! Reads the logs among the input files, detects which broker wrote them, and explains them.
+
+use super::{Brokers, OpenedStore, archives, server_log};
+use crate::broker::RecoveryOptions;
+use crate::decode::num::u64_of;
+use crate::facts;
+use crate::recovery::server_log::explain::{self, LogExplanation, LogText};
+use crate::recovery::{Fact, Finding, Progress, Severity, ids};
+use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
+
+/// In an input with more files, only those that are named like logs are read.
+const MAX_FILES_OF_ANY_NAME: usize = 8;
+const CHUNK_BYTES: u64 = 1 << 20;
+
+/// The result of looking for a broker's logs in the input.
+pub struct ExplainedInput {
+    /// `None` if no file is a broker's log.
+    pub explanation: Option<LogExplanation>,
+    /// The files that were read, but are not logs of that broker.
+    pub ignored: Vec<String>,
+    /// Problems with archives and compressed files.
+    pub findings: Vec<Finding>,
+}
+
+impl Brokers {
+    /// Explains the logs in the input, which may be compressed or in archives. Of the options,
+    /// only the broker counts.
+    pub fn explain_logs(
+        self,
+        input: Store,
+        options: &RecoveryOptions,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<ExplainedInput, ReadError> {
+        let find_stores = |store: &Store| self.store_folders(store);
+        let (input, findings) = archives::expand_archives(input, &find_stores, &mut |bytes, of| {
+            progress(Progress { bytes, of });
+        });
+        self.explain_files(&input, options, findings)
+    }
+
+    /// Adds the explanation of the logs to an input that has no store, with a finding that says so.
+    pub(super) fn explain_lone_log(self, opened: &mut OpenedStore) {
+        let mut findings = opened.findings.iter();
+        let Some(index) = findings.position(|finding| finding.id == ids::NOT_A_STORE) else {
+            return;
+        };
+        match self.explain_files(&opened.store, &RecoveryOptions::default(), Vec::new()) {
+            Ok(explained) => opened.explained_log = explained.explanation,
+            Err(error) => opened.store.note_unlisted(StorePath::new(""), error),
+        }
+        if let Some(log) = &opened.explained_log {
+            let facts = facts! { broker = Fact::word(log.broker.clone()) };
+            let finding = Finding::new(ids::ONLY_A_LOG, Severity::Error, None, facts);
+            opened.findings.insert(index, finding);
+        }
+    }
+
+    /// Like [`Self::explain_logs`], for an input whose archives have been expanded.
+    fn explain_files(
+        self,
+        input: &Store,
+        options: &RecoveryOptions,
+        mut findings: Vec<Finding>,
+    ) -> Result<ExplainedInput, ReadError> {
+        let mut logs = Vec::new();
+        let is_small = input.len() <= MAX_FILES_OF_ANY_NAME;
+        for (path, file) in input.files().filter(|(path, _)| may_be_log(path, is_small)) {
+            if let Some(file) = server_log::decompress_if_gzip(path, file, &mut findings) {
+                logs.push(read_log(path, &*file).map_err(|error| error.in_file(path.as_str()))?);
+            }
+        }
+        let family = options
+            .release
+            .as_deref()
+            .and_then(|name| name.split_once('-'));
+        let catalogs = self.0.iter().filter_map(|broker| {
+            let name = broker.family().name;
+            if family.is_some_and(|(family, _)| !family.eq_ignore_ascii_case(name)) {
+                return None;
+            }
+            let catalog = broker.log_catalog()?;
+            let scores = logs
+                .iter()
+                .map(|log| explain::resemblance(&catalog, &log.text));
+            let scores: Vec<usize> = scores.collect();
+            Some((name, catalog, scores))
+        });
+        let best = catalogs.max_by_key(|(.., scores)| scores.iter().copied().max());
+        let (mut own, mut ignored) = (Vec::new(), Vec::new());
+        for (index, log) in logs.into_iter().enumerate() {
+            match best.as_ref().and_then(|(.., scores)| scores.get(index)) {
+                Some(1..) => own.push(log),
+                _ => ignored.push(log.name),
+            }
+        }
+        let best = best.filter(|_| !own.is_empty());
+        Ok(ExplainedInput {
+            explanation: best.map(|(name, catalog, _)| explain::explain(name, &catalog, &own)),
+            ignored,
+            findings,
+        })
+    }
+}
+
+/// Excludes a store's data files, settings and reports, which can contain the texts of a log.
+fn may_be_log(path: &StorePath, is_any_name_allowed: bool) -> bool {
+    let name = path.name();
+    let is_named_log = [".log", ".out", ".txt"]
+        .iter()
+        .any(|part| name.contains(part));
+    let is_other = [".properties", ".conf", ".html", ".md"]
+        .iter()
+        .any(|ending| name.ends_with(ending));
+    !name.starts_with("000") && !is_other && (is_named_log || is_any_name_allowed)
+}
+
+/// Reads the end of a log. The lines before it are only counted, so that line numbers are right.
+fn read_log(path: &StorePath, file: &dyn ReadAt) -> Result<LogText, ReadError> {
+    let size = file.size();
+    let start = size
+        .saturating_sub(server_log::MAX_BYTES)
+        .next_multiple_of(2);
+    let (mut first_line, mut at) = (1u64, 0);
+    while at < start {
+        let end = at.saturating_add(CHUNK_BYTES).min(start);
+        let chunk = read_range(file, at..end)?;
+        let breaks = chunk.iter().filter(|byte| **byte == b'\n').count();
+        first_line = first_line.saturating_add(u64_of(breaks));
+        at = end;
+    }
+    let head = read_range(file, 0..size.min(3))?;
+    let tail = read_range(file, start..size)?;
+    Ok(LogText {
+        name: path.as_str().to_owned(),
+        first_line,
+        text: crate::decode::text::decode_text_file_tail(&head, &tail),
+    })
+}

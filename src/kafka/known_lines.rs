@@ -1,0 +1,394 @@
+//! Links the lines of `server.log` and the exceptions of a failed startup to rules and findings.
+//!
+//! The wording of a line that the simulation prints comes from its own table. Only the exceptions
+//! and the lines from outside log recovery are spelled out here.
+
+use super::startup::server_log::{self, templates_of_rule};
+use super::{ids, rules};
+use crate::recovery::finding::MIXED_OWNERS;
+use crate::recovery::server_log::catalog::Impact::{Context, Fails, Harmless, Harms, Symptom};
+use crate::recovery::server_log::catalog::{Impact, KnownLine, LogCatalog, OTHER, UNKNOWN};
+use crate::recovery::{self, Rule};
+
+const CONF: &[&str] = &["server.properties"];
+const IDS: &[&str] = &["meta.properties", "server.properties"];
+const METADATA: &[&str] = &["__cluster_metadata-0", "meta.properties"];
+const CHECKPOINTS: &[&str] = &[
+    "recovery-point-offset-checkpoint",
+    "replication-offset-checkpoint",
+    "log-start-offset-checkpoint",
+    "meta.properties",
+];
+
+pub(super) fn catalog() -> LogCatalog {
+    let groups = [
+        host(),
+        settings(),
+        identity(),
+        state_files(),
+        batches(),
+        loading(),
+        rest(),
+    ];
+    LogCatalog {
+        signatures: &[
+            "kafka.server.",
+            "kafka.log.",
+            "kafka.Kafka",
+            "kafka.cluster.",
+            "kafka.controller.",
+            "kafka.coordinator.",
+            "kafka.network.",
+            "kafka.raft.",
+            "kafka.storage.",
+            "kafka.metadata.",
+            "kafka.image.",
+            "[RaftManager id=",
+            "KafkaStorageException",
+            "InconsistentClusterIdException",
+            "Exiting Kafka",
+            "Shutdown broker because",
+            "meta.properties",
+        ],
+        simulated: server_log::all_templates(),
+        main_method: "kafka.Kafka.main",
+        begins: &["Loading logs"],
+        succeeds: &["Kafka Server started", "] started (kafka.server."],
+        path_in_store,
+        essentials: &[
+            "meta.properties",
+            "recovery-point-offset-checkpoint",
+            "replication-offset-checkpoint",
+            "log-start-offset-checkpoint",
+            "server.properties",
+        ],
+        lines: groups.into_iter().flatten().collect(),
+    }
+}
+
+/// Only a file's name shows its depth, because a log directory can be named like a partition.
+fn path_in_store(path: &str) -> Option<&str> {
+    let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
+    let starts = |prefixes: &[&str]| prefixes.iter().any(|prefix| name.starts_with(prefix));
+    if starts(&["00", "leader-epoch-", "partition.metadata", "quorum-state"]) {
+        let parent = folder.rsplit_once('/').map_or("", |(parent, _)| parent);
+        return Some(path.get(parent.len()..)?.trim_start_matches('/'));
+    }
+    let is_top_level = name.contains("-offset-checkpoint")
+        || starts(&[
+            "meta.properties",
+            "bootstrap.checkpoint",
+            ".lock",
+            ".kafka_",
+        ]);
+    is_top_level.then_some(name)
+}
+
+/// Creates the line that the simulation prints when `rule` applies.
+fn logged_by(rule: &'static Rule, impact: Impact) -> KnownLine {
+    KnownLine::of_rule(rule, impact).matching(&templates_of_rule(rule))
+}
+
+/// Permissions, locks, disk space and Windows.
+fn host() -> Vec<KnownLine> {
+    let windows = || KnownLine::new(ids::K_WINDOWS, Fails).text("k-windows");
+    vec![
+        windows().matching(&[
+            "FileSystemException: {path} && because it is being used by another process",
+            "FileSystemException: {path} && 另一个程序正在使用此文件",
+            "a file with a user-mapped section open",
+            "AccessDeniedException: {path} -> && WindowsFileCopy.move(",
+        ]),
+        KnownLine::new(MIXED_OWNERS, Fails)
+            .text("permission")
+            .matching(&[
+                "Exception: {path} (Permission denied)",
+                "Exception: {path} (权限不够)",
+                "AccessDeniedException: {path}",
+                "FileSystemException: {path}: Operation not permitted",
+                "Could not read file {path}",
+                "IOException: {path} is not a readable log directory",
+            ]),
+        KnownLine::new(recovery::ids::STORE_READ_ONLY, Fails)
+            .text("read-only")
+            .matching(&["Read-only file system"]),
+        KnownLine::new(ids::K_NO_SPACE, Fails)
+            .text("disk-full")
+            .matching(&["No space left on device", "not enough space on the disk"]),
+        KnownLine::new("k-lock-held", Fails)
+            .text("lock")
+            .matching(&["Failed to acquire lock on file .lock"])
+            .needs(&[".lock"]),
+    ]
+}
+
+fn settings() -> Vec<KnownLine> {
+    vec![
+        KnownLine::new(recovery::ids::SETTING_ESCAPE, Fails)
+            .text("setting-escape")
+            .matching(&["Malformed /uxxxx encoding"])
+            .needs(CONF),
+        KnownLine::new(recovery::ids::SETTING_INVALID, Fails)
+            .text("setting-value")
+            .text("setting-invalid")
+            .matching(&[
+                "ConfigException: Invalid value {value} for configuration {key}:",
+                "ConfigException: Invalid configuration value for {key}",
+            ])
+            .needs(CONF),
+        KnownLine::new(ids::K_VOTERS_CHANGED, Fails)
+            .text("k-voters")
+            .matching(&["Configured voter set: * is different from"])
+            .needs(&["__cluster_metadata-0", "server.properties"]),
+        KnownLine::new(recovery::ids::SETTING_UNMET, Fails)
+            .text("setting-unmet")
+            .matching(&[
+                "Exception: && KafkaConfig.validateValues(",
+                "Exception: && KafkaConfig.<init>(",
+                "ConfigException: Missing required configuration",
+                "ClassNotFoundException: kafka.security.auth",
+                "NoClassDefFoundError && AclAuthorizer",
+            ])
+            .needs(CONF),
+    ]
+}
+
+/// `meta.properties` and `bootstrap.checkpoint`.
+fn identity() -> Vec<KnownLine> {
+    let mismatch = |id, wordings: &[&str]| {
+        let line = KnownLine::new(id, Fails).text(id);
+        line.matching(wordings).needs(IDS)
+    };
+    vec![
+        mismatch(
+            ids::K_IDS_NODE,
+            &[
+                "Stored node id * doesn't match previous node id",
+                "doesn't match stored node.id",
+                "doesn't match stored broker.id",
+            ],
+        ),
+        mismatch(
+            ids::K_OTHER_CLUSTER,
+            &["Invalid cluster.id in:", "doesn't match stored clusterId"],
+        ),
+        mismatch(
+            ids::K_IDS_UNREADABLE,
+            &[
+                "Error: * ID not found in",
+                "id was not specified in",
+                "Invalid meta.properties version",
+                "Exception: && MetaPropertiesEnsemble$Loader.load(",
+            ],
+        ),
+        KnownLine::new(ids::K_IDS_MISSING, Fails)
+            .text("k-ids-missing")
+            .matching(&[
+                "No `meta.properties` found in",
+                "No readable meta.properties files found",
+            ])
+            // The same exception follows a file that exists but cannot be read.
+            .when(|line| {
+                !line.seen.contains(MIXED_OWNERS) && !line.seen.contains(ids::K_IDS_UNREADABLE)
+            })
+            .needs(IDS),
+        KnownLine::new(ids::K_PARTITION_TWICE, Fails)
+            .text("k-partition-twice")
+            .matching(&["Duplicate log directories for {partition} are found"]),
+        KnownLine::new(ids::K_METADATA_VERSION, Fails)
+            .text("k-metadata-version")
+            .matching(&["No MetadataVersion with * level {level} && FeatureLevelRecord"])
+            .needs(METADATA),
+        KnownLine::new(ids::K_BOOTSTRAP_NO_LEVEL, Fails)
+            .text("k-bootstrap")
+            .matching(&["No FeatureLevelRecord for metadata.version was found"])
+            .needs(&["bootstrap.checkpoint"]),
+        KnownLine::new(ids::K_BOOTSTRAP_LEVEL, Fails)
+            .text("k-metadata-version")
+            .matching(&["No MetadataVersion with * level {level} && .bootstrap.Bootstrap"])
+            .needs(&["bootstrap.checkpoint"]),
+        KnownLine::new(ids::K_BOOTSTRAP_DAMAGED, Fails)
+            .text("k-bootstrap")
+            .matching(&[
+                "Exception && BootstrapDirectory.read",
+                "Unable to read bootstrap metadata from",
+            ])
+            .needs(&["bootstrap.checkpoint"]),
+    ]
+}
+
+/// Checkpoints and the files of the metadata log.
+fn state_files() -> Vec<KnownLine> {
+    let checkpoint = |line: KnownLine, name| {
+        line.matching(&[
+            "Error while reading checkpoint file {path}",
+            "Malformed line in checkpoint file [{path}]",
+            "Malformed line in checkpoint file ({path})",
+        ])
+        .and(name)
+    };
+    let finding = |id| KnownLine::new(id, Fails).text("k-checkpoint");
+    let rule = |rule| KnownLine::of_rule(rule, Fails);
+    vec![
+        checkpoint(
+            finding(ids::K_HIGH_WATERMARKS_CORRUPT),
+            "/replication-offset-",
+        ),
+        checkpoint(finding(ids::K_CLEANER_OFFSETS_CORRUPT), "/cleaner-offset-"),
+        checkpoint(rule(&rules::EPOCHS_UNREADABLE), "/leader-epoch-"),
+        checkpoint(rule(&rules::CHECKPOINT_UNREADABLE), "-offset-checkpoint")
+            .sample("kafka-partitions"),
+        logged_by(&rules::CHECKPOINT_RESET, Harms).needs(CHECKPOINTS),
+        logged_by(&rules::METADATA_UNREADABLE, Fails).matching(&[
+            "Exception: && PartitionMetadataFile.read(",
+            "Exception: && PartitionMetadataReadBuffer.read(",
+        ]),
+        rule(&rules::RAFT_QUORUM_UNREADABLE)
+            .matching(&[
+                "Error while reading the Quorum status from the file",
+                "Exception && StateStore.readStateFromFile(",
+            ])
+            .needs(METADATA),
+        rule(&rules::RAFT_NO_SNAPSHOT)
+            .matching(&["Inconsistent snapshot state: there must be a snapshot"])
+            .needs(METADATA),
+        rule(&rules::RAFT_TOPIC_ID)
+            .matching(&["InconsistentTopicIdException && __cluster_metadata-0"])
+            .needs(METADATA),
+        rule(&rules::RAFT_SNAPSHOT_CORRUPT)
+            .matching(&["CorruptRecordException && .maybeLoadSnapshot("])
+            .needs(METADATA),
+    ]
+}
+
+/// Invalid batches, and the truncation that follows.
+fn batches() -> Vec<KnownLine> {
+    let invalid = |rule: &'static Rule, reason: &str| {
+        KnownLine::of_rule(rule, Harms)
+            .text("k-invalid")
+            .matching(&templates_of_rule(&rules::CHECK_SIZE))
+            .matching(&["CorruptRecordException && LogSegment.recover("])
+            .and(reason)
+            .needs(CHECKPOINTS)
+    };
+    let truncated = |rule: &'static Rule| {
+        KnownLine::of_rule(rule, Harms)
+            .text("k-truncated")
+            .matching(&templates_of_rule(&rules::LOG_TRUNCATED))
+            .needs(CHECKPOINTS)
+    };
+    vec![
+        invalid(&rules::CHECK_CRC32, "Message is corrupt (stored crc"),
+        invalid(&rules::CHECK_CRC32, "LegacyRecord.ensureValid("),
+        invalid(&rules::CHECK_CRC32C, "is corrupt (stored crc").sample("13-kafka-later-segments"),
+        invalid(&rules::CHECK_OVERHEAD, "Record batch is corrupt (the size"),
+        invalid(&rules::CHECK_SIZE, "than * minimum record overhead"),
+        invalid(&rules::CHECK_SIZE, "than minimum record overhead"),
+        invalid(&rules::CHECK_LARGEST, "exceeds the largest allowable"),
+        invalid(&rules::SEGMENT_CUT, "Found invalid messages"),
+        KnownLine::new(rules::WALK_FROM.id, Context).simulated(&server_log::UNFLUSHED),
+        // An incomplete batch is the only damage that the broker truncates without naming it.
+        truncated(&rules::CHECK_TORN)
+            .when(|line| line.previous == Some(rules::WALK_FROM.id))
+            .sample("kafka-torn-tail"),
+        truncated(&rules::LOG_TRUNCATED)
+            .when(|line| line.previous.is_none())
+            .text("k-perhaps-torn")
+            .sample("kafka-torn-tail"),
+        truncated(&rules::LOG_TRUNCATED),
+        logged_by(&rules::SEGMENT_EMPTIED, Harms).needs(CHECKPOINTS),
+        logged_by(&rules::LOG_START_BEYOND, Harms).needs(CHECKPOINTS),
+        KnownLine::of_rule(&rules::LATER_DELETED, Harms)
+            .matching(&["Deleting segments as part of log recovery"])
+            .sample("13-kafka-later-segments"),
+    ]
+}
+
+/// Exceptions that end the loading of a partition, and files that recovery replaces.
+fn loading() -> Vec<KnownLine> {
+    let thrown = |rule, wordings: &[&str]| KnownLine::of_rule(rule, Fails).matching(wordings);
+    vec![
+        thrown(&rules::DIR_NAME, &["'{partition}' is not in the form of"]),
+        thrown(
+            &rules::FILE_NAME,
+            &["NumberFormatException && .offsetFromFile"],
+        ),
+        thrown(
+            &rules::CORRUPT_UNCAUGHT,
+            &[
+                "CorruptRecordException: * in file {path} && during logs loading",
+                "CorruptRecordException: * in file {path} && .readNextOffset(",
+                "CorruptRecordException && during logs loading",
+                "CorruptRecordException && .readNextOffset(",
+            ],
+        ),
+        thrown(
+            &rules::TXN_INDEX_VERSION,
+            &["Unexpected aborted transaction version * index {path},"],
+        ),
+        thrown(
+            &rules::SPLIT_IMPOSSIBLE,
+            &["Split operation is only permitted for segments with overflow"],
+        ),
+        thrown(
+            &rules::MARKER_FENCED,
+            &["ProducerFencedException && during logs loading"],
+        ),
+        thrown(
+            &rules::INDEX_REFUSED,
+            &["Corrupt index found, index file ({path}) && during logs loading"],
+        ),
+        KnownLine::of_rule(&rules::INDEX_CORRUPT, Harmless)
+            .text("k-index-after-crash")
+            .matching(&["Found a corrupted index file"]),
+        KnownLine::of_rule(&rules::INDEX_MISSING, Harmless)
+            .simulated(&server_log::INDEX_MISSING)
+            .sample("kafka-index-lost"),
+        logged_by(&rules::INDEX_ORPHAN, Harmless),
+        KnownLine::of_rule(&rules::SNAPSHOT_BAD, Harmless)
+            .matching(&["Failed to load producer snapshot from"]),
+        KnownLine::of_rule(&rules::FLAG_ABSENT, Harmless)
+            .matching(&["since no clean shutdown file was found"])
+            .sample("12-kafka-recovery-point"),
+        KnownLine::new(ids::K_STRAYS, Harms)
+            .text("k-stray")
+            .matching(&[
+                "Log for partition {partition} is marked as stray",
+                "Found stray log dir",
+            ]),
+        KnownLine::new(ids::K_CHECKSUM, Harms)
+            .text("k-corrupt-read")
+            .matching(&[
+                "CorruptRecordException: * in topic partition {partition}",
+                "CorruptRecordException: * in file {path}",
+                "CorruptRecordException && .ReplicaManager",
+            ])
+            .sample("kafka-clean-damaged"),
+    ]
+}
+
+/// Lines that do not show a cause.
+fn rest() -> Vec<KnownLine> {
+    vec![
+        KnownLine::new(UNKNOWN, Symptom)
+            .text("k-offline")
+            .matching(&[
+                "Shutdown broker because",
+                "is already offline due to a previous IO exception",
+                "Stopping serving * in dir",
+                "No readable meta.properties files found",
+            ]),
+        KnownLine::new(OTHER, Context).matching(&["Failed atomic move of"]),
+        KnownLine::new(OTHER, Harmless).text("network").matching(&[
+            "could not be established. * may not be available",
+            "IOException: Connection to",
+            "NotControllerException",
+            "OutOfOrderSequenceException && Error processing append",
+            "channel manager timed out before sending the request",
+            "NotLeaderOrFollowerException",
+            "Exceptionally slow controller event",
+            "controller event queue overloaded",
+            "cannot become follower since the new leader",
+        ]),
+    ]
+}

@@ -1,0 +1,334 @@
+//! Explains a broker's log without its store: which lines matter, and which files to examine.
+
+use super::catalog::{Impact, KnownLine, LineContext, LogCatalog, OTHER, UNKNOWN};
+use super::entries::{Entry, Level, for_each_entry};
+use super::search::Fragment;
+use crate::recovery::{Fact, Facts, Severity};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Further lines of one kind are counted with the last event, although they name other files.
+const MAX_EVENTS_PER_KIND: usize = 5;
+const MAX_NEEDS: usize = 40;
+const MAX_QUOTED_CHARS: usize = 400;
+/// A shorter part of a template could occur in any program's log.
+const MIN_SIGNATURE_BYTES: usize = 20;
+
+/// The text of one log file, or of its end.
+pub(crate) struct LogText {
+    pub name: String,
+    pub first_line: u64,
+    pub text: String,
+}
+
+/// What a broker's logs show.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct LogExplanation {
+    /// The broker's name, such as `Kafka`.
+    pub broker: String,
+    pub events: Vec<ExplainedLine>,
+    /// The paths in the store, and the settings file, that show what happened.
+    pub needs: Vec<String>,
+    /// The number of warnings that are not known.
+    pub unknown_warnings: u64,
+    /// The files of which only the end was read, each with the first line that was read.
+    pub partly_read: Vec<(String, u64)>,
+}
+
+/// A line that matters. If it repeats, this is its last occurrence.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ExplainedLine {
+    pub file: String,
+    /// The line's number, from 1.
+    pub line: u64,
+    pub quote: String,
+    /// The number of lines of this kind that the event covers.
+    pub count: u64,
+    /// The id of a rule or finding, `unknown` or `other`.
+    pub id: String,
+    pub severity: Severity,
+    /// The keys of the texts that explain the line, and their values.
+    pub texts: Vec<String>,
+    pub facts: Facts,
+    /// The id of the sample or lesson that shows the same thing.
+    pub sample: Option<String>,
+}
+
+impl LogExplanation {
+    /// Returns true if the log shows a failure, a loss or an unknown error.
+    pub fn needs_attention(&self) -> bool {
+        self.events.iter().any(ExplainedLine::needs_attention)
+    }
+}
+
+impl ExplainedLine {
+    /// Returns true unless the line is harmless.
+    pub fn needs_attention(&self) -> bool {
+        self.severity < Severity::Info
+    }
+
+    /// Returns true if no rule or finding explains this error.
+    pub fn is_unknown(&self) -> bool {
+        self.id == UNKNOWN
+    }
+}
+
+/// Returns how many of the broker's typical texts occur in `log`. It is 0 for any other text.
+pub(crate) fn resemblance(catalog: &LogCatalog, log: &str) -> usize {
+    let templates = Vec::from_iter(catalog.simulated.iter().copied().map(Fragment::parse));
+    let keywords = templates.iter().map(Fragment::keyword);
+    let keywords = keywords.filter(|keyword| keyword.len() >= MIN_SIGNATURE_BYTES);
+    let typical: BTreeSet<&str> = keywords.chain(catalog.signatures.iter().copied()).collect();
+    typical.iter().filter(|text| log.contains(**text)).count()
+}
+
+/// Explains the logs of one broker.
+pub(crate) fn explain(broker: &str, catalog: &LogCatalog, logs: &[LogText]) -> LogExplanation {
+    let mut result = LogExplanation {
+        broker: broker.to_owned(),
+        ..LogExplanation::default()
+    };
+    let mut events = Vec::new();
+    for log in logs {
+        let mut scan = LogScan::new(catalog, &log.name);
+        for_each_entry(&log.text, log.first_line, &mut |entry| scan.read(entry));
+        result.unknown_warnings = result.unknown_warnings.saturating_add(scan.warnings);
+        events.extend(scan.finish());
+        if log.first_line > 1 {
+            result.partly_read.push((log.name.clone(), log.first_line));
+        }
+    }
+    if events.iter().any(|event| event.is_failure_with_cause()) {
+        events.retain(|event| event.impact != Impact::Symptom);
+    }
+    let serious = || events.iter().filter(|event| event.line.needs_attention());
+    let mut needs = Vec::from_iter(serious().flat_map(|event| event.needs.iter().cloned()));
+    if needs.is_empty() && serious().next().is_some() {
+        needs.extend(catalog.essentials.iter().map(|path| (*path).to_owned()));
+    }
+    let mut listed = BTreeSet::new();
+    needs.retain(|path| listed.insert(path.clone()));
+    needs.truncate(MAX_NEEDS);
+    result.needs = needs;
+    result.events = events.into_iter().map(|event| event.line).collect();
+    result
+}
+
+struct Event {
+    line: ExplainedLine,
+    impact: Impact,
+    /// The partition or directory that the line is about, or the wording of an unknown error.
+    subject: String,
+    needs: Vec<String>,
+    /// The number of startups that had begun when the line was logged.
+    startup: u64,
+}
+
+impl Event {
+    fn is_failure_with_cause(&self) -> bool {
+        self.impact == Impact::Fails && self.line.needs_attention() && !self.line.is_unknown()
+    }
+}
+
+/// The state of reading one file.
+struct LogScan<'c> {
+    catalog: &'c LogCatalog,
+    file: &'c str,
+    partition: Fragment,
+    events: Vec<Event>,
+    /// The latest event, which the next line may reinterpret.
+    pending: Option<Event>,
+    warnings: u64,
+    startup: u64,
+    last_successful_startup: u64,
+    seen: BTreeSet<&'static str>,
+    previous: BTreeMap<String, &'static str>,
+}
+
+impl<'c> LogScan<'c> {
+    fn new(catalog: &'c LogCatalog, file: &'c str) -> Self {
+        Self {
+            catalog,
+            file,
+            partition: Fragment::parse(" partition={partition}, dir="),
+            events: Vec::new(),
+            pending: None,
+            warnings: 0,
+            startup: 0,
+            last_successful_startup: 0,
+            seen: BTreeSet::new(),
+            previous: BTreeMap::new(),
+        }
+    }
+
+    fn read(&mut self, entry: &Entry) {
+        let has = |parts: &[&str]| parts.iter().any(|part| entry.text.contains(part));
+        if has(self.catalog.begins) {
+            self.startup = self.startup.saturating_add(1);
+            self.seen.clear();
+            self.previous.clear();
+        }
+        let is_uncaught = has(&[self.catalog.main_method, "Exception in thread"]);
+        let is_bare = entry.level == Level::None;
+        match self.explain_entry(entry) {
+            // The console shows an uncaught exception directly after an unrelated line.
+            Some(known) if known.impact == Impact::Harmless && known.id != OTHER => {
+                let is_separate = is_uncaught && !is_bare && entry.level != Level::Error;
+                if let Some(trace) = entry.trace_alone().filter(|_| is_separate) {
+                    self.read(&trace);
+                }
+            }
+            Some(_) => {}
+            None if entry.level == Level::Error => self.add_unknown(entry, 0),
+            None if is_uncaught || is_bare && entry.has_exception => {
+                self.add_unknown(entry, entry.trace.unwrap_or(0));
+            }
+            None if entry.level == Level::Warning => {
+                self.warnings = self.warnings.saturating_add(1);
+            }
+            None => {}
+        }
+        if has(self.catalog.succeeds) {
+            self.last_successful_startup = self.startup;
+        }
+    }
+
+    /// Records the event for a known entry, and returns the line that it matches.
+    fn explain_entry(&mut self, entry: &Entry) -> Option<&'c KnownLine> {
+        let (known, index, facts, subject) = self.catalog.lines.iter().find_map(|known| {
+            let (index, mut facts) = known.find(&entry.text)?;
+            let subject = self.locate(entry, &mut facts);
+            let context = LineContext {
+                facts: &facts,
+                previous: self.previous.get(&subject).copied(),
+                seen: &self.seen,
+            };
+            (known.condition)(&context).then_some((known, index, facts, subject))
+        })?;
+        self.seen.insert(known.id);
+        if known.id != OTHER {
+            self.previous.insert(subject.clone(), known.id);
+        }
+        if known.impact == Impact::Context {
+            return Some(known);
+        }
+        if let Some((id, text)) = known.blames
+            && let Some(blamed) = &mut self.pending
+            && blamed.line.id == id
+            && blamed.impact == Impact::Harmless
+        {
+            blamed.impact = Impact::Harms;
+            blamed.line.severity = Severity::Warning;
+            blamed.line.texts = vec![format!("explain.{text}")];
+            blamed.line.facts.clone_from(&facts);
+            blamed.line.sample = None;
+        }
+        let mut event = self.event(entry, index, known.id, known.impact);
+        event.line.texts.clone_from(&known.texts);
+        event.line.facts = facts;
+        event.line.sample = known.sample.map(str::to_owned);
+        let named = Some(subject.as_str()).filter(|subject| !subject.is_empty());
+        let needs = named.iter().chain(known.needs);
+        event.needs = needs.map(|path| (*path).to_owned()).collect();
+        if known.impact != Impact::Harmless {
+            event.subject = subject;
+        }
+        self.add(event);
+        Some(known)
+    }
+
+    /// Makes the path in `facts` relative to the store. Returns the top-level file or directory
+    /// that the entry is about, or an empty string.
+    fn locate(&self, entry: &Entry, facts: &mut Facts) -> String {
+        let text = |name| facts.get(name).and_then(Fact::as_text);
+        let path = text("path").and_then(self.catalog.path_in_store);
+        if let Some(path) = path.map(str::to_owned) {
+            let top = path.split('/').next().unwrap_or_default().to_owned();
+            facts.insert("path".into(), Fact::path(path));
+            return top;
+        }
+        let logger = self.partition.find(&entry.text).unwrap_or_default().1;
+        let partition = logger.get("partition").or(facts.get("dir")).cloned();
+        let partition = partition.or_else(|| facts.get("partition").cloned());
+        facts.extend(partition.clone().map(|name| ("partition".into(), name)));
+        partition.map(|name| name.to_string()).unwrap_or_default()
+    }
+
+    fn event(&self, entry: &Entry, index: usize, id: &str, impact: Impact) -> Event {
+        let text = entry.text.lines().nth(index).unwrap_or_default();
+        let mut quote: String = text.chars().take(MAX_QUOTED_CHARS).collect();
+        if quote.len() < text.len() {
+            quote.push('…');
+        }
+        let line = ExplainedLine {
+            file: self.file.to_owned(),
+            line: entry.numbers.get(index).copied().unwrap_or(0),
+            quote,
+            count: 1,
+            id: id.to_owned(),
+            severity: match impact {
+                Impact::Fails | Impact::Symptom => Severity::Error,
+                Impact::Harms => Severity::Warning,
+                Impact::Harmless | Impact::Context => Severity::Info,
+            },
+            texts: Vec::new(),
+            facts: Facts::new(),
+            sample: None,
+        };
+        Event {
+            line,
+            impact,
+            subject: String::new(),
+            needs: Vec::new(),
+            startup: self.startup,
+        }
+    }
+
+    fn add_unknown(&mut self, entry: &Entry, index: usize) {
+        let mut event = self.event(entry, index, UNKNOWN, Impact::Fails);
+        event.line.texts.push("explain.unknown".to_owned());
+        event.subject = event.line.quote.replace(char::is_numeric, "");
+        self.add(event);
+    }
+
+    fn add(&mut self, event: Event) {
+        if let Some(earlier) = self.pending.replace(event) {
+            self.merge(earlier);
+        }
+    }
+
+    /// Adds an event, or lets it replace an earlier one of its kind.
+    fn merge(&mut self, mut event: Event) {
+        let is_alike =
+            |other: &Event| other.line.id == event.line.id && other.line.texts == event.line.texts;
+        let is_same = |other: &Event| is_alike(other) && other.subject == event.subject;
+        let alike = self.events.iter().filter(|other| is_alike(other)).count();
+        let last_alike = self.events.iter().rposition(is_alike);
+        let overflow = last_alike.filter(|_| alike >= MAX_EVENTS_PER_KIND);
+        if let Some(index) = self.events.iter().position(is_same).or(overflow) {
+            let mut earlier = self.events.remove(index);
+            event.line.count = earlier.line.count.saturating_add(1);
+            event.needs.retain(|path| !earlier.needs.contains(path));
+            earlier.needs.append(&mut event.needs);
+            earlier.needs.truncate(MAX_NEEDS);
+            event.needs = earlier.needs;
+        }
+        self.events.push(event);
+    }
+
+    fn finish(mut self) -> Vec<Event> {
+        if let Some(last) = self.pending.take() {
+            self.merge(last);
+        }
+        // A later startup ends a failure, but it does not bring back lost data.
+        for event in &mut self.events {
+            if event.line.severity == Severity::Error
+                && event.startup < self.last_successful_startup
+            {
+                event.line.severity = Severity::Info;
+                event.line.texts.push("explain.overcome".to_owned());
+            }
+        }
+        self.events
+    }
+}

@@ -1,0 +1,89 @@
+//! Turns the explanation of a log into sentences and JSON.
+
+use crate::facts;
+use crate::language::{Language, Sentence, sentence};
+use crate::recovery::result::outcome::SCHEMA;
+use crate::recovery::server_log::explain::{ExplainedLine, LogExplanation};
+use crate::recovery::{Fact, Severity};
+use serde_json::{Value, json};
+
+/// Says what the log shows. It never advises an action, because that depends on the store.
+pub fn headline(log: &LogExplanation, language: Language) -> Sentence {
+    let has_known = |severity| {
+        let mut events = log.events.iter();
+        events.any(|event| event.severity == severity && !event.is_unknown())
+    };
+    let key = if has_known(Severity::Error) {
+        "explain.head.fails"
+    } else if has_known(Severity::Warning) {
+        "explain.head.harms"
+    } else if log.needs_attention() {
+        "explain.head.unknown"
+    } else {
+        "explain.head.quiet"
+    };
+    language.sentence(key, &facts! { broker = Fact::word(log.broker.clone()) })
+}
+
+/// Returns the events in the order in which to read them: causes, unknown errors, harmless lines.
+pub fn by_importance(log: &LogExplanation) -> Vec<&ExplainedLine> {
+    let mut events = Vec::from_iter(&log.events);
+    events.sort_by_key(|event| (!event.needs_attention(), event.is_unknown(), event.severity));
+    events
+}
+
+/// Says where the line is and how serious it is, such as "Error · server.log, line 12".
+pub fn label(event: &ExplainedLine, language: Language) -> String {
+    let kind = language.text(match event.severity {
+        Severity::Error => "explain.kind.error",
+        Severity::Warning => "explain.kind.warning",
+        Severity::Info => "explain.kind.info",
+    });
+    let key = match event.count {
+        1 => "explain.place",
+        _ => "explain.place.repeated",
+    };
+    let facts = facts! { file = &event.file, line = event.line, count = event.count };
+    format!("{kind} · {}", language.plain(key, &facts))
+}
+
+/// Explains one line. A text is left out if the line lacks one of its values.
+pub fn meaning(event: &ExplainedLine, language: Language) -> Sentence {
+    let has_values = |template: &&str| {
+        let slots = sentence::slots(template);
+        slots.iter().all(|slot| event.facts.get(*slot).is_some())
+    };
+    let templates = event.texts.iter().filter_map(|key| language.find(key));
+    templates
+        .filter(has_values)
+        .map(|template| sentence::fill(template, &event.facts, language))
+        .fold(Sentence::default(), Sentence::then)
+}
+
+/// Says what the explanation does not cover.
+pub fn limits(log: &LogExplanation, language: Language) -> Vec<Sentence> {
+    let partial = log.partly_read.iter().map(|(file, line)| {
+        language.sentence("explain.partly-read", &facts! { file = file, line = *line })
+    });
+    let warnings = (log.unknown_warnings > 0)
+        .then(|| language.sentence("explain.warnings", &facts! { n = log.unknown_warnings }));
+    partial.chain(warnings).collect()
+}
+
+/// Returns the JSON that `storescope explain --json` prints.
+pub fn to_json(log: &LogExplanation) -> String {
+    let event = |event: &ExplainedLine| {
+        json!({
+            "file": event.file,
+            "line": event.line,
+            "count": event.count,
+            "text": event.quote,
+            "id": event.id,
+            "severity": event.severity,
+            "sentence": meaning(event, Language::English).to_string(),
+        })
+    };
+    let events: Vec<Value> = log.events.iter().map(event).collect();
+    let broker = log.broker.to_lowercase();
+    json!({ "schema": SCHEMA, "broker": broker, "events": events, "needs": log.needs }).to_string()
+}
