@@ -94,12 +94,16 @@ fn results_of(runner: &Runner) -> Result<Results> {
         let run = |call: &[&str]| runner.run(&[call, &[store.as_str()], &OPTIONS].concat());
 
         let recovered = comparable(&run(&["recover", "--json"])?)?;
-        let exported = succeeded(run(&["export"])?)?.stdout;
+        // The status is 1 if the export has skipped damage.
+        let exported = accept(run(&["export"])?, &[0, 1])?.stdout;
         if exported.is_empty() {
             return Err(format!("{name}: the export is empty").into());
         }
         // The status is 0 only if the program has verified its copy.
-        let repaired = comparable(&succeeded(run(&["repair", "--json", "--copy", "copy"])?)?)?;
+        let repaired = comparable(&accept(
+            run(&["repair", "--json", "--copy", "copy"])?,
+            &[0],
+        )?)?;
         let mut listing = String::new();
         list_tree(&copy, "", &mut listing)?;
         for (command, bytes) in [
@@ -118,8 +122,13 @@ fn results_of(runner: &Runner) -> Result<Results> {
     Ok(results)
 }
 
-fn succeeded(output: Output) -> Result<Output> {
-    if output.status.success() {
+/// Fails unless the exit status is one of `statuses`.
+fn accept(output: Output, statuses: &[i32]) -> Result<Output> {
+    if output
+        .status
+        .code()
+        .is_some_and(|code| statuses.contains(&code))
+    {
         return Ok(output);
     }
     let errors = String::from_utf8_lossy(&output.stderr);
